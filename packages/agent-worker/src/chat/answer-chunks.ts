@@ -2,7 +2,9 @@
 import { TriadError } from "@triad/protocol";
 import type { UiChunk } from "@triad/protocol/words";
 
-/** Those of `createUIMessageStreamResponse`, which the route calls again. */
+/**
+ * The headers that `createUIMessageStreamResponse` sets. The route calls it again, so they stay.
+ */
 const USUAL_HEADERS =
   /^(?:content-type|cache-control|connection|x-accel-buffering|x-vercel-ai-.*)$/;
 
@@ -21,7 +23,10 @@ export function readAnswer(answer: unknown, warn: (text: string) => void): Async
   throw createWrongAnswerError();
 }
 
-/** For `useChat`, the body of a refusal and the text of an `error` chunk are the same error. */
+/**
+ * `useChat` treats the body of a failed response and the text of an `error` chunk as the same
+ * error.
+ */
 async function* readResponse(response: Response): AsyncGenerator<UiChunk, void> {
   if (!response.ok) {
     yield { type: "error", errorText: await response.text() };

@@ -1,4 +1,7 @@
-/** Why a start of a chat agent ends before its answer is complete, and what may still finish. */
+/**
+ * Aborts a chat agent's answer before it is complete, and remembers why. After the user has pressed
+ * Stop, some work may still finish, such as writing the chat's title or saving the answer.
+ */
 
 /**
  * - "stop": the task was cancelled, so the answer will not start again.

@@ -1,21 +1,24 @@
 /**
- * A replay finds a model's answer by the call's number, because a prompt may have the time in it, or
- * rows of a database. If the code skips a call, the next one has that number. An outline tells such
- * calls apart. It has only what stays the same when a prompt is built again.
+ * Detects when a replay of a chat agent has matched a model call with the wrong record.
+ *
+ * The replay finds a recorded response by the number of the call and not by its prompt, because a
+ * prompt may contain the current time or rows from a database. But if the code skips a call in the
+ * replay, the next call gets that number. An *outline* tells such calls apart. It has only the
+ * features of a call that stay the same when the prompt is built again.
  */
 import { crc32 } from "node:zlib";
 import type { LanguageModelV4CallOptions, LanguageModelV4Message } from "@ai-sdk/provider";
 
-/** Its numbers are checksums. */
+/** All numbers in an outline are CRC-32 checksums. */
 export interface CallOutline {
-  /** Of the model, the format of its answer, and the number of the assistant's messages. */
+  /** The checksum of the model, the response format and the number of assistant messages. */
   readonly form: number;
   readonly tools: readonly number[];
   /** The first words of the instructions. */
   readonly instructions: readonly number[];
-  /** Of the last message with the role `user`, without times and UUIDs. */
+  /** The checksum of the last message with the role `user`, without times and UUIDs. */
   readonly question: number;
-  /** The prompt has the user's own last words. */
+  /** The prompt contains the text of the user's last message. */
   readonly quotesUser: boolean;
 }
 
@@ -50,7 +53,8 @@ export function isSameCall(recorded: CallOutline, now: CallOutline): boolean {
   if (now.tools.length === 0) {
     return hasSameQuestion && areAlike(recorded.instructions, now.instructions);
   }
-  // Its tools say what a call is for. So an application may add anything around the user's words.
+  // The tools already say what a call is for. So the application may add anything around the user's
+  // message.
   const answersUser = recorded.quotesUser && now.quotesUser;
   return areAlike(recorded.tools, now.tools) && (hasSameQuestion || answersUser);
 }

@@ -1,6 +1,7 @@
 /**
- * Tells the cluster which calls a user is asked about, and takes an approval before its call runs.
- * A page writes its own messages, so a yes in them proves nothing.
+ * Keeps track of a chat agent's tool approvals in the cluster. It records each call that the user
+ * is asked about, and uses up the approval before the call runs. This is needed because the browser
+ * sends the whole history and can forge it, so an approval in the messages proves nothing.
  */
 import { hash } from "node:crypto";
 import { type CommandResult, type EffectOutcome, loadOutcome, spaceOf } from "@triad/protocol";
@@ -88,6 +89,6 @@ async function propose(
   if (reply.outcome === "refused") {
     throw fail(toRefusalError(reply));
   }
-  // Otherwise the step is over, and its signal fires.
+  // With any other outcome, the step is over and its signal fires, so this never resolves.
   return reply.outcome === "ok" || action === "ask" ? reply : never();
 }

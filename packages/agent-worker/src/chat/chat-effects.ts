@@ -1,7 +1,7 @@
 /**
- * `turn.effect` of a chat agent. An application bills tokens and saves the answer in callbacks that
- * also run after Stop. The cancelled task can't record such an effect, so it runs once without a
- * record.
+ * Implements `turn.effect` for a chat agent. Applications bill tokens and save the answer in
+ * callbacks that also run after the user has pressed Stop. The task is cancelled by then and can't
+ * record anything, so such an effect runs once without a record.
  */
 import { createUnofferedError } from "../authoring/chat-agent.ts";
 import type { EffectOptions } from "../authoring/turn.ts";
@@ -28,7 +28,7 @@ export class ChatEffects {
     if (options?.undo !== undefined || options?.onDoubt === "ask") {
       throw fail(createUnofferedError('effects with `undo` or `onDoubt: "ask"`'));
     }
-    // The journal explains the mistake in both cases.
+    // A nested effect and a missing function are both left to the journal, which explains them.
     if (journalOfRunningCall.getStore() === journal || typeof run !== "function") {
       return turn.effect(name, input, run, options);
     }

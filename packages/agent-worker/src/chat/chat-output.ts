@@ -1,24 +1,28 @@
 /**
- * Sends the chunks of an answer while they come, and records them at its end. The record serves a
- * reader who has missed some, and `chats.resume`. Both forms have the same number of lines.
+ * Streams the chunks of a chat agent's answer as they come, and records them when the answer ends.
+ * The record serves readers who have missed chunks, and `chats.resume`. Each chunk is one line, and
+ * the live stream and the record have the same number of lines.
  */
 import { limits, TriadError } from "@triad/protocol";
 import { CHAT_ANSWER_NOTE } from "@triad/protocol/internal";
 import { ChunkLines, getDeltaField, OMITTED_LINE, type UiChunk } from "@triad/protocol/words";
 import type { ChatPorts } from "./chat-ports.ts";
 
-/** An editor may get its whole draft after each token. Such chunks are recorded up to this length. */
+/**
+ * Transient chunks are recorded only up to this total length. An application may, for example, send
+ * its whole draft to an editor after each token.
+ */
 const TRANSIENT_LENGTH_KEPT = 64 * 1024;
 /** As JSON, a UTF-16 unit takes at most three bytes here. */
 const NOTE_LENGTH_MAX = limits.BODY_BYTES_MAX / 4;
 
 export class ChatOutput {
-  /** Of the first `error` chunk. */
+  /** The text of the first `error` chunk. */
   errorText: string | undefined;
   private readonly ports: ChatPorts;
   private readonly encoder = new ChunkLines();
   private readonly texts: string[] = [];
-  /** The place of each open text in `texts`, by its id. */
+  /** The index in `texts` of each text that has begun, by its id. */
   private readonly places = new Map<unknown, number>();
   private lines = "";
   private transientLength = 0;
@@ -55,8 +59,9 @@ export class ChatOutput {
     this.lines += isOmitted ? `${OMITTED_LINE}\n` : line;
     this.collectText(chunk);
 
-    // An error ends the page's answer. It gets that from the record, once the task has really
-    // failed. Until then, the team's previous version may still repeat the step.
+    // An error chunk ends the answer in the browser. So it is not streamed, and the browser gets it
+    // from the record once the task has really failed. Until then, the team's previous version may
+    // still repeat the step.
     if (this.errorText === undefined) {
       ports.sendLine(line, getDeltaField(chunk) !== undefined);
     }

@@ -11,7 +11,7 @@ import type { InnerCalls, InnerKey } from "./inner-calls.ts";
 import { findInnerCalls, type RunningTool, runningTool } from "./running-tool.ts";
 import { runTool, type ToolRequest, type ToolRun } from "./tool-run.ts";
 
-/** Whether a call of the tool from here gets a record inside that of the running tool. */
+/** Whether a call of this tool would get a record of its own inside that of the running tool. */
 export const isRecordedInside = (tool: Tool): boolean =>
   tool.effect !== false && findInnerCalls()?.journal !== undefined;
 
@@ -48,7 +48,10 @@ export async function recordInnerTool(
   }
 }
 
-/** Returns what the tool returns. The result of the enclosing tool or effect is its only record. */
+/**
+ * Runs the tool without a record of its own, and returns what it returns. Only the result of the
+ * enclosing tool or effect is recorded.
+ */
 export function runInnerTool(request: ToolRequest, ports: ChatPorts): unknown {
   const { tool, input, options } = request;
   const inner = findInnerCalls();
@@ -102,7 +105,10 @@ function describeInput(input: unknown): Json {
   }
 }
 
-/** Code that passes the outer tool's options on would give all its inner calls one key. */
+/**
+ * Returns the idempotency key that the calling code has chosen. The outer tool's key is ignored,
+ * because code that just passes its options on would give all its inner calls the same key.
+ */
 function findOwnKey({ options }: ToolRequest, inner: InnerCalls): string | undefined {
   const key = options?.key;
   return key === inner.options.key ? undefined : key;

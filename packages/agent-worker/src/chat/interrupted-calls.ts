@@ -53,7 +53,7 @@ export async function completeInterruptedCalls(
   const open = [...listOpenParts(messages)];
   while (open.length > 0) {
     const states = await ports.readOpenCalls(open.slice(0, OPEN_CALLS_MAX).map(({ call }) => call));
-    // A coordinator of 0.9.0 does not know the question.
+    // A coordinator of release 0.9.0 does not support this request, and returns nothing.
     if (states.length === 0) {
       return;
     }

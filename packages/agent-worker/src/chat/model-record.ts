@@ -1,6 +1,7 @@
 /**
- * The record of a model's answer for a chat agent. Views read it like that of `turn.model` in a step.
- * A stream also keeps its own parts, so that a replay gives the page the same ids and metadata.
+ * Builds the record of a model response for a chat agent. Views read it in the same way as the
+ * record of `turn.model` in an ordinary step. The record of a stream also keeps the stream's parts,
+ * so that a replay sends the browser the same ids and metadata.
  */
 import type {
   LanguageModelV4GenerateResult,
@@ -13,21 +14,22 @@ import { CollectedAnswer } from "../models/stream-answer.ts";
 
 type Part = LanguageModelV4StreamPart;
 
-/** Part of the record that lets a tool run: a model's answer, or an approval. */
+/** Stored in the record that lets a tool run, which is a model response or an approval. */
 export interface ToolRules {
   /**
-   * Each tool call has its own random values, and derives keys for its inner tools. Records of 0.9.0
-   * lack this. Their tools may have been cut off, and must get the same values as before.
+   * Each tool call has its own random values, and derives idempotency keys for its inner tools.
+   * Records of release 0.9.0 lack this flag. Their tools may have been cut off by a restart, and
+   * must then get the same values as before.
    */
   readonly isolatesTools?: true | undefined;
 }
 
 export interface ModelRecord extends LanguageModelV4GenerateResult, ToolRules {
-  /** A number stands for the part at this place in `content`, such as a large picture. */
+  /** A number stands for the part at this index in `content`, such as a large picture. */
   readonly stream?: readonly (Part | number)[];
 }
 
-/** The AI SDK also takes a stream that has no such part. */
+/** The default `finish` part, because the AI SDK also accepts a stream that has none. */
 const NO_FINISH = { type: "finish", finishReason: { unified: "other" }, usage: {} } as Part;
 
 export const isOwnToolCall = (part: { readonly type: string }): part is LanguageModelV4ToolCall =>

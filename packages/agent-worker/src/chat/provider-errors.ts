@@ -1,6 +1,7 @@
 /**
- * The record of a provider's error. A replay must retry or fall back as the first start did. So it
- * keeps what the AI SDK decides by, and leaves out the request, which is large.
+ * Records and restores the error of a model's provider. In a replay, the AI SDK must retry or fall
+ * back just as it did in the first start. So the record keeps the fields that the SDK decides by,
+ * and leaves out the request, which is large.
  */
 import { TriadError } from "@triad/protocol";
 import { classifyError } from "../effects/outcome/unknown-outcome.ts";
@@ -14,7 +15,8 @@ export function isTemporary(thrown: unknown): boolean {
   if (typeof outer.isRetryable === "boolean") {
     return outer.isRetryable;
   }
-  // `ai` 6 passes a broken connection on as it is. A DOMException is the caller's abort or timeout.
+  // Version 6 of the package `ai` passes on the raw error of a broken connection. A DOMException
+  // comes from the caller's own abort or timeout.
   if (thrown instanceof Error) {
     return !(thrown instanceof DOMException) && classifyError(thrown) !== undefined;
   }
@@ -49,6 +51,6 @@ export function restoreError(recorded: unknown): unknown {
   for (const marker of error.markers) {
     error[Symbol.for(marker)] = true;
   }
-  // The first start has made the pause before the next try.
+  // The first start has already waited through the backoff, so the replay retries at once.
   return Object.assign(error, { responseHeaders: { "retry-after-ms": "0" } });
 }

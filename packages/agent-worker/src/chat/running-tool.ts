@@ -1,4 +1,4 @@
-/** Tells the code of a chat agent in which tool it runs. */
+/** Tracks, in an async context, which of a chat agent's tools the current code runs in. */
 
 import type { UiChunk } from "@triad/protocol/words";
 import { StepStorage } from "../step-storage.ts";
@@ -7,11 +7,11 @@ import type { InnerCalls } from "./inner-calls.ts";
 export interface RunningTool {
   /** The same in each start of the step. */
   readonly id: string;
-  /** Equal calls have the same. Inner calls are equal only if their outer calls are. */
+  /** Equal calls have the same digest. Inner calls are equal only if their outer calls are. */
   readonly digest: string;
-  /** What it has written for the page. */
+  /** The chunks that the tool has written for the browser. */
   readonly chunks: UiChunk[];
-  /** The streams that it has merged. */
+  /** The streams that the tool has merged into the answer. */
   readonly merges: Promise<void>[];
   /** The recorded tool inside which it runs. The record of that tool has its chunks too. */
   readonly outer: RunningTool | undefined;
