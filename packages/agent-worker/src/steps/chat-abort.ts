@@ -17,7 +17,9 @@ import type { TurnSurroundings } from "./turn/turn-surroundings.ts";
 const REPLY_TIMEOUT_MS = 5_000;
 
 export class ChatAbort {
-  /** Holds the cluster's replies back until the signal has fired, so no call fails before that. */
+  /**
+   * Holds back the cluster's replies until the abort signal has fired, so no call fails earlier.
+   */
   readonly recorder: EffectRecorder;
   private readonly task: string;
   private readonly surroundings: TurnSurroundings;
@@ -40,7 +42,8 @@ export class ChatAbort {
   begin(log: Logger, abort: (reason: StepAborted) => void): void {
     this.aborting ??= this.willRestart()
       .catch((error: unknown) => {
-        // If it was Stop, a partial answer is lost. That is better than overwriting a whole one.
+        // Assume a restart. If it was Stop after all, a partial answer is lost, which is better
+        // than overwriting a complete one.
         log.warn(`the aborted answer counts as restarted: ${messageOf(error)}`);
         return true;
       })

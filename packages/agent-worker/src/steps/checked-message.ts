@@ -1,12 +1,12 @@
 /**
- * Guardrails see a conversation as it will be if the message passes: with its facts, and with the
- * message as the last event. Nothing of this is stored.
+ * Shows guardrails the conversation as it will be if the message passes them: with the message's
+ * facts, and with the message as the last event. None of this is stored.
  */
 import type { Dispatch, Json, TranscriptEvent } from "@triad/protocol";
 import { eventIdOf } from "../core/index.ts";
 import { sha256 } from "../sha256.ts";
 
-/** Returns any other dispatch than that of a check as it is. */
+/** Returns the dispatch unchanged unless it is for a guardrail check. */
 export function withCheckedMessage(dispatch: Dispatch): Dispatch {
   const { check, task, input, files } = dispatch;
   if (check === undefined) return dispatch;

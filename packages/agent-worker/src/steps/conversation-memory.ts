@@ -30,8 +30,8 @@ import { StepFiles } from "./step-files.ts";
 import type { Search } from "./user-recall.ts";
 
 /**
- * For one conversation, and for all conversations of a thread. Large outputs are not cached: they
- * are loaded each time.
+ * The limits for one conversation, and for all conversations of a thread. Large outputs are not
+ * cached, but loaded each time.
  */
 const RECALL_BYTES_MAX = 8 * 1024 * 1024;
 const CACHE_BYTES_MAX = 4 * RECALL_BYTES_MAX;
@@ -103,8 +103,8 @@ export class ConversationMemory {
   /** The k events that match the query best, best first. */
   async recall(dispatch: Dispatch, { query, k, cosinesOf }: Search): Promise<readonly Recalled[]> {
     const events = (await this.searched(dispatch)).filter((event) => textOf(event) !== "");
-    // The task's own input often has the query's words. That says nothing about the message before
-    // it.
+    // The task's own input often contains the words of the query. That says nothing about the
+    // message before it, so the input does not count as its neighbour.
     const part = ({ task, type }: TranscriptEvent): string =>
       task === dispatch.task && type === "opened" ? "input" : "";
     const messages = events.map((event) => ({
@@ -116,8 +116,8 @@ export class ConversationMemory {
   }
 
   /**
-   * The same for a step that began under an earlier release. It keeps that ranking, so that a
-   * replay has the same hits.
+   * Like `recall`, for a step that began under an earlier release. It keeps that release's ranking,
+   * so that a replay has the same hits.
    */
   async recallAsBefore(
     dispatch: Dispatch,

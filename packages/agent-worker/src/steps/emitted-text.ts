@@ -1,6 +1,6 @@
 /**
- * The live text of a step. It is limited, because a runaway step could fill the worker's memory,
- * and heartbeats queue behind what it emits.
+ * Limits the size of what a step streams live. A runaway step could otherwise fill the worker's
+ * memory, and the worker's heartbeats would queue behind its output.
  */
 import { limits } from "@triad/protocol";
 import type { Logger } from "pino";
@@ -30,8 +30,9 @@ const BURST_LENGTH = 4 * limits.BODY_BYTES_MAX;
 const LENGTH_PER_MS = 8_000;
 
 /**
- * Transient data has no total, because nobody keeps it: an editor may get its whole draft after each
- * token. Only what piles up on its way out is limited.
+ * Limits the rate of transient data. There is no limit on the total, because the data is not kept,
+ * and an application may send its whole draft to an editor after each token. Only the backlog that
+ * is waiting to be sent is limited.
  */
 export class EmittedParts {
   private backlog = 0;

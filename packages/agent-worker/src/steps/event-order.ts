@@ -1,3 +1,4 @@
+/** Gives the fields of events and files a fixed order, so that replays see identical JSON. */
 import type { FileView, TranscriptEvent } from "@triad/protocol";
 
 /**

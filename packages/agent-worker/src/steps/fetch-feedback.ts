@@ -1,7 +1,8 @@
+/** Reads the routing feedback (`lessons`) that the cluster has collected from earlier tasks. */
 import { type Dispatch, type LessonQuery, limits, type NearLessons } from "@triad/protocol";
 import type { TranscriptReader } from "../ports.ts";
 
-/** The router's lessons that are nearest to a text. Undefined if the cluster can't search them. */
+/** Returns the feedback that is nearest to a text, or undefined if the cluster can't search it. */
 export async function fetchFeedback(
   reader: TranscriptReader,
   { task }: Dispatch,

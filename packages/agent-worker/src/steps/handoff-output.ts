@@ -1,6 +1,6 @@
 /**
- * Finds a hand-off that has put the receiver's input into `output`. The receiver would not read it
- * there, and would silently take the task's input or a default instead.
+ * Detects a common mistake: a hand-off that passes the receiver's input as `output`. The receiver
+ * would not read it there, and would silently use the task's input or a default instead.
  */
 import { isDeepStrictEqual } from "node:util";
 import { type Dispatch, parsedJson } from "@triad/protocol";

@@ -1,6 +1,6 @@
 /**
- * For the step that judges or merges the answers of an ensemble: collects the answers, and checks
- * the judge's choice.
+ * Supports the step that judges or merges the answers of an ensemble: collects the members'
+ * answers, and checks the judge's choice.
  */
 import { choiceOf, type Dispatch, TriadError } from "@triad/protocol";
 import type { Answer } from "../authoring/turn.ts";

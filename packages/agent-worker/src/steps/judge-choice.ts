@@ -1,7 +1,7 @@
 /**
- * Helps the model of an ensemble's judge to name an agent. The schema of its answer lists the
- * names, and a choice that can only mean one answer is taken: the name in other letters, the name
- * with more text after it, or the text of the answer.
+ * Helps the model that judges an ensemble to name the winning agent. The schema of its output lists
+ * the agents' names. An inexact choice is accepted if it can mean only one agent: the name in
+ * another case, the name with more text after it, or the text of that agent's answer.
  */
 import { choiceOf, type Dispatch } from "@triad/protocol";
 import { stringifySchema } from "../authoring/answer-schema.ts";
@@ -58,8 +58,8 @@ export function createChoiceSchema(
 }
 
 /**
- * The output with the exact name, for a judge that asked no model with a schema. Any other output
- * stays as it is.
+ * Corrects the chosen name in the output of a judge that has not asked its model with a schema. Any
+ * other output stays as it is.
  */
 export function normalizeChoice(output: string, { joins }: Dispatch): string {
   if (joins?.aggregate !== "judge" || typeof choiceOf(output, joins.agents) !== "string")
@@ -98,7 +98,7 @@ function findChosenMember(
   return undefined;
 }
 
-/** In small letters, with single spaces, without quotes and other marks around it. */
+/** Lowercases the text, collapses whitespace, and strips quotes and other marks around it. */
 const normalizeText = (text: string): string =>
   text
     .replace(/\s+/g, " ")

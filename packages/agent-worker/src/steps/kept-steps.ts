@@ -1,15 +1,21 @@
 /**
- * A cache of the suspended steps of one thread that wait for called agents. A step that is found
- * here resumes without a replay. It holds no place and no time limit, and losing it costs only time.
+ * Keeps suspended steps in a thread's memory while they wait for the agents that they have called.
+ * A step that is found here resumes without a replay. A kept step holds no slot and has no timeout
+ * running, and losing it costs only the time of a replay.
  */
 import { getHeapStatistics } from "node:v8";
 import { type DispatchHead, TriadError } from "@triad/protocol";
 import type { StepTurn } from "./turn/turn.ts";
 
 const STEPS_DEFAULT = 128;
-/** Nobody tells a thread that a waiting task has ended. After such a wait, a replay is cheap too. */
+/**
+ * Kept steps expire, because a thread is not told when a waiting task has ended. After such a long
+ * wait, a replay adds little.
+ */
 const KEPT_MS = 300_000;
-/** Nobody knows what a step's variables hold. So all are dropped when the heap is this full. */
+/**
+ * The size of a step's variables is unknown, so all steps are dropped when the heap is this full.
+ */
 const HEAP_SHARE_MAX = 0.6;
 
 const getKey = ({ task, step, member }: DispatchHead): string => `${task} ${step} ${member}`;

@@ -1,6 +1,6 @@
 /**
- * What a step shows while it runs: its text, its model's thoughts, the progress of its tools, and
- * data for a page.
+ * Streams what a step shows while it runs: its text, its model's reasoning, the progress of its
+ * tools, and data for the chat UI.
  */
 import {
   type Dispatch,
@@ -25,15 +25,19 @@ interface Ports {
   isOver(): boolean;
   effects(): EffectJournal;
   log(): Logger;
-  /** @param mayJoin whether it may wait a moment, and leave with the next pieces */
+  /**
+   * @param mayJoin whether the piece may wait a moment, to be sent together with the next pieces
+   */
   send(text: string, event: LiveChannel, mayJoin: boolean): void;
 }
 
-/** A guardrail must see an answer before the user does. */
+/** Whether nothing is streamed, because a guardrail must see the answer before the user does. */
 export const holdsText = ({ holdsText }: AgentDefinition, { called }: Dispatch): boolean =>
   holdsText === true && called !== true;
 
-/** A page gets the part `data-NAME`, and these are Triad's own. */
+/**
+ * The chat UI gets data as the part `data-NAME`. These names are reserved for Triad's own parts.
+ */
 const TAKEN = ["file", "agent"];
 
 export class LiveOutput {
@@ -59,7 +63,10 @@ export class LiveOutput {
     if (text !== "") send(text, event, mayJoin);
   }
 
-  /** Readers begin anew with each start. So a kept step repeats its text, as a replay does. */
+  /**
+   * Readers discard the text with each start of a step. So a step that resumes from memory
+   * (kept-steps.ts) sends its text again, as a replay does.
+   */
   repeatText(): void {
     if (this.text !== "") this.ports.send(this.text, "delta", false);
   }
@@ -78,7 +85,7 @@ export class LiveOutput {
     const shown: ShownData = { name, data: asJson(data), ...(id === undefined ? {} : { key: id }) };
     if (transient === true) this.part({ type: "data", ...shown });
     else {
-      // The record is known by its content, so code that runs again shows nothing twice.
+      // The record's id is a digest of its content, so a replay shows nothing twice.
       const digest = sha256(Buffer.from(JSON.stringify(shown)));
       this.ports.effects().note("turn.show", (after): RecordedData => ({ ...shown, after }), {
         kind: "data",

@@ -1,4 +1,7 @@
-/** `turn.input` is no promise, so a large request is loaded before the step's code runs. */
+/**
+ * Loads a large input from the store before the step's code runs, because `turn.input` is not a
+ * promise.
+ */
 
 import type { Dispatch } from "@triad/protocol";
 import type { ConversationMemory } from "./conversation-memory.ts";
@@ -6,7 +9,7 @@ import type { ConversationMemory } from "./conversation-memory.ts";
 /** The inputs of hand-offs as they were sent. The code of one dispatch may run several times. */
 const sentInputs = new WeakMap<Dispatch, string>();
 
-/** A hand-off passes a text in quotes (effects/journal/input-notes.ts). */
+/** A hand-off passes a string as JSON, in quotes (effects/journal/input-notes.ts). */
 function setInput(dispatch: Dispatch, text: string): void {
   if (dispatch.inputFromStep === undefined) {
     Object.assign(dispatch, { input: text });
@@ -17,7 +20,10 @@ function setInput(dispatch: Dispatch, text: string): void {
   Object.assign(dispatch, { input: sent.startsWith('"') ? JSON.parse(sent) : sent });
 }
 
-/** Puts the whole texts into the dispatch, which all parts of the turn share. Undefined if it has them. */
+/**
+ * Puts the full texts into the dispatch, which all parts of the turn share. Returns undefined if
+ * nothing has to be loaded.
+ */
 export function loadRequest(
   dispatch: Dispatch,
   memory: Pick<ConversationMemory, "readBody">,

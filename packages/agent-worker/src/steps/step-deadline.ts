@@ -1,7 +1,7 @@
 /**
- * When one start of a step is out of time. With `defaults: "0.8"`, its time counts from its last
- * result, and stands still while a tool or an effect runs. For an older team, it counts from the
- * start. A model's call never gets more than the agent's limit.
+ * Computes when one start of a step times out. With `defaults: "0.8"`, the time counts from the
+ * step's latest result, and is paused while a tool or an effect runs. With older `defaults`, it
+ * counts from the beginning of the start. A model call never gets more than the agent's timeout.
  */
 import { getDefaults } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
@@ -15,13 +15,13 @@ export class StepDeadline {
   readonly timeoutMs: number;
   private readonly turn: StepTurn;
   private readonly timesEachCall: boolean;
-  /** Without the pauses of the step's clock, like all times that the turn reports. */
+  /** Excludes the pauses of the step's clock, like all times that the turn reports. */
   private countsFromMs: number;
   private excusedMs = 0;
 
   constructor(turn: StepTurn, agent: AgentDefinition, nowMs: number, isUndo: boolean) {
     this.turn = turn;
-    // Each call of an undo has the time limit for itself.
+    // An undo has no overall timeout, because each of its calls has the timeout to itself.
     this.timeoutMs = isUndo ? Number.POSITIVE_INFINITY : agent.timeoutMs;
     this.timesEachCall = getDefaults(agent).timesEachCall;
     this.countsFromMs = nowMs - turn.pausedMs;
@@ -40,12 +40,17 @@ export class StepDeadline {
     return Math.min(resultAtMs, models?.clock.waitsSinceMs ?? Infinity);
   }
 
-  /** Another step has blocked the thread. That may double this one's time. */
+  /**
+   * Adds the time for which another step has blocked the thread. At most it doubles the timeout.
+   */
   excuse(blockedMs: number): void {
     if (this.timesEachCall) this.excusedMs = Math.min(this.timeoutMs, this.excusedMs + blockedMs);
   }
 
-  /** Call this when the time is over. Cuts off what is late, and returns whether the step goes on. */
+  /**
+   * Call this at the deadline. Cuts off the calls that are late, and returns whether the step goes
+   * on.
+   */
   tryToGoOn(): boolean {
     const { callTimeoutsSoFar: calls, modelsSoFar: models } = this.turn;
     if (models?.clock.cutSilentRequests(this.timeoutMs) === true) return true;

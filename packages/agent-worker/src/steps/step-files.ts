@@ -22,7 +22,7 @@ import type { TranscriptReader } from "../ports.ts";
 import { ContentCache } from "../workspace/content-cache.ts";
 
 const TRIES = 3;
-/** Each round of a model sends the same pictures again. */
+/** Files for models are cached, because each round sends the same pictures again. */
 const CACHE_BYTES_MAX = 48 * 1024 * 1024;
 
 type Asker = Pick<Dispatch, "task" | "conversation">;
@@ -111,7 +111,10 @@ export class StepFiles {
     };
   }
 
-  /** For a model. Undefined if the file has more bytes than `bytesMax`. @throws TriadError */
+  /**
+   * Reads a whole file for a model. Returns undefined if it has more bytes than `bytesMax`.
+   * @throws TriadError
+   */
   async whole(asker: Asker, id: string, bytesMax: number): Promise<WholeFile | undefined> {
     const key = `${asker.conversation} ${id}`;
     let file = this.kept.get(key);

@@ -37,7 +37,7 @@ interface InputRecord {
   readonly source: string;
   /** The digest of the JSON Schema, if there is one. */
   readonly schema: string | undefined;
-  /** The digests of the names of its fields. */
+  /** The digests of the names of the schema's fields. */
   readonly names: readonly string[];
   readonly version: string | undefined;
   readonly diff: ValueDiff;
@@ -103,14 +103,15 @@ export class StepInput implements OpenInput {
     const { dispatch, schema, surroundings } = this.parts;
     const parsed = await parseInput(dispatch.input, schema);
     if ("problem" in parsed) {
-      // A task that began on 0.9.0 has no record.
+      // A task that began on release 0.9.0 has no record, even if the agent has accepted its input.
       if (hasAcceptedInput(dispatch)) await this.stopAsInvalid(parsed.problem, false);
       const advice = needsHandoffInput(dispatch) ? `. ${HANDOFF_ADVICE}` : "";
       throw this.createError(parsed.problem + advice);
     }
     await this.checkHandoffOutput(true, () => parsed.value);
 
-    // `triad replay` tries the new transforms, with the defaults that the task had.
+    // `triad replay` tries the new schema's transforms, but keeps the default values that the
+    // original task got.
     const past = JSON.parse(surroundings.findPastInput?.() ?? "null") as InputRecord | null;
     const isReplay = past?.source === this.source;
     return this.record(isReplay ? this.merge(past, parsed.value).changed : parsed.value);
@@ -118,7 +119,9 @@ export class StepInput implements OpenInput {
 
   private async readChanged(last: InputRecord): Promise<unknown> {
     const { dispatch, schema, notes, surroundings } = this.parts;
-    // A schema that reads the clock differs in each process. Without a JSON Schema, no change shows.
+    // Decide whether the schema has really changed. Within one version it has not, although a
+    // schema that reads the clock looks different in each process. And without a JSON Schema, no
+    // change can be seen.
     const isSameCode = last.version !== undefined && last.version === surroundings.version;
     const isChangeShown = !isSameCode && (last.schema ?? this.digest) !== undefined;
     const mayStop = dispatch.undoes !== true;
@@ -128,7 +131,7 @@ export class StepInput implements OpenInput {
       if (mayStop && (isChangeShown || (!isSameCode && this.lacksField(last, parsed))))
         await this.stopAsInvalid(parsed.problem, true);
       const value = await this.restore(last.diff);
-      // An undo decides nothing for a later retry of its task.
+      // An undo saves nothing, so that it does not decide for a later retry of its task.
       if (mayStop) await this.save(last.diff);
       return value;
     }
@@ -170,7 +173,8 @@ export class StepInput implements OpenInput {
     const names = describeInputSchema(this.parts.schema).nameDigests;
     const record: InputRecord = { source, schema, names, version: surroundings.version, diff };
     notes.deferParsed(JSON.stringify(record));
-    // Code outside of effects may use a new id too, for example in a log or in live text.
+    // The schema may have generated a value, such as a new id. Record it first, because code
+    // outside of effects may use it too, for example in a log or in live text.
     if (hasOwnValues(diff) && !notes.hasRecordedCalls) await notes.untilRecorded();
   }
 
@@ -186,7 +190,10 @@ export class StepInput implements OpenInput {
     throw this.createError(filled.problem);
   }
 
-  /** Returns only after an operator's "keep". An undo never stops, so it throws. */
+  /**
+   * Stops the step for an operator, and returns only if they answer "keep". An undo never stops, so
+   * it throws.
+   */
   private async stopAsInvalid(problem: string, mayKeep: boolean): Promise<void> {
     const { dispatch, notes } = this.parts;
     const error = this.createError(problem);

@@ -1,6 +1,7 @@
 /**
- * Notices steps that work, but hardly do what their author meant. Each warning names the right way.
- * It changes nothing about the step.
+ * Warns of steps that run without an error but probably don't do what their author meant, such as a
+ * step whose model never gets the user's message. Each warning says how to fix the mistake, and
+ * changes nothing about the step.
  */
 import { type Dispatch, ROUTING_AGENT } from "@triad/protocol";
 import { DROPPED_RESULT } from "../authoring/results/step-result.ts";
@@ -37,7 +38,7 @@ export class StepTraps {
     end: { readonly askedModel: boolean; readonly handsOff: boolean },
   ): readonly string[] {
     const warnings = this.hasHandoff && !end.handsOff ? [DROPPED_RESULT] : [];
-    // A later agent may work from what was handed on.
+    // Don't warn about a later agent of the task, which may work only from what was handed to it.
     if (
       !end.askedModel ||
       agent === ROUTING_AGENT ||

@@ -9,8 +9,8 @@ import type { Meaning } from "../core/index.ts";
 import { builtInVector } from "../text-vectors.ts";
 
 /**
- * So many of the newest texts, and of their characters, are compared by meaning. Older ones are
- * found by their words.
+ * The most texts, and characters, that are compared by meaning, newest first. Older texts are found
+ * only by their words.
  */
 const COMPARED_MAX = 1_024;
 const LENGTH_MAX = 262_144;
@@ -27,7 +27,7 @@ function takeNewestTexts(newestFirst: readonly string[]): readonly string[] {
 }
 
 function createWordWeights(query: string): Meaning["weightOf"] {
-  // A number is a name, however little it means.
+  // A word with digits is usually an id, so it gets full weight although its vector means little.
   return (word) =>
     query.length > WEIGHED_LENGTH_MAX || /\d/.test(word) ? 1 : lengthOf(builtInVector(word)) ** 2;
 }
@@ -41,8 +41,9 @@ export function scoreByBuiltInVectors(query: string, newestFirst: readonly strin
 }
 
 /**
- * By the team's embedding model, if it has one that answers in time.
- * @param forModel the same texts as that model gets them
+ * Scores by the team's embedding model, or by the built-in vectors if it has none that responds in
+ * time.
+ * @param forModel the same texts, in the form in which the embedding model gets them
  */
 export async function scoreByEmbedding(
   query: string,

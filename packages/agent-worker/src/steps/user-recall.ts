@@ -1,13 +1,17 @@
 /**
- * Searches the other conversations of a task's user. The log gets the places of the hits, and not
- * their texts. So a replay finds the same hits, and a removed conversation leaves no copy there.
+ * Searches the other conversations of a task's user, for `turn.recall`. The log gets only the
+ * positions of the hits, and not their texts. So a replay finds the same hits, and a deleted
+ * conversation leaves no copy in the log.
  */
 import { type Dispatch, type Exchange, limits, TriadError } from "@triad/protocol";
 import type { Recalled } from "../authoring/file-types.ts";
 import type { TranscriptReader } from "../ports.ts";
 import { recallScores } from "./recall-rank.ts";
 
-/** An exchange's number and task, whether the hit is its answer, and the score. */
+/**
+ * The position of a hit: the exchange's number and task, whether the hit is its answer, and the
+ * score.
+ */
 export type Place = readonly [n: number, task: string, isAnswer: boolean, score: number];
 
 export type CosinesOf = (
@@ -22,7 +26,7 @@ export function needsMemory({ user, userFacts }: Dispatch, what: string): void {
     throw new TriadError("TRIAD_STEP_INVALID", `${what} needs a team with \`memory: true\``);
 }
 
-/** The model reads the error. */
+/** Throws unless the tool `remember` may change the user's memory. The model reads the error. */
 export function needsToRemember(dispatch: Dispatch): void {
   needsMemory(dispatch, "the tool `remember`");
   if (dispatch.hasOthersAnswer === true)
@@ -68,7 +72,7 @@ export async function findPlaces(
       before,
       limits.EXCHANGES_MAX,
     );
-    // The transcript has those of this conversation.
+    // Skip the exchanges that this conversation's own transcript already has.
     all.push(
       ...exchanges.filter(
         ({ conversation, at }) => conversation !== dispatch.conversation || at < begunAt,

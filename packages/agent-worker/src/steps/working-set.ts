@@ -1,13 +1,14 @@
 /**
- * The tasks that run on a thread. Their histories stay in its caches, also between two rounds. The
- * worker tells the leader by their size how many steps it can carry.
+ * Tracks the memory of the tasks that run on a thread. Their histories are pinned in the thread's
+ * caches, also between two rounds. From their size, the worker tells the leader how many steps it
+ * can run.
  */
 import type { Dispatch, DispatchHead } from "@triad/protocol";
 import type { Clock, MemoryUse } from "../ports.ts";
 
 /** If the next round has not come by then, it is queued or has gone to another worker. */
 const BETWEEN_ROUNDS_MS = 10_000;
-/** What a step takes of the heap beside its history, mostly for its open call of a model. */
+/** The heap that a step needs besides its history, mostly for its open model call. */
 const STEP_BYTES = 128 * 1024;
 
 interface Cache {

@@ -1,7 +1,7 @@
 /**
- * Finds misspelt option names. They can't be refused: a step may pass any object that has the right
- * fields, such as the answer of another agent. TypeScript finds them too, but `triad dev` runs
- * files without checking types.
+ * Finds misspelt option names, to warn of them. Unknown options can't be rejected, because a step
+ * may pass any object that has the right fields, such as the answer of another agent. TypeScript
+ * finds such mistakes too, but `triad dev` runs files without checking types.
  */
 
 import type {

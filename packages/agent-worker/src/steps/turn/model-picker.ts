@@ -1,4 +1,7 @@
-/** Finds the models for a request: the agent's list, or those that its author's code has picked. */
+/**
+ * Finds the models for a request: the agent's own list, or those that the author's code chooses for
+ * this request.
+ */
 import { BoundedMap, type Dispatch, spaceOf } from "@triad/protocol";
 import type { Logger } from "pino";
 import { type AgentDefinition, declaredModels } from "../../authoring/definition.ts";
@@ -65,7 +68,7 @@ export class ModelPicker {
     const listed = namesakes.find(
       (one) => one.modelObject === picked.model || one.model === picked.model,
     );
-    // The price and the limits of an agent that lists no model are for those that it picks.
+    // If an agent lists no model, its price and limits apply to the models that its code chooses.
     const listsNone = definition.model === undefined || definition.pickModel !== undefined;
     const sources = [...(listed ? [listed] : []), ...namesakes, ...(listsNone ? [definition] : [])];
     const limits = picked.limits ?? sources.find((one) => one.limits !== undefined)?.limits;

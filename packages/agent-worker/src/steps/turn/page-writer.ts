@@ -1,11 +1,14 @@
-/** `turn.writer`: takes the chunks that a tool of the AI SDK writes for its page. */
+/**
+ * Implements `turn.writer`, which takes the chunks that a tool of the AI SDK writes for the chat
+ * UI.
+ */
 import { messageOf } from "@triad/protocol";
 import type { PageChunk, PageWriter } from "../../authoring/show-options.ts";
 import type { Turn } from "../../authoring/turn.ts";
 
 /** Triad itself says where the answer, its steps and its texts begin and end. */
 const FRAMES = /^(?:start|finish)(?:-step)?$|^text-(?:start|end)$/;
-/** They stand alone. So they are stored as data, and a page gets them as they are. */
+/** These chunks are complete in themselves. They are stored as data, and passed on unchanged. */
 const WHOLE = ["source-url", "source-document", "file", "message-metadata"];
 
 export function createPageWriter(turn: Pick<Turn, "show" | "emit" | "log">): PageWriter {

@@ -1,3 +1,4 @@
+/** Turns the facts of a dispatch into the read-only object `turn.facts`. */
 import type { Json } from "@triad/protocol";
 import { deepFreeze } from "../../core/index.ts";
 import { watchUserFacts } from "../../effects/journal/call-marks.ts";

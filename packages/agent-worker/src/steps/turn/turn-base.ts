@@ -1,3 +1,8 @@
+/**
+ * The base class of a step's `turn` object (turn.ts). It has the parts that need no model: the
+ * step's identity, input and facts, its abort signal, the journal of its effects, and methods such
+ * as `effect`, `ask`, `sleep`, `now` and `uuid`.
+ */
 import type { Outage } from "@triad/protocol";
 import {
   type Dispatch,
@@ -65,8 +70,8 @@ export abstract class TurnBase {
   protected abortReason: unknown;
   private plainFacts: Readonly<Record<string, Json>> | undefined;
   /**
-   * What the earlier rounds of an ensemble's member have changed. The agents that it calls get
-   * these too.
+   * The facts that an ensemble's member has changed in its earlier rounds. The agents that it calls
+   * get these too.
    */
   protected memberFacts: FactsDelta = {};
   private wanted: Requirements | undefined;
@@ -192,7 +197,7 @@ export abstract class TurnBase {
     return this.contextVector;
   }
 
-  /** Inside a call, it also fires at that call's time limit. */
+  /** Inside a call, the signal also fires at that call's timeout. */
   get signal(): AbortSignal {
     return this.callTimeoutsSoFar?.findSignal() ?? this.stepSignal;
   }
@@ -249,7 +254,10 @@ export abstract class TurnBase {
     return this.journal;
   }
 
-  /** The same, also before the first call of a step whose code may no longer fit its past. */
+  /**
+   * Like `effectsSoFar`, but also creates the journal before the first call if the step has run
+   * before and its code may have changed since.
+   */
   get effectsOfPast(): EffectJournal | undefined {
     if (this.journal !== undefined || this.stopRule === undefined) return this.journal;
     return hasAcceptedInput(this.dispatch) ? this.effects : undefined;
@@ -266,12 +274,15 @@ export abstract class TurnBase {
   protected get outages(): OutageWaits {
     const { dispatch, definition, surroundings } = this;
     const { outageWaitMs = getDefaults(definition).outageWaitMs } = definition;
-    // Without its model, the routing agent still has a choice.
+    // The routing agent never waits, because it can still choose an agent without its model.
     const mayWait = definition.routing === undefined && surroundings.waitsForServices !== false;
     return new OutageWaits(dispatch, mayWait ? outageWaitMs : 0);
   }
 
-  /** Set if this worker lacks the key of the task's `runtimeContext`. Another one may have it. */
+  /**
+   * Returns an outage if this worker lacks the key that decrypts the task's `runtimeContext`.
+   * Another worker may have it.
+   */
   findKeyOutage(): Outage | undefined {
     const { runtimeContext: sealed } = this.dispatch;
     if (sealed === undefined || !getDefaults(this.definition).waitsForContextKey) return undefined;
@@ -279,7 +290,8 @@ export abstract class TurnBase {
       this.surroundings.openContext?.(sealed);
       return undefined;
     } catch (error) {
-      // Released clients know three kinds of services. The key is usually a file.
+      // Released clients know only three kinds of services. "files" fits best, because the key is
+      // usually a file.
       const services = ["context key"];
       return this.outages.findOutage(
         markOutage(error as Error, { kind: "files", services, reached: services }),
@@ -384,7 +396,7 @@ export abstract class TurnBase {
       timeoutMs,
       retry,
       retryForMs: options.retryForMs,
-      // A model reads the error of its tool at once.
+      // An effect inside a tool has no default retries, so that the model reads the error at once.
       defaultRetries: enclosingTool.getStore() === undefined ? { of: "effect" } : undefined,
       ...(id === undefined ? {} : { id }),
     };

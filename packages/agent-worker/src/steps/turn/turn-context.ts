@@ -1,3 +1,4 @@
+/** Computes `turn.context`: the context vector C of the agent's triple. */
 import { CONTEXT_DIM, type Dispatch, floatsFromBytes } from "@triad/protocol";
 import { contextAfter } from "@triad/protocol/negotiation";
 

@@ -27,14 +27,14 @@ export async function makeFile(
 ): Promise<FileView> {
   const { dispatch, effects } = ports;
   const write = (): Promise<FileView> => storeFile(content, name, attach, ports);
-  // Within a tool, the tool's own result is recorded.
+  // Inside a tool or an effect, that call's result is recorded, so the file needs no record.
   if (journalOfRunningCall.getStore() === effects) return write();
   const note = { kind: "note", onDoubt: "sameKey" } as const;
   const file = (await effects.run({ ...note, name: NAME, input: { name } }, write)) as FileView;
   if (!isOfFailedAttempt(dispatch, file) || nameIn(file.id) === (await hashContent(content)))
     return file;
-  // Within one attempt, the recorded file counts although a new one would differ, for example by a
-  // time in it.
+  // A failed attempt has stored other content, so the file is stored anew. Within one attempt the
+  // recorded file is kept even if the content differs, for example by a timestamp.
   return (await effects.run(
     { ...note, name: `${NAME} anew`, input: { name, attempt: dispatch.attempt }, readOnly: true },
     write,

@@ -34,15 +34,15 @@ export interface TurnLoopPorts {
   answered(): readonly TranscriptEvent[];
 }
 
-/** How much of a conversation without a summary the loop reads, and then sums up. */
+/** How many tokens of a conversation without a summary the loop reads, and then summarizes. */
 const UNSUMMED_TOKENS_MAX = 400_000;
 const CHOICE = z.object({ answer: z.string(), why: z.string() });
 
 export class TurnLoop {
   private readonly ports: TurnLoopPorts;
   /**
-   * For a step with its own code. The loop reads both only when it asks the model, so never in a
-   * replay.
+   * Loaded in advance for a step with its own code, and for a member of an ensemble. The loop
+   * itself reads both only when it calls the model, so never in a replay.
    */
   private gathered: { readonly instructions: string; readonly history: History } | undefined;
 
@@ -67,7 +67,10 @@ export class TurnLoop {
     });
   }
 
-  /** Undefined in a step of the loop. @param tools those that the model will be given */
+  /**
+   * Returns the history as messages. Undefined in a step of the loop, which has not gathered it.
+   * @param tools the tools that the model will be given
+   */
   messages(
     tools: Readonly<Record<string, unknown>> = this.ports.definition.tools ?? {},
   ): ModelMessage[] | undefined {
@@ -81,13 +84,13 @@ export class TurnLoop {
     ];
     // The rest is for the tools, and for their results in this step.
     const room = Math.floor((getContextTokens(definition) - countTokens(instructions)) / 2);
-    // With a list, nobody knows yet which model will read them.
+    // If the agent has fallbacks, it is not known yet which model will read the messages.
     const model =
       definition.fallbacks === undefined && definition.model !== undefined
         ? getModelLabel(definition.model)
         : undefined;
-    // A member of an ensemble in 0.5.0 gets every round as that of another model. A start that an
-    // earlier release has recorded must send what it sent then.
+    // A member of an ensemble in the style of release 0.5.0 gets every round as if another model
+    // had written it. But a start that an earlier release has recorded must send what it sent then.
     const isMember =
       definition.instructed === "rounds" &&
       [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(

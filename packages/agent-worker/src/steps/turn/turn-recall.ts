@@ -45,7 +45,7 @@ export async function recall(
       k,
       isEmpty ? undefined : (texts) => scoreByEmbedding(query, texts, byVectors),
     );
-  // An embedding model finds more if it knows who speaks.
+  // An embedding model finds better matches if each text names its speaker.
   const cosinesOf: CosinesOf = async (messages) => {
     const named = messages.map(({ by, text }) => `${by}: ${text}`);
     return isEmpty
@@ -70,7 +70,7 @@ async function recallOfUser(
   const search = (): Promise<readonly Place[]> =>
     findPlaces(memory.reader, dispatch, { query, k, cosinesOf });
   const effects = ports.effects();
-  // Within a tool, the tool's own result is recorded.
+  // Inside a tool or an effect, that call's result is recorded, so the search needs no record.
   const places =
     journalOfRunningCall.getStore() === effects
       ? search()

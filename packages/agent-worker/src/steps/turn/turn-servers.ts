@@ -1,4 +1,7 @@
-/** The MCP servers that a step uses. */
+/**
+ * Implements `turn.mcp`: connects a step to MCP servers, records their lists of tools, and closes
+ * the connections when the step is over.
+ */
 
 import { type Dispatch, getDefaults, withoutLogins } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/define.ts";
@@ -22,7 +25,10 @@ interface Ports {
 
 const LOCK_AFTER_ABORT_MS = 10_000;
 
-/** A step that was aborted may still have to renew a token, to cancel its calls. */
+/**
+ * Takes a lock on a key. A step that was aborted may still need one, to renew an access token with
+ * which it cancels its calls.
+ */
 async function lockKey(key: string, lines: LinePorts): Promise<(() => void) | undefined> {
   const signal = lines.signal().aborted ? AbortSignal.timeout(LOCK_AFTER_ABORT_MS) : lines.signal();
   return createCallLimiter(key, { concurrency: 1 }, { ...lines, signal: () => signal })?.(signal);

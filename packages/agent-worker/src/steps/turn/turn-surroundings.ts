@@ -26,11 +26,11 @@ export interface TurnSurroundings {
   nowMs(): number;
   /** @param other a model to use instead of the agent's own */
   model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
-  /** A test has given the answers. So `model` also replaces the model objects of a chat agent. */
+  /** A test has scripted the responses, so `model` also replaces a chat agent's model objects. */
   readonly hasModelScript?: boolean;
   readonly sdk: SdkPorts;
   emit(fence: number, text: string, event: LiveChannel, mayJoin: boolean): void;
-  /** Without it, no part waits. */
+  /** Paces the parts of a chat agent's model stream. Without it, they are passed on at once. */
   readonly paceParts?: PaceParts;
   modelCalled(call: ModelCall): void;
   readonly toolCalled?: ((run: ToolRun) => void) | undefined;
@@ -40,17 +40,19 @@ export interface TurnSurroundings {
   readonly openContext?: (sealed: string) => RuntimeContext;
   /** Absent outside of a worker's thread. */
   readonly deadlines?: DeadlineBoard;
-  /** For a test, whose steps have a runner each. */
+  /** Set by tests, because each of their steps has its own runner. */
   readonly overdueCalls?: TurnInTeam["overdueCalls"];
   /** Absent without a cluster. */
   readonly turnAtModel?: TurnAtModel;
-  /** Pauses before a service is asked again. Default: a timer. */
+  /** Waits through the backoff before a service is retried. Default: a timer. */
   readonly sleep?: Sleep;
-  /** False for a single step of a test, and for a replay. They end with the failure instead. */
+  /** False for `runStep` and `triad replay`, whose steps fail instead of waiting out an outage. */
   readonly waitsForServices?: boolean;
-  /** The open calls of an ended start reject. A test would fail for an unhandled rejection. */
+  /**
+   * Whether the open calls of an ended start reject. Tests would fail on the unhandled rejection.
+   */
   readonly releasesCalls?: boolean;
-  /** Makes the journal of a step. Tests set it, for their stand-ins. */
+  /** Creates the journal of a step. Tests set it, in order to mock calls. */
   readonly journalOf?: (ports: JournalPorts) => EffectJournal;
   /** For `triad replay`: what the past step has recorded of its typed input. */
   readonly findPastInput?: () => string | undefined;

@@ -1,13 +1,13 @@
 /**
  * Builds what an agent's model sees of the conversation, as a prompt or as messages with roles,
- * within the agent's token budget.
+ * within the agent's token budget. The code refers to these rules by their labels:
  *
- * - W1: For an agent that has set `textTokens`, text is chosen by facts and query. The text that
- *   was handed on is added if it would be missing.
- * - W2: What others said while the step waited is left out, so that a replay asks the model the
- *   same.
- * - W3: No line of a text can pass for a line of another speaker. Steps that began under an earlier
- *   release keep their prompts.
+ * - W1: For an agent that has set `textTokens`, messages are chosen by their facts and by the
+ *   query. The text that the previous agent handed on is added if it would be missing.
+ * - W2: What others said while the step waited is left out, so that a replay sends the model the
+ *   same request.
+ * - W3: No line within a message can pass for a line of another speaker. Steps that began under an
+ *   earlier release keep their old prompts.
  */
 
 import {
@@ -78,7 +78,10 @@ export function checkMessageFits(
   throw new TriadError("TRIAD_MESSAGE_TOO_LARGE", message, { tokens, room });
 }
 
-/** Hardly a message is shorter, with its speaker's name, and hardly a token has more bytes. */
+/**
+ * Bounds for estimates: a message with its speaker's name rarely has fewer tokens, and a token
+ * rarely has more bytes.
+ */
 const MESSAGE_TOKENS_MIN = 8;
 const TOKEN_BYTES_MAX = 8;
 
@@ -244,12 +247,12 @@ export class TurnView {
     });
   }
 
-  /** W3, for a text that follows its speaker's name. */
+  /** Keeps a text that follows its speaker's name from imitating another speaker (rule W3). */
   private afterName(text: string): string {
     return isPinned(this.ports.dispatch) ? afterName(text, (name) => this.isSpeaker(name)) : text;
   }
 
-  /** W3, for a text of the user that stands without a name. */
+  /** Keeps a user's text that is shown without a name from imitating another speaker (rule W3). */
   private ownWords(text: string): string {
     return isPinned(this.ports.dispatch) ? withoutName(text, (name) => this.isSpeaker(name)) : text;
   }
@@ -268,8 +271,8 @@ export class TurnView {
   }
 
   /**
-   * A step with results of an older feature level keeps its prompts, so that it finds the answers
-   * to them.
+   * False for a step with results of an older feature level. It keeps its old prompts, so that it
+   * finds their recorded responses.
    */
   private get isSteady(): boolean {
     const { effects = [] } = this.ports.dispatch;
@@ -338,8 +341,8 @@ export class TurnView {
   }
 
   /**
-   * Without the input of this task, which has its own slot, and without `ended` events, which hold
-   * no talk.
+   * The events to show. The task's own input has its own slot in the template, and `ended` events
+   * have no message, so both are left out.
    */
   private get talk(): readonly TranscriptEvent[] {
     const { dispatch, memory } = this.ports;

@@ -1,4 +1,4 @@
-/** Gives the workspace of a step what it needs of its thread. */
+/** Creates `turn.workspace`, and connects it to the file store and the caches of its thread. */
 import { type Dispatch, getDefaults, type TranscriptEvent } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/define.ts";
 import { sentIn } from "../../workspace/sent-files.ts";

@@ -83,7 +83,10 @@ import { TurnServers } from "./turn-servers.ts";
 import { getContextTokens, TurnView } from "./turn-view.ts";
 import { createStepWorkspace } from "./turn-workspace.ts";
 
-/** The code may have read these, so another value needs a replay. */
+/**
+ * The step's code may have read these fields. If one has changed, a step that was kept in memory
+ * can't resume, and is replayed.
+ */
 const UNCHANGED_IN_KEPT_STEP = [
   "attempt",
   "undoes",
@@ -151,7 +154,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return checkTypedText(this, [...teamGuardrails, ...guardrails], text);
   }
 
-  /** Decrypted at each use, so that a logged turn does not have it. */
+  /** Decrypted at each use, so that a turn that is logged does not contain the plain values. */
   get runtimeContext(): RuntimeContext {
     const { runtimeContext: sealed } = this.dispatch;
     return sealed === undefined ? {} : (this.surroundings.openContext ?? JSON.parse)(sealed);
@@ -228,7 +231,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return this.viewMade;
   }
 
-  /** Undefined if the step has not used a model yet. */
+  /** How long the step's clock was paused. 0 if the step has not used a model yet. */
   get pausedMs(): number {
     return this.modelsMade?.clock.pausedMs ?? 0;
   }
@@ -301,9 +304,12 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return this.serversMade;
   }
 
-  /** A waiting step holds no connection to an MCP server, and no thread of its own. */
+  /**
+   * Whether the step may wait in memory (steps/kept-steps.ts). A waiting step must not hold a
+   * connection to an MCP server, or a thread of its own.
+   */
   get canBeKept(): boolean {
-    // Its readers need all chunks of each start.
+    // The readers of a chat agent's answer need all chunks from each start.
     if (this.definition.isChat) return false;
     const { alone } = this.dispatch;
     const holdsNothing = !alone && (this.serversMade?.used.length ?? 0) === 0;
@@ -368,7 +374,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     if (history !== undefined) return history;
     this.traps.rendered(this.triple.prompt);
     this.traps.read("history");
-    // Other steps see the newest events, so each call notes how many there were.
+    // Unless the step's events are pinned, each start sees the newest ones. So each call records
+    // how many there were.
     const upTo = isPinned(this.dispatch)
       ? Number.POSITIVE_INFINITY
       : this.effects.note("turn.messages", () => this.dispatch.eventsTotal);
@@ -521,7 +528,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return this.writerMade;
   }
 
-  /** @param handsOff what the step has returned */
+  /** @param handsOff whether the step has returned a hand-off */
   warnOfTraps(handsOff: boolean): void {
     this.modelsMade?.warnOfSkippedCalls();
     const { warned } = this.surroundings;
@@ -574,7 +581,10 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return call;
   }
 
-  /** If the step has got the result of another wait since, the call may have lost a race. */
+  /**
+   * Warns of calls that the step has not awaited. If the step has got the result of another wait
+   * since a call began, that call may just have lost a race, so it causes no warning.
+   */
   warnOfUnawaitedCalls(): void {
     if (![...this.openCalls.values()].includes(this.effectsSoFar?.delivered.waits ?? 0)) return;
     this.log.warn(
@@ -584,7 +594,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   private callPorts(what: string): CallPorts {
     const { definition, dispatch } = this;
-    // A round records this with its model's answer.
+    // An agent with instructions records this setting with its model's response instead.
     const showsCalls = definition.show?.calls && definition.instructed !== "rounds";
     if (showsCalls && this.callCount === undefined && !holdsText(definition, dispatch))
       this.effects.note(SHOW_CALLS_NOTE, () => true);
