@@ -1,6 +1,7 @@
 /**
- * A step of an agent with instructions is one round. So time limits, attempts and the limit of
- * effects apply to one round. The agent goes on by handing off to itself.
+ * Runs one step of an agent with instructions. Such a step is one round: one model call and the
+ * tool calls that it asks for. So timeouts, attempts and the limit on effects apply to each round.
+ * The agent continues by handing off to itself.
  */
 
 import { encodeRound, kindOf, type MessagePart, markPrivateParts } from "@triad/protocol";
@@ -32,7 +33,8 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
   if (typeof verdict === "string") return createRefusalResult(verdict);
   if (verdict !== undefined) return commitNote({ type: "checked", text: verdict.text });
 
-  // A round that has asked its model must find its records again. After an undo, it asks anew.
+  // Don't restore the task's message if this round has already called its model, because the replay
+  // must find its records again. After an undo, the model is called anew.
   const hasAsked = dispatch.effects?.some(
     ({ outcome, ...effect }) =>
       kindOf(effect) === "model" && outcome.kind === "returned" && effect.again !== true,

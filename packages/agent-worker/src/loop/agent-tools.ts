@@ -35,14 +35,14 @@ type Team = ReadonlyMap<string, Pick<AgentDefinition, "description" | "input">>;
 
 const DESCRIPTIONS_MAX = 3;
 
-/** A skill has the descriptions of its first agents. */
+/** Describes an agent. For a skill, it joins the descriptions of the first agents that have it. */
 function describeAgent(team: Team, name: string, skills: NamedSkills | undefined): string {
   const agents = skills?.get(name) ?? [name];
   const descriptions = new Set(agents.flatMap((agent) => team.get(agent)?.description ?? []));
   return [...descriptions].slice(0, DESCRIPTIONS_MAX).join(" ");
 }
 
-/** They never run: `splitHandoffs` answers their calls. */
+/** Creates the `transfer_to_NAME` tools. They never run: `splitHandoffs` answers their calls. */
 export function createHandoffTools(context: TransferContext): ToolSet {
   const { agent, team } = context;
   const { handoffs: names = [], handoffSkills } = agent;
@@ -55,7 +55,10 @@ export function createHandoffTools(context: TransferContext): ToolSet {
   return Object.fromEntries(tools);
 }
 
-/** @param idOf the id of a call within its step, by the model's id for it */
+/**
+ * Creates the `ask_NAME` tools, with which the model calls other agents.
+ * @param getEffectId returns the id of a call within its step, given the model's id for it
+ */
 export function createAgentTools(
   agent: Pick<AgentDefinition, "calls" | "callSkills" | "defaults">,
   team: Team,

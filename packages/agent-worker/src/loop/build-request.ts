@@ -1,5 +1,6 @@
 /**
- * Builds what a round asks its model: the next move, or a summary if the history no longer fits.
+ * Builds the request that a round sends to its model. It normally asks for the next response. If
+ * the history no longer fits into the context, it asks for a summary of the history instead.
  */
 
 import { hash } from "node:crypto";
@@ -47,36 +48,36 @@ export interface RequestPlan {
   readonly isShared?: true;
   /** The model had to answer without tools. */
   readonly isLast?: true;
-  /** That is because its rounds have made no progress. */
+  /** The model had to answer because its rounds have made no progress. */
   readonly isStuck?: true;
-  /** That is because `stopWhen` was met. */
+  /** The model had to answer because `stopWhen` was met. */
   readonly isStopped?: true;
-  /** How the request differs from one that was refused. */
+  /** What this request leaves out, because the provider has rejected the whole one. */
   readonly less?: Omissions;
   /** The model's last answer could not be used. */
   readonly isAgain?: true;
-  /** The model has been asked to answer again often enough. */
+  /** The model has been asked to answer again often enough, so an unusable answer now fails. */
   readonly mustFit?: true;
 }
 
 export interface BuiltRequest {
   readonly request: ModelRequest;
   readonly plan: RequestPlan;
-  /** What is recorded to show the request. */
+  /** What is recorded so that people can see the request later. */
   readonly sent: SentRequest;
-  /** The place in the agent's list of the model that is to be asked first. */
+  /** The index, in the agent's list, of the model that is asked first. */
   readonly first: number;
   readonly picked: Changes["picked"];
-  /** The author has written its messages. */
+  /** The author's `prepareStep` has supplied the messages. */
   readonly isAuthors: boolean;
   readonly activeTools: Changes["activeTools"];
   /** See FittedHistory. */
   readonly keptFrom: number;
   /** The estimated size of the request. */
   tokens(): number;
-  /** The request as feature level 3 made it. Only its recordings need it. */
+  /** The request as feature level 3 built it. Only the recordings of that level need it. */
   released(): ModelRequest;
-  /** Its digest in 0.7.0, if a note has changed it since. */
+  /** The request's digest in release 0.7.0, if a note has changed it since (compat/cut-note.ts). */
   hashWithoutCutNote(): Promise<string | undefined>;
 }
 
@@ -90,7 +91,7 @@ export type BuildRequest = (
   omitted?: Omissions,
 ) => Promise<BuiltRequest>;
 
-/** The sizes that models of the conversation have been found to take. */
+/** The token limits of the conversation's models, as learned from rejected requests. */
 export function findLearnedLimits({ entries }: History): ReadonlyMap<string | undefined, number> {
   return new Map(
     [...findLeftOutParts(entries)].flatMap(({ model, part: { tokens } }) =>
@@ -152,23 +153,22 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
 
   let hookResult: Changes | undefined;
   const getChanges = async (messages: readonly object[]): Promise<Changes> => {
-    // The hook is asked again only if it returns messages, because each model and each try has
-    // others.
+    // `prepareStep` is called again only if it returns messages, because the messages differ for
+    // each model and each try.
     if (hookResult === undefined || hookResult.messages !== undefined)
       hookResult = await runPrepareStep(input, messages);
     return hookResult;
   };
 
-  /**
-   * Tools that `prepareStep` hides take no room. So it is asked before the history loses anything.
-   */
+  /** Tools that `prepareStep` hides need no tokens. So it is called before the history is cut. */
   const fitBesideTools = async (
     model: string,
     tokens: number,
     omitted: Omissions | undefined,
   ): Promise<FittedHistory & Pick<Changes, "activeTools">> => {
     const omittedCalls = await input.loadOmittedCalls(history, model, omitted?.events);
-    // A smaller request may lack the calls of `remember`, and so may the messages of a hook.
+    // User facts are omitted only if the model sees the `remember` calls that have set them. A
+    // smaller request may lack those calls, and so may the messages from `prepareStep`.
     const hasAllCalls = omitted === undefined && hookResult?.messages === undefined;
     const reader = { ...dispatch, omittedCalls, ...(hasAllCalls && userFacts && { userFacts }) };
     const fitBeside = (changes: Changes, omissions = omitted): FittedHistory =>
@@ -208,10 +208,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     const isSummary = summaryUpTo !== undefined;
     const changes: Changes = isSummary ? { activeTools } : await getChanges(messages);
     if (userFacts && changes.messages && !isHookKnown) return build(model, omitted);
-    // A summary must not go to another model, or with another key.
+    // A summary must use the same model and API key that `prepareStep` chooses for other requests.
     const { picked } =
       isSummary && getDefaults(agent).asksPickedModel ? await getChanges(fitWhole(model)) : changes;
-    // The limit for answers would cut a summary off.
+    // A summary ignores `outputTokensMax`, which would cut it off.
     const { outputTokensMax: _, ...unlimited } = agent.settings ?? {};
     const settings = isSummary ? unlimited : agent.settings;
     const { request, texts } = assembleRequest(input, tools, flags, {
@@ -272,7 +272,7 @@ function buildSystem(
   return agent.output === undefined ? text : `${text}\n\n${describeOutputSchema(agent.output)}`;
 }
 
-/** What is recorded to show a request. */
+/** The texts that are recorded so that people can see a request later. */
 interface RequestTexts {
   readonly system: string;
   /** The fields `settings` and `tools`, as JSON. */
@@ -343,7 +343,9 @@ function assembleRequest(
   };
 }
 
-/** The last instructions of each agent. Most agents have the same ones in every round. */
+/**
+ * Caches the token count of each agent's latest instructions, which rarely change between rounds.
+ */
 const systemSizes = new ExpiringMap<{ readonly system: string; readonly tokens: number }>(4_096);
 
 function countSystemTokens({ name }: AgentDefinition, system: string): number {

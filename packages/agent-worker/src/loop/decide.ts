@@ -10,7 +10,9 @@ import { parseOutput } from "../tools/typed-answer.ts";
 
 export type Decision =
   | { readonly kind: "tools" }
-  /** The model is asked again. `reply` tells it why. Without one, its provider has only paused. */
+  /**
+   * The model is asked again, and `reply` tells it why. No reply means that the provider paused.
+   */
   | { readonly kind: "again"; readonly reply?: string }
   | { readonly kind: "answer"; readonly output: unknown };
 
@@ -18,22 +20,22 @@ export interface Policy {
   readonly model: string | undefined;
   /** No round may follow, so calls of tools don't count. */
   readonly isLast?: boolean;
-  /** That is because the rounds have made no progress. */
+  /** This is the last round because the rounds have made no progress. */
   readonly isStuck?: boolean;
-  /** That is because `stopWhen` was met. */
+  /** This is the last round because `stopWhen` was met. */
   readonly isStopped?: boolean;
   /** The response before this one could not be used. */
   readonly isAgain?: boolean;
-  /** The model has been asked again often enough. */
+  /** The model has been asked again often enough, so an unusable answer now fails. */
   readonly mustFit?: boolean;
-  /** The model wrote one of Triad's notes. */
+  /** The model has imitated one of Triad's own notes in its text. */
   readonly isForged?: boolean;
   /** What to do with a response that has neither a text nor a file. */
   readonly onSilence: "fail" | "ask again" | "accept";
   readonly schema: AnswerSchema<unknown> | undefined;
   /** Returns the author's objection to an output. */
   check?(output: unknown): Promise<string | undefined>;
-  /** For errors, like the two limits. */
+  /** Used in error messages, like the two limits below. */
   readonly schemaName: string;
   readonly roundsMax: number | undefined;
   readonly outputTokensMax: number | undefined;
@@ -43,7 +45,10 @@ export interface Policy {
 export const MISFITS_MAX = 2;
 const QUOTE_LENGTH_MAX = 500;
 
-/** @throws TriadError TRIAD_MODEL_FAILED if the model has had its chances */
+/**
+ * @throws TriadError TRIAD_MODEL_FAILED if the response can't be used, and the model may not be
+ * asked again
+ */
 export async function decide(response: ModelResponse, policy: Policy): Promise<Decision> {
   const { text, toolCalls, finishReason } = response;
   const { isLast = false, schema } = policy;

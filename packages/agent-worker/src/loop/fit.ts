@@ -1,6 +1,7 @@
 /**
- * Selects what a request has of a history: all of it if it fits, else the part that the next
- * summary covers. Pure.
+ * Selects the part of a history that goes into a request. If the whole history fits into the token
+ * budget, that is all of it. Otherwise it is the oldest part, and the request asks the model to
+ * summarize it. Pure.
  */
 import {
   buildPrompt,
@@ -20,20 +21,23 @@ import { beginningWithin, countTokens, fits } from "../core/index.ts";
 import { countMessageTokens } from "../models/output-size.ts";
 import type { Entry, History } from "./history.ts";
 
-/** The largest shares of the room. The newest event and a summary always fit together. */
+/**
+ * The largest shares of the history's token budget for one event and for a summary. So the newest
+ * event and a summary always fit together.
+ */
 export const EVENT_SHARE = 0.7;
 const SUMMARY_SHARE = 0.25;
-/** The share of the room that a summary leaves as it is. */
+/** The share of the budget for the newest events, which a summary does not cover. */
 const KEPT_SHARE = 1 / 3;
 
-/** How a request differs from the whole one, after a refusal. */
+/** What a smaller request leaves out, after the provider has rejected the whole one. */
 export interface Omissions {
   readonly events: readonly LeftOut[];
   /** The last event whose thoughts are left out. */
   readonly thoughtsUpTo?: number;
   /** In place of `contextTokens`. */
   readonly tokens?: number;
-  /** `none`: whatever the size, the model is asked for its next move. */
+  /** With `none`, the request never asks for a summary, whatever its size. */
   readonly summary?: "short" | "none";
 }
 
@@ -72,7 +76,8 @@ export function fitHistory(
   const end = omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, room, openingTokens);
   if (end === undefined)
     return { messages: buildPrompt(opening, pieces, {}), selection, known, keptFrom: 0 };
-  // An answer that stays keeps its round, by which it is measured. See `measureEvents`.
+  // If an answer stays outside the summary, so does the hidden round before it, because the answer
+  // is measured by that round. See `measureEvents`.
   const isHiddenRound = (seq: number): boolean =>
     history.entries.some(
       (entry) => entry.seq === seq && entry.type === "round" && entry.by === reader.agent,
@@ -80,7 +85,7 @@ export function fitHistory(
     history.entries.some((entry) => entry.seq === seq + 1 && entry.type === "step") &&
     !pieces.some((piece) => piece.seq === seq);
   const summaryUpTo = isHiddenRound(end - 1) ? end - 1 : end;
-  // The summary of several users is for all of them, so it is made without anybody's private parts.
+  // A summary of several users' messages is shown to all of them, so it omits all private parts.
   const user = isShared(history.entries) ? undefined : selection.user;
   const summarySelection: Selection = {
     ...selection,
@@ -191,7 +196,10 @@ function findFittingLength(text: string, tokensMax: number): number {
     : beginningWithin(text, tokensMax, describeCut).lastIndexOf("… [");
 }
 
-/** The texts of an event share its room. A short one takes nothing from the others. */
+/**
+ * Returns the length to which the long texts of an event are cut. The texts share the event's
+ * budget, and what a short one does not need goes to the others.
+ */
 function findLengthPerText({ messages }: Entry, tokensMax: number): number {
   const texts = [
     ...[...findParts(messages, "text"), ...findParts(messages, "note")].map(({ text }) => text),
@@ -233,8 +241,9 @@ export function countOverflow(pieces: readonly Sized[], tokensMax: number): numb
 }
 
 /**
- * The first event that the next summary does not cover, or undefined if none is needed. An agent
- * with a small window needs several summaries for what a larger one has left.
+ * Returns the first event that the next summary does not cover, or undefined if no summary is
+ * needed. An agent with a small context window needs several summaries for a history that an agent
+ * with a larger one has left.
  */
 export function findSummaryEnd(
   pieces: readonly Sized[],
@@ -248,8 +257,9 @@ export function findSummaryEnd(
 }
 
 /**
- * A model gets its own answer as a round, and that of its spare as the step's text. Both count as
- * the round, so that a summary comes at the same place whichever of them has answered.
+ * Returns the tokens of each event. A model gets its own earlier answer as a round, but the answer
+ * of a fallback model as the step's text. Both are measured as the round, so that a summary comes
+ * at the same point whichever model has answered.
  */
 function measureEvents(
   entries: readonly Entry[],

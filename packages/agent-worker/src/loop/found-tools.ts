@@ -1,4 +1,6 @@
-/** The deferred tools that searches have found in a conversation. Pure. */
+/**
+ * Lists the deferred tools (`deferLoading`) that tool searches have found in a conversation. Pure.
+ */
 import { findParts } from "@triad/protocol";
 import { isToolSearch, readFoundTools } from "../tools/tool-search.ts";
 import type { History } from "./history.ts";

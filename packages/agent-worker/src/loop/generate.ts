@@ -1,10 +1,10 @@
 /**
  * Runs `turn.generate`: asks the model, calls the tools that it asks for, and repeats. Each model
- * call and each tool call is an effect of its own, so a recorded answer is never paid again and a
- * recorded tool call never repeated.
+ * call and each tool call is an effect of its own, so a recorded answer is never paid for again and
+ * a recorded tool call is never repeated.
  *
  * - It calls the model, decides and runs tools with the same functions as round.ts. Its requests
- *   keep their released form, because recorded calls are found by them.
+ *   keep the form that they had in earlier releases, because recorded calls are identified by them.
  * - What a round asks the model depends only on recorded values, so it is the same in every start.
  */
 import { decodeModelResponse, getCutShort, type ModelResponse, TriadError } from "@triad/protocol";
@@ -130,7 +130,7 @@ function findLastText(rounds: readonly { readonly text: string }[], roundsMax: n
   throw new TriadError("TRIAD_MODEL_FAILED", message, { retryable: false, roundsMax });
 }
 
-/** What the author's `check` says against the answer. */
+/** Runs the author's `check`, and returns its objection to the answer, if it has one. */
 async function runCheck(
   generated: Generated,
   { check }: GenerateOptions,
@@ -156,7 +156,8 @@ async function requestResponse(
   const isAnsweredBy = async ({ setup }: { readonly setup?: string }): Promise<boolean> =>
     setup === (await hashTools());
   let skipped = 0;
-  // A stream that breaks after its first text ends the attempt.
+  // A stream that breaks after its first text ends the attempt. So each further attempt begins with
+  // the next model of the list.
   const onRepeat = (): void => {
     if (stream) skipped = ports.attempt - 1;
   };
@@ -165,7 +166,8 @@ async function requestResponse(
     async (idempotencyKey) => {
       isCalled = true;
       const setup = await hashTools();
-      // With another policy, the journal decides about a call that may have happened.
+      // With another `onDoubt`, the journal decides whether to repeat a call with an unknown
+      // outcome.
       const mayRepeat = (error: unknown): boolean =>
         call.onDoubt === "sameKey" || !mayHaveHappened(error);
       const buildOrder = ({ keySuffix }: ModelTry, model: Model): ModelOrder => ({

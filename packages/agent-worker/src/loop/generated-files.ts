@@ -1,6 +1,7 @@
 /**
- * A file that a model makes is stored like any other. Its message keeps the reference, and its
- * model gets the bytes back.
+ * Stores the files that a model generates, such as pictures, in the file store. The message in the
+ * transcript keeps only a reference, and the bytes are loaded again when the message is sent to a
+ * model.
  */
 import {
   type FileView,
@@ -18,7 +19,7 @@ import type { ModelPorts } from "../models/model-ports.ts";
 
 const isBase64 = (text: string): boolean => Buffer.from(text, "base64").toString("base64") === text;
 
-/** Replaces the texts and the references in a value, for which `change` has something. */
+/** Replaces each string and file reference in a value for which `change` returns something. */
 async function replaceLeaves(
   value: Json,
   change: (leaf: string | FileView) => Promise<Json | undefined>,
@@ -93,7 +94,8 @@ export async function storeGeneratedFiles(
 const hasReference = (part: object): boolean => "file" in part || "files" in part;
 
 /**
- * Returns the same messages where they refer to no file of a model.
+ * Replaces the references to generated files with their bytes. Other messages stay the same
+ * objects.
  * @throws TriadError if a file can't be read now
  */
 export async function loadGeneratedFiles(

@@ -1,9 +1,9 @@
 /**
- * Loads a conversation's history: its latest summary, and the events that this does not cover. Each
- * event is read, parsed and counted once in a thread.
+ * Loads a conversation's history: its latest summary, and the events that the summary does not
+ * cover. Each event is read, parsed and counted once in a thread.
  *
- * - H1: It is read backwards from the dispatch's root, so the hash chain confirms every event, also
- *   a cached one.
+ * - H1: The history is read backwards from the dispatch's root, so the hash chain confirms every
+ *   event, also a cached one.
  * - H2: A thread that ran the round before needs no request.
  */
 
@@ -32,7 +32,7 @@ export interface Entry
     Pick<TranscriptEvent, "id" | "prev" | "text" | "files"> {
   readonly tokens: number;
   readonly bytes: number;
-  /** Set for a marker (hidden-events.ts). */
+  /** Set for a marker: an event that hides these other events (the protocol's hidden-events.ts). */
   readonly hides?: readonly EventRange[] | undefined;
   /** The event is hidden, so its content was not read. */
   readonly isUnread?: true;
@@ -44,7 +44,10 @@ export interface History {
   readonly entries: readonly Entry[];
   /** There are earlier events that no summary covers. */
   readonly isCut: boolean;
-  /** Set if a route has removed events: the first one that is neither summarized nor cut. */
+  /**
+   * Set if the application's route has hidden events: the first event that is neither summarized
+   * nor cut.
+   */
   readonly hiddenFrom?: number;
 }
 
@@ -88,7 +91,7 @@ export class Histories {
     tokensMax: number,
   ): Promise<History> {
     const cached = this.cache.get(conversation) ?? [];
-    // The worker must not count this room as free while the pages are on their way.
+    // Reserve room in the cache, so that the worker does not count it as free during the load.
     if (cached.length === 0) this.cache.set(conversation, cached, limits.NEW_STEP_BYTES);
     const entries: Entry[] = [];
     let page = events;
@@ -106,7 +109,8 @@ export class Histories {
       }
       return findBySeq(page, seq) as TranscriptEvent;
     };
-    // No summary covers the results of an ensemble's members, so they alone may exceed the limit.
+    // An ensemble's member reads back to its task's message even beyond the limit, because no
+    // summary covers the members' results.
     for (; seq >= getFirst() && (tokens <= tokensMax || (ensemble && !hasOwnMessage)); seq--) {
       let entry = findBySeq(cached, seq);
       if (entry?.id !== id) entry = createUnreadEntry(await readEvent());
@@ -120,7 +124,8 @@ export class Histories {
       entries.push(entry);
       summary ??= findNewestSummary([entry]);
       if (entry.type === "opened" && entry.task === task) hasOwnMessage = true;
-      // A model gets only the beginning of a huge message, so that must not hide all before it.
+      // A model gets only the beginning of a huge message. So its size is capped here, or it would
+      // use up the limit and hide all earlier events.
       const isHuge = entry.type === "opened" && entry.text.length > limits.INLINE_BODY_BYTES_MAX;
       tokens += isHuge ? Math.min(entry.tokens, tokensMax / 2) : entry.tokens;
     }

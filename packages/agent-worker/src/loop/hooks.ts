@@ -22,7 +22,7 @@ import { findOwnRounds, type OwnRounds, toLoopStep, toLoopSteps } from "./own-ro
 import type { RequestInput } from "./round-context.ts";
 
 export interface Changes extends Pick<StepChanges, "toolChoice" | "activeTools" | "instructions"> {
-  /** Its place in the agent's list. */
+  /** The index of the chosen model in the agent's list. */
   readonly model?: number;
   /** A `ModelPick` that is not checked yet. It is asked in place of the agent's list. */
   readonly picked?: object;
@@ -165,9 +165,10 @@ export const hasHooks = ({ prepareStep, stopWhen }: LoopHooks): boolean =>
   prepareStep !== undefined || stopWhen !== undefined;
 
 /**
- * Returns the result of the call that has met a condition, or undefined if none is met. A condition
- * that also holds without the round's calls, such as a number of steps, is met "without a call". A
- * call that has failed meets nothing: its error is no answer.
+ * Evaluates `stopWhen`. Returns the result of the tool call that has met a condition, or undefined
+ * if no condition is met. A condition that also holds without the round's calls, such as a number
+ * of steps, is met "without a call". A failed call meets no condition, because its error can't
+ * serve as the answer.
  */
 export async function runStopWhen(
   stopWhen: NonNullable<LoopHooks["stopWhen"]>,
@@ -194,7 +195,7 @@ export async function runStopWhen(
     if (await holdsWith([])) continue;
     for (const result of succeeded) {
       const others = succeeded.filter((other) => other !== result);
-      // The call is enough, or the others are not.
+      // The call is a cause if it meets the condition alone, or if the other calls don't.
       if ((await holdsWith([result])) || !(await holdsWith(others))) causes.add(result);
     }
   }

@@ -1,10 +1,13 @@
-/** A coordinator imports the calls of an old chat without the tools, so it skips `toModelOutput`. */
+/**
+ * Warns that a model reads imported tool results in full. The coordinator that imports an existing
+ * chat does not have the tools, so it can't apply their `toModelOutput`.
+ */
 import { CLUSTER_VOICE, findParts } from "@triad/protocol";
 import type { Turn } from "../authoring/turn.ts";
 import type { History } from "./history.ts";
 import type { ToolSet } from "./round-context.ts";
 
-/** Only the task that has brought the calls warns. */
+/** Only the task that has imported the calls warns. */
 export function warnOfImportedResults(turn: Turn, { entries }: History, tools: ToolSet): void {
   const imported = entries.filter(({ task, by }) => task === turn.task && by === CLUSTER_VOICE);
   const results = imported.flatMap(({ messages }) =>

@@ -1,5 +1,6 @@
 /**
- * Runs an agent's own guardrails when it gets a task whose message was checked for another agent.
+ * Runs an agent's own input guardrails when it gets a task whose message was checked only for
+ * another agent, as after a hand-off.
  */
 import { type Dispatch, findParts } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
@@ -41,6 +42,6 @@ export async function runInputGuardrails(
   const verdict = await runGuardrails(guardrails, turn.input, (check, input) =>
     check(turn.forGuardrails({ input, files: turn.files })),
   );
-  // A member can't store the new text.
+  // A member of an ensemble can't store a rewritten message.
   return dispatch.ensemble ? forbidRewrite(verdict, "a member of an ensemble") : verdict;
 }

@@ -1,4 +1,7 @@
-/** The `prompt` of a request that has messages. Simulated models and tests read it. */
+/**
+ * Finds the text of the user's last message. It serves as the `prompt` of a request that has
+ * messages, which simulated models and tests read.
+ */
 import type { Json } from "@triad/protocol";
 import type { GenerateOptions } from "../authoring/turn.ts";
 

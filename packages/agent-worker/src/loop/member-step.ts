@@ -1,6 +1,7 @@
 /**
- * The members of an ensemble share one step, and must not see each other's rounds. So each makes
- * all its rounds in that step, keeps their messages in memory, and commits only its answer.
+ * Runs an agent with instructions as a member of an ensemble. The members share one step, and must
+ * not see each other's rounds. So each member makes all its rounds in that step, keeps their
+ * messages in memory, and commits only its answer.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -51,7 +52,8 @@ export async function runMemberStep(
   if (isReleasedMemberStep(ports.journal.unreached))
     return runReleasedMemberStep(turn, agent, context.team, tools);
 
-  // A summary of the conversation could not be committed, so each message would pay for a new one.
+  // Drop old events instead of summarizing them. A member can't commit a summary, so each message
+  // would pay for a new one.
   let history = keepNewestEntries(
     await context.loadHistory(),
     dispatch.task,
@@ -95,7 +97,10 @@ function toMember(agent: AgentDefinition, log: Turn["log"]): AgentDefinition {
   return withoutHooks;
 }
 
-/** The summary stays in any case. So do the task's message, and the answers that it must join. */
+/**
+ * Drops the oldest entries, but never the summary, the task's message, or the answers that the task
+ * has to judge or merge.
+ */
 function keepNewestEntries(history: History, ownTask: string, tokensMax: number): History {
   const dropped = countOverflow(
     history.entries.map(({ seq, tokens }) => ({

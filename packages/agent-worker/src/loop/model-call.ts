@@ -1,7 +1,7 @@
 /**
- * Asks the model of a round, as a recorded call. The call is known by its place, and its request is
- * prepared inside the effect. So a replay reads no history, and neither newer events nor edited
- * instructions can change a call that a person has approved.
+ * Calls the model of a round, as a recorded call. The journal identifies the call by its position,
+ * and the request is built inside the effect. So a replay reads no history, and neither newer
+ * events nor edited instructions can change a tool call that a person has approved.
  */
 
 import {
@@ -31,11 +31,14 @@ import { SmallerRequests } from "./smaller-requests.ts";
 /** What is recorded beside the response. The names of the fields are stored. */
 export interface CallRecord extends RequestPlan, ReadableFileList {
   readonly model: string;
-  /** The same in every replay, and another one if the model is asked anew. */
+  /**
+   * The prefix of the ids of the response's tool calls. It is the same in every replay, and changes
+   * if the model is asked anew.
+   */
   readonly callsId: string;
-  /** The model wrote one of Triad's notes. The answer ends before it. */
+  /** The model has imitated one of Triad's own notes. The recorded text ends before that note. */
   readonly isForged?: true;
-  /** Why the request has `less`. */
+  /** The provider's error message, if the request leaves something out (`less`). */
   readonly why?: string;
   /** The `activeTools` of a request whose response searches for tools. */
   readonly searchable?: readonly string[];
@@ -49,7 +52,7 @@ export interface ModelCallResult {
 interface RoundCall extends Pick<RoundContext, "dispatch" | "agent" | "loadHistory"> {
   readonly turn: Pick<Turn, "file" | "log">;
   readonly tools: ToolSet;
-  /** Without those for other agents. */
+  /** The agent's tools, without those that hand off to other agents or call them. */
   readonly ownTools: ToolSet;
   readonly memberRound: number | undefined;
   /** Called at most once, and not at all if the response is recorded. */
@@ -77,7 +80,8 @@ export async function callRoundModel(
     onDoubt: "sameKey",
     providerTools: listProviderTools(tools),
     request: () => sent,
-    // A stream that breaks after its first text ends the attempt.
+    // A stream that breaks after its first text ends the attempt. So each further attempt begins
+    // with the next model of the list.
     onRepeat() {
       if (isStreamed(agent, generation)) skipped = dispatch.attempt - 1;
     },
@@ -113,7 +117,7 @@ export async function callRoundModel(
       return {
         ...order,
         finish(response) {
-          // The request whose answer counts need not be the last one.
+          // The accepted response may belong to an earlier request than the last one that was sent.
           sent = built.sent;
           return order.finish(response);
         },
@@ -152,7 +156,7 @@ async function chooseModels(
   return picked === undefined ? rotateModels(models, first) : listModels(picked);
 }
 
-/** A typed answer is no text for people. */
+/** Whether the answer is streamed. A typed answer is not, because it is no text for people. */
 export function isStreamed({ output }: AgentDefinition, { holdsText }: GenerationPorts): boolean {
   return output === undefined && !holdsText;
 }
@@ -171,14 +175,15 @@ async function createOrder(
   const isSummary = plan.summaryUpTo !== undefined;
   // The record says what was shown, so that a later version of the agent changes no earlier answer.
   const show = isSummary || generation.holdsText ? undefined : agent.show;
-  // Another request must not have the key of the refused one.
+  // A smaller request must not reuse the idempotency key of the rejected one.
   const idempotencyKey = plan.less === undefined ? key : `${key}-${plan.request.slice(0, 8)}`;
   const calls = dispatch.hasRoute && new RouteCalls(await loadHistory(), key);
   const rename = (response: ModelResponse): ModelResponse =>
     calls?.renameCalls(response) ?? response;
   const showPart = (part: object): void => generation.emit(`${JSON.stringify(part)}\n`, "parts");
   const showProviderCall = watchProviderCalls(showPart);
-  // The answer to a smaller request may be discarded, and a last round's calls are never made.
+  // Tool inputs are streamed only if the calls will be made. The response to a smaller request may
+  // be discarded, and the calls of a last round never run.
   const streamsInput = plan.less === undefined && request.toolsOver !== true;
   return {
     request: {
@@ -217,7 +222,7 @@ async function createOrder(
   };
 }
 
-/** A summary replaces its events for good, so half of one must not count. */
+/** A summary replaces its events permanently, so an incomplete one is an error. */
 function checkSummary(response: ModelResponse): void {
   const { text, toolCalls } = response;
   const cutShort = getCutShort(response);
@@ -229,7 +234,7 @@ function checkSummary(response: ModelResponse): void {
   });
 }
 
-/** Some providers report a prompt that their filter refuses as an empty answer. */
+/** If their content filter rejects a prompt, some providers just return an empty response. */
 function checkAnswer(response: ModelResponse, model: string | undefined): void {
   if (response.finishReason === "content-filter" && isEmpty(response))
     throw createFilterError(model);

@@ -1,6 +1,7 @@
 /**
- * Asks the cluster for the calls that a request's history leaves out. A summary may forget a
- * payment, and a smaller request may drop it. The model would then pay again.
+ * Asks the cluster for the tool calls in the parts of a history that a request leaves out, so that
+ * the model can still be told of them. For example, a summary may forget a payment, or a smaller
+ * request may drop it, and the model would then pay again.
  */
 import type { Dispatch, LeftOut } from "@triad/protocol";
 import {
@@ -40,8 +41,8 @@ export function createOmittedCallsLoader(
       ...(hiddenFrom !== undefined && { hiddenFrom }),
     };
 
-    // The conversation gets an event whenever an earlier call changes its state. So one reply
-    // serves a task's rounds until something else happens.
+    // The conversation gets an event whenever an earlier call changes its state. So the reply can
+    // be cached across a task's rounds, until any other event arrives.
     const news = history.entries.findLast((entry) => entry.task !== task || entry.type !== "round");
     const key = JSON.stringify([task, news?.id, omittedCalls]);
     const known = replies.get(reader) ?? new ExpiringMap<OmittedCalls>(REPLIES_KEPT);

@@ -1,6 +1,6 @@
 /**
- * The rounds of an agent since it got the running task, and the steps that the author's hooks see
- * of them.
+ * Finds the rounds that an agent has made since it got the running task, and converts them to the
+ * `steps` that the author's hooks see.
  */
 import { type ConversationMessage, type Dispatch, findParts, joinTextParts } from "@triad/protocol";
 import type { LoopStep } from "../authoring/loop-controls.ts";
@@ -33,7 +33,7 @@ export function findOwnRounds(
 }
 
 /**
- * Copies, because a thread keeps the history.
+ * Returns copies of the values, because the thread caches the history.
  * @param liveResults by the id of a call: its tool's result, in place of the stored one
  */
 export function toLoopStep(

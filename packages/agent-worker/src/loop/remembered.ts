@@ -1,7 +1,8 @@
 /**
- * What is remembered about a user stands at the top of a request. A new fact there would make the
- * provider's cache miss the whole history. So a fact stays out while the model can read the call of
- * `remember` that has set it.
+ * Keeps the provider's prompt cache valid when the tool `remember` stores a fact about the user.
+ * Such facts stand at the top of a request, so a new one there would make the cache miss the whole
+ * history. So a fact is left out for as long as the model can read the `remember` call that has set
+ * it.
  */
 import { type Dispatch, findParts, limits } from "@triad/protocol";
 import type { History } from "./history.ts";

@@ -1,6 +1,6 @@
 /**
- * Finds rounds that make no progress: those that were cut off, and those whose calls and results
- * equal an earlier round's of the task.
+ * Detects a model that is stuck in a loop. A round makes no progress if it was cut off at the
+ * output limit, or if its calls and results equal those of an earlier round of the task.
  */
 import { hash } from "node:crypto";
 import { type ConversationMessage, findParts, getSummary, type MessagePart } from "@triad/protocol";
@@ -10,7 +10,7 @@ type ToolOutput = Extract<MessagePart, { type: "tool-result" }>["output"];
 type Repeated = Extract<MessagePart, { type: "repeated" }>;
 
 const NOTE_AFTER = 3;
-/** Such a round never helps, so it needs no option. */
+/** The limit for rounds that are cut off. They never help, so there is no option for it. */
 const CUTS_MAX = 5;
 
 type Round = readonly ConversationMessage[];
@@ -63,7 +63,8 @@ export const isStuck = (
   last.count >= Math.min(repeatsMax, last.isCut === true ? CUTS_MAX : repeatsMax);
 
 /**
- * A provider's tool, such as its code execution, makes the calls. A note would end that tool's run.
+ * Whether a provider's tool, such as code execution, is making the calls. A note to the model would
+ * end that tool's run.
  */
 function isInProvidersTool(messages: readonly ConversationMessage[]): boolean {
   const ended = new Set(findParts(messages, "tool-result").map(({ toolCallId }) => toolCallId));

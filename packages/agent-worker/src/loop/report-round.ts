@@ -1,4 +1,4 @@
-/** Tells an agent's `onStepEnd` and `onEnd` of a round. */
+/** Calls an agent's `onStepEnd` and `onEnd` hooks after a round. */
 import type { ConversationMessage, ModelResponse } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { findOwnRounds, toLoopStep, toLoopSteps } from "./own-rounds.ts";

@@ -17,7 +17,9 @@ export interface UsedServer extends ServerNews {
 
 export type ToolSet = Readonly<Record<string, Tool>>;
 
-/** Only the functions that run a whole round get this. Each part of it gets what it needs. */
+/**
+ * Only the functions that run a whole round get this context. The others get just what they need.
+ */
 export interface RoundContext {
   readonly turn: Turn;
   readonly dispatch: Dispatch;

@@ -29,12 +29,17 @@ type ResultPart = Extract<MessagePart, { type: "tool-result" }>;
 
 /** The share of the context that the results of one round may fill. */
 const RESULTS_SHARE = 1 / 3;
-/** Of a longer result, the hooks of later rounds get what the model got. */
+/** If a result is longer, the hooks of later rounds get only the version that the model got. */
 const HOOK_RESULT_LENGTH_MAX = 32_768;
-/** Beyond a summary. Otherwise a long conversation would end up with all tools. */
+/**
+ * How many found tools a summary keeps. Otherwise a long conversation would end up with all tools.
+ */
 const FOUND_TOOLS_KEPT = 50;
 
-/** What Triad itself says. @param model the one that it concerns */
+/**
+ * Creates a message from Triad itself.
+ * @param model the model that the message concerns
+ */
 export function createTriadMessage(
   by: string,
   part: MessagePart,
@@ -44,8 +49,8 @@ export function createTriadMessage(
 }
 
 /**
- * None if the answer is only a text of the agent's only model. The step's output has all of it
- * then.
+ * Returns no messages if the answer is plain text and the agent has only one model, because the
+ * step's output then has everything.
  */
 export function createAnswerMessages(
   agent: AgentDefinition,
@@ -127,7 +132,8 @@ export function createSummaryMessages(
   });
   const isPrivate =
     user !== undefined && record.isShared !== true && hasPrivateCalls(history.entries);
-  // These would go with the events that the summary covers.
+  // Carry the learned token limits over. They would be lost with the events that the summary
+  // covers.
   const learnedLimits = [...findLearnedLimits(history)].map(([model, tokens]) =>
     createTriadMessage(agent, { type: "left-out", events: [], tokens }, model),
   );
@@ -157,7 +163,7 @@ export function restoreOwnMessage(
   return [memoryOf === undefined ? message : { ...message, memoryOf }];
 }
 
-/** What the request has omitted because the whole one was refused. */
+/** Describes what the request has left out because the provider rejected the whole one. */
 export function createLeftOutPart({
   less: omitted,
   why = "",
@@ -173,8 +179,8 @@ function createLeftOutMessages(by: string, record: CallRecord): ConversationMess
 }
 
 /**
- * @param answeredCalls the ids of the calls that have a result. Others are left out (R1 of
- *   round.ts)
+ * @param answeredCalls the ids of the calls that have a result. Other calls are left out, because a
+ * round's messages never have a call without its result
  */
 function createResponseMessages(
   by: string,
@@ -201,8 +207,8 @@ function toResultPart({ call, toolCallId, value, modelOutput }: ToolResult): Res
 }
 
 /**
- * The results share the budget. A short one takes nothing from the others, and a single one may
- * have all of it.
+ * The results share the budget. What a short one does not need goes to the others, and a single
+ * result may have all of it.
  */
 function truncateResultParts(parts: readonly ResultPart[], tokensMax: number): ResultPart[] {
   const contents = parts.map(({ output }) => readOutputContent(output));
@@ -217,7 +223,7 @@ function truncateResultParts(parts: readonly ResultPart[], tokensMax: number): R
   });
 }
 
-/** @param altered the results of which the model got something else */
+/** @param altered the results that the model got in another form, such as converted or truncated */
 function addHookData(
   messages: readonly ConversationMessage[],
   { finishReason, usage }: ModelResponse,

@@ -11,8 +11,8 @@
  * `dispatch` is what the coordinator has sent with the step. `generation` makes and records calls.
  *
  * - R1: A round's messages never have a call without its result.
- * - R2: A tool's call is known by the response that asked for it. After an undo, the model is asked
- *   anew, and its calls are new ones.
+ * - R2: A tool's call is identified by the response that asked for it. After an undo, the model is
+ *   asked anew, and its calls are new ones.
  */
 import {
   type ConversationMessage,
@@ -197,18 +197,20 @@ async function finishWithTools(
     agent.stopWhen &&
     (await runStopWhen(agent.stopWhen, findOwnRounds(history, dispatch), messages, toolResults));
   if (stop === undefined) return { messages, next: { kind: "round" } };
-  // A condition such as a number of rounds has no result to end with, so the model must answer.
+  // A condition such as a number of rounds has no tool result that could be the output, so the
+  // model must answer in one more round.
   if (stop === "without a call")
     return { messages: requireAnswer(messages), next: { kind: "round" } };
 
   const output = await parseStopResult(agent, stop.value);
-  // Clients that have streamed a text would not show the output after it.
+  // Stream the output too. A client that has already streamed some text would not show it
+  // otherwise.
   if (isStreamed(agent, generation) && response.text !== "" && !dispatch.hasRoute)
     generation.emit(`\n\n${textOf(output as Json)}`);
   return { messages, next: { kind: "finish", output } };
 }
 
-/** R2 */
+/** Identifies a tool call by its response and its index in it (rule R2 in this file's header). */
 function getEffectId({ response, record }: ModelCallResult, toolCallId: string): string {
   return `${record.callsId} ${response.toolCalls.findIndex(({ id }) => id === toolCallId)}`;
 }

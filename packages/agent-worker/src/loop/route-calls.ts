@@ -1,4 +1,7 @@
-/** Gives each call of a route's task one id, and streams its input to the page under that id. */
+/**
+ * Gives each tool call a unique id, and streams the call's input to the browser under that id. This
+ * is for tasks that an application's route has started with `client.streamChat`.
+ */
 import { hash } from "node:crypto";
 import type { LanguageModelV4StreamPart } from "@ai-sdk/provider";
 import { findParts, type ModelResponse } from "@triad/protocol";
@@ -6,7 +9,10 @@ import { createCallId, type InputPiece, isUniqueCallId } from "@triad/protocol/i
 import type { History } from "./history.ts";
 import type { ToolSet } from "./round-context.ts";
 
-/** Pieces grow with their input, so that a long one has hundreds of them, and not thousands. */
+/**
+ * A piece is sent once it has this share of the input so far. So a long input has hundreds of
+ * pieces, and not thousands.
+ */
 const PIECE_SHARE = 1 / 200;
 
 export class RouteCalls {
@@ -36,11 +42,12 @@ export class RouteCalls {
     };
   }
 
-  /** Returns the piece that the page is to get now, if any. */
+  /** Returns the piece of a call's input that the browser should get now, if there is one. */
   takePiece(part: LanguageModelV4StreamPart, tools: ToolSet): InputPiece | undefined {
     if (part.type === "tool-input-start") {
       const { id, toolName: tool, providerExecuted } = part;
-      // The id of a call that has none, or that of another call, is known only at the end.
+      // If a call's id is missing or belongs to another call, its final id is known only at the
+      // end, so its input is not streamed.
       if (this.pending.delete(id) || id === "" || providerExecuted || !mayStream(tool, tools))
         return undefined;
       const dynamic = tools[tool]?.type === "dynamic";
@@ -74,12 +81,13 @@ export class RouteCalls {
 }
 
 /**
- * A call that the user answers needs a step of its own if another one waits for the staff. That is
- * known only later (step-layout.ts).
+ * Whether a tool's input may be streamed. If another call waits for a reviewer, a call that the
+ * user answers needs its own step in the chat UI, and that is known only later (the coordinator's
+ * step-layout.ts).
  */
 function mayStream(name: string, tools: ToolSet): boolean {
   const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
-  // Without a record, no end of the call would reach the page.
+  // A tool with `effect: false` has no record, so the browser would never see its call end.
   if (tool === undefined || tool.effect === false) return false;
   const asksUser = Boolean(tool.needsApproval) || tool.execute === undefined;
   return !asksUser || Object.values(tools).every(({ answeredBy }) => answeredBy !== "staff");

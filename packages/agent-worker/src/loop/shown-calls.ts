@@ -1,4 +1,4 @@
-/** What a chat page needs to show the calls of a round as the AI SDK does. */
+/** Provides what the chat UI needs to show the tool calls of a round as the AI SDK does. */
 import type { LanguageModelV4StreamPart, LanguageModelV4ToolCall } from "@ai-sdk/provider";
 import {
   createToolOutput,
@@ -10,7 +10,7 @@ import {
 import type { AnyLivePart } from "@triad/protocol/internal";
 import type { ToolSet } from "./round-context.ts";
 
-/** For the record of a response. */
+/** Lists the calls of dynamic tools, for the record of a response. */
 export function noteDynamicCalls(
   calls: readonly ToolCall[],
   tools: ToolSet,
@@ -20,8 +20,9 @@ export function noteDynamicCalls(
 }
 
 /**
- * A provider's call comes before the text that uses it, so a page can't wait for the record. It is
- * shown together with its result: a stream that breaks then leaves no call open.
+ * Streams the calls of tools that the provider runs. Such a call comes before the text that uses
+ * it, so the browser can't wait for the record. The call is shown together with its result, so that
+ * a broken stream leaves no call open.
  */
 export function watchProviderCalls(
   show: (part: AnyLivePart) => void,

@@ -1,7 +1,7 @@
 /**
- * Builds the requests of a round with less of its history, for a model that has refused the whole
- * one. The policy for failures decides which is sent. The one whose answer counts is remembered
- * with its round, because the request of every later message would be refused too.
+ * Builds versions of a round's request with less history, for a model that has rejected the whole
+ * request. core/failures/policy.ts decides which one is sent. What the accepted version has left
+ * out is stored with the round, because the request for every later message would be rejected too.
  */
 import type { LeftOut, Selection } from "@triad/protocol";
 import { hasThoughts } from "@triad/protocol/internal";
@@ -10,9 +10,13 @@ import type { BuildRequest, BuiltRequest } from "./build-request.ts";
 import type { Omissions } from "./fit.ts";
 import type { History } from "./history.ts";
 
-/** Tokens are only estimated, and the answer needs room too. */
+/**
+ * The share of a model's limit to aim for. Tokens are only estimated, and the response needs room.
+ */
 const SAFE_SHARE = 0.75;
-/** A wrong guess must not make every later round need a summary. */
+/**
+ * The lowest limit that is guessed, so that a wrong guess does not make each round need a summary.
+ */
 const GUESSED_TOKENS_MIN = 2_048;
 
 type ModelName = string | undefined;
@@ -113,8 +117,8 @@ function countCuts({ sent }: BuiltRequest): number {
 }
 
 /**
- * Thoughts are the smallest loss, first those of earlier tasks. A provider may bind them to an
- * account, and refuse them in any words.
+ * Leaving out the model's reasoning is the smallest loss, first that of earlier tasks. A provider
+ * may bind reasoning to an account, and reject it with any error message.
  */
 function omitThoughts(
   { entries }: History,
@@ -149,7 +153,7 @@ function listOmissions(history: History, refused: BuiltRequest): readonly Omissi
     : withoutSuspects;
 }
 
-/** The smallest loss comes first. */
+/** Lists the sets of events that may have caused the rejection. The smallest loss comes first. */
 function listSuspects({
   entries,
 }: History): readonly { readonly events: readonly LeftOut[]; readonly suggestsTooLarge?: true }[] {
@@ -175,12 +179,12 @@ function listSuspects({
   };
   return [
     { events: [{ from: unread, to, what: "files" }] },
-    // A model has taken these before. So if this works, the cause was the size.
+    // A model has accepted these events before. So if this works, the cause was the size.
     { events: [olderHalf], suggestsTooLarge: true },
     { events: [{ from: unread, to, what: "contents" }] },
     { events: [allFiles] },
     { events: [allFiles, newest] },
-    // A call itself may be what the provider refuses.
+    // The provider may reject a tool call itself, and not only its result.
     { events: [{ ...newest, what: "all" }] },
     { events: [allFiles, newest, olderHalf] },
     { events: [{ from: 0, to, what: "all" }] },

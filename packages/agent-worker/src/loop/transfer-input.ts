@@ -63,7 +63,9 @@ function findReceiverSchema(
   return schemas.includes(undefined) ? undefined : schemas[0];
 }
 
-/** A call without arguments leaves the receiver the task's input, if that fits. */
+/**
+ * After a transfer without arguments, the receiver gets the task's input, if that fits its schema.
+ */
 async function keepsTaskInput(
   { dispatch }: TransferContext,
   receiver: AnswerSchema<unknown>,

@@ -1,4 +1,7 @@
-/** With `routing.transfers`, an agent that the text chose can hand off to the others. */
+/**
+ * Implements `routing.transfers`: an agent that was chosen by the text of a message gets tools to
+ * hand off to the team's other agents.
+ */
 import {
   getDefaults,
   limits,
@@ -38,7 +41,10 @@ export function addTransfers(
   return { ...agent, handoffs: [...new Set([...(agent.handoffs ?? []), ...others])] };
 }
 
-/** A hand-off to a skill, and a transfer, go to a job. Each of its agents must know that it is meant. */
+/**
+ * Creates the note about a hand-off. A hand-off to a skill, or a transfer, may reach any agent that
+ * does the same job. So the note lists them all, and each one knows that it is meant.
+ */
 export function describeHandoff(
   agent: AgentDefinition,
   team: RoundContext["team"],

@@ -1,6 +1,7 @@
 /**
- * Since 0.8.0, a subagent is always told if it lacks earlier messages of its caller. Tasks that an
- * earlier release has kept as tests know their requests by a digest without that note.
+ * Since release 0.8.0, a subagent's prompt has a note if it lacks earlier messages of its caller.
+ * Tasks that an earlier release has saved as tests identify their requests by a digest without that
+ * note. This file removes the note, so that those requests are still recognized.
  */
 import { hash } from "node:crypto";
 import type { EffectCall } from "../../effects/effect-call.ts";
@@ -24,7 +25,7 @@ export function omitCutNoteFromCall(call: EffectCall): EffectCall | undefined {
   }
   const prompt = asked.prompt.replace(NOTE_IN_TEMPLATE, "");
   const stableInput = { ...Object(first?.stableInput), prompt };
-  // Only the author's own key is stable. The default one follows from the prompt.
+  // Only a key that the author has set stays the same. The default key is a hash of the prompt.
   const value = { ...asked, prompt, key: stableInput.key ?? hash("sha256", prompt, "hex") };
   return { ...call, parts: [{ ...first, value, stableInput }, ...rounds] };
 }

@@ -1,6 +1,6 @@
 /**
- * In 0.5.0, a member of an ensemble made its rounds with `turn.generate`. A step that began so must
- * end so, or it would not find its recorded calls.
+ * In release 0.5.0, a member of an ensemble made its rounds with `turn.generate`. A step that began
+ * in that way must also finish in that way, or its replay would not find its recorded calls.
  */
 import { hash } from "node:crypto";
 import { type Json, type ReleasedRound, releasedRound } from "@triad/protocol";
@@ -14,7 +14,10 @@ import { selectNewestMessages } from "../fit.ts";
 import { findOwnRounds } from "../own-rounds.ts";
 import type { RequestInput, RoundContext, ToolSet } from "../round-context.ts";
 
-/** Call this after the guardrails, which may use `turn.generate` too. A round's call has an id. */
+/**
+ * Whether the step began in the old way: it has a recorded model call without an id, which a
+ * round's call always has. Call this after the guardrails, which may use `turn.generate` too.
+ */
 export function isReleasedMemberStep(unreached: EffectJournal["unreached"]): boolean {
   const modelCall = unreached.find(({ name }) => name === "generate");
   return modelCall !== undefined && !isIdentified(modelCall.like);
@@ -41,9 +44,7 @@ export async function runReleasedMemberStep(
   return turn.finish({ output });
 }
 
-/**
- * The fields of such a request by which files of recorded answers and the scripts of tests know it.
- */
+/** The fields by which recorded answers and test scripts recognize a member's request in 0.5.0. */
 export function buildReleasedMemberFields({
   history,
   dispatch,

@@ -1,7 +1,8 @@
 /**
- * The messages that feature level 3 made of a history, with the calls of others as notes. They must
- * never change: the recorded calls of hand-written steps are found by them, and so are the answers
- * in the recordings of that release. The loop itself uses `renderEvents` of the protocol.
+ * Converts a history to messages exactly as feature level 3 did, with the tool calls of other
+ * agents as notes. The result must never change, because it identifies the recorded calls of
+ * hand-written steps, and the responses in that release's recordings. The loop itself uses
+ * `renderEvents` from the protocol package.
  */
 import {
   CLUSTER_VOICE,
@@ -31,7 +32,10 @@ interface Entry extends Omit<NewEntry, "messages"> {
 
 const converted = new WeakMap<NewEntry, readonly Entry[]>();
 
-/** Nothing for a summary, and for an answer that was then kept only as a text. */
+/**
+ * Converts an entry to its old form. That form had no entry for a summary, nor for an answer that
+ * was kept only as text.
+ */
 function asReleased(entry: NewEntry): readonly Entry[] {
   const { messages: said, ...rest } = entry;
   if (entry.type !== "round") return [rest];
@@ -99,8 +103,8 @@ const within = (text: string, tokensMax: number): string =>
     : beginningWithin(text, tokensMax, (missing) => `… [${missing} more characters are not shown]`);
 
 /**
- * What stands before the events: what is known about the user, the summary, and a word about what
- * is missing.
+ * The messages before the events: what is known about the user, the summary, and a note if earlier
+ * messages are missing.
  */
 function renderOpening({ summary, isCut }: History, { room, userFacts = {} }: Reader): Part {
   const known = Object.keys(userFacts)
@@ -139,8 +143,8 @@ function renderEntries({ entries: all }: History, reader: Reader): readonly Part
     const messages = goesOn ? [note(GOES_ON), ...said] : said;
     return [{ seq: entry.seq, messages, tokens: Math.min(entry.tokens, tokensMax) }];
   });
-  // A retried task comes after the answer to a later message. Providers refuse a history that ends
-  // with an answer, or continue it.
+  // A retried task comes after the answer to a later message. If a history ends with an answer,
+  // providers reject it or continue that answer.
   const last = entries.at(-1);
   return last?.type === "ended"
     ? [...parts, { seq: last.seq + 1, messages: [note(GOES_ON)], tokens: 0 }]
@@ -164,7 +168,7 @@ function renderEntry(
   }
   if (text === "") return [];
   if (type === "ended") {
-    // A newer message has taken over, and speaks for itself.
+    // A completed task needs no note. Nor does one that a newer message has interrupted.
     return text === "completed" || text.endsWith("TRIAD_INTERRUPTED")
       ? []
       : [note(`The work on a message above ended early (${text}).`)];
@@ -203,7 +207,10 @@ function isOwn({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
   return used.every((name) => Object.hasOwn(tools, name));
 }
 
-/** A model does not know its agent's name. */
+/**
+ * Tells the receiver of a hand-off that it is meant, because a model does not know its agent's
+ * name.
+ */
 function describeHandoff({ agent }: Reader, { calls }: Round): string {
   const transfer = calls.find(({ name }) => name.startsWith(TRANSFER));
   return transfer?.name === TRANSFER + agent
@@ -226,8 +233,8 @@ function describeCalls(
 }
 
 /**
- * The messages of these parts. Some providers refuse two user messages in a row, or a history that
- * the user does not begin.
+ * Joins the messages of these parts. Some providers reject two user messages in a row, or a history
+ * that does not begin with one.
  */
 function joinMessages(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
   const all: ModelMessage[] = [];
