@@ -1,4 +1,7 @@
-/** Plays the page and the route of a chat agent in a test. It keeps the messages, as `useChat` does. */
+/**
+ * Simulates the browser and the application's route for a chat agent in a test. It keeps the chat's
+ * messages, as `useChat` does.
+ */
 import { buildChatAgentOrder, readChatAnswer, type TaskRequest } from "@triad/coordinator/memory";
 import { type Json, TriadError } from "@triad/protocol";
 import { ChunkLines, type UiChunk } from "@triad/protocol/words";
@@ -22,7 +25,7 @@ export class ChatPage {
   private readonly conversation: string;
   private readonly run: (request: TaskRequest) => Promise<Reply>;
   private messages: UIMessage[] = [];
-  /** Those of the latest message. A click sends them again. */
+  /** The options of the latest message. They are sent again with an approval or a tool's result. */
   private options: MessageOptions = {};
   private reply: Reply | undefined;
 
@@ -32,7 +35,7 @@ export class ChatPage {
     this.run = run;
   }
 
-  /** The first call that waits for an approval, or for the page's result. */
+  /** The first call that waits for an approval, or for a result from the browser. */
   get openCall(): UiChunk | undefined {
     const parts = (this.messages.at(-1)?.parts ?? []) as readonly UiChunk[];
     return parts.find(
@@ -64,7 +67,7 @@ export class ChatPage {
     return this.send();
   }
 
-  /** The page sends its messages once no call is open. */
+  /** Answers an open call. Like `useChat`, it sends the messages once no call is open any more. */
   async answer(call: UiChunk, value: Json): Promise<Reply> {
     if (call["state"] === "input-available") {
       Object.assign(call, { state: "output-available", output: value });

@@ -19,7 +19,7 @@ import type { StandIns, ToolRun } from "./step-run.ts";
 export interface ConversationGiven extends StandIns {
   /** The person who sends the messages. Default: none. */
   readonly user?: string;
-  /** That of each message which has none of its own. Default: none. */
+  /** The `runtimeContext` of each message that has none of its own. Default: none. */
   readonly runtimeContext?: Readonly<Record<string, Json>>;
   /** The facts that the conversation begins with. Default: none. */
   readonly facts?: Readonly<Record<string, Json>>;
@@ -46,7 +46,7 @@ export interface MessageOptions {
   readonly whenBusy?: WhenBusy;
   /** Whether one agent answers, or an ensemble. Default: one agent. */
   readonly strategy?: Strategy;
-  /** The time limit of the task. Default: none. */
+  /** The timeout of the task. Default: none. */
   readonly deadlineMs?: number;
   /** The most that the task may cost. Default: no limit. */
   readonly budgetUsd?: number;
@@ -76,7 +76,10 @@ export interface Reply {
   readonly agents: readonly string[];
   /** What the task asks a person, while it waits. */
   readonly question: string | undefined;
-  /** Also those of subagents. `misfit` says why the latest signal did not fit the schema. */
+  /**
+   * The signals that the task or its subagents wait for. `misfit` says why the latest signal did
+   * not fit the schema.
+   */
   readonly awaitedSignals?: readonly { readonly name: string; readonly misfit?: string }[];
   /** Why the task has not completed. */
   readonly error: { readonly code: string; readonly message: string } | undefined;
@@ -84,9 +87,9 @@ export interface Reply {
   readonly refusal: Refusal | undefined;
   /** The tools that ran for this message so far, also in subagents. */
   readonly toolCalls: readonly ToolRun[];
-  /** By name, if the test has asked for them. */
+  /** The scores by name, if the test has asked for them. */
   readonly scores?: Readonly<Record<string, Scored>>;
-  /** Of a chat agent: what its page has got. */
+  /** For a chat agent: the chunks that the browser has got. */
   readonly chunks?: readonly PageChunk[];
 }
 
@@ -97,7 +100,7 @@ export interface AgentRequest extends ModelRequest {
 
 /**
  * Each method resolves when its task has ended, asks a person or waits for a signal. It rejects if
- * a cluster would refuse the request. A failed task is in the reply.
+ * a cluster would reject the request. A failed task does not reject, but is reported in the reply.
  */
 export interface TestConversation {
   /**
@@ -156,7 +159,7 @@ export interface TestConversation {
    * await chat.say("Where do I live?");
    */
   beginAnother(): void;
-  /** Those of the conversation, and those of the `user` that the test began with. */
+  /** The facts of the conversation, and those of the `user` that the test began with. */
   readonly facts: Readonly<Record<string, Json>>;
   /** The events of the conversation, the oldest first. */
   readonly transcript: readonly TranscriptEvent[];

@@ -1,4 +1,7 @@
-/** Turns the options of `runStep` into the place at which its step begins. */
+/**
+ * Turns the options of `runStep` into the state in which its step begins: events, facts and
+ * effects.
+ */
 import type { GivenEvent, GivenStep } from "@triad/coordinator/memory";
 import type { Json } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";

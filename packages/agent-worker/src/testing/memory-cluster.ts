@@ -1,7 +1,7 @@
 /**
- * A cluster in this thread: a leader in memory, and the worker's own code for steps. `runStep`,
- * `testConversation` and the tests of Triad itself run on it. Time is skipped only when its owner
- * says so.
+ * Runs a cluster in this thread: a leader with its state in memory, and the worker's real code for
+ * steps. `runStep`, `testConversation` and Triad's own tests run on it. The code that creates the
+ * cluster, its *owner*, can hook into it, and decides when time is skipped.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
@@ -44,7 +44,7 @@ export interface ClusterOwner {
   warn(message: string): void;
   /** Changes a dispatch, or holds its step back with undefined. */
   dispatched?(dispatch: Dispatch): Dispatch | undefined;
-  /** Sees how a start ended. With `false`, the leader is not told. */
+  /** Called when a start has ended. If it returns `false`, the leader is not told. */
   ended?(dispatch: Dispatch, outcome: StepOutcome): boolean;
   /**
    * Gets each command of the worker before the leader does. It may change or answer it, or lose the
@@ -57,8 +57,8 @@ export interface ClusterOwner {
   ask?(request: StepRequest): Promise<StepReply> | undefined;
   wallMs?(): number;
   /**
-   * Turns on the cache of waiting steps, and says whether a step is still in it. Authors' tests do
-   * without, so that they find code that can't be replayed.
+   * Turns on the cache of waiting steps, and says whether a step is still in it. The tests of
+   * authors don't use the cache, so that they find code that can't be replayed.
    */
   isStillKept?(): boolean;
   /** Guardrails run in the first step, and no check comes before it. */
@@ -67,7 +67,7 @@ export interface ClusterOwner {
 
 interface Running {
   readonly dispatch: Dispatch;
-  /** What a kept step needs of the dispatch. */
+  /** The short dispatch with which a step that was kept in memory resumes. */
   readonly changes: Dispatch | undefined;
   start?: StepStart;
 }
@@ -81,19 +81,21 @@ export class MemoryCluster {
   private readonly owner: ClusterOwner;
   private readonly memory: ConversationMemory;
   private readonly sink: StepSink;
-  /** Texts that are too large for the log, by their hash. */
 
   /** By fence. */
   private readonly running = new Map<number, Running>();
   /** By task and member. */
   private readonly kept = new Map<string, StepStart>();
   private readonly lost = new Set<number>();
-  /** A stand-in may send a message. Its step must not count as a part of the stand-in's call. */
+  /**
+   * Steps start in this async context. A mock may send a message, and the step for that message
+   * must not count as a part of the mock's call.
+   */
   private readonly outside = AsyncLocalStorage.snapshot();
   private changed: PromiseWithResolvers<void> = Promise.withResolvers();
   private failure: { readonly error: unknown } | undefined;
 
-  /** @throws TriadError if a cluster would refuse the team */
+  /** @throws TriadError if a cluster would reject the team */
   constructor(team: TeamDefinition, owner: ClusterOwner, declared: Partial<TeamManifest> = {}) {
     const manifest = manifests.get(team) ?? manifestOf(team);
     manifests.set(team, manifest);
@@ -146,7 +148,7 @@ export class MemoryCluster {
     for (const fence of [...this.running.keys()]) this.silence(fence);
   }
 
-  /** The worker and all its steps are lost. Nothing that they still say is heard. */
+  /** Simulates the loss of the worker with all its steps. Whatever they still send is ignored. */
   lose(): void {
     for (const [fence, { dispatch }] of [...this.running]) {
       const { task, step, member } = dispatch;
@@ -213,7 +215,8 @@ export class MemoryCluster {
   }
 
   private receive(dispatch: Dispatch): Dispatch {
-    // The worker ends sleeps by its own clock, which has skipped nothing.
+    // The log's time is ahead by what the test has skipped. The worker ends sleeps by its own
+    // clock, so the times are converted.
     const { aheadMs } = this;
     const toWorkerTime = <Entry extends OpenEffect>(entry: Entry): Entry => ({
       ...entry,

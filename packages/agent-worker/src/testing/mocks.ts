@@ -1,11 +1,11 @@
 /**
- * The stand-ins of a test, by the names of the calls that they replace. A misspelt name must not
- * let the real call run silently:
+ * Holds the mocks of a test (`StandIns`), by the names of the calls that they replace. A misspelt
+ * name must not let the real call run unnoticed:
  *
- * - Where a name can be checked, the test is stopped before the real call: for tools, and for
- *   agents elsewhere.
- * - The name of a `turn.effect` is known only once the code reaches it, and a stand-in may be meant
- *   for another branch. So it is reported afterwards.
+ * - Where a name can be checked, the test is stopped before the real call. That is so for tools and
+ *   for remote agents.
+ * - The name of a `turn.effect` is known only once the code reaches it, and a mock may be meant for
+ *   another branch. So an unused mock is only reported afterwards.
  */
 import { type Json, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
@@ -24,13 +24,13 @@ export class Mocks {
   private readonly usedCalls = new Set<string>();
   /** The names of the effects of all tools that the test has met. */
   private readonly tools = new Set<string>();
-  /** The calls that ran as written. */
+  /** The calls whose real code has run. */
   private readonly real = new Set<string>();
   private readonly refusesTypos: boolean;
 
   /**
    * @param refusesTypos also stops a `turn.effect` whose name differs by one letter from that of an
-   *   unused stand-in
+   * unused mock
    */
   constructor(
     { agents }: TeamDefinition,
@@ -48,7 +48,7 @@ export class Mocks {
     for (const { tools = {} } of agents) this.met(Object.keys(tools));
   }
 
-  /** Those that no call has used so far. `*` is never among them. */
+  /** The names of the mocks that no call has used so far. `*` is never among them. */
   get unused(): readonly string[] {
     const calls = [...this.calls.keys()].filter(
       (name) => name !== ANY && !this.usedCalls.has(name),
@@ -57,7 +57,8 @@ export class Mocks {
   }
 
   /**
-   * Set if no call is known for a stand-in, and one that it may have been meant for ran as written.
+   * Set if a mock matches no known call, and the real code of a call has run that it may be meant
+   * for.
    */
   get warning(): string | undefined {
     const isKnown = (name: string): boolean => this.tools.has(name) || this.used.has(name);
@@ -73,8 +74,8 @@ export class Mocks {
   }
 
   /**
-   * The stand-in with this very name. It counts as used once it runs, or once `use` says that its
-   * call was found in the records.
+   * Returns the mock with exactly this name. It counts as used once it runs, or once `use` says
+   * that its call was found in the records.
    */
   named(name: string): EffectStandIn | undefined {
     const mock = this.effects.get(name);
@@ -89,7 +90,7 @@ export class Mocks {
     this.used.add(name);
   }
 
-  /** Undefined if the call runs as written. */
+  /** Returns the mock of a tool or an effect, or undefined if the real code runs. */
   ofAction(name: string): EffectStandIn | undefined {
     return this.named(name) ?? this.named(ANY);
   }
@@ -106,7 +107,9 @@ export class Mocks {
     return typeof answer === "string" ? () => answer : answer;
   }
 
-  /** Call this before a call runs as written. Returns why it must not. */
+  /**
+   * Call this before the real code of a call runs. Returns an error if a mock seems meant for it.
+   */
   objection(
     name: string,
     is: "tool" | "unrecorded tool" | "effect" | "address",

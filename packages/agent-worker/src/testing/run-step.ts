@@ -1,6 +1,6 @@
 /**
- * Runs one attempt of a step on a cluster in memory. The cluster is put where the test says, and is
- * stopped when the attempt has ended.
+ * Implements `runStep`: runs one attempt of a step on a cluster in memory. The cluster begins in
+ * the state that the test describes, and is stopped when the attempt has ended.
  *
  * - If the step asked a person, it is replayed with the answer. Recorded effects are not called
  *   again.
@@ -117,8 +117,8 @@ class Attempt {
   }
 
   /**
-   * A replay passes the same calls again, so only the last start of each step counts. But it asks
-   * no model and runs no tool again.
+   * What the step did. A replay passes the same prompts and effects again, so only the last start
+   * of each step counts for those. But a replay asks no model and runs no tool again.
    */
   get seen(): Pick<StepRun, "prompts" | "modelRequests" | "effects" | "toolCalls" | "deltas"> {
     const { starts } = this.test;
@@ -157,8 +157,8 @@ class Attempt {
   }
 
   /**
-   * A test names the skills and the answers to join, without the router and the ensemble that they
-   * come from.
+   * Adds the skills and the answers to join, which a test gives directly. In a cluster they come
+   * from the router and the ensemble.
    */
   private dispatched(sent: Dispatch): Dispatch {
     const { requires = {}, joins, runtimeContext } = this.given;
@@ -206,8 +206,8 @@ class Attempt {
 }
 
 /**
- * All agents have the same weight, because a test has no statistics for trust. A step size that a
- * cluster would refuse is cut.
+ * Gives all agents the same weight in a negotiation, because a test has no statistics for trust. A
+ * step size (`alpha`) that a cluster would reject is lowered to the maximum.
  */
 function withoutStatistics(negotiation: NegotiationManifest): NegotiationManifest {
   const resolved = resolveAlpha(negotiation);
@@ -218,7 +218,9 @@ function withoutStatistics(negotiation: NegotiationManifest): NegotiationManifes
   };
 }
 
-/** A later run has another cluster, which lacks the texts that this one has stored. */
+/**
+ * Puts stored texts back into the entry, because a later run has another cluster, which lacks them.
+ */
 function withWholeText(cluster: MemoryCluster, entry: JournalEntry): JournalEntry {
   const { outcome, call } = entry;
   if (outcome.kind !== "returned") return entry;

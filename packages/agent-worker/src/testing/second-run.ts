@@ -1,7 +1,7 @@
 /**
- * Runs a step again from its records, as after the loss of its worker. It must make no new call and
- * end the same way. In production, a difference would make a person be asked or a call be repeated.
- * Here the author is told which call it is.
+ * Checks that a step is safe to replay. It runs the step again from its records, as after the loss
+ * of its worker, and the step must make no new call and end in the same way. In production, a
+ * difference would ask a person or repeat a call. Here the author is told which call differs.
  */
 import type { CommandResult, Dispatch, Json } from "@triad/protocol";
 import { withoutRepeatMark } from "../core/effects/effect-matcher.ts";

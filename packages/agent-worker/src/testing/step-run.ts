@@ -24,12 +24,12 @@ export type ModelScript =
     ) => ScriptedAnswer | Promise<ScriptedAnswer>);
 
 /**
- * Runs instead of the function of a call.
+ * A mock, which runs instead of the function of a call.
  * @param tool for a tool: what its `execute` would get besides the input
  */
 export type EffectStandIn = (input: unknown, key: string, tool?: ToolContext) => unknown;
 
-/** What a test puts in place of the world. */
+/** The mocks of a test: what it puts in place of models, effects and subagents. */
 export interface StandIns {
   /** The variant of all agents that have it. Default: the prompt as written. */
   readonly variant?: string;
@@ -80,8 +80,8 @@ export interface StepGiven extends StandIns {
   /** The skills that were asked for when this agent was chosen. Default: none. */
   readonly requires?: Requirements;
   /**
-   * A person's answers, in order, to `turn.ask` and to calls in doubt. When none is left, the step
-   * ends as `waiting`. Default: none.
+   * A person's answers, in order, to `turn.ask` and to the question whether a call with an unknown
+   * outcome has happened. When none is left, the step ends as `waiting`. Default: none.
    */
   readonly answers?: readonly Json[];
   /**
@@ -109,7 +109,7 @@ export interface StepGiven extends StandIns {
 
 /** A call of `turn.effect`. */
 export interface EffectRun {
-  /** The first argument of `turn.effect`. A stand-in in `effects` has the same name. */
+  /** The first argument of `turn.effect`. A mock in `effects` has the same name. */
   readonly name: string;
   /** The second argument of `turn.effect`. */
   readonly input: unknown;
@@ -125,13 +125,12 @@ export interface EffectRun {
 }
 
 /**
- * A tool that ran, or its stand-in. A result that a replay took from the records is not listed
- * again.
+ * A tool that ran, or its mock. A result that a replay took from the records is not listed again.
  */
 export interface ToolRun {
   /** The agent whose model called it. That may be a subagent. */
   readonly agent: string;
-  /** The tool's name, without the prefix `tool:` of its stand-in. */
+  /** The tool's name, without the prefix `tool:` of its mock. */
   readonly name: string;
   /** The arguments with which it ran. */
   readonly input: unknown;
@@ -143,7 +142,7 @@ export interface ToolRun {
 
 /** A round of a model after which its agent went on. */
 export interface RoundRun extends Pick<StepRun, "facts" | "usage"> {
-  /** In the form in which a transcript has it. */
+  /** The round's messages, in the form in which a transcript has them. */
   readonly round: string;
   /** `summary` if the model has summarized the history, and else `round`. */
   readonly goesOn: "round" | "summary";

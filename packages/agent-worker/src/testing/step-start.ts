@@ -15,7 +15,7 @@ export interface StepStart {
   readonly outcome: Promise<StepOutcome>;
   /** Fires the step's signal. */
   abort(): void;
-  /** Stops to watch the step's time, so that a step that never ends keeps no process alive. */
+  /** Stops the step's timers, so that a step that never ends does not keep the process alive. */
   leave(): void;
   /** Resumes a kept step as its next start. Returns undefined if it must be replayed. */
   resume?(next: Dispatch): StepStart | undefined;

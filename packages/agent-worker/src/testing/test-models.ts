@@ -68,14 +68,14 @@ export function modelsOf(
     );
 }
 
-/** The router's own vectors of texts, in place of those of a model. */
+/** Embeds texts with the router's built-in vectors, in place of a model's. */
 const embedSimulated: Embed = async (texts) => ({
   vectors: texts.map((text) => resize(builtInVector(text).slice())),
   tokensIn: countTokens(texts.join(" ")),
   tokensOut: 0,
 });
 
-/** The same model, which tells of its requests. */
+/** Wraps the model so that `asked` gets each of its requests. */
 export function watchedModel(model: Model, asked: (request: ModelRequest) => void): Model {
   const { sdk } = model;
   const watched = (options: CallOptions): CallOptions => {

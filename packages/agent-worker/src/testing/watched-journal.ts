@@ -1,6 +1,6 @@
 /**
- * The journal of a step in a test. It runs stand-ins in place of the step's own functions, and
- * notes the calls.
+ * The journal of a step in a test. It runs the test's mocks in place of the step's own functions,
+ * and notes the calls.
  */
 import { isDeepStrictEqual } from "node:util";
 import { type Dispatch, TOOL_PREFIX } from "@triad/protocol";
@@ -27,7 +27,7 @@ export interface JournalWatch {
   readonly toolCalls: ToolRun[];
   /** The calls with `effect: false` that the starts of this attempt have made. */
   readonly unrecorded: ToolRun[];
-  /** The tools with which the agent calls others. `calls` has their stand-ins. */
+  /** The tools with which the agent calls other agents. Their mocks are in the option `calls`. */
   readonly agentTools: readonly string[];
   /** The results of `turn.patched` that the test has set. */
   readonly patched: ReadonlyMap<string, boolean>;
@@ -38,7 +38,7 @@ export interface JournalWatch {
 export class WatchedJournal extends EffectJournal {
   private readonly agent: string;
   private readonly watch: JournalWatch;
-  /** Those of earlier starts that this one has not reached yet. */
+  /** The `effect: false` calls of earlier starts that this start has not reached yet. */
   private readonly replayed: ToolRun[];
 
   constructor(dispatch: Dispatch, ports: JournalPorts, watch: JournalWatch) {
@@ -51,8 +51,8 @@ export class WatchedJournal extends EffectJournal {
   override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
     const { name, input } = call;
     const kind = getCallKind(call);
-    // The effects of an undo call the functions that were replaced when the step's code reached
-    // them.
+    // An undo needs no mock here, because its function was replaced when the step's code reached
+    // the call.
     if (
       undoing === null ||
       kind.endedBy !== "worker" ||
@@ -60,7 +60,7 @@ export class WatchedJournal extends EffectJournal {
       typeof name !== "string"
     )
       return super.run(call, invoke, undoing);
-    // The stand-in of an agent elsewhere replaces the whole agent.
+    // The mock of a remote agent replaces the whole agent, and not its single effects.
     if (call.kind === "message" || call.kind === "poll") return super.run(call, invoke);
     const { mocks } = this.watch;
     mocks.use(name);
@@ -123,7 +123,7 @@ export class WatchedJournal extends EffectJournal {
     return this.watch.patched.get(name) ?? super.decidePatch(name);
   }
 
-  /** What a stand-in has done is never undone by the real function. */
+  /** Replaces a call's `undo`. The real function never undoes what a mock has done. */
   private undoOf(
     name: string,
     undo: NonNullable<EffectCall["undo"]>,

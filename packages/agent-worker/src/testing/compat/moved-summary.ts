@@ -1,6 +1,7 @@
 /**
- * Finds a recorded answer although the history was summed up at another place. That place follows
- * from the history's size. A replay lacks the model's thoughts, and a release may add notes.
+ * Finds a recorded answer although the history was summarized at another point than in the
+ * recording. That point depends on the history's size, which can change: recorded answers lack the
+ * model's reasoning, and a new release may add notes.
  */
 import { type Json, parsedJson } from "@triad/protocol";
 import { removeOwnWords } from "./own-words.ts";
@@ -37,7 +38,10 @@ export function findAcrossSummaries<Entry extends Question & { readonly answer: 
   };
   const messages = listWithoutNotes(sought);
 
-  /** The number of messages that both have. Undefined if the entry answers something else. */
+  /**
+   * Returns the number of messages that both requests have, or undefined if the entry answers
+   * something else.
+   */
   const countShared = (entry: Entry): number | undefined => {
     const recorded = listWithoutNotes(entry);
     if (asksSummary(sought)) {

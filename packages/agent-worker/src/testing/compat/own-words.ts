@@ -1,12 +1,15 @@
 /**
- * Removes Triad's own words from a request. They may change with each release, and a recorded
- * answer must still be found. If you reword what stands in a tool's result, add the new form here,
- * and keep the old one.
+ * Removes the text that Triad itself adds to a request, such as its notes to the model. That text
+ * may change with each release, and a recorded answer must still be found. If you reword a note
+ * that appears in a tool's result, add the new form here, and keep the old one.
  */
 import { type Json, parsedJson } from "@triad/protocol";
 
 const NOTE = /<triad>(.*?)<\/triad>/gs;
-/** These notes decide what is asked: the order to write a summary, and an agent's own words. */
+/**
+ * These notes are kept, because they decide what is asked: the order to write a summary, and what
+ * an agent has said.
+ */
 const MEANINGFUL = /^Sum up|^(?!triad )\S+ said: .*/s;
 const IN_RESULTS = [
   /^A person was asked\. There is no answer.*/s,
@@ -20,7 +23,7 @@ const IN_RESULTS = [
   /A writing request of this call has succeeded before the error, [^.]*\./g,
   /^\[Earlier rounds \(\d+\) are no longer shown\..*\]$/gm,
   /^\[triad\]: .*(?:\n- .*)*/gm,
-  // Up to 0.7.0, a subagent and a judge were not told of every cut.
+  // Up to release 0.7.0, a subagent and a judge did not always get this note.
   /^triad: Earlier messages of the conversation \S+ are left out\.$/gm,
   /… \[(?:only )?the beginning of \d+ bytes(?: is shown)?\]/g,
   /(?<=…) \[\d+ more characters are not shown\]/g,
@@ -54,7 +57,10 @@ export function removeOwnWords(value: Json): Json {
   return unwrapResult(Object.fromEntries(fields));
 }
 
-/** A note turns a result into `{ note, result }`, and with that a text into JSON. */
+/**
+ * Undoes the wrapping for a note, which turns a result into `{ note, result }` and a text into
+ * JSON.
+ */
 function unwrapResult(fields: Readonly<Record<string, Json>>): Json {
   const { note, result, type, value } = fields;
   if (note === "" && result !== undefined && Object.keys(fields).length === 2) return result;

@@ -114,8 +114,9 @@ const sameQuestion = (a: Question, b: Question): boolean =>
 const UNKEPT: ReadonlySet<string> = new Set(["providerOptions", "toolCallId", "input"]);
 
 /**
- * A file keeps only the text and the calls of an answer. So a replayed history lacks the thoughts
- * that the recorded one had. Files of 0.8.0 and earlier also lack the ids of calls.
+ * Normalizes a request for comparison. A file keeps only the text and the calls of an answer, so a
+ * replayed history lacks the reasoning that the recorded one had. Files of release 0.8.0 and
+ * earlier also lack the ids of calls.
  */
 function plain<T extends Question>(question: T): T {
   const messages = parsedJson(question.asked);
@@ -125,7 +126,7 @@ function plain<T extends Question>(question: T): T {
     function (this: { readonly type?: string }, name, field: unknown) {
       if (UNKEPT.has(name) && /^(text|tool-call|tool-result)$/.test(this.type ?? ""))
         return undefined;
-      // An answer with thoughts is a list of parts, and the same one without them is a text.
+      // An answer with reasoning is a list of parts, and the same answer without it is a string.
       if (name === "content" && typeof field === "string") return [{ type: "text", text: field }];
       return name === "content" && Array.isArray(field)
         ? field.filter((part: typeof this | null) => part?.type !== "reasoning")
@@ -135,7 +136,9 @@ function plain<T extends Question>(question: T): T {
   return { ...question, asked };
 }
 
-/** Of several entries that differ only in their notes, returns that with the most similar words. */
+/**
+ * Of several entries that differ only in their notes, returns the one with the most similar words.
+ */
 function findWithoutNotes(entries: readonly Entry[], sought: Question): Entry | undefined {
   const identify = (question: Question): string => {
     const { system = null, asked, after = null } = plain(question);
