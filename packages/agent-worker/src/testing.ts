@@ -27,8 +27,8 @@ import type { StandIns, StepGiven, StepRun } from "./testing/step-run.ts";
 import { modelsOf, type TestAdapters } from "./testing/test-models.ts";
 
 /**
- * Model objects are used as they are. A model's name is refused, because it would call an endpoint
- * that no test has set up.
+ * Model objects are used as they are. A model that is given by its name is rejected, because it
+ * would call an endpoint that no test has set up.
  */
 const ADAPTERS: TestAdapters = {
   of: async ({ name, modelObject }, other = modelObject) => {
@@ -90,7 +90,7 @@ function chooseModels(model: StandIns["model"] | "live"): [TestAdapters, Pick<St
  *   input: "Hello",
  *   model: ["How can I help?"],
  * });
- * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a stand-in has
+ * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a mock has
  *   a wrong name
  */
 export function runStep(
