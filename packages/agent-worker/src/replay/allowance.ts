@@ -1,6 +1,6 @@
 /**
- * What the replays of one run may really call, and what they have paid. A replay is outside the
- * cluster's budgets, so it has its own.
+ * Limits what one run of `triad replay` may spend and which models it may call, and counts what it
+ * has paid. The cluster's budgets don't apply to a replay, so it has its own.
  */
 import { modelOf, type Recording, usd } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
@@ -22,7 +22,7 @@ export class Allowance {
     this.models = models && new Set(models);
   }
 
-  /** Undefined if a model may be asked. */
+  /** Returns why the model may not be called, or undefined if it may. */
   refusal(model?: string): string | undefined {
     const isNew = model !== undefined && this.models?.has(model) === false;
     if (!isNew && this.spentUsd < this.budgetUsd) return undefined;
@@ -34,7 +34,10 @@ export class Allowance {
   }
 }
 
-/** The models that a task was meant for, and the picked ones and fallbacks that have answered. */
+/**
+ * The models that a task was meant for, and the fallbacks and per-request models that have
+ * answered.
+ */
 export function modelsIn({ calls }: Recording): readonly string[] {
   return calls
     .filter(({ kind }) => kind === "model")

@@ -4,8 +4,8 @@
  */
 
 /**
- * Makes `Date` and `Intl.DateTimeFormat` ask this clock.
- * @param clock undefined for code that runs in the present
+ * Makes `Date` and `Intl.DateTimeFormat` read this clock.
+ * @param clock returns undefined for code that should see the real time
  */
 export function installClock(clock: () => number | undefined): void {
   const { now } = Date;

@@ -1,8 +1,9 @@
 /**
- * Finds the recorded answer to a call.
+ * Finds the recorded result of a call in the recording of a past task, for `triad replay`.
  *
- * - A call is found by its name and its whole input, and each record answers once.
- * - A read may take any equal read of its conversation, if no write lies between the two.
+ * - A call is found by its name and its whole input, and each record is used once.
+ * - A call that only reads may use any equal read of its conversation, if no write lies between the
+ *   two.
  */
 import {
   type Dispatch,
@@ -29,8 +30,8 @@ export const hasEnded = ({ value, error }: RecordedCall): boolean =>
 
 export class TaskRecord {
   /**
-   * The names of the calls that only read in the new version, which may have declared more. Those
-   * of tools that a step makes itself are added when it calls them.
+   * The names of the calls that only read, according to the new version, which may declare more of
+   * them as `readOnly`. Tools that a step creates itself are added when it calls them.
    */
   readonly reads: Set<string>;
   private readonly past: Pick<Recording, "calls" | "earlier" | "later">;
@@ -54,8 +55,8 @@ export class TaskRecord {
   }
 
   /**
-   * What the past did, and the replay has not. A record has only the last try of a call, so a
-   * replay needs no approval for another.
+   * The actions of the recorded task that the replay has not made. The approval for a retry is not
+   * among them, because a record has only the last try of a call.
    */
   get leftOut(): readonly RecordedCall[] {
     return this.past.calls.filter(
@@ -64,8 +65,8 @@ export class TaskRecord {
   }
 
   /**
-   * The records that may answer, the best first. A failure or a model's answer that ended an
-   * attempt comes again in the next one.
+   * The records that may answer this call, the best first. A failure or a model response that ended
+   * an attempt is used again in the next attempt.
    */
   candidates(sought: Sought, place: Place): readonly RecordedCall[] {
     const isHere = ({ task, step }: Omit<Place, "attempt">): boolean =>

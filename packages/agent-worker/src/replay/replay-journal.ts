@@ -1,6 +1,7 @@
 /**
- * The first wall of a replay. Every effect passes this journal, which answers from the record. Only
- * models and allowed reads are really called.
+ * The journal of `triad replay`, and the first of the two walls that keep a replay from changing
+ * anything (walls.ts). Every effect passes through this journal, which answers it from the
+ * recording. Only models and allowed reads are really called.
  */
 import { type Dispatch, modelOf, type RecordedCall, TOOL_PREFIX } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
@@ -63,7 +64,7 @@ export class ReplayJournal extends EffectJournal {
       facts: { keep: own.keep, takeChanges: () => found ?? own.takeChanges() },
     };
     const answer: Invoke = async (key) => {
-      // A call with an unknown outcome is made twice.
+      // Keep the record, because a call with an unknown outcome is tried a second time.
       found ??= await this.find(call);
       if (found === undefined) return this.unrecorded(call, () => invoke(key));
       if (!hasEnded(found))
@@ -76,10 +77,10 @@ export class ReplayJournal extends EffectJournal {
       return textToValue(found.value ?? "");
     };
     const recordedFailure = {
-      // With `ask`, the record has what a person has said since.
+      // With `onDoubt: "ask"`, the record already has what a person has said about the outcome.
       wasOutcomeUnknown: () => found?.doubt === true && call.onDoubt !== "ask",
       ...(call.onDoubt === "ask" && { certain: () => true }),
-      // The recorded error says it already.
+      // The recorded error already has the prefix.
       prefixUnknownOutcome: (error: unknown) => error,
       readKeyNotes: () => found?.keyNotes ?? [],
       // The record has only the last try.
@@ -104,14 +105,16 @@ export class ReplayJournal extends EffectJournal {
     return super.note(name, value === undefined ? make : () => textToValue(value) as T, about);
   }
 
-  /** A task without the note has passed this position with code that lacked the patch. */
+  /**
+   * If the recording has no note of the patch, the task passed this point with code that lacked it.
+   */
   protected override decidePatch(name: string): boolean {
     return this.owner.record.noted(PATCHED_NOTE, this.place, JSON.stringify(name)) === "true";
   }
 
   private async find(call: EffectCall): Promise<RecordedCall | undefined> {
     const { record } = this.owner;
-    // The digests of a part are cached, with the prompts taken out.
+    // Copy the parts, because their cached digests were made with the prompts taken out.
     const input = readInput(
       { ...call, ...(call.parts && { parts: call.parts.map((part) => ({ ...part })) }) },
       this.began,
@@ -137,12 +140,12 @@ export class ReplayJournal extends EffectJournal {
       record
         .candidates(sought, this.place)
         .filter((call) => modelOf(call.input) === modelOf(sought.input));
-    // This builds the request of a round. So the team's own functions, such as `instructions`, run
-    // within the seal.
+    // This builds a round's request now, so that the team's own functions, such as `instructions`,
+    // run inside the seal (seal.ts).
     await isAnsweredBy?.({});
     for (const call of asksAlways ? [] : candidates()) {
-      // A failure says nothing about its request. It is repeated as long as the task goes the same
-      // way.
+      // A recorded failure does not say which request it belongs to. So it is repeated as long as
+      // the replay has taken the same path as the task.
       const fits =
         call.value === undefined
           ? live.modelCalls === 0 && call.task === this.place.task && call.step === this.place.step

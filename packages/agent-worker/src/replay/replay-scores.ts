@@ -1,5 +1,6 @@
 /**
- * Scores both sides of a replay with the new version's scores, and says what the differences show.
+ * Scores the recorded task and its replay with the scores of the new version, and summarizes the
+ * differences over many tasks.
  */
 import {
   CLUSTER_VOICE,
@@ -77,8 +78,8 @@ interface Scoring {
 }
 
 /**
- * Runs a score as a step of the scoring agent, behind the walls.
- * @param unasked the result if the score wants a model, which is then not asked
+ * Runs a score as a step of the scoring agent, behind the replay's walls (walls.ts).
+ * @param unasked if set, the score may not call a model, and gets this result if it tries to
  */
 async function scoreOf(
   { team, past, score, setup }: Scoring,
@@ -191,7 +192,7 @@ function taskOf(
 
 export interface ScoreChange {
   readonly name: string;
-  /** Those with this score on both sides. */
+  /** The number of tasks that have this score both in the recording and in the replay. */
   readonly tasks: number;
   readonly conversations: number;
   readonly up: number;

@@ -19,7 +19,10 @@ import type { ReplayAction, Replayed, ReplaySide, ReplayVerdict } from "./replay
 import { TaskRun } from "./task-run.ts";
 import { Walls } from "./walls.ts";
 
-/** @param source names it in an error @throws TriadError TRIAD_BAD_REQUEST */
+/**
+ * @param source names the value in an error
+ * @throws TriadError TRIAD_BAD_REQUEST
+ */
 export function readRecording(value: unknown, source: string): Recording {
   const read = recordingSchema.safeParse(value);
   if (read.success) return read.data;
@@ -29,7 +32,7 @@ export function readRecording(value: unknown, source: string): Recording {
   );
 }
 
-/** @throws TriadError TRIAD_VARIANT_NOT_FOUND, or if a cluster would refuse the team */
+/** @throws TriadError TRIAD_VARIANT_NOT_FOUND, or if a cluster would reject the team */
 export async function replayRecording(
   team: TeamDefinition,
   past: Recording,
@@ -82,8 +85,8 @@ export async function replayRecording(
 }
 
 /**
- * An action that the past lacks has stopped the replay, so only those that are left out remain to
- * be found.
+ * A new action would already have stopped the replay. So this only has to look for recorded actions
+ * that the replay has left out.
  */
 function verdictOf(before: ReplaySide, now: ReplaySide, record: TaskRecord): ReplayVerdict {
   if (now.status === "failed" && before.status !== "failed") return "failed";

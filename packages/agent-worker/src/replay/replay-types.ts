@@ -16,23 +16,23 @@ export type ReplayVerdict = (typeof VERDICTS)[number];
 export interface ReplayChanges {
   /** In place of the recorded message. Default: as recorded. */
   readonly input?: string;
-  /** They are set with the message. `null` removes one. Default: as recorded. */
+  /** Facts that are set with the message. `null` removes one. Default: as recorded. */
   readonly facts?: Readonly<Record<string, Json>>;
   /** The variant of all agents that have it. Default: the one that each agent had. */
   readonly variant?: string;
-  /** No recording has the request's secrets, such as a customer's key. Default: none. */
+  /** The request's secrets, such as a customer's API key, which no recording has. Default: none. */
   readonly runtimeContext?: Readonly<Record<string, Json>>;
 }
 
 /** A call that may change something, or a question to a person. A question has the name `ask`. */
 export interface ReplayAction {
-  /** Of the tool or the effect, without the prefix `tool:`. */
+  /** The name of the tool or the effect, without the prefix `tool:`. */
   readonly name: string;
   /** The call's arguments, or the question's text. */
   readonly input: unknown;
 }
 
-/** How a task went, then or now. */
+/** How a task went, either in the recording or in the replay. */
 export interface ReplaySide {
   /** The task's message. The two sides differ only if the replay was given another one. */
   readonly input: string;
@@ -46,15 +46,18 @@ export interface ReplaySide {
   readonly refusal: Refusal | undefined;
   /** The agents that had the task, in the order of their hand-offs, without subagents. */
   readonly agents: readonly string[];
-  /** With the one at which the replay stopped, which was not made. */
+  /**
+   * The calls that may change something, and the questions. This includes the one at which the
+   * replay stopped, which was not made.
+   */
   readonly actions: readonly ReplayAction[];
-  /** Also the calls that only read. */
+  /** The tool calls, including those that only read. */
   readonly toolCalls: readonly ScoredCall[];
   /** The facts of the conversation at the task's end, and not only its changes. */
   readonly facts: Readonly<Record<string, Json>>;
   /** What the task costs in production. */
   readonly costUsd: number;
-  /** Only `triad replay` computes them. */
+  /** The scores by name. Only `triad replay` computes them. */
   readonly scores?: Readonly<Record<string, Scored>>;
 }
 

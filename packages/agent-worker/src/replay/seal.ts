@@ -1,7 +1,8 @@
 /**
- * The second wall of a replay. The journal answers every effect, but code outside of effects can
- * still reach the world. So sealed code gets no connection, no other process or thread, and changes
- * no file. This stops accidents, and is no sandbox.
+ * The seal: the second of the two walls that keep a replay from changing anything (walls.ts). The
+ * journal answers every effect from the recording, but code outside of effects could still reach
+ * the outside world. So sealed code can't use the network, start a process or a thread, or change a
+ * file. This prevents accidents, and is not a sandbox.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import childProcess from "node:child_process";
@@ -14,7 +15,7 @@ import { never } from "../effects/effect-call.ts";
 import { installClock } from "./past-clock.ts";
 
 interface Seal {
-  /** Hears what the code has tried, such as "start a process". */
+  /** Called with what the code has tried to do, such as "start a process". */
   breach(what: string): void;
   /** The time that the code reads. */
   nowMs(): number;
@@ -38,8 +39,8 @@ export const isSealed = (): boolean => current.getStore() !== undefined;
 interface Guard {
   applies?(self: unknown, args: readonly unknown[]): boolean;
   /**
-   * Libraries use sockets in callbacks, where an error would end the process. So these calls do
-   * nothing.
+   * Runs in place of the call, which then does not throw. Libraries use sockets in callbacks, where
+   * an error would end the process.
    */
   instead?(self: unknown): unknown;
 }
@@ -94,7 +95,7 @@ function install(): void {
   guard(Socket.prototype, ["connect"], network, {
     instead: (socket) => Object.assign(socket as Socket, { connecting: true }),
   });
-  // A pool may hold an open connection.
+  // Writes are guarded too, because a pool may already hold an open connection.
   const isOpen = (socket: unknown): boolean => !output.has(socket);
   guard(Socket.prototype, ["write"], network, { applies: isOpen, instead: () => true });
   guard(Socket.prototype, ["end"], network, {

@@ -1,6 +1,6 @@
 /**
- * Runs a recorded task on a team, in a cluster in memory. It has the ids, the times and the history
- * that it really had, and people answer as they did.
+ * Runs a recorded task again with a given team, on a cluster in memory. The task gets the ids, the
+ * times and the history that it really had, and its questions get the answers that people gave.
  */
 import { isDeepStrictEqual } from "node:util";
 import { placeHistory, type Question, recordingOf } from "@triad/coordinator/memory";
@@ -27,7 +27,10 @@ function withoutScorer(team: TeamDefinition): TeamDefinition {
   return unscored.get(team) as TeamDefinition;
 }
 
-/** A replay lacks the task that has handed an internal agent on. So its request must reach it. */
+/**
+ * Lets the request reach an internal agent. The recorded task inherited that agent from an earlier
+ * task, which a replay does not have.
+ */
 function exposeAgent(team: TeamDefinition, name: string | undefined): TeamDefinition {
   const agent = team.agents.find((one) => one.name === name);
   if (agent?.internal !== true) return team;
@@ -45,12 +48,12 @@ export class TaskRun {
   private readonly past: Recording;
   private readonly changes: ReplayChanges;
   private readonly walls: Walls;
-  /** It moves only when a wait ends. */
+  /** The replay's time. It moves only when a wait ends. */
   private nowMs: number;
   /** The record of each question and sleep. */
   private readonly waits = new Map<string, RecordedCall>();
 
-  /** @throws TriadError if a cluster would refuse the team */
+  /** @throws TriadError if a cluster would reject the team */
   constructor(team: TeamDefinition, past: Recording, changes: ReplayChanges, walls: Walls) {
     this.team = team;
     this.past = past;
@@ -59,7 +62,7 @@ export class TaskRun {
     this.nowMs = past.startedAt;
     this.cluster = walls.cluster(exposeAgent(withoutScorer(team), past.inheritedAgent), {
       wallMs: () => this.nowMs,
-      // The calls of guardrails are found where they were made.
+      // Run guardrails where the recorded task ran them, so that their calls are found.
       skipsChecks: past.check === undefined,
       picked: (pick) => this.picked(pick),
       dispatched: (dispatch) => this.dispatched(dispatch),
@@ -68,7 +71,7 @@ export class TaskRun {
     placeHistory(this.cluster.leader, past, (text) => this.cluster.store(text));
   }
 
-  /** Returns the recording of the new run. @throws TriadError if the team refuses the request */
+  /** Returns the recording of the new run. @throws TriadError if the team rejects the request */
   async run(): Promise<Recording> {
     const { cluster, past, changes, walls } = this;
     const { leader } = cluster;
@@ -99,7 +102,7 @@ export class TaskRun {
   /** Ends the wait that ended first in the past. Returns false if the task can't go on. */
   private goOn(): boolean {
     const { leader } = this.cluster;
-    // A replay undoes nothing. So it needs nobody to say whether there is something to undo.
+    // A replay undoes nothing, so an undo's question whether a call has happened is answered here.
     const ofUndo = leader
       .waiting()
       .find(
@@ -130,7 +133,7 @@ export class TaskRun {
       return true;
     }
     if (wait === undefined || wait.isSleep || call?.value === undefined) {
-      // A sleep, the pause before an attempt, or a question that nobody has answered.
+      // A sleep, the backoff before an attempt, or a question that nobody has answered.
       if (leader.skip()) return true;
       void this.walls.stop("unknown", "it waits for something that the record does not have");
       return false;
@@ -161,8 +164,8 @@ export class TaskRun {
   }
 
   /**
-   * The router in memory has learned nothing. So the recorded choice holds, as long as the same is
-   * asked for.
+   * The router in memory has no routing feedback. So the recorded choice of an agent is used, as
+   * long as the step asks for the same skills.
    */
   private picked(pick: Assignment): Assignment {
     if (this.changes.input !== undefined || NO_CHOICE.has(pick.routing.reason)) return pick;
@@ -179,7 +182,10 @@ export class TaskRun {
     return this.team.agents.some(({ name }) => name === then.agent) ? { ...pick, ...then } : pick;
   }
 
-  /** Nothing is drawn by chance, and the user's facts are in their old order. */
+  /**
+   * Uses the requested or recorded variant instead of a random one, and puts the user's facts in
+   * their recorded order.
+   */
   private dispatched(sent: Dispatch): Dispatch {
     const { agent, variant, userFacts } = sent;
     const wanted = [

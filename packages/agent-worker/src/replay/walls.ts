@@ -1,4 +1,8 @@
-/** Puts steps behind both walls of a replay: the journal, and the seal. */
+/**
+ * Keeps a replay of a past task from changing anything outside. It puts the steps behind two
+ * *walls*: a journal that answers their effects from the recording (replay-journal.ts), and a seal
+ * that blocks the network, processes and file changes for all other code (seal.ts).
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import type { StepReply, StepRequest } from "@triad/protocol";
 import { PARSED_INPUT_NOTE } from "@triad/protocol/internal";
@@ -52,7 +56,7 @@ export class Walls implements JournalOwner {
   }
 
   stop(verdict: Stop["verdict"], why: string): Promise<never> {
-    // A new action is a finding, whatever else is unknown.
+    // A new action is a definite finding, so it overrides the verdict "unknown".
     if (
       this.stopped === undefined ||
       (verdict === "other actions" && this.stopped.verdict === "unknown")
@@ -76,7 +80,10 @@ export class Walls implements JournalOwner {
     );
   }
 
-  /** Its steps are sealed, because they run in the context in which it was made. */
+  /**
+   * Creates the replay's cluster. Its steps are sealed, because they run in the async context in
+   * which it was created.
+   */
   cluster(team: TeamDefinition, hooks: Partial<ClusterOwner>): MemoryCluster {
     const owner: ClusterOwner = {
       surroundings: (dispatch) => this.surroundings(dispatch),
@@ -97,11 +104,11 @@ export class Walls implements JournalOwner {
         "unknown",
         "it uses a file or the user's other conversations, which a replay does not have",
       );
-    // That leader lacks the calls of earlier tasks, so the model is told what it was told then.
+    // The replay's leader lacks the calls of earlier tasks, so the model gets the recorded list.
     const { task } = request;
     const omittedCalls = this.record.findOmittedCalls(task, leader.task(task).steps + 1);
     if (omittedCalls === undefined && this.live.modelCalls > 0) return undefined;
-    // Up to 0.7.0, it was told nothing.
+    // Up to release 0.7.0, the model got no such list.
     return Promise.resolve({
       kind: "memory",
       exchanges: [],
