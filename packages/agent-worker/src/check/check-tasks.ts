@@ -1,4 +1,7 @@
-/** Checks a page of waiting steps against new code, several at a time and with bounded memory. */
+/**
+ * Checks one page of waiting steps against new code, for `triad deploy --check`. Several steps are
+ * checked at a time, within a bound on memory.
+ */
 import { type Dispatch, decodeDispatchBody, listOutcomeBodies, Semaphore } from "@triad/protocol";
 import type { WaitingStep } from "@triad/protocol/internal";
 import { KeptTranscripts } from "../core/index.ts";
@@ -6,7 +9,9 @@ import { DryStart, type DryStartPorts } from "./dry-start.ts";
 import { type Forecast, forecastStep, pickMostSerious } from "./forecast.ts";
 import { followReplacingCall } from "./replacing-call.ts";
 
-/** Each step counts with the large values that it will load, so that only few such steps run at once. */
+/**
+ * A step is weighted by the large values that it will load, so that few large steps run at once.
+ */
 const BYTES_AT_ONCE = 64 * 1024 ** 2;
 const STEP_BYTES = 1024 ** 2;
 

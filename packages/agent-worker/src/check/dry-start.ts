@@ -1,9 +1,11 @@
 /**
- * Starts a waiting step with the worker's own runner and matcher, and observes how far it gets.
+ * Makes a dry run of a waiting step for `triad deploy --check`: replays it with the new code on the
+ * worker's real runner and journal, and observes how far it gets.
  *
- * A call runs only after the cluster has acknowledged its intent. This start acknowledges no intent,
- * so no effect runs and no model is asked. The only exception is a model call that a sample answers.
- * The step's own code does run, within the seal of a replay.
+ * A call runs only after the cluster has acknowledged its intent. The dry run acknowledges no
+ * intent, so no effect runs and no model is called. The only exception is a model call that a
+ * made-up sample answers (sample-answers.ts). The step's own code does run, but can't use the
+ * network or change files (replay/seal.ts).
  */
 import {
   type CommandResult,
@@ -63,7 +65,7 @@ export class DryStart {
   private readonly sample: SampleAnswer | undefined;
   private readonly intents = new Map<number, EffectIntended>();
   private readonly end: PromiseWithResolvers<DryEnd> = Promise.withResolvers();
-  /** That of the code's latest run. */
+  /** The journal of the code's latest run. */
   private journal: EffectJournal | undefined;
   private silence: NodeJS.Timeout | undefined;
 
@@ -123,7 +125,10 @@ export class DryStart {
     };
   }
 
-  /** The code never gets a failure that only the check has, because it would look like a misfit. */
+  /**
+   * Ends the check if `load` fails. The step's code must not get a failure that only the check has,
+   * because it would look as if the new code did not fit the records.
+   */
   private async guard<T>(kind: Obstacle["kind"], load: () => Promise<T>): Promise<T> {
     try {
       const loaded = await unsealed(load);
@@ -171,8 +176,9 @@ export class DryStart {
 }
 
 /**
- * No sleep ends during the check, because the code after a wait must not run early. And a task that
- * has stopped is replayed as after a deployment, which closes its question to the operator.
+ * Keeps every sleep from ending during the check, because the code after a wait must not run early.
+ * A task that has stopped for an operator is replayed as after a deployment, which closes its
+ * question.
  */
 function holdWaits(dispatch: Dispatch): Dispatch {
   const openEffects = (dispatch.openEffects ?? []).map((record) => {

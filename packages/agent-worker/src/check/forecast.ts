@@ -1,4 +1,7 @@
-/** Says what will happen to a waiting step under the new code, from what its dry start has done. */
+/**
+ * Predicts what will happen to a waiting step under the new code, from the result of its dry run
+ * (dry-start.ts).
+ */
 import { type Dispatch, type EffectIntended, effectKind } from "@triad/protocol";
 import { isStop } from "../effects/replay/changed-code/stop-question.ts";
 import type { StepOutcome } from "../ports.ts";

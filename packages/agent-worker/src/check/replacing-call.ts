@@ -1,8 +1,9 @@
 /**
- * After an edit of a `schema`, the recorded answer no longer fits, so a worker asks the model again.
- * Only the code after that call shows whether it has replaced the recorded call, which stops the
- * task, or was added before it. So the check goes on with made-up answers, and trusts the result
- * only if each of them leads to that stop.
+ * Finds out whether a new model call replaces a recorded one. After an edit of a `schema`, the
+ * recorded response no longer fits, so a worker would call the model again. Only the code after
+ * that call shows whether the call has replaced the recorded one, which stops the task, or was
+ * added before it. So the check continues with made-up responses, and reports the stop only if each
+ * of them leads to it.
  */
 import type { Dispatch, EffectIntended } from "@triad/protocol";
 import { isPossibleRepeat } from "../core/effects/effect-matcher.ts";

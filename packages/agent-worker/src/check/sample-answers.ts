@@ -1,6 +1,7 @@
 /**
- * Makes up answers to a model call that has a schema. Together they take each value of a boolean, an
- * enum or a union, a small and a large number, and an empty and a filled list.
+ * Makes up responses to a model call that has a schema, so that a check can continue past the call.
+ * Together the samples cover each value of a boolean, an enum or a union, a small and a large
+ * number, and an empty and a filled list.
  */
 import type { JSONSchema7, JSONSchema7Definition } from "@ai-sdk/provider";
 import type { EffectIntended } from "@triad/protocol";
