@@ -1,14 +1,15 @@
 /**
- * Adapts requests to rules of providers that the AI SDK leaves to its user. Options that the
- * request already has stay as they are.
+ * An AI SDK middleware that adapts requests to the rules of providers, where the SDK leaves that to
+ * its user. Options that the request already has stay as they are.
  *
  * - A schema is sent as strict only if the strict mode accepts it.
- * - The input of each tool is a plain object.
- * - OpenAI is not asked to store answers. Otherwise the next request only names them, and
- *   organisations with zero data retention get "not found". Tools that the provider runs itself are
- *   an exception: without the stored answers, their results would be lost. See stored-items.ts.
- * - Anthropic caches a prompt only if it is asked to. One mark at the top of a request moves along
- *   with its end.
+ * - The input schema of each tool is a plain object.
+ * - OpenAI is not asked to store responses. Otherwise the next request only refers to them by id,
+ *   and organisations with zero data retention get "not found". Requests with tools that the
+ *   provider runs itself are an exception, because their results would be lost without the stored
+ *   responses. See stored-items.ts.
+ * - Anthropic caches a prompt only if it is asked to. One `cacheControl` at the top level of a
+ *   request is enough, because the cache point then moves along with the request's end.
  */
 import type { LanguageModelV4CallOptions } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
@@ -49,8 +50,8 @@ export const adaptedRequests: LanguageModelMiddleware = {
 };
 
 /**
- * Bedrock and Vertex take no mark at the top. An author who marks a tool has taken over, and a
- * request has room for only four marks.
+ * Bedrock and Vertex accept no top-level `cacheControl`. An author who sets it on a tool manages
+ * the cache themselves, and a request may have only four cache points.
  */
 const mayCache = ({ asked, tools = [] }: CallOptions, provider: string): boolean =>
   asked?.().request.cache === true &&

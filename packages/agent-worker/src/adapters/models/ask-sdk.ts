@@ -1,6 +1,6 @@
 /**
- * Asks any model through the AI SDK, which checks the request, reads the calls and makes the
- * message that a provider expects back.
+ * Sends a request to any model through the AI SDK. The SDK validates the request, parses the tool
+ * calls, and builds the assistant message that the provider expects in later requests.
  */
 import type {
   LanguageModelV4,
@@ -28,7 +28,8 @@ export async function askModel(
   asked: Asked,
   abortSignal: AbortSignal,
 ): Promise<ModelResponse> {
-  // The SDK would discard an answer that has a forbidden call. Its caller decides about that.
+  // `toolChoice` is hidden from the SDK, which would discard a response with a forbidden call. The
+  // caller of this function decides about such a response.
   const { messages, toolChoice, ...options } = toSdkOptions(asked.request);
   const ready = asked.isBuilt === true ? takeReadyMessages(messages) : [];
   let result: LanguageModelV4GenerateResult | undefined;
@@ -71,13 +72,13 @@ export async function askModel(
 }
 
 /**
- * The SDK checks and copies each message of each request, which is most of the work of a round in a
- * long task. The loop's own messages need no check. So those at the beginning that hold no file go
- * to the model as they are.
+ * Returns the leading messages that can bypass the SDK. The SDK validates and copies each message
+ * of each request, which is most of the work of a round in a long task. The loop's own messages
+ * need no validation, so those that hold no file go to the model as they are.
  */
 function takeReadyMessages(messages: readonly ModelMessage[]): readonly LanguageModelV4Message[] {
   const firstOther = messages.findIndex((message) => !isReady(message));
-  // The SDK needs a message, and a result's call.
+  // The SDK must still get at least one message, and the call of each tool result that it gets.
   const end = messages.findLastIndex(
     ({ role }, i) => role !== "tool" && (firstOther === -1 || i <= firstOther),
   );

@@ -1,7 +1,7 @@
 /**
- * Bedrock's Converse API can't forbid tools, and takes no calls in a request without tools. Its
- * package then removes all calls and results. So a summary, a last round and an agent without
- * tools get them as text.
+ * Rewrites earlier tool calls as text for Amazon Bedrock. Its Converse API can't forbid tools, and
+ * accepts no tool calls in a request without tools, so its SDK package would remove all calls and
+ * results from such a request. This affects a summary, a last round, and an agent without tools.
  */
 import type { LanguageModelV4Message, LanguageModelV4ToolResultPart } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
@@ -34,7 +34,7 @@ function convertMessage(message: LanguageModelV4Message): LanguageModelV4Message
   return { ...message, content };
 }
 
-/** The value is quoted, so that a tool's words can't pass for the user's. */
+/** The value is quoted, so that a tool's output can't pass for a message of the user. */
 function convertResult({ toolName, output }: LanguageModelV4ToolResultPart): UserPart[] {
   const verb = output.type.startsWith("error") ? "failed with" : "gave";
   const quote = (value: unknown): UserPart => ({

@@ -16,14 +16,14 @@ export function repairAnswer(answer: unknown): void {
   if (answer["choices"] === null || (answer["choices"] === undefined && isFields(answer["usage"])))
     answer["choices"] = [];
   for (const usage of listObjects([answer["usage"]])) {
-    // DeepSeek's name for it.
+    // DeepSeek's name for the cached tokens.
     const { prompt_cache_hit_tokens: cached } = usage;
     if (cached !== undefined) usage["prompt_tokens_details"] ??= { cached_tokens: cached };
   }
   for (const choice of listObjects(answer["choices"])) {
     choice["finish_reason"] = readFinishReason(choice["finish_reason"]);
     for (const said of listObjects([choice["message"], choice["delta"]])) {
-      // Nobody reads it, but some servers use other names than the API allows.
+      // Nothing reads the role, and some servers send values that the API does not allow.
       delete said["role"];
       if (isFields(said["tool_calls"])) said["tool_calls"] = [said["tool_calls"]];
       for (const call of listObjects(said["tool_calls"])) repairCall(call);

@@ -50,7 +50,8 @@ export const setKey = (variable: string): string =>
   `set ${variable} in the workers' environment (for \`triad dev\`, save it in .env)`;
 
 /**
- * A phrase that follows the model's name in a message. Undefined if nothing seems to be missing.
+ * Returns what is missing, as a phrase that follows the model's name in an error message. Undefined
+ * if nothing seems to be missing.
  */
 export function modelLacks(text: string, { teamUrl, env }: ModelSurroundings): string | undefined {
   const model = parseModelName(text);

@@ -10,16 +10,19 @@ export interface Problem {
   readonly status: number | undefined;
 }
 
-/** Client errors that may be gone in the next attempt. */
+/** The 4xx statuses that count as transient. */
 const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 409, 429]);
 
-/** Errors without a number, by their code or type. */
+/** The statuses of errors that have none, guessed from their code or type. */
 const STATUS_OF: readonly (readonly [RegExp, number])[] = [
   [/rate_?limit|too_many|slow_down|throttl|resource_exhausted/i, 429],
   [/overload|unavailable/i, 503],
 ];
 
-/** In these fields, providers quote the request or the answer. Their words say nothing of the error. */
+/**
+ * In these fields, providers quote the request or the response. They are left out, because their
+ * text says nothing about the error.
+ */
 const QUOTING_FIELD =
   /^(?:(?:flagged_)?input|failed_generation|prompt|messages|content|output|instructions|tools)$/;
 const BODY_LENGTH_MAX = 8_192;

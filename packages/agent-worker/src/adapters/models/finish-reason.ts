@@ -1,20 +1,20 @@
 /**
- * Only a known good end makes an answer whole. Any other end fails the call, which may then be
- * repeated.
+ * Checks that a model's response is complete. Only a finish reason that is known to be good counts.
+ * Any other one fails the call, which may then be retried.
  */
 import type { LanguageModelV4FinishReason, LanguageModelV4StreamPart } from "@ai-sdk/provider";
 
 /**
- * An answer that a limit or a filter has cut short is whole as well: the model's caller is told why
- * it ends.
+ * A response that a limit or a filter has cut short counts as complete too. The model's caller is
+ * told why it has ended.
  */
 const GOOD: ReadonlySet<string> = new Set(["stop", "tool-calls", "length", "content-filter"]);
-/** Servers have their own words for a good end, such as `eos`. These words are for a bad one. */
+/** Servers have their own names for a good end, such as `eos`. So only the bad ones are listed. */
 const GAVE_UP = /abort|cancel|error|fail|incomplete|insufficient|interrupt|time.?out|in_progress/i;
 
 /**
- * @param isStream a stream may break off in good order, so it must name a reason. A JSON answer
- *   that can be read has arrived whole
+ * @param isStream a stream may break off without an error, so it must name a reason. A JSON
+ * response that can be parsed has arrived whole
  */
 export function checkEnd({ unified, raw }: LanguageModelV4FinishReason, isStream: boolean): void {
   if (GOOD.has(unified) || (unified === "other" && (raw ? !GAVE_UP.test(raw) : !isStream))) return;
@@ -29,7 +29,7 @@ function createIncompleteError(reason?: string): Error {
   return new Error(`the answer is incomplete: the endpoint ended ${how}`);
 }
 
-/** @throws the stream's own error, or that its end is not good */
+/** @throws the stream's own error, or an error if the stream has no good finish reason */
 export async function* requireFinishReason(
   stream: AsyncIterable<LanguageModelV4StreamPart>,
 ): AsyncGenerator<LanguageModelV4StreamPart> {

@@ -22,7 +22,7 @@ export function unwrapGatewayError(error: unknown): unknown {
   if (APICallError.isInstance(cause)) {
     return new APICallError({ ...cause, message, cause: cause.cause });
   }
-  // Without a request, the gateway reports a missing key as 401, and makes up 500 for anything else.
+  // If no request was sent, the gateway reports a missing key as 401, and anything else as a 500.
   if (statusCode >= 500) return error;
   return new APICallError({ message, url: "", requestBodyValues: undefined, statusCode });
 }

@@ -1,7 +1,8 @@
 /**
- * Some providers have rules about a history that no request can know beforehand. If a refusal names
- * such a rule, the request is sent once more in a form that keeps it. A thread remembers what a
- * model needs, so the refusal comes only once.
+ * Works around the rules that some providers have about a message history, and that can't be known
+ * beforehand. For example, Mistral's models accept no user message right after a tool result. If a
+ * rejection names such a rule, the request is sent once more in a form that follows it. A thread
+ * remembers what a model needs, so the rejection comes only once.
  */
 import {
   APICallError,
@@ -17,13 +18,13 @@ type Options = LanguageModelV4CallOptions;
 type Said = Extract<LanguageModelV4Message, { role: "assistant" }>;
 
 interface Remedy {
-  /** The words of the refusal. */
+  /** Matches the message of the rejection. */
   readonly says: RegExp;
-  /** Beside the usual ones of a refusal. */
+  /** Another status that the rejection may have, besides the usual ones. */
   readonly status?: number;
-  /** Returns the same request if it keeps the rule already. */
+  /** Returns the same request if it already follows the rule. */
   mend(params: Options): Options;
-  /** The fault is in this history, and says nothing about the model. */
+  /** The remedy is not remembered, because the fault is in this history and not in the model. */
   readonly isOnce?: true;
 }
 
@@ -55,7 +56,7 @@ const REMEDIES: readonly Remedy[] = [
     isOnce: true,
     mend: (params) => (params.prompt.some(findThought) ? withoutThinking(params) : params),
   },
-  // Some endpoints send reasoning, but don't take it back.
+  // Some endpoints send reasoning, but reject it in a later request.
   {
     says: new RegExp(`^(?=.*reasoning)(?=.*(?:${NO_FIELD.source}))`, "is"),
     mend: (params) =>
@@ -94,8 +95,8 @@ const REMEDIES: readonly Remedy[] = [
       return prompt.length === params.prompt.length ? params : { ...params, prompt };
     },
   },
-  // A history may have calls of tools that only another agent has. A new call of one gets an error
-  // as its result.
+  // A history may have calls of tools that only another agent has, so these are declared too. A new
+  // call of such a tool gets an error as its result.
   {
     says: /^(?=.*(?:tool|function))(?=.*(?:declar|defin|not found|unknown|not in|no such|must be provided|required|without))/is,
     mend: (params) => {
@@ -125,7 +126,7 @@ const REFUSED: ReadonlySet<number | undefined> = new Set([400, 422, 500]);
 /** By the model's label. A step may make a new object of the same model for each call. */
 const needed = new BoundedMap<readonly Remedy[]>(MODELS_KEPT);
 
-/** Another request must not have the key of the refused one. */
+/** A changed request must not reuse the idempotency key of the rejected one. */
 function withoutKey(params: Options): Options {
   const { "idempotency-key": _, ...headers } = params.headers ?? {};
   return { ...params, headers };

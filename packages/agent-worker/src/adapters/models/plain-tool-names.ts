@@ -1,8 +1,8 @@
 /**
- * Providers take only letters, digits, `_` and `-` in the name of a tool, and refuse the whole
- * request otherwise. MCP servers also use dots. So such a tool gets another name for the provider,
- * and the model's calls get the tool's own name back. The same holds for the history, which may
- * have the tools of other agents, and names that a model has invented.
+ * Renames tools for the provider. Providers accept only letters, digits, `_` and `-` in a tool's
+ * name, and reject the whole request otherwise, but MCP servers also use dots. So such a tool gets
+ * a plain name in the request, and its own name back in the model's calls. The history is renamed
+ * too, because it may have the tools of other agents, and names that a model has invented.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4StreamPart } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";

@@ -38,7 +38,7 @@ export function replayModel(file: URL): Model {
   });
 }
 
-/** Invalid UTF-8 is refused, because its characters would change. A byte-order mark is dropped. */
+/** Invalid UTF-8 is rejected, because its characters would change. A byte-order mark is dropped. */
 function readUtf8File(file: URL): string {
   let bytes: Buffer;
   try {

@@ -1,15 +1,17 @@
 /**
- * Sends the schema of a typed answer as `response_format` to an endpoint that may not know this
- * option. Small models write fitting JSON only if their server holds them to the schema.
+ * Sends the schema of a typed answer as `response_format` to an endpoint that may not support this
+ * option, and falls back on describing the schema in the prompt. The option matters, because small
+ * models write valid JSON only if their server enforces the schema.
  *
- * - S1: If the endpoint refuses the request, its first reduction is the same one without the
- *   schema. Its prompt describes the schema.
- * - S2: If that answer counts, the schema was the cause, and this thread sends the endpoint no more
- *   schemas. If the endpoint has taken one before, only this schema was the cause, and nothing is
- *   remembered.
+ * - S1: If the endpoint rejects the request, the first reduction that is suggested for a retry
+ *   (models/reductions.ts) is the same request without the schema. Its prompt describes the schema.
+ * - S2: If the response to that retry is accepted, the schema was the cause, and this thread sends
+ *   the endpoint no more schemas. But if the endpoint has accepted a schema before, only this
+ *   schema was the cause, and nothing is remembered.
  * - S3: While the model may call tools, it gets no schema, because many servers then let it write
- *   nothing but the answer. It gets the schema in the last round, and after an answer in words.
- *   Some servers refuse a schema beside tools even then, so S2 counts such requests apart.
+ *   nothing but the answer. It gets the schema in the last round, and after it has answered in
+ *   prose. Some servers reject a schema beside tools even then, so S2 tracks requests with tools
+ *   separately.
  */
 import type { LanguageModelV4, LanguageModelV4Prompt } from "@ai-sdk/provider";
 import { TriadError } from "@triad/protocol";
@@ -25,7 +27,7 @@ const takesSchemas = new Map<string, boolean>();
 
 const NO_SCHEMA: Reduction = { lacksSchema: true };
 const REFUSING: ReadonlySet<unknown> = new Set([400, 422, 501]);
-/** Some servers refuse with another status, or within an answer that has the status 200. */
+/** Some servers reject a schema with another status, or in a response with the status 200. */
 const ABOUT_SCHEMA = /response.?format|schema|grammar|structured/i;
 
 /**
@@ -71,13 +73,13 @@ export function withSchemaFallback(
   });
 }
 
-/** Follows S3. */
+/** Whether the model has answered in prose instead of JSON, and now gets the schema (rule S3). */
 function hasAnsweredInWords({ rounds = [], isAskedAgain }: ModelRequest): boolean {
   const last = rounds.at(-1);
   return isAskedAgain === true || (last?.reply !== undefined && !/[{[]/.test(last.text));
 }
 
-/** The chat templates of many small models allow only one system message. */
+/** Adds the schema to the first system message, because many small models allow only one. */
 function describing(schema: unknown, prompt: LanguageModelV4Prompt): LanguageModelV4Prompt {
   const words = `Answer with JSON alone, by this JSON Schema: ${JSON.stringify(schema)}`;
   const [first, ...rest] = prompt;
@@ -86,7 +88,7 @@ function describing(schema: unknown, prompt: LanguageModelV4Prompt): LanguageMod
     : [{ role: "system", content: words }, ...prompt];
 }
 
-/** Follows S1 and S2. */
+/** Sends the schema unless the endpoint is known to reject it (rules S1 and S2 in the header). */
 async function sendWithOrWithout<T>(
   kind: string,
   withSchema: () => PromiseLike<T>,

@@ -1,6 +1,6 @@
 /**
- * Converts errors of a model's endpoint to the error that fails the step. It says what to do,
- * whether another attempt may help, and when the endpoint may be asked again.
+ * Converts the errors of a model's endpoint to the TriadError that fails the step. That error says
+ * what to do, whether a retry may help, and when the endpoint may be called again.
  */
 
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
@@ -32,7 +32,7 @@ const CAUSES_MAX = 5;
 
 /**
  * Aborts stay as they are. Everything else becomes TRIAD_MODEL_FAILED. Endpoints often quote the
- * key that they refuse, so it is removed from the message. The SDK's own error, which holds the
+ * key that they reject, so it is removed from the message. The SDK's own error, which holds the
  * endpoint's text, is attached only if there is no key.
  * @param isPartial whether a part of the answer has already been passed on
  */
@@ -66,7 +66,7 @@ export function asModelError(
           ? { status: null }
           : {}
         : { status: problem.status };
-    // The provider's package has refused the request before it was sent.
+    // The provider's package has rejected the request before it was sent.
     const unsupported = UnsupportedFunctionalityError.isInstance(error)
       ? { isUnsupported: true }
       : {};
@@ -94,12 +94,12 @@ export function asModelError(
     ...(FILTERED.test(body) ? { cutShort: "filter" as const } : {}),
   };
   const failure = createModelError(message, { status, retryable, ...more, ...partial }, cause);
-  // After a good status, the body may be the model's own text.
+  // After a 2xx status, the body may be the model's own text, which must not be read as an error.
   const isAnswer = !isRefusal && isGood(error) && findResponseError(body) === undefined;
   return attachProviderBody(failure, isAnswer ? "" : readWholeError(body));
 }
 
-/** The provider's filter refused the prompt. */
+/** The provider's content filter has rejected the prompt. */
 const FILTERED = /"code"\s*:\s*"content_(?:filter|policy_violation)"/;
 
 /** The error object that the endpoint sent within a stream. The SDK may have wrapped it. */

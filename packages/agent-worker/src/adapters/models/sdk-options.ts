@@ -58,9 +58,9 @@ export function toSdkOptions(request: ModelRequest): CallOptions {
 }
 
 /**
- * Names the schema to the provider, but does not let the SDK read the answer: it would refuse what
- * typed-answer.ts can read or ask for again. A schema that can't be expressed is only described in
- * the instructions.
+ * Sends the schema to the provider, but does not let the SDK parse the response. The SDK would
+ * reject output that tools/typed-answer.ts can still read, or that the model can be asked to
+ * correct. A schema that can't be expressed as JSON Schema is only described in the instructions.
  */
 function toSdkOutput(schema: unknown): Pick<CallOptions, "output"> {
   const closed = isSchema(schema) ? toClosedSchema(schema) : undefined;
@@ -73,7 +73,9 @@ function toSdkOutput(schema: unknown): Pick<CallOptions, "output"> {
   };
 }
 
-/** Providers accept only objects. readAnswer takes the answer out again. */
+/**
+ * Providers accept only objects. `parseOutput` in tools/typed-answer.ts unwraps the output again.
+ */
 function wrapInObject({ $defs, definitions, ...schema }: JSONSchema7): JSONSchema7 {
   const shared = {
     ...($defs === undefined ? {} : { $defs }),
@@ -104,8 +106,8 @@ function toToolSet(tools: readonly ToolSpec[]): ToolSet {
 }
 
 /**
- * Only the SDK can describe a schema of zod 3. That happens here, after the request has got its
- * identity, so recorded calls are still found.
+ * Only the SDK can describe a schema of zod 3. That happens here, after the journal has identified
+ * the call, so recorded calls are still found.
  */
 function describeZod3Output({ system, schema }: ModelRequest): {
   readonly system: string | undefined;

@@ -1,13 +1,14 @@
 /**
- * Claude signs its thinking, and refuses it if the instructions, the tools or the messages before
- * it have changed. So each signed thought gets the digest of the request that it answers, and is
- * left out once that digest no longer fits. This finds every change, whatever made it: a summary, a
- * fact in the instructions, a new version, a shortened result, or a file that is no longer shown.
+ * Leaves out signed reasoning that the provider would reject. Claude signs its thinking, and
+ * rejects it if the instructions, the tools or the messages before it have changed. So each signed
+ * thought is stamped with the digest of the request that it answers, and is left out once that
+ * digest no longer matches. This finds every change, whatever made it: a summary, a fact in the
+ * instructions, a new version, a shortened result, or a file that is no longer shown.
  *
  * - T1: Thoughts may be missing at the beginning of a history, but not between others. So all
- *   before an unfit one are left out too.
- * - T2: A thought that was made without the earlier ones is never sent behind them.
- * - T3: Other reasoning is not bound to its history, and always stays.
+ *   thoughts before one that does not match are left out too.
+ * - T2: A thought that was made without the earlier ones is never sent after them.
+ * - T3: Unsigned reasoning is not bound to its history, and always stays.
  */
 import { createHash, type Hash } from "node:crypto";
 import type {
@@ -43,7 +44,7 @@ export function withoutThinking(
   return { ...params, prompt };
 }
 
-/** Marks for the cache may move, so provider data does not count. */
+/** Provider options are not compared, because the marks for the prompt cache may move. */
 const toComparedText = (value: unknown): string =>
   JSON.stringify(value, (name, field: unknown) => {
     if (name === "providerOptions") return undefined;
@@ -83,13 +84,13 @@ function judge(params: LanguageModelV4CallOptions): {
   readonly first: number;
 } {
   const { prompt, tools, toolChoice, responseFormat } = params;
-  // Without a choice, Anthropic gets no tools.
+  // With the tool choice "none", Anthropic gets no tools.
   const hash = createHash("sha256").update(
     toComparedText([toolChoice?.type === "none" ? [] : tools, responseFormat]),
   );
   let first = 0;
   for (const [i, message] of prompt.entries()) {
-    // A thought of an earlier release has no digest. If it is refused, history-remedies.ts leaves
+    // A thought of an earlier release has no digest. If it is rejected, history-remedies.ts leaves
     // it out.
     const { prefix, isFirst } = findThought(message)?.providerOptions?.[OWN_PROVIDER] ?? {};
     if (prefix !== undefined && prefix !== identifyPrefix(hash))

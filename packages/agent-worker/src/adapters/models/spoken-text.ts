@@ -1,6 +1,6 @@
 /**
- * The text of an answer for its reader, from the parts of a stream or of a whole answer. The parts
- * themselves stay as they are.
+ * Extracts the text that the user should read from the parts of a response or a stream. It skips a
+ * provider's asides, such as its commentary while it works. The parts themselves stay as they are.
  */
 import type {
   LanguageModelV4Content,

@@ -1,6 +1,7 @@
 /**
- * Takes the ids of a provider's stored items out of a history. With them, the SDK sends an earlier
- * answer as a reference, which fails once the provider has dropped it.
+ * Replaces the references to a provider's stored items in a history with their content. If an
+ * earlier answer has item ids, the AI SDK sends only a reference to it, which fails once the
+ * provider has deleted the item.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4Message } from "@ai-sdk/provider";
 import { truncateText } from "@triad/protocol";

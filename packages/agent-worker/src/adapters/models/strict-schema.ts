@@ -1,7 +1,8 @@
 /**
- * Whether a JSON Schema fits the strict mode of OpenAI and of endpoints like it. They refuse a
- * request with any other schema, so such a schema is only a hint for them. The rules are those of
- * OpenAI's guide "Structured Outputs": a part of JSON Schema, all fields required, no further ones.
+ * Checks whether a JSON Schema fits the strict mode of OpenAI and of similar endpoints. In that
+ * mode they reject any other schema, so such a schema is sent only as a hint. The rules are those
+ * of OpenAI's guide "Structured Outputs": a subset of JSON Schema, with all fields required and no
+ * additional ones.
  */
 import type { JSONSchema7, JSONSchema7Definition } from "@ai-sdk/provider";
 

@@ -1,4 +1,4 @@
-/** The input of a tool, as models are told it. */
+/** Converts a tool's input schema to the JSON Schema that models get. */
 import type { JSONSchema7, JSONSchema7Definition } from "@ai-sdk/provider";
 import { messageOf, TriadError } from "@triad/protocol";
 import { asSchema, type FlexibleSchema, jsonSchema, type Schema } from "ai";
@@ -43,8 +43,8 @@ function convert({ name, inputSchema }: ToolSpec): Schema<unknown> {
 }
 
 /**
- * The SDK's own conversion of zod refuses dates. It still closes the objects of a schema that
- * describes itself.
+ * Converts a zod schema with Triad's own converter, because the SDK's rejects dates. The SDK still
+ * sets `additionalProperties: false` in the result.
  */
 function describedLikeAnswers(schema: ZodType): Schema<unknown> {
   const describe = (): Record<string, unknown> => zodAsJson(schema, "draft-7");
@@ -58,7 +58,7 @@ function describedLikeAnswers(schema: ZodType): Schema<unknown> {
 }
 
 /**
- * Providers take only a plain object as the input of a tool, and refuse the whole request if one
+ * Providers take only a plain object as the input of a tool, and reject the whole request if one
  * tool has a union. So a union becomes one object, in which each field has any of its forms. The
  * tool's own schema still checks the input, and the model is told what is wrong.
  */

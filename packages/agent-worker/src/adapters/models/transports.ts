@@ -1,7 +1,8 @@
 /**
- * Two ways to send a request to a model's endpoint. `fetch` passes each token through web streams,
- * which costs more than the rest of Triad does with it. The direct way calls undici's `request` on
- * the dispatcher of `fetch`. So both have the same connections, proxy, certificates and errors.
+ * Two ways to send a request to a model's endpoint. `sendByFetch` passes each token through web
+ * streams, which costs more processor time than all else that Triad does with the token.
+ * `sendDirectly` avoids them: it calls undici's `request` on the dispatcher of `fetch`. So both
+ * ways have the same connections, proxy, certificates and errors.
  */
 import { STATUS_CODES } from "node:http";
 import { pipeline, type Readable, type Transform } from "node:stream";
@@ -49,7 +50,10 @@ const DECOMPRESSORS: ReadonlyMap<string | undefined, () => Transform> = new Map(
   ["br", createBrotliDecompress as () => Transform],
 ]);
 
-/** A mock or a tracer must see each call. A `fetch` that is not recognised counts as replaced. */
+/**
+ * If a mock or a tracer has replaced `fetch`, it must see each call. A `fetch` that is not
+ * recognised counts as replaced.
+ */
 const isFetchReplaced = (): boolean => !String(fetch).includes("internal/deps/undici");
 
 export const sendDirectly: Transport = async (input, init) => {
@@ -59,7 +63,7 @@ export const sendDirectly: Transport = async (input, init) => {
   if (!isPlain || dispatcher?.request === undefined || isFetchReplaced())
     return sendByFetch(input, init);
 
-  // The AI SDK knows a broken connection by the errors of `fetch`.
+  // Throw the same errors as `fetch`, by which the AI SDK recognizes a broken connection.
   const failAs =
     (message: string) =>
     (cause: unknown): never => {

@@ -1,4 +1,7 @@
-/** A text that was cut within an emoji is no valid Unicode, and strict providers refuse it. */
+/**
+ * Repairs invalid Unicode in a request. A text that was cut in the middle of an emoji has a lone
+ * surrogate, and strict providers reject it.
+ */
 import type { LanguageModelMiddleware } from "ai";
 
 export const wellFormedTexts: LanguageModelMiddleware = {
@@ -10,7 +13,7 @@ export const wellFormedTexts: LanguageModelMiddleware = {
   },
 };
 
-/** Replaces each half of a character. What has none stays the same object. */
+/** Replaces each lone surrogate. A value that has none stays the same object. */
 export function toWellFormed<T>(value: T): T {
   if (isWellFormed(value)) return value;
   if (typeof value === "string") return value.toWellFormed() as T;

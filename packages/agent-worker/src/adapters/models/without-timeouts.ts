@@ -1,7 +1,7 @@
 /**
- * Removes the time limit of `fetch` for calls of models and MCP servers. By default, `fetch` gives
- * up after 300 seconds without a byte, but a model may think longer. The agent's own time limit
- * applies instead.
+ * Removes the timeouts of `fetch` for calls of models and MCP servers. By default, `fetch` gives up
+ * after 300 seconds without a byte, but a model may think longer. The agent's own timeout applies
+ * instead.
  *
  * An author's model object calls `fetch` itself, so the first call wraps the dispatcher that
  * `fetch` already has. Its proxy stays, and other requests pass unchanged. This file must not
@@ -33,8 +33,8 @@ export function getDispatcher(): object | undefined {
 }
 
 /**
- * @param isAlone each request gets a connection of its own. So a server that has closed an idle
- *   connection can't be mistaken for one that was lost in a call
+ * @param isAlone whether each request gets a new connection. Then an idle connection that the
+ * server has closed can't be mistaken for one that was lost during a call
  */
 export function withoutTimeouts<T>(ask: () => Promise<T>, isAlone: boolean = false): Promise<T> {
   // Node makes its dispatcher when a part of `fetch` is first used.

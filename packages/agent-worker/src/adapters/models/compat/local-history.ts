@@ -1,4 +1,4 @@
-/** A request as the history that node-llama-cpp takes. */
+/** Converts a request to the chat history that node-llama-cpp takes. */
 import type { Json } from "@triad/protocol";
 import type { ToolRound } from "../../../compat/tool-round.ts";
 import type { ModelRequest } from "../../../model.ts";

@@ -1,11 +1,12 @@
 /**
- * Decides what a model gets of each file of a request. It is told of each file that it does not get
- * whole, and why.
+ * Decides what a model gets of each file in a request: the file itself, its text, the beginning of
+ * its text, or nothing. The model is told of each file that it does not get whole, and why.
  *
- * - F1: Only the newest files are sent. Old ones drop out ten at once, so that the provider's cache
- *   seldom misses.
- * - F2: The same bytes are sent once, where the prompt first names them.
- * - F3: The files share the room of a request, and a large one takes none from a small one.
+ * - F1: Only the newest files are sent. Old ones drop out ten at a time, so that the provider's
+ *   prompt cache seldom misses.
+ * - F2: The same bytes are sent only once, where the prompt first names them.
+ * - F3: The files share the size limits of a request, and a large file takes no room from a small
+ *   one.
  */
 import { type FileView, limits, TriadError } from "@triad/protocol";
 import { MIB } from "../../../files/conversion.ts";
@@ -35,11 +36,13 @@ export interface FileForms {
   partsOf(mention: FileMention, canRead: boolean): readonly Part[];
 }
 
-/** The history counts this much for any file. */
+/** The size that the history's token budget assumes for any file. */
 const BEGINNING_BYTES = FILE_TOKENS * BYTES_PER_TOKEN;
-/** The share of the context that long texts and documents may have besides. */
+/** The share of the context that long texts and documents may have in addition to that. */
 const TEXTS_SHARE = 1 / 4;
-/** As many of these as a request can have fit together. */
+/**
+ * A file of up to this size counts as small. The most files that a request can have all fit then.
+ */
 const SMALL_BYTES = REQUEST_BYTES_MAX / (2 * limits.FILES_MAX);
 const CANT_READ = "your model can't read it";
 
@@ -49,7 +52,7 @@ const notShown = (why: string): Part =>
   note(`You can't see this file, because ${why}. Say so if the user needs its content.`);
 const none = (why: string): Reading => ({ kind: "none", why });
 
-/** A file with the reading that it has in this request. */
+/** A file, with the form in which this request has it. */
 interface Chosen extends FileMention {
   reading: Reading;
 }
@@ -113,7 +116,10 @@ export async function chooseFileForms(
   return { sent, isCut, partsOf };
 }
 
-/** Other errors may pass, and the step's next attempt reads the file. */
+/**
+ * Returns undefined if the file is gone. Other errors may be transient, so they are thrown, and the
+ * step's next attempt reads the file.
+ */
 async function unlessGone<T>(
   file: FileView,
   files: ShownFiles,
@@ -155,7 +161,10 @@ function countBytes(reading: Reading): number {
     : 0;
 }
 
-/** F3: small files come first, and then the newest. A PDF without room gives its text. */
+/**
+ * Shares the request's bytes (rule F3): small files first, and then the newest. A PDF that does not
+ * fit is sent as its text.
+ */
 async function fitBytes(chosen: readonly Chosen[], files: ShownFiles): Promise<void> {
   const isLarge = ({ reading }: Chosen): number => Number(countBytes(reading) > SMALL_BYTES);
   const noRoom = `the files of a request may have only ${REQUEST_BYTES_MAX / MIB} MiB`;
@@ -173,7 +182,10 @@ async function fitBytes(chosen: readonly Chosen[], files: ShownFiles): Promise<v
   }
 }
 
-/** F3: how many bytes the model gets of each text that the history has not counted whole. */
+/**
+ * Returns how many bytes the model gets of each text that the history's budget has not counted in
+ * full (rule F3).
+ */
 function allotLengths(
   chosen: readonly Chosen[],
   reduced: ReducedFiles,

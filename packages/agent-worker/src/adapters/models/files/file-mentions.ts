@@ -1,4 +1,7 @@
-/** Finds the files that a prompt names, and puts what the model gets of them after their lines. */
+/**
+ * Finds the files that a prompt names, and inserts each file's content after the line that names
+ * it.
+ */
 import type {
   LanguageModelV4FilePart,
   LanguageModelV4Prompt,

@@ -1,23 +1,23 @@
 /**
- * Chooses what to leave out after a provider has refused a request with files. The first try that
- * works counts, so the smallest loss comes first. Pure.
+ * Lists which files a retry could leave out after a provider has rejected a request. The first
+ * retry that works is used, so the smallest loss comes first. Pure.
  */
 import { limits } from "@triad/protocol";
 import type { ReducedFiles } from "../../../models/reductions.ts";
 import type { SentFile } from "./file-forms.ts";
 
-/** Above this number, there are too many pairs. */
+/** With more suspect files than this, pairs are not tried, because there are too many. */
 const PAIRED_MAX = 5;
 
 const sortBySize = (files: readonly SentFile[]): readonly SentFile[] =>
   files.toSorted((a, b) => b.bytes - a.bytes);
-/** A PDF still has its text. */
+/** Leaves these files out. Of a PDF, the text is still sent. */
 const without = (files: readonly SentFile[]): ReducedFiles =>
   new Map(files.map(({ file, form }) => [file.id, form === "pdf" ? "less" : "none"]));
 
 /**
- * @param suspects the files that may be the only cause. A file that the model has taken before is
- *   none
+ * @param suspects the files that may be the only cause. A file that the model has accepted before
+ * is not a suspect
  */
 export function listFileReductions(
   sent: readonly SentFile[],

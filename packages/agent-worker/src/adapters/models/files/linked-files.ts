@@ -1,6 +1,7 @@
 /**
- * Gives a model the files that a user's message has only by their addresses. The AI SDK would
- * download those that the model does not take. A page has chosen them, so Triad never does.
+ * Gives a model the files that a user's message has only as URLs. If the model does not support a
+ * URL, the AI SDK would download the file. Triad never does that, because the URL comes from the
+ * browser.
  */
 import type {
   LanguageModelV4,
@@ -22,7 +23,7 @@ const hasLink = (part: Part): boolean => part.type === "text" && LINK.test(part.
 export const linkedFiles: LanguageModelMiddleware = {
   specificationVersion: "v4",
   async transformParams({ params, model }) {
-    // Only in the request of a round can no user have written such a line.
+    // Links are trusted only in a round's request, where no user can have written such a line.
     if ((params as CallOptions).asked?.().released === undefined) return params;
     if (!params.prompt.some(({ role, content }) => role === "user" && content.some(hasLink)))
       return params;

@@ -6,8 +6,8 @@
  *   the same cores. Each thread has its own open file and context.
  * - The same request gives the same answer: the context is cleared between requests, and the seed
  *   is fixed.
- * - A prompt that is too long is refused. The library would drop its beginning, and the agent would
- *   not know.
+ * - A prompt that is too long is rejected. The library would drop its beginning, and the agent
+ *   would not know.
  */
 
 import { existsSync } from "node:fs";
@@ -126,7 +126,7 @@ async function generateResponse(
   const { rounds = [], messages, toolsOver = false } = request;
   const tools = toolsOver ? [] : (request.tools ?? []);
   const functions = await toLlamaFunctions(tools);
-  // The template words them in its own way, which is about as long as their JSON.
+  // The chat template renders tools and rounds in its own way, about as long as their JSON.
   const beside =
     tools.length === 0 && rounds.length === 0 ? "" : JSON.stringify([functions, rounds]);
   const said = messages === undefined ? request.prompt : JSON.stringify(messages);

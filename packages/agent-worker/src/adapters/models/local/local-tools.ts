@@ -103,7 +103,7 @@ export async function toToolCalls(
   );
 }
 
-/** T2 */
+/** Removes the optional properties that the grammar has made the model write as null (rule T2). */
 function withoutUnsaid(value: unknown, schema: JsonSchema | boolean | undefined): unknown {
   if (typeof schema !== "object" || typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((one) => withoutUnsaid(one, schema.items));

@@ -39,14 +39,17 @@ interface Tokenizers {
   ) => { encode(text: string): { readonly ids: readonly number[] } };
 }
 
-/** Model hubs keep it one folder above the model. */
+/** Finds `tokenizer.json`. Model hubs keep it one folder above the model. */
 function tokenizerOf(file: string): string | undefined {
   return [".", ".."]
     .map((folder) => join(dirname(file), folder, "tokenizer.json"))
     .find((path) => existsSync(path));
 }
 
-/** A phrase that follows the model's name in a message. Undefined if nothing is missing. */
+/**
+ * Returns what is missing, as a phrase that follows the model's name in an error message. Undefined
+ * if nothing is missing.
+ */
 export function onnxLacks(file: string, teamFile: string): string | undefined {
   if (!existsSync(file)) return `needs the file ${file}, which does not exist`;
   if (tokenizerOf(file) === undefined) return `needs its tokenizer.json in ${dirname(file)}`;
