@@ -39,7 +39,10 @@ const WRITE_MS = 1_500;
 const LAGGARDS_MS = 150;
 /** Maximum number of uploads at the same time, because each output is held in memory. */
 const UPLOADS_AT_ONCE = 4;
-/** B6: Sent one by one, chunks would become due as fast as they are sent again. */
+/**
+ * Chunks are sent again in parallel (rule B6). One by one, they would expire as fast as they are
+ * sent.
+ */
 const REPEATS_AT_ONCE = 8;
 
 /** Sends one chunk after the other. */
@@ -81,7 +84,7 @@ export class NatsBodyUploader implements BodyUploader {
 
     await send(chunks);
 
-    // Chunks that are due soon go too. Otherwise they would take turns at being due, for ever.
+    // Also send the chunks that are due soon. Otherwise some chunk would always be due, for ever.
     while (listOlderThan(quorum.graceMs / 2).length > 0) {
       const queue = listOlderThan(quorum.graceMs / 4).values();
       await Promise.all(Array.from({ length: REPEATS_AT_ONCE }, () => send(queue)));
@@ -89,7 +92,7 @@ export class NatsBodyUploader implements BodyUploader {
     return body;
   }
 
-  /** B4, B5 */
+  /** Sends one chunk until a majority of the coordinators has it on disk (rules B4 and B5). */
   private async storeChunk(
     hash: string,
     bytes: Uint8Array,

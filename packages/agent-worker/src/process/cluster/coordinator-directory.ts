@@ -1,6 +1,7 @@
 /**
- * The known coordinators, and which one probably leads. This is only a guess: a coordinator that
- * does not lead answers `notLeader`.
+ * Tracks the coordinators that a worker knows, and which one is probably the leader. The leader is
+ * only a guess: a coordinator that does not lead replies `notLeader`. The directory also decides
+ * whom to ask next, and how long to wait before a request is repeated.
  */
 import {
   type Attempt,
@@ -43,7 +44,7 @@ export class CoordinatorDirectory {
   paceMs: number = PACE_MS_MIN;
   /** The open requests to a leader. They are repeated when another one is elected. */
   private readonly open = new Set<(leader: string) => void>();
-  /** Those that have left a request unanswered, until they answer again. */
+  /** The coordinators that have left a request unanswered, until they reply again. */
   readonly silent: Set<string> = new Set();
   private last = 0;
   private looking: Promise<void> | undefined;
@@ -58,8 +59,8 @@ export class CoordinatorDirectory {
   }
 
   /**
-   * Whom to ask for what only the leader does: the known leader, else the coordinators in turn.
-   * After a pause, they are first asked who leads.
+   * Returns whom to send a request for the leader: the known leader, or else the coordinators in
+   * turn. After a backoff, they are first asked who leads.
    */
   async leader(pauses: number): Promise<string> {
     if (pauses > 0) await this.refresh();
@@ -176,7 +177,7 @@ export class CoordinatorDirectory {
     if (leader !== "" && !this.ids.includes(leader)) this.ids.push(leader);
   }
 
-  /** That coordinator did not answer, or does not lead. */
+  /** Stops treating this coordinator as the leader, because it did not reply or does not lead. */
   doubt(id: string): void {
     if (this.known.leader === id) this.known = { leader: "", term: this.known.term };
   }
@@ -227,8 +228,7 @@ export async function discoverCluster(
     clock,
     signal,
     ask: async () => {
-      // Late answers count from the next try on. By then, those of the other clusters have come
-      // too.
+      // Late replies are used only in the next try, when those of other clusters have arrived too.
       const hasLate = late.length > 0;
       const answers = await bus.gather(
         DISCOVER_SUBJECT,

@@ -1,7 +1,7 @@
 /**
- * Finds the parts of a model call's input that other calls may have too. The input is a JSON
- * object, and a part is one of its fields or an item of one of its lists, such as the instructions
- * or a message.
+ * Splits a model call's input into the parts that other calls may have too, so that the log stores
+ * each part only once (text-sharer.ts). The input is a JSON object, and a part is one of its fields
+ * or an item of one of its lists, such as the instructions or a message.
  */
 import { modelOf } from "@triad/protocol";
 import { INPUT_TEXT_LENGTH_MIN } from "@triad/protocol/internal";
@@ -23,7 +23,7 @@ export function splitInput(input: string): SplitInput {
   const cutAt = (to: number): void => {
     const text = input.slice(from, to);
     from = to;
-    // The rules of the state read the model's name from what remains.
+    // The model's name must stay in `rest`, where the coordinator's rules read it.
     if (text.length < INPUT_TEXT_LENGTH_MIN || modelOf(text) !== undefined) rest += text;
     else parts.push({ at: rest.length, text });
   };

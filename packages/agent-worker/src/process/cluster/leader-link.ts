@@ -2,10 +2,10 @@
  * Sends commands to the leader and returns the results from the replicated state, repeating
  * commands as often as necessary.
  *
- * - L1: Commands are collected for one loop turn and sent in one message, at most
+ * - L1: Commands are collected for one iteration of the event loop and sent in one message, at most
  *   ENTRY_COMMANDS_MAX commands and FRAME_BYTES_MAX bytes.
- * - L2: A command is repeated until it is answered. Repetition is harmless, because apply answers
- *   `duplicate`.
+ * - L2: A command is repeated until it is answered. Repetition is harmless, because the coordinator
+ *   replies `duplicate`.
  * - L3: A late answer counts. The time that answers take sets the pace of repetitions.
  * - L4: A step's end may share a batch with the results of its calls, but it waits for those in an
  *   earlier batch. That batch may be lost, and a finished step accepts no more results.
@@ -29,7 +29,7 @@ import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 /** A batch that has no answer after this time is logged. */
 const WARN_MS = 5_000;
 const WARN_PAUSE_MS = 60_000;
-/** Before a command that was refused for now is sent again. */
+/** The backoff before a command is sent again after a transient rejection. */
 const AGAIN_MS = 75;
 /** Part of a frame that is reserved for the envelope. */
 const ENVELOPE_BYTES = 1_024;
@@ -48,7 +48,7 @@ export interface LeaderLinkOptions {
   readonly directory: CoordinatorDirectory;
   readonly worker: string;
   readonly log: Logger;
-  /** Runs a function at the end of the loop turn. */
+  /** Runs a function at the end of this iteration of the event loop. */
   soon(run: () => void): void;
 }
 
@@ -60,8 +60,8 @@ export class LeaderLink implements Proposer {
   private scheduled = false;
   private batches = 0;
   /**
-   * Begins at random, so that the leader takes no batch for one of an earlier process with the same
-   * id.
+   * Begins at a random number, so that the leader does not confuse a batch with one of an earlier
+   * process that had the same id.
    */
   private lastBatch = Math.floor(Math.random() * 2 ** 48);
   private warnedAtMs = Number.NEGATIVE_INFINITY;
@@ -112,7 +112,7 @@ export class LeaderLink implements Proposer {
     }
   }
 
-  /** L1. Takes at least one command, whatever its size. */
+  /** Takes the next batch within the limits of rule L1, but always at least one command. */
   private takeBatch(): readonly Waiting[] {
     let bytes = ENVELOPE_BYTES;
     let count = 0;
@@ -128,7 +128,10 @@ export class LeaderLink implements Proposer {
     return this.waiting.splice(0, count);
   }
 
-  /** L4. Returns true if the command must wait. It then joins the queue again by itself. */
+  /**
+   * Holds back a step's end until its results are acknowledged (rule L4). Returns true if the
+   * command must wait. It then joins the queue again by itself.
+   */
   private holdBack(waiting: Waiting): boolean {
     const { command } = waiting;
     if (command.type !== "StepFinished") return false;
@@ -149,7 +152,7 @@ export class LeaderLink implements Proposer {
     });
   }
 
-  /** L2, L3 */
+  /** Sends a batch, and repeats it until the leader replies (rules L2 and L3). */
   private async deliver(batch: readonly Waiting[]): Promise<void> {
     const { directory, clock, worker } = this.options;
     const request: ProposeRequest = {
@@ -229,7 +232,7 @@ export class LeaderLink implements Proposer {
   }
 
   /**
-   * The batch was refused because of a command in it. Each command is sent by itself, so that only
+   * The batch was rejected because of a command in it. Each command is sent by itself, so that only
    * the faulty one gets the error.
    */
   private async split(batch: readonly Waiting[], code: string, message: string): Promise<void> {

@@ -1,11 +1,12 @@
 /**
  * Queues a worker's model calls until the leader lets them begin. The leader decides, so that a
- * model's limits hold for the whole cluster.
+ * model's rate limits hold for the whole cluster. Each model or API key has its own queue (a
+ * `Line`).
  *
- * - Q1: If a model has no limits and its endpoint has refused nothing lately, calls begin at once,
+ * - Q1: If a model has no limits and its endpoint has rejected nothing lately, calls begin at once,
  *   without asking the leader.
- * - Q2: Each request holds everything that this worker knows about the model. So the next request
- *   makes up for a lost one.
+ * - Q2: Each request to the leader holds everything that this worker knows about the model. So the
+ *   next request makes up for a lost one.
  */
 import {
   type Attempt,
@@ -20,14 +21,14 @@ import type { CallEnd, CallQueueKey, Clock, ModelTurns } from "../../ports.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 const MINUTE_MS = 60_000;
-/** Longer than the leader holds back an answer. */
+/** Longer than the leader holds back its reply while no slot is free. */
 const HELD_MS = 2_500;
 /**
  * Interval of requests while calls run and none waits. Shorter than the silence after which the
  * leader forgets this worker.
  */
 const TELL_MS = 2_000;
-/** After an endpoint has refused a call, the leader is asked before each call for this long. */
+/** After an endpoint has rejected a call, the leader is asked before each call for this long. */
 const WATCHED_MS = 10 * MINUTE_MS;
 
 interface Line {
@@ -51,7 +52,7 @@ export interface ModelQueueOptions {
   readonly clock: Clock;
   readonly directory: CoordinatorDirectory;
   readonly worker: string;
-  /** Runs a function at the end of the loop turn. */
+  /** Runs a function at the end of this iteration of the event loop. */
   soon(run: () => void): void;
 }
 
@@ -121,7 +122,9 @@ export class ModelQueue implements ModelTurns {
     return line;
   }
 
-  /** There may be a line for each user. One that knows nothing any more is forgotten. */
+  /**
+   * Removes the queues that have no calls and no recent history. There may be one for each user.
+   */
   private sweep(): void {
     const nowMs = this.options.clock.monotonicMs();
     if (nowMs - this.sweptAtMs < MINUTE_MS) return;
@@ -136,7 +139,7 @@ export class ModelQueue implements ModelTurns {
     }
   }
 
-  /** Q1 */
+  /** Whether calls may begin without asking the leader (rule Q1). */
   private isOpen({
     limits: { concurrency, perMinute, tokensPerMinute },
     watchedUntilMs,
@@ -156,7 +159,7 @@ export class ModelQueue implements ModelTurns {
     }
   }
 
-  /** Sends one request for everything that happens in one loop turn. */
+  /** Sends one request for everything that happens in one iteration of the event loop. */
   private tellSoon(line: Line): void {
     if (line.isDue) return;
     line.isDue = true;
@@ -211,7 +214,7 @@ export class ModelQueue implements ModelTurns {
     while (lately[0] !== undefined && lately[0].atMs < sinceMs) lately.shift();
   }
 
-  /** Q2 */
+  /** Builds a request with everything that this worker knows about the queue (rule Q2). */
   private requestOf(line: Line): GateRequest {
     const { model, limits: modelLimits, calls, waiting, tokens, pauseMs, lately } = line;
     this.forgetOld(line);

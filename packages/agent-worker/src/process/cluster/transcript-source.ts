@@ -27,8 +27,8 @@ export function transcriptSource(
   return { readBody: bodySource(bus, clock, directory), read, ask };
 
   /**
-   * A coordinator that can't answer may be the only one without a store, so the others are asked
-   * too. The parts of an upload stay with one.
+   * A coordinator that fails may be the only one without a file store, so the others are asked too.
+   * All parts of an upload go to the same coordinator.
    */
   async function ask(request: StepRequest): Promise<StepReply> {
     const only = request.kind === "writeFile" ? request.at : undefined;

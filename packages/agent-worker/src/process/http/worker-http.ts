@@ -16,7 +16,7 @@ export interface WorkerHttpOptions {
 }
 
 export interface WorkerHealth {
-  /** It decides the status of `/healthz`. The other two decide that of `/readyz`. */
+  /** `ok` decides the status of `/healthz`. The other two fields decide that of `/readyz`. */
   readonly ok: boolean;
   readonly registered: boolean;
   readonly versionFails?: boolean;

@@ -29,9 +29,9 @@ const COMMONJS_VALUES: Readonly<Record<CommonJsName, string | undefined>> = {
 const FULL_REQUIRE = 'require = process.getBuiltinModule("node:module").createRequire(__filename);';
 
 /**
- * The metadata of decorators name classes. If two files import each other, one class is not
- * initialised yet. The output of tsc has no class there, while an ES module would throw. For an
- * enum, tsc names String or Number.
+ * With `emitDecoratorMetadata`, the compiled code refers to classes. If two files import each
+ * other, one class is not initialised yet. The output of tsc has no class there, while an ES module
+ * would throw. For an enum, tsc uses String or Number. The helper below imitates both.
  */
 const METADATA_TYPE = /typeof ([\w$]+) === "undefined" \? Object : \1(?![\w$.])/g;
 const GUARDED_TYPE = "__readType(() => $1)";

@@ -5,7 +5,10 @@ import { isOwnFile } from "../../own-files.ts";
 
 export const isPackaged = (url: string): boolean => url.includes("/node_modules/");
 
-/** The other packages of a monorepo are the author's too, because links are followed. */
+/**
+ * Whether a file is the author's own code. That includes the other packages of a monorepo, because
+ * symbolic links are followed.
+ */
 export const isAuthors = (url: string): boolean =>
   url.startsWith("file:") && !isPackaged(url) && !isOwnFile(url);
 

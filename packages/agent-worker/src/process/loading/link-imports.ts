@@ -1,5 +1,5 @@
 /**
- * Rewrites those imports of a compiled file that bundlers accept and Node refuses: names from
+ * Rewrites those imports of a compiled file that bundlers accept and Node rejects: names from
  * CommonJS or JSON, and types that the compiler has kept because it sees one file at a time. Each
  * statement stays in its line, so the source map stays valid.
  */

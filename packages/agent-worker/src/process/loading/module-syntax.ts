@@ -23,7 +23,7 @@ export interface ImportStatement {
 const COMMONJS_NAMES = ["require", "module", "exports", "__dirname", "__filename"] as const;
 export type CommonJsName = (typeof COMMONJS_NAMES)[number];
 
-/** Node only removes types. These need new code. */
+/** The kinds of syntax that need a compiler, because Node only strips types. */
 const COMPILED_NODES: ReadonlySet<string> = new Set([
   "AccessorProperty",
   "Decorator",

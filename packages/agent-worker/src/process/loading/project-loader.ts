@@ -1,11 +1,12 @@
 /**
- * Lets this thread import a project's files as its own tools do (docs/agents/importing-code.md).
+ * Lets this thread import a project's files as the project's own tools do, with path aliases, JSX,
+ * decorators and so on (docs/agents/importing-code.md). It hooks into Node's module loader.
  *
- * L1: A file that Node can run as it is written is left to Node, and to other loaders.
- * L2: Any other file is compiled, and so is all TypeScript that it imports.
- * L3: A file is read once. Files that are given at the start are not read at all, and their imports
- * lead where they led, whatever the disk has now.
- * L4: A file that the program removes from `require.cache` is read again, as in Node.
+ * - L1: A file that Node can run as it is written is left to Node, and to other loaders.
+ * - L2: Any other file is compiled, and so is all TypeScript that it imports.
+ * - L3: A file is read once. Saved files that are passed to the constructor are not read at all,
+ *   and their imports resolve as they did before, whatever the disk has now.
+ * - L4: A file that the program removes from `require.cache` is read again, as in Node.
  */
 import * as nodeModule from "node:module";
 import { extname } from "node:path";
@@ -75,7 +76,7 @@ export class ProjectLoader {
         compiled === undefined
           ? readSyntax(path, source)
           : new ModuleSyntax("compiled.js", compiled);
-      // L4: what such a file loads later may change before its first use.
+      // If a file uses `require.cache`, what it loads later may change before its first use (L4).
       const later = source.includes("require.cache") ? [] : calledImports;
       for (const specifier of [...imports.map((one) => one.specifier), ...later])
         this.readAhead(specifier, url);
@@ -131,7 +132,7 @@ export class ProjectLoader {
     }
   }
 
-  /** L3 */
+  /** Resolves an import to a file that is already loaded or saved, without the disk (rule L3). */
   private findKnown(specifier: string, parentUrl: string | undefined): string | undefined {
     const { imports = {} } = this.modules.get(parentUrl ?? "") ?? {};
     const url = Object.hasOwn(imports, specifier)
@@ -203,7 +204,10 @@ export class ProjectLoader {
     return { format: file.format, source: file.compiled ?? file.source, shortCircuit: true };
   }
 
-  /** L1. @param file undefined for a kind of file that is unknown here */
+  /**
+   * Lets Node or another loader load the file (rule L1).
+   * @param file undefined for a kind of file that is unknown here
+   */
   private leaveToNode(
     file: CodeFile | undefined,
     ...[url, context, next]: LoadArguments

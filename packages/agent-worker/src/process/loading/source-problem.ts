@@ -1,4 +1,4 @@
-/** A reason why a user's file can't be loaded, with its place and a remedy. */
+/** Describes why a user's file can't be loaded, with the file, the line and a remedy. */
 import { existsSync } from "node:fs";
 import { readSource } from "./file-kinds.ts";
 

@@ -180,7 +180,7 @@ export class NatsBus implements Bus {
     for await (const status of this.connection.status()) {
       if (this.refusal.note(status))
         this.options.log.error({ code: "TRIAD_NATS_UNAUTHORIZED" }, REFUSAL_MESSAGE);
-      // Each refused try ends with another disconnect.
+      // Each rejected connection attempt ends with another disconnect, so only changes are logged.
       const isNews = status.type !== lastChange;
       if (status.type === "disconnect" || status.type === "staleConnection") this.up = false;
       else if (status.type === "reconnect") this.up = true;

@@ -3,11 +3,13 @@ import { type CommandResult, limits, pause, type RegisterTeam } from "@triad/pro
 import type { Logger } from "pino";
 import type { Clock } from "../../ports.ts";
 
-/** Longer than the limit of a request. A model object may ignore that, and a thread may die. */
+/**
+ * Longer than a probe's own timeout, because a model object may ignore that, or a thread may die.
+ */
 const CHECK_MS_MAX = 30_000;
 const REASON_LENGTH = 512;
 
-/** Resolves with a model's refusal, if there is one. */
+/** Resolves with the reason why a model has failed its check, if one has. */
 export type CheckModels = (labels: readonly string[]) => Promise<string | undefined>;
 
 interface RegistrationPorts {
@@ -25,7 +27,7 @@ export async function registerAfterCheck(ports: RegistrationPorts): Promise<Comm
   const refusal = await checkInTime(newModels, ports);
   if (refusal === undefined) return ports.register();
 
-  // The old workers may have gone without being counted as lost yet. Then this one is needed.
+  // Wait until any old workers that have gone count as lost. If they have, this worker is needed.
   await pause(ports.clock, limits.WORKER_LOST_MS + 1_000);
   const reason = refusal.slice(0, REASON_LENGTH).toWellFormed();
   const second = await ports.register({ state: "refused", reason });

@@ -1,4 +1,7 @@
-/** Fences of steps that ended lately. A second dispatch of such a step may still arrive. */
+/**
+ * Remembers the fences of steps that have ended lately, so that a second dispatch of such a step is
+ * dropped instead of run again.
+ */
 import { limits } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 

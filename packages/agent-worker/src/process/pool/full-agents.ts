@@ -9,7 +9,7 @@ import type { HeldStep } from "./held-step.ts";
 const PLACES = limits.CONCURRENCY_DEFAULT;
 
 export class FullAgents {
-  /** Those with the default, until they are warned of. */
+  /** The agents with the default `concurrency` that no warning has been given for yet. */
   private readonly watched: Set<string>;
   private readonly warn: (agent: string, message: string) => void;
   /** The number of a step's latest call of a model, while it has no answer. */

@@ -1,3 +1,7 @@
+/**
+ * What a worker's main thread tracks of each step that it holds: its phase, its running calls, and
+ * the live text that it has streamed, which is kept for readers who connect late.
+ */
 import {
   type DispatchItem,
   type EffectDone,
@@ -11,8 +15,8 @@ import type { LiveChannel } from "../../ports.ts";
 import { splitDelta } from "./delta-pieces.ts";
 
 /**
- * Nothing is kept of a step that has emitted more, in UTF-16 units. Who comes late then sees its
- * text when the log has it.
+ * The most live text that is kept of a step, in UTF-16 units. If a step emits more, none is kept,
+ * and a reader who connects late sees the text only once the log has it.
  */
 const KEPT_LENGTH_MAX = 1_000_000;
 /** One UTF-16 unit takes at most three bytes in UTF-8. */

@@ -1,4 +1,7 @@
-/** A step that waits for a service has no failed attempt, so the log would not show its error. */
+/**
+ * Logs the errors of unavailable services. A step that waits for a service has no failed attempt,
+ * so the worker's log would not show its error otherwise.
+ */
 import { BoundedMap, type Outage } from "@triad/protocol";
 import type { Logger } from "pino";
 

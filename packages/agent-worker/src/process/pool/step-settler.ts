@@ -1,6 +1,6 @@
 /**
  * Sends the commands of steps to the leader, and tells the pool when a step's end was answered.
- * Counts commands that were refused because the step belongs to another worker. An output that is
+ * Counts commands that were rejected because the step belongs to another worker. An output that is
  * too large for the log is stored before its reference is proposed. The failure or loss of a step
  * is sent after the outcomes of its effects, because the next worker must know them.
  */
@@ -32,18 +32,22 @@ export interface StepSettlerOptions {
   readonly cluster: string;
   readonly metrics: Pick<WorkerMetrics, "fencedWrites">;
   readonly log: Logger;
-  /** Whether a tool's changes of facts may become a body. Workers of 0.7.0 can't read that. */
+  /**
+   * Whether a tool's changes of facts may be stored outside the log. Workers of 0.7.0 can't read
+   * that.
+   */
   storesFacts?(): boolean;
   settled(fence: number): void;
-  /**
-   * Runs a function at the end of the loop turn, together with everything else that was deferred.
-   */
+  /** Runs a function at the end of this iteration of the event loop, with all that was deferred. */
   soon(run: () => void): void;
 }
 
 type StepCommand = Exclude<Extract<Command, { fence: number }>, EffectCommand>;
 
-/** Of one step. One with thousands of parallel calls must not make the others wait behind it. */
+/**
+ * The most open commands of one step, so that a step with thousands of parallel calls does not make
+ * the other steps wait.
+ */
 const COMMANDS_AT_ONCE = 64;
 
 interface Unrecorded {
@@ -109,7 +113,7 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
       return link.propose(command, bytes);
     let { outcome } = command;
     const { value, facts = {} } = outcome;
-    // A short value is not the reason, and an empty one can't be a body.
+    // A short value is not what makes the command too large, and an empty one can't be stored.
     if (utf8Length(value) > BEGINNING_BYTES_MAX) {
       const stored = await upload(command.fence, value);
       if (stored === undefined) return { outcome: "fenced" };

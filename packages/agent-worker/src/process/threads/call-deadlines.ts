@@ -2,7 +2,8 @@
  * Tells the watchdog how long a thread's running calls may still take. A call may block its thread,
  * as `execSync` does. A blocked thread can't send a message, so this goes through shared memory.
  *
- * Before its first `await`, a call is known to be the one that runs. After that, it may be any.
+ * Until a call reaches its first `await`, it is known to be the code that runs. After that, any of
+ * the running calls may be the one that blocks.
  */
 import type { CallTimer, DeadlineBoard } from "../../effects/timeouts/call-timeouts.ts";
 
@@ -11,13 +12,17 @@ const UNTIL = 1;
 const IS_KNOWN = 2;
 export const SHARED_BYTES: number = 3 * BigInt64Array.BYTES_PER_ELEMENT;
 
-/** With more calls, only the watchdog's next ping looks at all of them. */
+/**
+ * With more running calls than this, the deadline is recomputed only at the watchdog's next ping.
+ */
 const FEW_CALLS = 16;
 
 export interface CallDeadline {
   /** By the wall clock. 0 if no call runs. */
   readonly untilMs: number;
-  /** It belongs to the call that blocks. Otherwise it is the latest of all running calls. */
+  /**
+   * The deadline is that of the call that blocks. Otherwise it is the latest of all running calls.
+   */
   readonly isKnown: boolean;
 }
 

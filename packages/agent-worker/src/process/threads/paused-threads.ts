@@ -1,9 +1,10 @@
 /**
- * A thread at a breakpoint can't end, even after its debugger has left. The worker would wait for
- * it for ever. So a thread that was told to end is resumed. It then runs no more of its code.
+ * Resumes threads that are paused in a debugger, so that the worker can shut down. A thread at a
+ * breakpoint can't end, even after its debugger has left, and the worker would wait for it for
+ * ever. A thread that was told to end runs no more of its code when it is resumed.
  *
- * Node crashes if a thread ends while an inspector session lists the threads. So they are listed
- * after those that can end are gone, and none is resumed before the list is complete.
+ * Node crashes if a thread ends while an inspector session lists the threads. So the threads are
+ * listed only after those that can end are gone, and none is resumed before the list is complete.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
@@ -14,7 +15,7 @@ const POLL_MS = 20;
 
 export class PausedThreads {
   private threads: readonly Worker[] = [];
-  /** A pause outlasts the inspector. */
+  /** Remembered, because a thread stays paused after the inspector has closed. */
   private wasInspected = false;
 
   /** Call this before threads may be told to end. Their pool then forgets them. */

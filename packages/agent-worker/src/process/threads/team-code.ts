@@ -49,8 +49,8 @@ export function versionOf(digest: string, { files, packages }: TeamCode, teamUrl
 const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
 
 /**
- * With `code`, loads its files from there. Without it, records what is loaded, until `stop`.
- * Applies to this thread. Files of `code` are served for good.
+ * Saves or restores a team's code in this thread. If it is given `code`, it serves those files for
+ * the rest of the thread's life. Otherwise it records what is loaded, until `stop` is called.
  */
 export class CodeKeeper {
   private readonly loader: ProjectLoader;

@@ -27,7 +27,7 @@ const IDLE_LOOKS_A_PING = 8;
  * Time for a thread to start and load the team. A module that never finishes loading is reported.
  */
 const LOAD_MS_MAX = 60_000;
-/** Extra time beyond a step's own time limit, which its thread normally enforces. */
+/** Extra time beyond a step's own timeout, which its thread normally enforces. */
 const STEP_GRACE_MS = 1_000;
 
 const NO_USE: MemoryUse = { steps: 0, bytes: 0 };
@@ -57,7 +57,7 @@ export interface SlotOwner {
   launch(port: MessagePort, begun: SharedArrayBuffer, signal: AbortSignal): Promise<void>;
   received(frame: Exclude<FromThread, { kind: "pong" }>): void;
   died(verdicts: readonly Verdict[], reason: string): void;
-  /** The thread has stopped to answer, or answers again. */
+  /** The thread has stopped responding, or responds again. */
   stallChanged(isStalled: boolean): void;
 }
 
@@ -204,12 +204,12 @@ export class ThreadSlot {
   private listDeadlines({ untilMs, isKnown }: CallDeadline, nowMs: number): number[] {
     const callEndsAtMs = nowMs + untilMs - Date.now();
     const deadlines: number[] = [];
-    // A step that is alone on its thread waits for its calls, so it is one of them that blocks.
+    // A step that is alone on its thread waits for its calls, so one of these must be what blocks.
     const isCallBlocking = isKnown || (untilMs > 0 && this.held.size === 1);
     for (const step of this.held.values()) {
       if (step.begunAtMs === undefined && this.hasBegun(step)) step.begunAtMs = nowMs;
       if (step.begunAtMs === undefined) continue;
-      // While the thread answers, it keeps the limits itself, and a result may renew them.
+      // While the thread responds, it enforces the timeouts itself, and a result may renew them.
       const stepEndsAtMs = Math.max(step.begunAtMs, this.answeredAtMs) + step.timeoutMs;
       deadlines.push(isCallBlocking ? callEndsAtMs : Math.max(stepEndsAtMs, callEndsAtMs));
     }

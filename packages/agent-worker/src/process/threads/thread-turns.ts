@@ -1,6 +1,6 @@
 /**
- * Lets step threads wait for their turn at a model. PortTurns runs in the thread, ThreadTurns in
- * the worker's main thread.
+ * Lets step threads wait for a slot within a model's rate limits. PortTurns runs in the step
+ * thread, and sends its requests to ThreadTurns in the worker's main thread.
  */
 import type { ModelLimits } from "@triad/protocol";
 import type { CallEnd, ModelTurns, TurnAtModel } from "../../ports.ts";
