@@ -1,7 +1,7 @@
 /**
- * Runs all functions that were deferred in a loop turn as one callback. Between two callbacks of
- * setImmediate, Node runs the microtasks, in which the NATS client writes to its socket. Separate
- * callbacks would thus cause several writes, and each wakes the bus.
+ * Runs all functions that were deferred in one iteration of the event loop as one callback. Between
+ * two callbacks of setImmediate, Node runs the microtasks, in which the NATS client writes to its
+ * socket. Separate callbacks would thus cause several writes, and each wakes the bus.
  */
 let due: (() => void)[] = [];
 

@@ -1,15 +1,18 @@
 /**
- * The pace of a thread's live text. Each piece passes two threads, the bus, a coordinator and a
- * socket, so pieces that arrive close together go on as one. All streams share one timer, so that
- * their texts leave in one message.
+ * Batches the live text of a thread's streams. Each piece of text passes through two threads, NATS,
+ * a coordinator and a socket, so pieces that arrive close together are sent as one. All streams
+ * share one timer, so that their texts leave in one message.
  */
 
-/** A page gets 20 updates a second from a thread with up to 10 streams, and 5 from one with 40. */
+/**
+ * The interval between two ticks. The browser gets 20 updates a second from a thread with up to 10
+ * streams, and 5 from a thread with 40.
+ */
 const PAUSE_MS = { least: 50, perStream: 5, most: 200 } as const;
 
 /**
- * The pieces of an answer that leave at once. Its first word may have several tokens, and a short
- * answer that ends before the first tick must still stream.
+ * How many pieces at the beginning of an answer are sent at once. The first word may have several
+ * tokens, and a short answer that ends before the first tick must still stream.
  */
 export const FIRST_PIECES = 3;
 

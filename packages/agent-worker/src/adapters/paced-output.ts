@@ -1,6 +1,7 @@
 /**
- * Sends the live text of a thread's steps at its pace. The beginning of an answer, of a thought or
- * of the calls' input leaves at once. What a step sends keeps its order.
+ * Sends the live text of a thread's steps in batches, at the ticks of live-pace.ts. The beginning
+ * of an answer, of reasoning or of a tool call's input is sent at once. What a step sends keeps its
+ * order.
  */
 import type { AnyLivePart, InputPiece } from "@triad/protocol/internal";
 import type { LiveChannel } from "../ports.ts";
@@ -45,7 +46,7 @@ export class PacedOutput {
     this.pace.hold("send", pass);
   }
 
-  /** Must come before a step records an effect, and before it ends. */
+  /** Call this before a step records an effect, and before it ends. */
   flush(fence: number): void {
     const stream = this.streams.get(fence);
     if (stream === undefined) return;

@@ -1,7 +1,8 @@
 /**
- * Gives the tokens of a model to a chat agent's `streamText` at the thread's pace. Each token passes
- * about twenty web streams there, which is much cheaper for several tokens in a row. The page waits
- * no longer, because its chunks leave at the same ticks.
+ * Passes a model's tokens to a chat agent's `streamText` in batches, at the ticks of live-pace.ts.
+ * Each token passes through about twenty web streams there, which is much cheaper for several
+ * tokens in a row. This adds no delay for the browser, because its chunks are sent at the same
+ * ticks.
  */
 import type { PartQueue } from "../ports.ts";
 import { FIRST_PIECES, type LivePace } from "./live-pace.ts";
@@ -10,7 +11,7 @@ export class PacedParts<Part> implements PartQueue<Part> {
   private readonly pace: LivePace;
   private readonly pass: (part: Part) => void;
   private readonly held: Part[] = [];
-  /** Since the stream began, paused, or had a part that may not wait. */
+  /** The parts since the stream began, paused, or had a part that may not wait. */
   private count = 0;
 
   constructor(pace: LivePace, pass: (part: Part) => void) {

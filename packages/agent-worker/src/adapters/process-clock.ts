@@ -1,4 +1,4 @@
-/** The real clock. It is monotonic, so that changes of the wall clock do not affect time limits. */
+/** The real clock. It is monotonic, so that changes of the wall clock do not affect timeouts. */
 import type { Clock } from "../ports.ts";
 
 export const PROCESS_CLOCK: Clock = {

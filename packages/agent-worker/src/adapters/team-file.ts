@@ -1,6 +1,6 @@
 /**
- * What checks a team file before a worker runs it. Loads nothing of the worker itself, so that
- * `triad up` does not wait for it.
+ * The functions that check a team file before a worker runs it. This entry point loads nothing of
+ * the worker itself, so that `triad up` does not wait for that.
  */
 
 import type { draftTeamExamples } from "./example-drafts.ts";

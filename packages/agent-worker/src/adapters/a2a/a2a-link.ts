@@ -1,6 +1,6 @@
 /**
- * Talks to an agent elsewhere by A2A over JSON-RPC: in version 1.0 if its card offers that, else in
- * 0.3.
+ * Talks to a remote agent with the A2A protocol over JSON-RPC: in version 1.0 if the agent's card
+ * offers that, and otherwise in 0.3.
  */
 import { limits, messageOf, TriadError } from "@triad/protocol";
 import { z } from "zod";

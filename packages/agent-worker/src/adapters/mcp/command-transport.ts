@@ -20,11 +20,11 @@ export interface ServerCommand {
   readonly cwd?: string;
 }
 
-/** All that a server inherits from the worker. Its keys stay with the worker. */
+/** The only environment variables that a server inherits, so that it gets no API keys. */
 const INHERITED = ["HOME", "LOGNAME", "PATH", "SHELL", "TERM", "USER"] as const;
 /** From SIGTERM to SIGKILL. */
 const GRACE_MS = 2_000;
-/** Ends the group `$0` when its own input ends. */
+/** A shell script that ends the process group `$0` when the script's standard input closes. */
 const WATCHER = `read -r _; kill -s TERM -- "-$0" && sleep ${GRACE_MS / 1_000} && kill -s KILL -- "-$0"`;
 
 export class CommandTransport implements Transport {

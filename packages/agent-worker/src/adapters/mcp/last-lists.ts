@@ -1,6 +1,6 @@
 /**
- * The tools that each server has last listed in this thread. Every round lists them, so without
- * these a server's fault would stop tasks that never call it.
+ * Caches the tools that each MCP server has last listed in this thread. Every round lists the
+ * tools. Without this cache, a server's outage would stop even the tasks that never call it.
  */
 import { hash } from "node:crypto";
 import type { Tool as Definition } from "@modelcontextprotocol/client";
@@ -16,7 +16,7 @@ export interface ToolList {
 }
 
 const TOOLS_KEPT = 16_384;
-/** A silent server holds up a round for this long. */
+/** The timeout for a list, after which the cached one is used. */
 const LIST_WITHIN_MS = 10_000;
 
 const listsByCluster = new WeakMap<object, BoundedMap<ToolList>>();
@@ -79,7 +79,8 @@ export async function shareFirstList(
   const key = hash("sha256", JSON.stringify(server));
   const shared = lists.get(key);
   if (shared !== undefined && Date.now() - shared.atMs < FIRST_LIST_MS) {
-    // The step that has asked reports a failure. This one then tries for itself.
+    // If the shared request fails, the step that has sent it reports that. This step then tries
+    // itself.
     const [settled] = await Promise.allSettled([shared.listing]);
     if (settled.status === "fulfilled")
       return { tools: settled.value.tools, instructions: settled.value.instructions };

@@ -1,14 +1,14 @@
 /**
- * A connection to an MCP server that mends itself. It is made when it is first needed, and made
- * anew after the server has ended, restarted or forgotten the session.
+ * A connection to an MCP server that reconnects by itself. It is opened when it is first needed,
+ * and again after the server has ended, restarted or forgotten the session.
  *
- * - M5: A request that the server did not take is made once more over a new connection. The server
- *   may be away for a moment meanwhile.
- * - M6: Every other lost answer is an error that tells the step's journal that the call may have
- *   happened. Then the tool's `onDoubt` decides.
- * - M10: The list of tools is the server's control. No status proves that a call was not made, so a
- *   call that can't be repeated is sent only after its control. Any other call is at fault
- *   if it fails again and again while its controls are answered.
+ * - M5: A request that the server did not take is sent once more over a new connection. The server
+ *   may be unavailable for a moment in between.
+ * - M6: Any other lost response becomes an error that tells the step's journal that the outcome is
+ *   unknown. Then the tool's `onDoubt` decides.
+ * - M10: A request for the list of tools serves as a probe of the server. No HTTP status proves
+ *   that a call was not made, so a call that can't be repeated is sent only after a probe. Any
+ *   other call is blamed for its failure if it keeps failing while its probes succeed.
  */
 
 import { InsufficientScopeError, ProtocolError } from "@modelcontextprotocol/client";
@@ -27,10 +27,13 @@ import { openCommand, openUrl, readStatus, type ServerUrl, type Session } from "
 import type { RunningCalls } from "./running-calls.ts";
 import type { ServerToken } from "./server-token.ts";
 
-/** Pauses between attempts to reach a server that has worked before. */
+/** The backoffs between attempts to reach a server that has worked before. */
 const PAUSES_MS = [250, 500, 1_000, 2_000, 4_000] as const;
 
-/** These judge the request itself. Any other status may come after the server has begun its work. */
+/**
+ * The statuses that reject the request itself. Any other status may come after the server has begun
+ * its work.
+ */
 const REFUSALS: ReadonlySet<number> = new Set([
   400, 401, 402, 403, 404, 405, 406, 409, 410, 413, 414, 415, 422, 431,
 ]);
@@ -55,12 +58,12 @@ export class McpConnection {
   private readonly label: string;
   private readonly closing = new AbortController();
   private open: Open | undefined;
-  /** Also those that were replaced: other requests may still wait for answers there. */
+  /** All connections, also replaced ones, on which other requests may still wait for responses. */
   private readonly all = new Set<Open>();
   private readonly outlastsStep: boolean;
   /** The id of the session that the next connection goes on with. */
   private wanted: string | undefined;
-  /** The id of the session that the server has last refused. */
+  /** The id of the session that the server has last rejected. */
   private lost: string | undefined;
   /** For a call that has outlived its step, and for the end of the session. */
   private latestToken: ServerToken | undefined;
@@ -78,7 +81,7 @@ export class McpConnection {
     if (this.open?.ready?.id !== id) this.open = undefined;
   }
 
-  /** Those of the session that is open now. */
+  /** The running calls of the session that is open now. */
   get calls(): RunningCalls | undefined {
     return this.open?.ready?.client.transport && this.open.ready.calls;
   }
@@ -107,7 +110,7 @@ export class McpConnection {
         if (isFinal || isFromServer(error) || this.closing.signal.aborted) throw error;
         if (!neverArrived(error)) throw this.problem("the answer was lost", error, "ECONNRESET");
         if (this.open === open) this.open = undefined;
-        // A server that was only away may still have the session.
+        // A server that was only unavailable may still have the session.
         if (error instanceof SessionOver) this.lost = open.ready?.id;
         else if (this.outlastsStep) this.wanted = open.ready?.id;
         if (isSecond) throw this.problem("it took no request", error, "ECONNREFUSED");
@@ -115,7 +118,10 @@ export class McpConnection {
     }
   }
 
-  /** M10. Marks the error of a call as a strike, if the server lists its tools. */
+  /**
+   * Sends a probe after a failed call (rule M10). If the server lists its tools, the error is
+   * marked as a strike: evidence that the call, and not the server, is at fault.
+   */
   async probeAfter(
     error: Error & { readonly isOverload?: boolean },
     token: ServerToken | undefined,
@@ -123,9 +129,9 @@ export class McpConnection {
   ): Promise<void> {
     const outage = readOutage(error);
     const session = this.open?.ready;
-    // A rate limit may hold for calls alone.
+    // A rate limit may apply only to tool calls, so a probe would prove nothing.
     if (outage === undefined || session === undefined || neverArrived(error)) return;
-    // If the control fails too, the call's own error says why.
+    // If the probe fails too, the call's own error says why.
     const isAnswered = await askers.run({ token }, sendProbe, session, signal).catch(() => false);
     if (isAnswered)
       markOutage(error, { ...outage, strike: { isOverload: error.isOverload === true } });
@@ -136,7 +142,7 @@ export class McpConnection {
     // What failed to open has been reported by the request that needed it.
     const opened = await Promise.allSettled([...this.all].map(({ session }) => session));
     const sessions = opened.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
-    // The step that has pushed this connection out must not lend it its token.
+    // Use this connection's own token, not that of the step that has evicted it from the pool.
     await askers.run({ token: this.latestToken }, () =>
       Promise.all(sessions.map((session) => session.close())),
     );
@@ -210,9 +216,9 @@ export class McpConnection {
 }
 
 /**
- * M10. Returns whether the server has listed its tools. One that is slow, or fails in its own words,
- * may still take a call.
- * @throws NotTaken if it is down
+ * Probes the server (rule M10), and returns whether it has listed its tools. A server that is slow,
+ * or responds with an error of its own, may still take a call.
+ * @throws NotTaken if the server is down
  */
 export async function sendProbe({ client }: Session, signal: AbortSignal): Promise<boolean> {
   try {
@@ -229,7 +235,7 @@ export async function sendProbe({ client }: Session, signal: AbortSignal): Promi
   }
 }
 
-/** Whether the server has refused the credentials. */
+/** Whether the server has rejected the credentials. */
 export function isDenied(error: unknown): boolean {
   if (error instanceof InsufficientScopeError) return true;
   return Object(error).isDenied === true || readStatus(error) === 401 || readStatus(error) === 403;
@@ -243,13 +249,13 @@ function isAway(error: unknown): boolean {
   return isUnanswered || neverArrived(error) || mayHaveHappened(error);
 }
 
-/** Whether the server, or a gateway before it, has refused the request. */
+/** Whether the server, or a gateway in front of it, has rejected the request. */
 function isFromServer(error: unknown): boolean {
   if (error instanceof ProtocolError) return error.code !== NO_ANSWER;
   return isDenied(error) || REFUSALS.has(readStatus(error) ?? 0);
 }
 
-/** The client's message has only the body of a refusal, which may be empty. */
+/** Adds the HTTP status to an error. The client's message has only the body, which may be empty. */
 function nameStatus(error: unknown): void {
   const statusCode = readStatus(error);
   if (statusCode === undefined || !(error instanceof Error)) return;

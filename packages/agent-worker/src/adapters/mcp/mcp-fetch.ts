@@ -2,18 +2,18 @@
  * The `fetch` of a connection to an MCP server. It handles what the official client does not:
  *
  * - M1: A call may take as long as the step. Otherwise `fetch` gives up after five minutes.
- * - M2: Each request gets an answer. If the stream of events breaks off, it is resumed where the
- *   server supports that. Otherwise the client gets an error in place of the answer. Without it,
- *   the client would wait for ever. Its own resumption loses its place when a resumed stream
- *   breaks before its first event.
- * - M3: A request that the server did not take throws `NotTaken`: its session is over, as after a
- *   restart, or the service is away.
- * - M4: Redirects within the same host are followed. The headers may hold a key, which no other
- *   host gets.
- * - M7: A reply that the server does not take is reported. Its call would wait for ever.
- * - M8: A cancellation outlives its connection, and comes before the end of the session.
- * - M9: A call waits until the session's own stream is open. Some servers ask their questions
- *   there, and drop those that come earlier.
+ * - M2: Each request gets a response. If the stream of events breaks off, it is resumed where the
+ *   server supports that. Otherwise the client gets an error in place of the response, or it would
+ *   wait for ever. The client's own resumption loses its position when a resumed stream breaks
+ *   before its first event.
+ * - M3: A request that the server did not take throws `NotTaken`. That happens if its session is
+ *   over, as after a restart, or if the service is unavailable.
+ * - M4: Only redirects within the same host are followed, because the headers may hold a key.
+ * - M7: If the server does not take a reply to its question, that is reported. The call that has
+ *   asked would otherwise wait for ever.
+ * - M8: A cancellation outlives its connection, and is sent before the end of the session.
+ * - M9: A call waits until the session's own stream is open. Some servers ask their questions on
+ *   that stream, and drop the questions that come up before it is open.
  */
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
@@ -31,7 +31,10 @@ const RESUMPTIONS_MAX = 5;
 const RESUME_AFTER_MS = 500;
 /** For the request that ends a session. Nobody waits for it. */
 const FAREWELL_MS = 2_000;
-/** M9: a proxy may hold the headers of a stream back until its first event. */
+/**
+ * The longest wait for the session's stream (rule M9). A proxy may hold back the headers of a
+ * stream until its first event.
+ */
 const STREAM_OPENS_MS = 2_000;
 
 interface Request {
@@ -92,7 +95,7 @@ export function mcpFetch(
   const sendCancellation = (url: URL, init: RequestInit): Promise<Response> => {
     const signal = AbortSignal.timeout(AFTER_STEP_MS);
     const sent = send(url, { ...init, signal });
-    // The author's `token` takes no signal.
+    // The wait is bounded here, because the author's `token` function takes no signal.
     cancellations = Promise.race([
       Promise.allSettled([cancellations, sent]),
       once(signal, "abort"),
@@ -140,7 +143,7 @@ export function mcpFetch(
   };
 }
 
-/** M3 */
+/** Returns an error if the response shows that the server did not take the request (rule M3). */
 async function whyNotTaken(
   response: Response,
   method: string | undefined,

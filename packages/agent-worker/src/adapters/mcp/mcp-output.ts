@@ -1,4 +1,4 @@
-/** What the model sees of an MCP tool's result: texts, data, and files as files. */
+/** Converts an MCP tool's result to what the model gets: texts, data, and files as files. */
 import { posix } from "node:path";
 import querystring from "node:querystring";
 import { isDeepStrictEqual } from "node:util";
@@ -36,8 +36,9 @@ type Part =
     };
 
 /**
- * The files of a result with this field in its `_meta` have names, and are shown once. Results that
- * 0.5.0 has recorded keep their form, because recorded calls of models are found by it.
+ * Marks a result, in its `_meta`, whose files have names and are shown only once. Results that
+ * release 0.5.0 has recorded lack the mark and keep their old form, because recorded model calls
+ * are identified by it.
  */
 const NAMED_FILES = "triad/namedFiles";
 

@@ -26,7 +26,7 @@ import { StepSession } from "./step-session.ts";
 
 type Server = Exclude<McpServer, string>;
 
-/** Looser than the client's own, so that one odd tool or part does not cost all others. */
+/** Looser than the client's own schemas, so that one odd tool or part does not fail all others. */
 const pageSchema = z.object({
   tools: z.array(z.looseObject({ name: z.string(), inputSchema: z.looseObject({}).default({}) })),
   nextCursor: z.string().nullish(),
@@ -41,8 +41,8 @@ const PAGES_MAX = 100;
 const INSTRUCTIONS_LENGTH_MAX = 16_000;
 const IDLE_MS_MAX = 7 * 24 * 3_600_000;
 /**
- * The field of the first tool's `_meta` that has the ServerNews. So the recorded list is one that
- * the previous release can read.
+ * The field of the first tool's `_meta` that holds the ServerNews. Storing them there keeps the
+ * recorded list readable for the previous release.
  */
 const NEWS = "triad/news";
 

@@ -1,3 +1,5 @@
+/** The errors for a request that an MCP server has not taken, or whose session is lost. */
+
 /** The server did nothing. The request can be made again. */
 export class NotTaken extends Error {
   override readonly name = "NotTaken";

@@ -70,7 +70,7 @@ export async function openUrl(
     new StreamableHTTPClientTransport(new URL(url), {
       requestInit: { headers: { ...(isNamed ? {} : login), ...server.headers } },
       fetch,
-      // Leaves them to this `fetch`.
+      // Leaves redirects to the `fetch` of mcp-fetch.ts.
       redirectPolicy: "follow",
       ...session,
     });
@@ -87,7 +87,7 @@ export async function openUrl(
   await fresh?.close();
   const transport = createTransport({ sessionId, protocolVersion });
   const client = await connect(transport, { mode: "legacy" }, signal);
-  // Some servers ask their questions on the session's own stream. They are free to refuse it.
+  // Some servers ask their questions on the session's own stream. A server may reject that stream.
   transport.resumeStream("").catch(() => undefined);
   return { ...createSession(client, earlier), instructions: fresh?.instructions };
 }
@@ -122,7 +122,8 @@ async function connect(
     { name: "triad", version: "1" },
     { capabilities: { elicitation: {} }, versionNegotiation },
   );
-  // The client calls this first. It would refuse a server that writes null for what it lacks.
+  // The client calls this handler before its own, which would reject a server that sends null for
+  // missing fields.
   transport.onmessage = (message) => {
     if ("result" in message && "serverInfo" in message.result) removeNulls(message.result);
   };
@@ -159,7 +160,7 @@ function createSession(client: Client, id: string): Session {
   };
   const close = async (): Promise<void> => {
     const { transport } = client;
-    // A server that is away, or has forgotten the session, ends it by itself.
+    // Ignore a failure: a server that is down or has forgotten the session ends it by itself.
     if (transport instanceof StreamableHTTPClientTransport)
       await transport.terminateSession().catch(() => undefined);
     await client.close();

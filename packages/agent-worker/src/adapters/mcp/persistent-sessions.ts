@@ -1,6 +1,6 @@
 /**
- * The connections of one thread that outlast their steps. One ends when it has been idle for too
- * long, or when there are too many.
+ * A pool of the MCP connections of one thread that outlast their steps. A connection is closed when
+ * it has been idle for too long, or when there are too many.
  */
 import type { McpConnection } from "./mcp-connection.ts";
 

@@ -1,18 +1,19 @@
 /**
- * The calls that run over one connection, with the questions that the server asks during them
- * (elicitation).
+ * Tracks the tool calls that run over one MCP connection, and the questions that the server asks
+ * during them (elicitation). This is hard because a step is suspended while it waits for a person,
+ * and the server's call is still open meanwhile.
  *
- * - Q1: A call outlives the start of the step that asks a person. The next start finds it by its
- *   key, and goes on with it.
- * - Q2: A step asks only when none of its calls runs, and the server may hold back other calls
- *   until it has its answer. So all calls of the step wait for an open question. It is asked once,
- *   and the first call that has the answer sends it.
- * - Q3: Only a call's own stream of events tells whose question it is. Otherwise any call that
- *   works at that moment may be its asker.
+ * - Q1: A call outlives the start of the step that asks a person. The next start finds the call by
+ *   its key, and continues it.
+ * - Q2: A step asks a person only when none of its calls runs, and the server may hold back other
+ *   calls until it has its answer. So all calls of the step wait for an open question. The question
+ *   is asked once, and the first call that has the answer sends it.
+ * - Q3: It is known which call has asked a question only if the question comes on that call's own
+ *   stream of events. Otherwise any call that is running at that moment may be its *asker*.
  * - Q4: If an asker fails while its question is open, the server has stopped waiting. The next
- *   start calls again, and has the answer at once. No other call is made twice.
- * - Q5: A task that waits has no worker, so none is told of its end. A call that has outlived its
- *   step asks the cluster from time to time.
+ *   start makes that call again, and has the answer at once. No other call is made twice.
+ * - Q5: A suspended task has no worker, so no worker is told of its end. A call that has outlived
+ *   its step therefore polls the cluster.
  */
 
 import { randomUUID } from "node:crypto";
@@ -23,7 +24,7 @@ import type { Called } from "./mcp-output.ts";
 
 /** How long a question waits for other calls to end. Most do, and then need not stay open. */
 const GRACE_MS = 1_000;
-/** Q5: the pause doubles each time. */
+/** The interval of the polls for the task's end (rule Q5). It doubles each time. */
 const WATCH_MS = { first: 1_000, most: 10_000 };
 
 /** The request with which a server asks. */
@@ -36,7 +37,7 @@ interface Question {
   readonly id: string;
   readonly request: ServerRequest["id"];
   readonly asked: Elicitation;
-  /** Q3: the calls that may have asked it, and still work. */
+  /** The running calls that may have asked this question (rule Q3). */
   readonly askers: Set<Call>;
   /** Fires when the server stops waiting. */
   readonly withdrawn: AbortSignal;
@@ -46,11 +47,11 @@ interface Question {
 interface Call {
   readonly step: string;
   readonly controller: AbortController;
-  /** Those that it has waited for, in order. */
+  /** The questions that the call has waited for, in order. */
   readonly questions: { readonly question: Question; readonly shown: ServerQuestion }[];
   /** No start of its step waits for it now. */
   isParked: boolean;
-  /** Q4 */
+  /** The call has failed while its question was open, so the next start repeats it (rule Q4). */
   mustRepeat: boolean;
   end: PromiseSettledResult<Called> | undefined;
   wake(): void;
@@ -178,7 +179,10 @@ export class RunningCalls {
     this.update();
   }
 
-  /** Only meanwhile does the end of the step cancel the call (Q1). */
+  /**
+   * The end of the step cancels the call only during this wait. While a person is asked, the call
+   * outlives the start (rule Q1).
+   */
   private async waitForQuestionOrEnd(
     call: Call,
     { signal, hasAnswer, hasTaskEnded }: CallOrder,
@@ -200,7 +204,7 @@ export class RunningCalls {
     signal?.removeEventListener("abort", cancel);
   }
 
-  /** Q5 */
+  /** Polls the cluster, and cancels a parked call once its task has ended (rule Q5). */
   private async cancelWithTask(call: Call, hasTaskEnded: () => Promise<boolean>): Promise<void> {
     for (let ms = WATCH_MS.first; ; ms = Math.min(2 * ms, WATCH_MS.most)) {
       await pause(ms, undefined, { ref: false });

@@ -1,4 +1,7 @@
-/** The author's `token` function, as one start of a step uses it for one server. */
+/**
+ * Gets and renews the bearer token of an MCP server with the author's `token` function, for one
+ * start of a step.
+ */
 import { messageOf } from "@triad/protocol";
 import type { McpToken } from "../../authoring/mcp-server.ts";
 import { NotAsked } from "./not-taken.ts";
@@ -8,7 +11,9 @@ export const AFTER_STEP_MS = 10_000;
 
 interface TokenSource {
   readonly ask: McpToken;
-  /** Waits until nobody else in the cluster renews this token. Returns the way to unlock. */
+  /**
+   * Waits until nobody else in the cluster renews this token. Returns the function that unlocks.
+   */
   lock(): Promise<(() => void) | undefined>;
 }
 
@@ -20,7 +25,7 @@ export class ServerToken {
   /** Dropped soon after the step, because it keeps the whole step in memory. */
   private source: TokenSource | undefined;
   private last: string | undefined;
-  /** Calls that are refused together share it. */
+  /** The running renewal. Calls that are rejected together share it. */
   private renewal: Promise<string | undefined> | undefined;
 
   constructor(source: TokenSource) {
@@ -34,7 +39,7 @@ export class ServerToken {
     }, AFTER_STEP_MS).unref();
   }
 
-  /** Sends a request with the token, and once more if that is refused and there is a new one. */
+  /** Sends a request with the token. After a 401, it is sent once more if there is a new token. */
   async authorize(send: Send): Promise<Response> {
     const token = this.isOver ? this.last : await this.read(undefined);
     const response = await sendWithoutEcho(send, token);
@@ -63,7 +68,7 @@ export class ServerToken {
     try {
       token = (await this.source.ask({ refused })) ?? undefined;
     } catch (error) {
-      // Without its cause, whose network error would put the tool's call in doubt.
+      // Drop the cause, whose network error would make the outcome of the tool's call look unknown.
       throw new NotAsked(`\`token\` has failed: ${messageOf(error)}`);
     }
     // The error of `fetch` for a bad header would quote it.
@@ -74,7 +79,7 @@ export class ServerToken {
   }
 }
 
-/** Some servers quote the token in a refusal, and errors are recorded. */
+/** Some servers quote the token when they reject it, and errors are recorded, so it is masked. */
 async function sendWithoutEcho(send: Send, token: string | undefined): Promise<Response> {
   const response = await send(token);
   if (response.status < 400 || token === undefined) return response;
