@@ -16,7 +16,10 @@ export type ScriptedModel =
       request: ModelRequest,
     ) => string | Partial<ModelAnswer> | Promise<string | Partial<ModelAnswer>>);
 
-/** A script may count the `rounds` of an ensemble's member, which its requests had in 0.5.0. */
+/**
+ * Adds `rounds` to the request of an ensemble's member. Release 0.5.0 had them, and a script may
+ * count them.
+ */
 export function getScriptRequest({ request, released, isMember }: Asked): ModelRequest {
   const rounds = isMember === true ? released?.().rounds : undefined;
   return rounds === undefined ? request : { ...request, rounds };
