@@ -1,3 +1,5 @@
+/** Recognizes a misspelt name. */
+
 /** In a shorter word, one changed letter may give any other word. */
 const LENGTH_MIN = 4;
 

@@ -1,10 +1,10 @@
 /**
  * The life cycle of an actor (an agent in a conversation) as a pure state machine: (state, input) →
  * { state, outputs }. It decides what may happen next. The service runs the steps, on threads and
- * with time limits.
+ * with timeouts.
  *
  * - A1: At most one step runs at a time. The others wait in the order of their arrival.
- * - A2: At most MAILBOX_MAX steps wait. Further ones are refused, and the leader sends them again
+ * - A2: At most MAILBOX_MAX steps wait. Further ones are rejected, and the leader sends them again
  *   when there is room.
  * - A3: An actor with no running and no waiting step is idle and may be forgotten.
  */

@@ -1,13 +1,15 @@
 /**
- * Texts that were damaged on their way: cut within a character, or read in the wrong encoding.
- * Pure.
+ * Handles texts that were damaged on their way: cut in the middle of a surrogate pair, or read in
+ * the wrong encoding. Pure.
  */
 
 const HALVES = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
 /** Appears when a file in another encoding is read as UTF-8. */
 const GARBLED = /[\0\ufffd]/;
 
-/** Removes halves of characters, which `slice` leaves at its ends. UTF-8 can't hold them. */
+/**
+ * Removes lone surrogates, which `slice` may leave at the ends of a text. UTF-8 can't hold them.
+ */
 export const wholeCharacters = (text: string): string =>
   text.isWellFormed() ? text : text.replaceAll(HALVES, "");
 

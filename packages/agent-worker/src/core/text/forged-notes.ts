@@ -1,4 +1,7 @@
-/** A model may imitate Triad's notes. What it writes from that tag on is neither shown nor kept. */
+/**
+ * Cuts off a model's text where it imitates one of Triad's own notes, which have the tag `<triad>`.
+ * What the model writes from that tag on is neither shown nor kept.
+ */
 
 const TAG = /<[\s\p{Cf}]*\/?[\s\p{Cf}]*triad(?:-file)?[\s\p{Cf}]*>/iu;
 /** The end of a text that may become the tag when more arrives. */
@@ -10,7 +13,7 @@ export function beforeNote(text: string): string {
   return at === -1 ? text : text.slice(0, at);
 }
 
-/** Does the same while the text arrives. */
+/** Does the same as `beforeNote` for a text that arrives in pieces. */
 export class NoteFilter {
   private held = "";
   private hasEnded = false;

@@ -1,12 +1,13 @@
 /**
- * Removes a model's thoughts from its answer. Models that think in their text end that with
- * `</think>`, or with another tag below. The beginning may be missing, because many chat templates
- * contain it. Servers that know the model report the thoughts apart, and nothing is left to remove.
+ * Removes a model's reasoning from the text of its answer. Some models write their thoughts into
+ * the text, and end them with `</think>` or another of the tags below. The opening tag may be
+ * missing, because many chat templates already contain it. A server that knows the model reports
+ * the thoughts separately, and then nothing is left to remove.
  */
 
 /** `<thought>` is Gemini's and Gemma's, `[THINK]` Mistral's. */
 const BEGIN = /^\s*(?:<(?:think(?:ing)?|thought)>|\[THINK\])/;
-/** An end in quotes or code is a part of the answer. */
+/** A closing tag in quotes or code is a part of the answer. */
 const END = /(?<![`"'])(?:<\/(?:think(?:ing)?|thought)>|\[\/THINK\])/g;
 /** Text that may become a beginning or an end when more arrives. */
 const BEGINS = ["<think>", "<thinking>", "<thought>", "[THINK]"];
@@ -20,8 +21,9 @@ export function withoutThoughts(text: string): string {
 }
 
 /**
- * Does the same while the text arrives. Thoughts without a beginning can't be recognised before
- * they end. They pass, except before a JSON answer: there, text that is no JSON waits for the end.
+ * Does the same as `withoutThoughts` for a text that arrives in pieces. Thoughts without an opening
+ * tag can't be recognised before they end, so they are passed on. The exception is a JSON answer:
+ * there, text that is not JSON is held back until the end.
  */
 export class ThoughtFilter {
   private readonly isJson: boolean;

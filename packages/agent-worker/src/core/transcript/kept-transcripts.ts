@@ -89,8 +89,8 @@ function wholeOf({ events, facts, eventsTotal, root }: DispatchBody): Transcript
 }
 
 /**
- * K1, K2. The kept part may be newer than the leader assumes, so events that are already here are
- * skipped.
+ * Appends a dispatch's events to the kept transcript (rules K1 and K2). The kept part may be newer
+ * than the leader assumes, so events that are already here are skipped.
  */
 function continued(kept: Transcript | undefined, body: DispatchBody): Transcript | undefined {
   if (kept === undefined || kept.total < body.since) return undefined;

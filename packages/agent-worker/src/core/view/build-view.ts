@@ -2,7 +2,7 @@
  * Selects what a prompt shows of a conversation, within a budget for facts and one for text, and
  * reports what it leaves out. Pure: the same conversation gives the same bytes on every machine.
  *
- * - Facts have their own budget, so that long talk can't push a fact out.
+ * - Facts have their own budget, so that long messages can't push a fact out.
  * - Everything that is left out is counted in the step's ViewReport.
  */
 import type { ViewReport } from "@triad/protocol";
@@ -19,7 +19,7 @@ import { lineOf, type TextView, type ViewEvent, viewText } from "./text-view.ts"
 
 export interface ViewInput {
   readonly facts: readonly ViewFact[];
-  /** The talk, oldest first. The input is not included, because it has its own slot. */
+  /** The messages, oldest first. The input is not included, because it has its own slot. */
   readonly events: readonly ViewEvent[];
   /** Number of earlier events that are not loaded. They count as left out. */
   readonly eventsElsewhere: number;

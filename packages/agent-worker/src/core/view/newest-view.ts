@@ -1,11 +1,11 @@
 /**
- * Selects the talk for models with a large context window: the text that was handed on, then the
- * newest messages that fit the budget.
+ * Selects the messages of a prompt for models with a large context window: the text that the
+ * previous agent handed on, and then the newest messages that fit the budget.
  *
  * - The text that was handed on is always shown, or its beginning with a note about the rest. It
  *   has its own budget.
- * - N2: The other messages are consecutive up to the latest one, so that nothing is missing between
- *   two lines. A first line counts the earlier ones.
+ * - The other messages are consecutive up to the latest one, so that nothing is missing between two
+ *   lines. A first line counts the earlier messages.
  */
 import { countTokens } from "../tokens.ts";
 import { beginningWithin, fits } from "./beginning.ts";
@@ -26,11 +26,14 @@ const COUNT_TOKENS = 16;
 /** A shorter beginning is not worth showing. */
 const BEGINNING_TOKENS_MIN = 64;
 
-/** Providers cache no prompt below 1,024 tokens, and a steady start may leave out half. */
+/** Providers cache no prompt below 1,024 tokens, and steady-start.ts may leave out half. */
 const STEADY_TOKENS_MIN = 2_048;
 /** A view has at most this many events, unless its caller allows more. */
 export const VIEW_EVENTS_MAX = 512;
-/** A steady start lies this far within the loaded events, so it does not depend on their number. */
+/**
+ * The first shown event lies at least this far inside the loaded events, so that it does not depend
+ * on how many are loaded.
+ */
 const STEADY_MARGIN = 12;
 
 /** The chosen events in order. The text is empty if an agent handed on only facts. */
@@ -101,7 +104,7 @@ export function viewNewest({ shown, note }: Chosen, tokensMax: number): TextView
 export const notShown = (count: number | "many"): string =>
   `[${count} earlier ${count === 1 ? "message is" : "messages are"} not shown]`;
 
-/** N2 */
+/** Takes the newest consecutive events that fit. The oldest of them may be cut. */
 function stretch(events: readonly ViewEvent[], tokensMax: number): Map<ViewEvent, string> {
   const texts = new Map<ViewEvent, string>();
   let room = tokensMax;

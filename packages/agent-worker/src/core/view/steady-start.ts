@@ -1,9 +1,10 @@
 /**
- * Chooses the first message of a transcript that does not fit, so that it stays the first for many
- * turns. Providers charge much less for the beginning of a prompt if they have seen it before.
+ * Chooses the first message to show of a transcript that does not fit, so that it stays the first
+ * message for many turns. This keeps the provider's prompt cache valid, and cached tokens cost much
+ * less.
  *
- * The cut lies at the roundest binary number among the events of the older half. That needs no
- * memory of earlier cuts, so every worker finds the same one.
+ * The cut is at the event of the older half whose number has the most trailing zeros in binary.
+ * That needs no memory of earlier cuts, so every worker finds the same one.
  */
 
 export interface SizedEvent {
