@@ -40,7 +40,7 @@ export const CONVERSION: Readonly<Record<Limit, number>> = {
   textLengthMax: 8_000_000,
   timeMs: 30_000,
   memoryMib: 1_024,
-  /** Providers refuse or scale larger pictures. */
+  /** Providers reject or scale larger pictures. */
   sideMax: 2_000,
   pictureBytesMax: 3 * MIB,
   /** The pieces of a long picture, or the pages of a scan. */

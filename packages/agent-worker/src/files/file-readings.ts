@@ -30,7 +30,7 @@ export interface FileSource {
 
 export interface TextReading {
   readonly kind: "text";
-  /** The text, or its beginning if the store has the rest. */
+  /** The bytes of the text, or of its beginning if the store has the rest. */
   readonly head: Uint8Array;
   readonly total: number;
   readonly encoding: string;
@@ -159,7 +159,7 @@ async function fitOf(head: Uint8Array): Promise<"yes" | "no" | "unknown"> {
   try {
     const { width, height, orientation = 1 } = imageMeta(head);
     if (width === undefined || height === undefined) return "unknown";
-    // A phone stores a photo sideways, with a note that providers don't read.
+    // A phone stores a photo sideways, with an EXIF orientation that providers don't read.
     return Math.max(width, height) <= CONVERSION.sideMax && orientation <= 1 ? "yes" : "no";
   } catch {
     return "unknown";

@@ -1,6 +1,6 @@
 /**
- * Cuts a text into pages. A place in a text is a number of bytes, so a page of a large file is read
- * without all that comes before it. Pure.
+ * Cuts a text into pages. A position in a text is a byte offset, so a page of a large file can be
+ * read without all that comes before it. Pure.
  */
 import { decoded } from "./text-encoding.ts";
 
