@@ -1,6 +1,6 @@
 /**
- * The contents and maps of workspaces that a thread has lately read or stored. An id is a SHA-256,
- * so nothing here gets stale. A conversation finds only its own.
+ * Caches the file contents and maps of workspaces that a thread has lately read or stored. An id is
+ * a SHA-256, so nothing here gets stale. A conversation finds only its own entries.
  */
 import { ExpiringMap } from "@triad/protocol/internal";
 

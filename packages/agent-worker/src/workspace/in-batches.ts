@@ -1,3 +1,5 @@
+/** Runs asynchronous work on a list with limited concurrency. */
+
 const AT_ONCE = 16;
 
 /** Like `Promise.all` over `map`, without flooding a store or a sandbox. */

@@ -1,6 +1,7 @@
 /**
- * Reads the maps of a workspace. A map that the store lacks must not end the conversation, but it
- * may only be away. So the next map names it, and its files return when it does.
+ * Loads a workspace's map, which lists its files (workspace-map.ts). A map that is missing from the
+ * store must not end the conversation, and the store may lack it only for a while. So the next map
+ * names the missing one, and its files return when it does.
  */
 import { type Dispatch, parsedJson, TriadError } from "@triad/protocol";
 import type { Layer } from "./map-layers.ts";

@@ -1,6 +1,7 @@
 /**
- * Stores a large map as layers, so that a change costs about its own size. The newest layer names
- * the others. It takes in each one that is not much larger, so there are never many. Pure.
+ * Stores a workspace's large map of files as layers, so that a change costs about its own size. The
+ * newest layer names the others. It absorbs each layer that is not much larger than itself, so
+ * there are never many. Pure.
  */
 
 import { limits } from "@triad/protocol";
@@ -44,7 +45,10 @@ function subtract<T>(
   return new Map([...after].filter(([key, value]) => before.get(key) !== value));
 }
 
-/** Only a whole map can do this. Above another layer, the files would return. */
+/**
+ * Drops the oldest marks of removed files. Only a whole map can do this: above another layer, the
+ * files would reappear.
+ */
 function forgetOldRemovals(map: WorkspaceMap): WorkspaceMap {
   const entries = new Map(map.entries);
   const removed = [...entries]

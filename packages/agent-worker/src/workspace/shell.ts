@@ -1,4 +1,7 @@
-/** What runs a command on the files of a workspace: the simulated shell, or an author's sandbox. */
+/**
+ * The interface of a shell that runs a command on a workspace's files. It is implemented by the
+ * simulated shell, and for an author's sandbox.
+ */
 import type { CommandOutput } from "../authoring/workspace-types.ts";
 
 export interface ShellFile {
@@ -13,7 +16,7 @@ export interface ShellFile {
 export interface ShellOrder {
   readonly command: string;
   readonly files: readonly ShellFile[];
-  /** A shell hands back no more new bytes, and no more paths. */
+  /** The most new bytes, and the most paths, that the shell hands back. */
   readonly bytesMax: number;
   readonly filesMax: number;
 }

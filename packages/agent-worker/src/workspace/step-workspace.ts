@@ -1,6 +1,6 @@
 /**
- * `turn.workspace`. In a step's own code, each call is an effect. Within a tool or another effect,
- * that one's result is recorded with the change.
+ * Implements `turn.workspace`. In a step's own code, each call is an effect. Inside a tool or
+ * another effect, the change is recorded with that call's result.
  */
 import { hash } from "node:crypto";
 import {
@@ -40,8 +40,8 @@ export class StepWorkspace implements Workspace {
   private readonly ports: StepWorkspacePorts;
   private readonly files: WorkspaceFiles;
   /**
-   * The step's own calls follow each other, so that a recorded one never builds on one that may run
-   * again.
+   * The step's own calls run one after the other, so that a recorded call never builds on one that
+   * may run again.
    */
   private last: Promise<unknown> = Promise.resolve();
 
@@ -150,8 +150,8 @@ export class StepWorkspace implements Workspace {
       return { attempt, sha256: await sha256() };
     };
     const written = await this.recorded("write", { path }, write);
-    // Within one attempt, the recorded content counts although a new one would differ, for example
-    // by a time in it.
+    // A failed attempt has written other content, so the file is written anew. Within one attempt
+    // the recorded content is kept even if the new one differs, for example by a timestamp.
     if (written.attempt < attempt && written.sha256 !== (await sha256()))
       await this.recorded("write anew", { path, attempt }, write);
   }

@@ -38,7 +38,7 @@ import {
 export interface WorkspacePorts {
   readonly dispatch: Dispatch;
   readonly skills: AgentSkills | undefined;
-  /** Workers of 0.5.0 read only whole maps. */
+  /** Whether maps may be stored as layers. Workers of release 0.5.0 read only whole maps. */
   readonly storesLayers: boolean;
   /** What users have sent, oldest first. */
   uploads(): Promise<readonly FileView[]>;

@@ -1,11 +1,12 @@
 /**
- * How the facts name a workspace. So it is committed with its step, and an undo, a called agent, an
- * ensemble and a branch of a chat treat it like any fact. Pure.
+ * Stores the reference to a workspace's current map (its *head*) in the conversation's facts. So
+ * the workspace is committed with its step, and an undo, a called agent, an ensemble and a branch
+ * of a chat treat it like any other fact. Pure.
  *
- * - H1: A step sets a fact of its own, and removes those that it has read. Two steps that ran side
- *   by side leave two facts, and the next reader merges their maps.
- * - H2: Each recorded call has the step's whole workspace after its change. So a later start goes
- *   on from the latest one, before any call is replayed.
+ * - H1: A step sets a fact of its own, and removes the ones that it has read. Two steps that ran
+ *   side by side leave two facts, and the next reader merges their maps.
+ * - H2: Each recorded call has the head of the step's whole workspace after its change. So a later
+ *   start continues from the latest head, before any call is replayed.
  */
 import { hash } from "node:crypto";
 import type { Dispatch, FactsDelta, Json } from "@triad/protocol";
@@ -28,13 +29,13 @@ const namesIn = ({ facts }: Pick<Dispatch, "facts">): readonly string[] =>
     .filter((name) => name.startsWith(PREFIX))
     .sort();
 
-/** Those that the step began with. */
+/** The heads that the step began with. */
 export const headsOf = (dispatch: Pick<Dispatch, "facts">): readonly Head[] =>
   namesIn(dispatch)
     .map((name) => dispatch.facts[name])
     .filter(isHead);
 
-/** H2 */
+/** The latest head that an earlier start of this step has recorded (rule H2). */
 export function recordedHead(dispatch: Dispatch): Head | undefined {
   const facts = (dispatch.effects ?? []).flatMap(({ outcome }) =>
     outcome.kind === "returned" && outcome.facts !== undefined ? [outcome.facts] : [],
@@ -47,7 +48,7 @@ export function recordedHead(dispatch: Dispatch): Head | undefined {
     .sort((a, b) => b.version - a.version)[0];
 }
 
-/** H1 */
+/** The changes of facts that make this head the workspace's only one (rule H1). */
 export function factsOfHead(dispatch: Dispatch, head: Head | undefined): FactsDelta | undefined {
   return (
     head && {

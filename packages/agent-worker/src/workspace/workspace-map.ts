@@ -1,10 +1,10 @@
 /**
- * A workspace is a map from paths to stored files. Pure.
+ * The data structure of a workspace: a map from paths to stored files. Pure.
  *
  * - M1: Each entry has the version that set it, and a removed path keeps an entry. So the maps of
- *   steps that ran side by side merge: the later change of a path wins.
- * - M2: A user's file enters once for each time that it was sent. An earlier file of its name gets
- *   another name, and is not lost.
+ *   steps that ran side by side can be merged: the later change of a path wins.
+ * - M2: A user's file is added once for each time that it was sent. An earlier file of the same
+ *   name is renamed, and is not lost.
  */
 import { posix } from "node:path";
 import { type FileView, limits, TriadError } from "@triad/protocol";
@@ -58,7 +58,7 @@ interface Entry {
 
 export interface WorkspaceMap {
   readonly entries: ReadonlyMap<string, Entry>;
-  /** How often each file of the user has entered. */
+  /** How often each of the user's files has been added. */
   readonly taken: ReadonlyMap<string, number>;
 }
 
@@ -89,7 +89,7 @@ export function mapOf(json: unknown): StoredMap | undefined {
   return data && { ...data, entries: new Map(data.entries), taken: new Map(data.taken) };
 }
 
-/** M1 */
+/** Merges the maps of steps that ran side by side. The later change of a path wins (rule M1). */
 export function merged(maps: readonly WorkspaceMap[]): WorkspaceMap {
   const all = maps
     .flatMap(({ entries }) => [...entries])
@@ -122,7 +122,10 @@ export function findNumberedPath(path: string, isFree: (path: string) => boolean
   }
 }
 
-/** M2. @param uploads all that the user has sent, oldest first */
+/**
+ * Adds the user's files that the map does not have yet (rule M2).
+ * @param uploads all files that the user has sent, oldest first
+ */
 export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): WorkspaceMap {
   const [entries, taken, seen] = [
     new Map(map.entries),

@@ -1,4 +1,4 @@
-/** What a model gets of a workspace: its tools, and the words about them in its instructions. */
+/** What a model gets of a workspace: its tools, and the text about them in its instructions. */
 
 import { getDefaults, type Json } from "@triad/protocol";
 import { z } from "zod";
