@@ -1,5 +1,3 @@
-/** Chooses the flags of Node with which a worker's step threads start. */
-
 /**
  * Node's flags for the step threads. Threads inherit the flags of their process, and with
  * `node --import FILE --input-type=module -e PROGRAM` they would fail: Node accepts `--input-type`
