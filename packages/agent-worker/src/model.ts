@@ -1,6 +1,7 @@
 /**
- * A model is a `LanguageModelV4` of the AI SDK. A request and an answer have their own forms too,
- * because the log stores them and the scripts of tests get them.
+ * The interface of a model, and the types of a request to it. A model is a `LanguageModelV4` of the
+ * AI SDK. Triad also has its own forms of a request and a response, because the log stores them and
+ * the scripts of tests get them.
  */
 
 import type {
@@ -41,7 +42,7 @@ export interface ModelRequest extends ModelSettings, EarlierRounds {
   readonly idempotencyKey?: string;
   /** What the model may call. Hand-offs and subagents are tools too. */
   readonly tools?: readonly ToolSpec[];
-  /** The last of `messages` asks for an answer that fits, after one in words. */
+  /** The last of `messages` asks for an answer that fits the schema, after an answer in prose. */
   readonly isAskedAgain?: boolean;
   /** The model must answer now, without calling tools. */
   readonly toolsOver?: boolean;
@@ -80,8 +81,8 @@ export interface Model {
   /** Absent if the model has no vectors. */
   readonly embed?: Embed;
   /**
-   * It finds its answers by the tool results, in files that may be old. So it gets all rounds, cut
-   * by `truncateResults`.
+   * The model looks up recorded answers by the tool results, in files that may be old. So it gets
+   * all rounds, cut by `truncateResults`.
    */
   readonly findsByResults?: true;
   /** Its adapter adds the files that a request names. */
@@ -95,7 +96,9 @@ export interface Asked {
   readonly released?: (() => ModelRequest) | undefined;
   /** Triad has made all messages of the request, so they need no check. */
   readonly isBuilt?: true;
-  /** A member of an ensemble asks. `released` then gives its request of 0.5.0. */
+  /**
+   * The request is from a member of an ensemble. `released` then gives its form in release 0.5.0.
+   */
   readonly isMember?: boolean;
   /** Gets the text of the answer while it arrives. */
   readonly onText?: ((piece: string) => void) | undefined;
@@ -111,7 +114,7 @@ export interface Asked {
 }
 
 /**
- * `asked` is absent if an author's code calls the model through the AI SDK. Providers pass over it.
+ * `asked` is absent if an author's code calls the model through the AI SDK. Providers ignore it.
  */
 export interface CallOptions extends LanguageModelV4CallOptions {
   readonly asked?: () => Asked;

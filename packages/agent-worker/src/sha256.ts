@@ -1,3 +1,4 @@
+/** SHA-256, for the pure code in core/, which can't import `node:crypto` itself. */
 import { hash } from "node:crypto";
 
 /** Returns lower-case hex. */

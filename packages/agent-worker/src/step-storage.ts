@@ -54,7 +54,9 @@ export class StepStorage<T> {
   private readonly slots = new AsyncLocalStorage<Slot>();
   private readonly freed: T | undefined;
 
-  /** @param freed what work that a step has left behind gets, once the step's value is freed */
+  /**
+   * @param freed the value that leftover work of a step gets, once the step's own value is freed
+   */
   constructor(freed?: T) {
     this.freed = freed;
   }

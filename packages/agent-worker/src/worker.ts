@@ -115,7 +115,7 @@ export interface RunningWorker {
    * resolves with 0.
    */
   stop(): Promise<void>;
-  /** The same without waiting, also during a drain. */
+  /** Like `stop`, but does not wait for running steps. It also ends a drain that is under way. */
   cut(): Promise<void>;
   /** Resolves with the exit code when the worker has ended or was stopped. */
   readonly done: Promise<number>;
@@ -217,7 +217,8 @@ async function start(
   closers.push(() => line.close());
   wiring.connect(pool, transcriptSource(bus, PROCESS_CLOCK, directory), line);
   const http = await httpOf(options, metrics, directory, () => ({
-    // A worker that waits for its cluster is healthy. Only a restart brings new credentials.
+    // A worker that waits for its cluster is healthy. One whose NATS credentials keep being
+    // rejected is not, because only a restart brings new ones.
     ok: !bus.refusal.isLasting,
     registered: session.isRegistered && bus.connected,
     ...(session.isVersionFailing && { versionFails: true }),
