@@ -1,6 +1,6 @@
 /**
- * The options of `defineAgent`. These types grow in place: what a program could pass, it can always
- * pass.
+ * The options of `defineAgent`. These types may only be extended: options that a program could pass
+ * to an earlier release must always stay valid.
  */
 
 import type { AgentName, ModelLimits, Show, SkillName } from "@triad/protocol";
@@ -60,15 +60,15 @@ export interface CommonAgentOptions {
    */
   readonly contextTokens?: number;
   /**
-   * How long a step may go without a result, and the limit of each call that has none of its own.
-   * Waits for people, subagents and rate limits don't count. Before `defaults: "0.8"`, it limits the
-   * whole step. Default: 300,000.
+   * How long a step may go without a result, and the timeout of each call that has none of its own.
+   * Waits for people, subagents and rate limits don't count. Before `defaults: "0.8"`, it limits
+   * the whole step. Default: 300,000.
    */
   readonly timeoutMs?: number;
   /** The most model calls in one step, so that a faulty loop ends. Default: 1,000. */
   readonly modelCallsMax?: number;
   /**
-   * What a chat page gets beside the text and the tool calls. Default: neither thoughts nor the
+   * What the chat UI gets beside the text and the tool calls. Default: neither reasoning nor the
    * work of subagents.
    */
   readonly show?: Show;
@@ -155,11 +155,14 @@ export interface AgentOptions<Tools = ToolTable>
    * Default: the team's, else 5.
    */
   readonly repeatsMax?: number;
-  /** They check each message that this agent gets, after those of the team. Default: none. */
+  /**
+   * Guardrails that check each message that this agent gets, after those of the team. Default:
+   * none.
+   */
   readonly guardrails?: readonly MessageGuardrail[];
   /**
-   * They check this agent's answers, before those of the team. Its text is then not streamed.
-   * Default: none.
+   * Guardrails that check this agent's answers, before those of the team. Its text is then not
+   * streamed. Default: none.
    */
   readonly outputGuardrails?: readonly AnswerGuardrail[];
   /**

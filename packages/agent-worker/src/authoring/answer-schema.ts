@@ -1,4 +1,7 @@
-/** The author's schema for an answer: as JSON Schema for whoever answers, and as a check. */
+/**
+ * Converts an author's schema to JSON Schema, for the model or person that answers, and validates
+ * values with it.
+ */
 import type { JSONSchema7 } from "@ai-sdk/provider";
 import { toJSONSchema, type ZodType } from "zod";
 import type { AnswerSchema } from "./turn.ts";
@@ -30,7 +33,7 @@ export function stringifySchema(schema: AnswerSchema<unknown>): string | undefin
 
 /**
  * The schema as providers want it: fields that it does not name are not allowed. Undefined if the
- * schema can't be expressed as JSON Schema. The draft is not named, because some providers refuse a
+ * schema can't be expressed as JSON Schema. The draft is not named, because some providers reject a
  * newer one than they know.
  */
 export function toClosedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | undefined {
@@ -38,7 +41,7 @@ export function toClosedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | und
   if (text === undefined) return undefined;
   const { $schema: _, ...closed } = JSON.parse(text, (_name, value) => {
     if (value?.type !== "object") return value;
-    // No provider reads the rule for names, and the SDK warns of it in every call.
+    // No provider reads `propertyNames`, and the SDK warns of it in every call.
     const { propertyNames: _names, ...object } = value;
     return object.properties === undefined ? object : { additionalProperties: false, ...object };
   }) as JSONSchema7;

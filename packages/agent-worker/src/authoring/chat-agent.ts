@@ -19,7 +19,7 @@ export interface ChatModelOptions extends Pick<PickOptions, "price" | "limits" |
 export interface ChatToolsOptions {
   /**
    * The writer of your `createUIMessageStream`. `turn.writer` then writes to it. Default:
-   * `turn.writer` writes to the page.
+   * `turn.writer` writes to the browser.
    */
   readonly writer?: { write(chunk: any): void } | undefined;
 }
@@ -60,11 +60,12 @@ export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] |
    */
   model<Model>(model: Model, options?: ChatModelOptions): Model;
   /**
-   * The same tools, whose calls are recorded. Those of the page and of the provider stay as they are.
+   * The same tools, whose calls are recorded. Those of the browser or the provider stay as they
+   * are.
    * @example const tools = turn.tools({ findOrder });
    */
   tools<Tools extends object | InlineTools>(tools: Tools, options?: ChatToolsOptions): Tools;
-  /** Sends chunks to the page. What a tool writes here is recorded with its result. */
+  /** Sends chunks to the browser. What a tool writes here is recorded with its result. */
   readonly writer: PageWriter;
 }
 
@@ -92,13 +93,13 @@ export interface ChatAgentOptions<Message = any, Body = any>
   readonly chat: (request: ChatRequest<Message, Body>) => ChatAnswer | PromiseLike<ChatAnswer>;
   /** What it is for. The dashboard shows it. Default: none. */
   readonly description?: string;
-  /** The time limit of each call of a model or a tool. Default: 900,000. */
+  /** The timeout of each call of a model or a tool. Default: 900,000. */
   readonly timeoutMs?: number;
   /** How many answers one worker writes at a time. Default: 1,024. */
   readonly concurrency?: number;
   /**
-   * How long an answer waits for a provider that is away. The team's value does not count. Default:
-   * 0, so your code gets each error at once.
+   * How long an answer waits for a provider that is unavailable. The team's value does not count.
+   * Default: 0, so your code gets each error at once.
    */
   readonly outageWaitMs?: number;
 }
@@ -166,7 +167,8 @@ export function defineChatAgent<Message = any, Body = any>(
     outageWaitMs: common.outageWaitMs ?? 0,
     retry: { attempts: 1 },
     isChat: true,
-    // As for any agent that picks its models, those of the team only give prices and limits.
+    // As for any agent that chooses its models itself, the team's models only supply prices and
+    // limits.
     model: (): never => {
       throw createUnofferedError("the team's model");
     },

@@ -1,4 +1,4 @@
-/** The field `chats` of a team: checks it, and makes the call that writes a title. */
+/** Validates a team's option `chats`, and defines the model call that writes a chat's title. */
 import { type ChatSettings, durationMs, SCORING_AGENT, TITLE_TASK } from "@triad/protocol";
 import { z } from "zod";
 import { wholeCharacters } from "../core/index.ts";
@@ -64,7 +64,10 @@ const writeTitle: ScoreFunction = async ({ input, output }, { generate }) => {
   return { score: null, reason: text.trim().replace(/^["“](.*)["”]$/s, "$1") };
 };
 
-/** What the scoring agent runs beside the scores. Its reason is the title. */
+/**
+ * Returns the job that writes titles. The scoring agent runs it like a score, whose `reason` is the
+ * title.
+ */
 export function titlesOf(team: CheckedTeam): readonly ScoreDefinition[] {
   if (team.chats?.title !== true) return [];
   return [

@@ -17,14 +17,15 @@ export interface Guardrails {
 }
 
 /**
- * The text that the user gets instead, or the text that goes on in place of the checked one.
- * Undefined if that passes as it is.
+ * A string refuses the checked text, and the user gets that string instead. A `Rewrite` replaces
+ * the checked text. Undefined lets it pass as it is.
  */
 export type Verdict = string | Rewrite | undefined;
 
 /**
- * @param own those of the agent. If the message was checked for another one,
- *   loop/input-guardrails.ts runs them
+ * Wraps a step with the team's guardrails and the agent's own.
+ * @param own the agent's guardrails. If the message was checked for another agent,
+ * loop/input-guardrails.ts runs them
  */
 export function addGuardrails(step: Step, team: Guardrails, own: Guardrails): Step {
   const { guardrails = [] } = team;
@@ -44,7 +45,7 @@ export function addGuardrails(step: Step, team: Guardrails, own: Guardrails): St
       check(turn.forGuardrails(), answer),
     );
     if (instead === undefined) return result;
-    // The round of the answer goes too, because it has the original.
+    // The new result also drops the answer's round, which contains the original text.
     if (typeof instead === "object")
       return createFinishResult({ output: instead.text, facts: result.facts });
     return withExtras(createFinishResult({ output: instead, facts: result.facts }), {
@@ -63,7 +64,10 @@ export function addGuardrails(step: Step, team: Guardrails, own: Guardrails): St
   };
 }
 
-/** Returns what a model may read of a text that has opened no task, and so has had no check. */
+/**
+ * Checks a text that a user has typed without opening a task, such as the reason for denying a
+ * call. Returns what a model may read of it.
+ */
 export async function checkTypedText(
   turn: LoopTurn,
   guardrails: readonly MessageGuardrail[],
@@ -123,8 +127,9 @@ async function checkMessages(
 }
 
 /**
- * All run at the same time, and the first of the list that refuses counts. Those after one that
- * rewrites get the new text: at once if it has returned no promise, and else in a second run.
+ * Runs all guardrails at the same time. The first one of the list that refuses decides. The
+ * guardrails after one that rewrites get the new text: at once if it has returned synchronously,
+ * and otherwise in a second run.
  */
 export async function runGuardrails<Check>(
   checks: readonly Check[],
@@ -148,7 +153,7 @@ export async function runGuardrails<Check>(
     if (verdict === undefined) break;
     [text, rest] = [verdict.text, rest.slice(first + 1)];
   }
-  // Providers refuse an empty message.
+  // Providers reject an empty message.
   return text === given ? undefined : { text: text.trim() === "" ? "[removed]" : text };
 }
 

@@ -48,8 +48,8 @@ export interface ModelSettings {
    */
   readonly providerOptions?: Readonly<Record<string, Readonly<Record<string, Json>>>>;
   /**
-   * Set it to false for an endpoint that refuses to stream. The text is then shown when it is
-   * whole. Default: true.
+   * Set it to false for an endpoint that can't stream. The text is then shown when it is whole.
+   * Default: true.
    */
   readonly stream?: boolean;
   /**
@@ -86,14 +86,14 @@ export interface ModelChoice {
 export type Models = AnyModel | readonly (AnyModel | ModelChoice)[];
 
 /**
- * The system message. A text stays in the provider's cache; a function leaves it whenever its
- * result changes.
+ * The system message. A fixed text stays in the provider's prompt cache. With a function, the cache
+ * misses whenever its result changes.
  */
 export type Instructions = string | ((situation: Situation) => string | Promise<string>);
 
 /**
- * A tool of `defineTool` or of the AI SDK. One without `execute` runs in the chat page, unless it
- * is a provider's own, such as `openai.tools.webSearch()`.
+ * A tool of `defineTool` or of the AI SDK. One without `execute` runs in the browser, unless it is
+ * a provider's own, such as `openai.tools.webSearch()`.
  */
 export type AgentTool = Tool | { readonly type: "provider" } | { readonly inputSchema?: unknown };
 

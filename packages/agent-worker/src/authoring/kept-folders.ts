@@ -1,6 +1,6 @@
 /**
- * Lets a folder that a team reads count as its code: it is a part of the team's version, and a
- * saved version has it as it was.
+ * Lets a folder that a team reads, such as its Agent Skills, count as the team's code. The folder
+ * is then a part of the team's version, and a saved version keeps the folder as it was.
  */
 
 export interface KeptFile {

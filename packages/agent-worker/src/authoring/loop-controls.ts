@@ -29,7 +29,7 @@ export interface LoopStep {
   };
   /** All that the model has asked for, also those that failed or were refused. */
   readonly toolCalls: readonly StepCall[];
-  /** Of the calls that have succeeded. */
+  /** The results of the calls that have succeeded. */
   readonly toolResults: readonly (StepCall & { readonly output: unknown })[];
   /** All parts. A call that has failed or was refused has one of the type `tool-error`. */
   readonly content: readonly {
@@ -53,7 +53,7 @@ export interface StepSituation extends Situation {
 
 type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
-/** It holds for one request. */
+/** What `prepareStep` may return. The changes hold for one request. */
 export interface StepChanges extends Optional<ModelSettings>, PickOptions {
   /**
    * The model to ask. It may be any, and it falls back only to `fallbacks`. Default: the agent's.

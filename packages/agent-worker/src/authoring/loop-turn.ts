@@ -35,7 +35,7 @@ export interface LoopTurn extends Turn {
   round(): Promise<StepResult>;
 }
 
-/** What the ready tools need of a turn. */
+/** What the built-in memory tools need of a turn. */
 export interface MemoryTurn {
   /** @throws if the task can't change the facts of its user */
   needsToRemember(): void;

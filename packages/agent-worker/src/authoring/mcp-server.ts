@@ -1,3 +1,4 @@
+/** The types that describe an MCP server for `turn.mcp`. */
 import type { Json } from "@triad/protocol";
 
 export interface McpSessionOptions {
@@ -27,7 +28,7 @@ export type McpToken = (request: {
 export interface ServerUrl extends McpSessionOptions {
   /** The server's address. */
   readonly url: string;
-  /** They are sent with each request. Default: none. */
+  /** Headers that are sent with each request. Default: none. */
   readonly headers?: Readonly<Record<string, string>>;
   /**
    * Asked before each request. It is never recorded, and a new token keeps the user's session.

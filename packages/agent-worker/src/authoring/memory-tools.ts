@@ -1,4 +1,4 @@
-/** Ready tools for a team with `memory`: `tools: { remember, recall }`. */
+/** The built-in tools for a team with `memory`: `tools: { remember, recall }`. */
 import { canonicalLength, isFactName, type Json, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { defineTool } from "./define-tool.ts";

@@ -1,3 +1,5 @@
+/** Removes the fields whose value is undefined. */
+
 type Defined<T> = { [Name in keyof T]?: Exclude<T[Name], undefined> };
 
 /** A definition has no field for a setting that was left out, so that its digest stays the same. */

@@ -1,3 +1,4 @@
+/** The option `retry` of tools and effects, and its validation. */
 import { limits } from "@triad/protocol";
 
 /** How often a call is tried, with the same key, before anybody gets its error. */

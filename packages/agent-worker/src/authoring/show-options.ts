@@ -1,3 +1,5 @@
+/** The types for `turn.show` and `turn.writer`, which send data to the chat UI. */
+
 export interface ShowOptions {
   /**
    * A later part with the same name and id takes the place of this one. Default: each part is
@@ -5,8 +7,8 @@ export interface ShowOptions {
    */
   readonly id?: string;
   /**
-   * The part is not stored. A page gets it only in `onData`, and only while the step runs. Default:
-   * false.
+   * The part is not stored. The browser gets it only in `onData`, and only while the step runs.
+   * Default: false.
    */
   readonly transient?: boolean;
 }

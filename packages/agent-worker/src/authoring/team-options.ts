@@ -1,4 +1,4 @@
-/** The options of `defineTeam`. They grow in place, like those of an agent. */
+/** The options of `defineTeam`. Like those of an agent, they may only be extended. */
 
 import type {
   ClientProtocol,
@@ -81,9 +81,12 @@ export interface TeamOptions {
    * 1 % better may be this many per cent slower. With 0, ratings don't count. Default: 6.
    */
   readonly ratingWeight?: number;
-  /** They check each message before any agent gets it. Default: none. */
+  /** Guardrails that check each message before any agent gets it. Default: none. */
   readonly guardrails?: readonly MessageGuardrail[];
-  /** They check each answer before the user gets it. No text is streamed then. Default: none. */
+  /**
+   * Guardrails that check each answer before the user gets it. No text is streamed then. Default:
+   * none.
+   */
   readonly outputGuardrails?: readonly AnswerGuardrail[];
   /**
    * The team remembers each user: facts whose names begin with `user:`, and earlier messages for
@@ -97,7 +100,7 @@ export interface TeamOptions {
    * its first words are its title.
    */
   readonly chats?: ChatsConfig;
-  /** The limit for all files of one user, in MiB. Default: a quarter of the space's limit. */
+  /** The limit for all files of one user, in MiB. Default: a quarter of the tenant's limit. */
   readonly userFileMib?: number;
   /**
    * In these protocols, a client that closes its connection before the answer cancels its task.

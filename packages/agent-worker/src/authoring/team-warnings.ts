@@ -1,4 +1,7 @@
-/** What the author of a valid team may not expect. Said when the team starts. */
+/**
+ * Lists the warnings about a team that is valid, but may not do what its author expects. They are
+ * logged when the team starts.
+ */
 import { getDefaults } from "@triad/protocol";
 import { type Described, withoutTexts } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "./define.ts";

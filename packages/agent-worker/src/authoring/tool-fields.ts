@@ -48,7 +48,7 @@ const TOOL_OPTIONS: ReadonlySet<string> = new Set([
 /** Such as `openai.tools.webSearch()`. Without `execute`, the provider also runs it. */
 export const isProviderTool = (tool: Tool): boolean => tool.type === "provider" && "args" in tool;
 
-/** A chat page runs it, as in the AI SDK. */
+/** Whether the browser runs the tool. As in the AI SDK, such a tool has no `execute`. */
 export const isPageTool = (tool: Tool): boolean =>
   tool.execute === undefined && tool.inputSchema !== undefined && !isProviderTool(tool);
 
@@ -62,7 +62,7 @@ function isBareShape(schema: unknown): boolean {
 
 /**
  * @param isLoop the tool is for an agent with instructions, which may have tools of its provider
- *   and of the page
+ * and of the browser
  */
 export function findToolProblem(name: string, tool: Tool, isLoop: boolean): string | undefined {
   if (isLoop && isProviderTool(tool)) return undefined;

@@ -1,4 +1,4 @@
-/** The options of `defineTool`. They grow in place, like those of an agent. */
+/** The options of `defineTool`. Like those of an agent, they may only be extended. */
 import type { DeclaredContext, DeclaredFacts, OnDoubt } from "@triad/protocol";
 import type { FlexibleSchema, ModelMessage } from "ai";
 import type { Situation } from "./instructed-agent.ts";
@@ -51,8 +51,8 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
     | boolean
     | ((input: Input, situation: Situation) => boolean | Promise<boolean>);
   /**
-   * Who approves a call: only the task's user, or only the staff. Default: whoever has the right
-   * `answer`.
+   * Who approves a call: only the task's user, or only a reviewer (`"staff"`). Default: whoever has
+   * the permission `answer`.
    */
   readonly answeredBy?: "user" | "staff" | undefined;
   /**
@@ -92,7 +92,7 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
   readonly onError?: "tell" | "fail" | undefined;
   /**
    * Returns true if an error proves that nothing has happened, and false if the service may have
-   * acted. Default: Triad decides by the error and by the tool's HTTP requests. After a time-out or
+   * acted. Default: Triad decides by the error and by the tool's HTTP requests. After a timeout or
    * a 5xx to a POST, for example, the service may have acted.
    */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
@@ -144,7 +144,9 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
         }): unknown;
       }["convert"]
     | undefined;
-  /** With `"dynamic"`, a page gets the calls as `dynamic-tool` parts. Default: `"function"`. */
+  /**
+   * With `"dynamic"`, the chat UI gets the calls as `dynamic-tool` parts. Default: `"function"`.
+   */
   readonly type?: string | undefined;
   /** A name for people, as in the AI SDK. Default: none. */
   readonly title?: string | undefined;

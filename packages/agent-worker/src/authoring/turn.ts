@@ -185,7 +185,7 @@ export interface Tool {
   readonly inputExamples?: unknown;
   /** Options of this tool, by the provider's name. They are passed on unchanged. */
   readonly providerOptions?: unknown;
-  /** Triad checks a result against it only if the tool runs in the page. */
+  /** Triad checks a result against it only if the tool runs in the browser. */
   readonly outputSchema?: unknown;
   /**
    * Runs as an effect: once recorded, the call is not made again, and its result is in `toolCalls`
@@ -372,7 +372,7 @@ export interface EffectOptions {
  */
 export interface CallLimits<Key = string> {
   /**
-   * All calls with this key share the limits, of whatever agent, tool or space. Default: the name
+   * All calls with this key share the limits, of whatever agent, tool or tenant. Default: the name
    * of the effect or the tool.
    */
   readonly key?: Key;
@@ -409,7 +409,7 @@ export interface AskOptions {
    * Default: its text identifies it.
    */
   readonly id?: string;
-  /** Schema of the answer. An answer that does not fit is refused. Default: any answer fits. */
+  /** Schema of the answer. An answer that does not fit is rejected. Default: any answer fits. */
   readonly schema?: AnswerSchema<unknown>;
   /** The answers to choose from. Default: any answer fits. */
   readonly choices?: readonly string[];
@@ -420,8 +420,8 @@ export interface AskOptions {
    */
   readonly inChat?: boolean | "user";
   /**
-   * `"user"`: only the task's user answers, and needs no right for it. `"staff"`: a user neither
-   * reads nor answers the question. Default: whoever has the right `answer`.
+   * `"user"`: only the task's user answers, and needs no permission for it. `"staff"`: a user
+   * neither reads nor answers the question. Default: whoever has the permission `answer`.
    */
   readonly answeredBy?: "user" | "staff";
   /**
@@ -445,7 +445,7 @@ export interface WaitForOptions {
   readonly otherwise?: unknown;
 }
 
-/** Where an agent elsewhere speaks A2A: the address of its server, or of its card. */
+/** The A2A address of a remote agent: that of its server, or of its agent card. */
 export type AgentAddress = `http://${string}` | `https://${string}`;
 
 /** An agent's name or address, or the skills by which the router chooses one: skill → weight. */
@@ -469,7 +469,7 @@ export interface CallOptions {
    * Default: what is left.
    */
   readonly budgetUsd?: number;
-  /** For an agent elsewhere, such as `authorization`. They are not recorded. Default: none. */
+  /** Headers for a remote agent, such as `authorization`. They are not recorded. Default: none. */
   readonly headers?: Readonly<Record<string, string>>;
   /**
    * Identifies this call within the step. See {@link EffectOptions.id}. Default: its input
@@ -692,7 +692,7 @@ export interface Turn extends TurnFiles {
    */
   emit(delta: string): void;
   /**
-   * Sends a chat page the part `data-NAME`. It is stored with the step, and no model sees it. Tools
+   * Sends the chat UI the part `data-NAME`. It is stored with the step, and no model sees it. Tools
    * may call this too.
    * @example turn.show("progress", { done: 3, total: 10 });
    */

@@ -21,7 +21,7 @@ export interface Sandbox {
   executeCommand(command: string): Promise<CommandOutput>;
   /** As UTF-8. Triad reads other files with the command `base64`. */
   readFile(path: string): Promise<string>;
-  /** Their folders exist. */
+  /** Writes the files. Their folders already exist. */
   writeFiles(files: { path: string; content: Buffer }[]): Promise<void>;
 }
 

@@ -90,7 +90,8 @@ function mergeFields(
   const removed = Object.entries(recorded).filter(
     ([key, value]) => !Object.hasOwn(parsed, key) && listUnstorableFields(value).length === 0,
   );
-  // If one field goes and another one comes, it may be a rename, which would lose the recorded value.
+  // If one field is removed and another is added, that may be a rename, which would lose the
+  // recorded value.
   const hasNewField = Object.keys(parsed).some((key) => !Object.hasOwn(recorded, key));
   const mayBeRenamed = (key: string): boolean =>
     change.hadField(key) ? hasNewField || change.addsField : hasNewField && !isLeftOut(key);

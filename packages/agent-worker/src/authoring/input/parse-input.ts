@@ -33,7 +33,7 @@ export async function parseInput(text: string, schema: AnswerSchema<unknown>): P
   }
 
   const asJson = await validateOnce(json.value, schema);
-  // A schema may also be one for texts.
+  // If the input does not fit as JSON, the schema may describe a plain string.
   const asText = "problem" in asJson ? await validateOnce(text, schema) : undefined;
   return refuseRounding(asText !== undefined && "value" in asText ? asText : asJson, json);
 }

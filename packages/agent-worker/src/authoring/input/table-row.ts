@@ -1,6 +1,6 @@
 /**
  * Converts a row that `triad run` has read from a table, such as `{ "input.euros": "65" }`, to the
- * object that the agent's schema expects. A cell that could mean two things is refused.
+ * object that the agent's schema expects. A cell that could mean two things is rejected.
  */
 import { INPUT_COLUMN_PREFIX } from "@triad/protocol/internal";
 import type { Checked } from "../answer-schema.ts";

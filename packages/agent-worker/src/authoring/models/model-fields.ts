@@ -106,7 +106,7 @@ export interface ModelChange extends DeclaredModel {
   readonly settings?: ModelSettings;
 }
 
-/** Nothing of the agent's own models may stay. */
+/** Clears the agent's own model settings, so that none of them applies to the new model. */
 const NO_MODEL = {
   modelObject: undefined,
   pickModel: undefined,

@@ -1,3 +1,4 @@
+/** Names a model for logs, metrics and error messages. */
 import { withoutLogins } from "@triad/protocol";
 import type { AnyEmbeddingModel, AnyModel } from "../turn.ts";
 

@@ -1,4 +1,7 @@
-/** Types for a model that is picked for one request, such as by the user or with their key. */
+/**
+ * The types for a model that is chosen for each request, for example by the user or with the user's
+ * API key.
+ */
 import type { LanguageModelV2, LanguageModelV3, LanguageModelV4 } from "@ai-sdk/provider";
 import type { DeclaredContext, DeclaredFacts, ModelLimits } from "@triad/protocol";
 import type { Price } from "./price.ts";

@@ -31,7 +31,7 @@ function copyValue(
   if (enclosing.length >= depthMax)
     throw invalid(`${place} is nested deeper than ${depthMax} levels`);
   const within = [...enclosing, value];
-  // `Array.from` turns holes into undefined, which is refused. Leaving them out would shift the
+  // `Array.from` turns holes into undefined, which is rejected. Leaving them out would shift the
   // other items.
   if (Array.isArray(value))
     return Array.from(value, (item: unknown, i) =>

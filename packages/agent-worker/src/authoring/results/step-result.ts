@@ -1,7 +1,7 @@
 /**
  * Creates and checks the results of steps. `turn.handoff` and `turn.finish` mark their results with
  * a symbol. Anything else that a step returns, such as nothing or an object made by hand, is
- * refused with TRIAD_STEP_INVALID.
+ * rejected with TRIAD_STEP_INVALID.
  */
 import {
   type Canonical,
@@ -138,13 +138,14 @@ export function validateFacts(facts: unknown): FactsDelta {
   }
   // A plain copy. Getters, proxies and later changes by the step can't affect it.
   const copy = canonicalFacts(kept as FactsDelta);
-  // The copy has U+FFFD for half a character. It is rare, so most facts are read only once.
+  // The copy has U+FFFD in place of a lone surrogate. That is rare, so only then are the facts read
+  // a second time and repaired.
   return JSON.stringify(copy).includes("\ufffd")
     ? canonicalFacts(repairTexts(kept as FactsDelta))
     : copy;
 }
 
-/** The same without halves of characters in its texts. */
+/** Returns the value without lone surrogates in its strings. */
 function repairTexts<T>(value: T): T {
   const text = JSON.stringify(value);
   if (!/\\ud[89a-f]/i.test(text)) return value;
@@ -155,7 +156,7 @@ function repairTexts<T>(value: T): T {
 
 /**
  * Checks what a step returned.
- * @param ofTools the facts that its tools have changed. Its own count more.
+ * @param ofTools the facts that its tools have changed. The step's own facts override them.
  * @throws TriadError TRIAD_STEP_INVALID, TRIAD_BODY_TOO_LARGE
  */
 export function checkResult(

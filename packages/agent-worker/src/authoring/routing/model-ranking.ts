@@ -1,9 +1,10 @@
 /**
- * Ranks the agents for a message with the team's embedding model. The coordinator has ranked them
- * with its built-in word vectors already, and the result is a weighted mean of both.
+ * Ranks the agents for a message with the team's embedding model. The coordinator has already
+ * ranked them with its built-in word vectors, and the result is a weighted mean of both rankings.
  *
- * Affinity is how well the message fits an agent. Purposes are the texts that say what an agent is
- * for. Lessons are past messages that were right or wrong for it. The incumbent answered last.
+ * *Affinity* is how well the message fits an agent. *Purposes* are the texts that say what an agent
+ * is for. *Routing feedback* (`lessons`) consists of past messages that were right or wrong for an
+ * agent. The *incumbent* is the agent that answered last in the conversation.
  */
 import { type Defaults, type DispatchBody, limits, quantiseScaled } from "@triad/protocol";
 import {
@@ -19,11 +20,16 @@ import type { EmbeddedMessage, VectorPorts } from "./vector-types.ts";
 /** The best agents for a message, in order, and how sure the first is. */
 export type Choice = NonNullable<DispatchBody["choice"]>;
 
-/** The built-in affinity keeps this share, because the two make different mistakes. */
+/**
+ * The built-in affinity keeps this share, because the two kinds of vectors make different mistakes.
+ */
 const BUILT_IN_SHARE = 0.3;
-/** The best built-in affinity, from a text that these vectors can't read to one that they know. */
+/**
+ * The range of the best built-in affinity: from a text that the built-in vectors can't read, to one
+ * that they know well.
+ */
 const RECOGNISED = [0.3, 0.8] as const;
-/** A ranking has so many agents, and the incumbent. */
+/** A ranking has at most this many agents, plus the incumbent. */
 const RANKED_MAX = 8;
 /** The model adds so many agents to those of the coordinator's ranking. */
 const NEAREST_MAX = limits.COMPARED_AGENTS_MAX - RANKED_MAX;
@@ -63,7 +69,7 @@ export class ModelRanking {
     const nearestAgents = matcher.nearest(vector, this.names, NEAREST_MAX);
     const agents = [...new Set([...builtInAgents, ...nearestAgents])];
 
-    // 2. The cluster stores the lessons, and sends those that are near the message.
+    // 2. The cluster stores the routing feedback, and sends the part that is near the message.
     const nearLessons = await ports.findLessons({
       model,
       vector: quantiseScaled(matcher.own(vector)).vector,
@@ -78,7 +84,8 @@ export class ModelRanking {
     const builtInShare = computeBuiltInShare(builtIn, unembeddedFeedback, matcher.counts.declared);
     const mixed = mixRankings(builtIn, builtInShare, agents, modelAffinities);
     // The more texts are compared, the better the best one fits by chance, and the confidence
-    // allows for that. Built-in lessons add to that chance only as far as their vectors count.
+    // allows for that. Feedback in built-in vectors adds to that chance only as far as those
+    // vectors count.
     const effectiveFeedback = builtIn.lessons * builtInShare ** 2;
     return {
       lessons: builtIn.lessons,
@@ -102,8 +109,8 @@ export class ModelRanking {
 }
 
 /**
- * Lessons from before this model exist only as built-in vectors. The more there are, the more those
- * vectors count, but only for a text that they recognise.
+ * Routing feedback from before the team had this model exists only as built-in vectors. The more of
+ * it there is, the more those vectors count, but only for a text that they recognise.
  */
 function computeBuiltInShare(
   { candidates, lessons }: Choice,

@@ -1,4 +1,4 @@
-/** The `routing` of a team: its settings, and the agent that carries them out. */
+/** A team's option `routing`: its settings, and the built-in agent that carries them out. */
 import {
   type AgentManifest,
   type Defaults,

@@ -69,7 +69,7 @@ async function chooseAgent(
 ): Promise<string | undefined> {
   const best = ranking.candidates[0]?.agent;
 
-  // 1. A bare "Hi", or a short reply, has come only to be ranked by the embedding model.
+  // 1. A bare "Hi" or a short reply has come here only to be ranked by the embedding model.
   if (best !== undefined && turn.choice?.takesBest) return best;
 
   // 2. The routing model decides. Without its answer, the ranking does, if it is sure enough.
@@ -88,7 +88,8 @@ function isSureEnough({ confidence, candidates }: Choice, plan: RoutingPlan): bo
 }
 
 /**
- * The model is asked because the ranking is in doubt. So only `among` lets that limit its choice.
+ * The model is asked because the ranking is uncertain. So the ranking limits the model's choice
+ * only if `among` is set.
  */
 function selectOfferedAgents(
   candidates: Choice["candidates"],

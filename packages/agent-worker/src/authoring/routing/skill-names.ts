@@ -1,7 +1,8 @@
 /**
- * A name in `entry`, `handoffs` or `calls` may be a skill. The router then chooses among the agents
- * that declare it, its holders. A skill comes before an agent of the same name, so the agent
- * `billing` can get a second one without a change in the others.
+ * Resolves the names in `entry`, `handoffs` and `calls` that are skills. For a skill, the router
+ * chooses among the agents that declare it, its *holders*. A skill takes precedence over an agent
+ * of the same name. So a second agent can share the work of the agent `billing` without any change
+ * to the agents that name it.
  */
 import { type DefaultsVersion, getDefaults } from "@triad/protocol";
 

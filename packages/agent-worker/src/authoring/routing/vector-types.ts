@@ -22,6 +22,9 @@ export type ByVectors = <T>(
 
 export interface VectorPorts {
   readonly byVectors: ByVectors;
-  /** Undefined if the cluster keeps no lessons in the model's vectors yet. */
+  /**
+   * Returns the routing feedback near a message. Undefined if the cluster has none in this model's
+   * vectors yet.
+   */
   findLessons(query: LessonQuery): Promise<readonly NearLessons[] | undefined>;
 }

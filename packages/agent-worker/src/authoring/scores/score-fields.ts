@@ -91,7 +91,7 @@ export const scoresSchema: z.ZodType<Readonly<Record<string, CheckedScore>>> = z
   .record(entryName, score)
   .refine((all) => Object.keys(all).length <= SCORES_MAX, `has more than ${SCORES_MAX}`);
 
-/** Few places, so that a judge leaves room at a model that agents use too. */
+/** A low concurrency, so that a judge leaves slots free at a model that agents use too. */
 const CONCURRENCY = 16;
 const RETRY = { attempts: 3, backoffMs: 1_000 };
 

@@ -5,7 +5,7 @@ import type { Turn } from "../turn.ts";
 export interface ScoredCall {
   /** The agent that made the call. */
   readonly agent: string;
-  /** Of the tool, or of the effect. */
+  /** The name of the tool or the effect. */
   readonly name: string;
   /** Only its beginning, as a text, if it is above 8 KiB. */
   readonly input: unknown;

@@ -1,4 +1,4 @@
-/** Gives a page the types of an agent's tools. */
+/** Gives a chat UI the types of an agent's tools. */
 import type { UIDataTypes, UIMessage } from "ai";
 import type { InstructedAgentConfig } from "../compat/team-config.ts";
 import type { InputOf, OutputOf } from "./sdk-types.ts";
@@ -24,7 +24,10 @@ type ToolEntries<Agent> =
       }[keyof Tools & string]
     : never;
 
-/** The message of a page that talks to this agent: `useChat<InferAgentUIMessage<typeof agent>>()`. */
+/**
+ * The message type of a chat UI that talks to this agent: `useChat<InferAgentUIMessage<typeof
+ * agent>>()`.
+ */
 export type InferAgentUIMessage<
   Agent,
   Metadata = unknown,

@@ -22,7 +22,8 @@ const statusSchema = z.union([
 const STATUSES = typeSchema.options.map((type) => `"${type}"`).join(", ");
 
 /**
- * A rule that is passed over would let a tool pay without asking.
+ * Validates `toolApproval` strictly, because a rule that is ignored would let a tool pay without
+ * asking.
  * @param tools undefined if a function makes them
  */
 export function listApprovalProblems(rules: unknown, tools: Tools | undefined): readonly string[] {
