@@ -9,7 +9,10 @@ export const PYTHON_FILE_BYTES_MAX: number = 8 * 2 ** 20;
 export const TOO_LARGE_FOR_PYTHON: string =
   "this Python can't read or write a file of more than 8 MiB. Use sys.stdin and sys.stdout: python3 script.py < in > out";
 
-/** It gets `FOLDER`, through which it talks to python.ts. */
+/**
+ * The Python source. It expects a variable `FOLDER`: the folder through which it talks to
+ * python.ts.
+ */
 export const PYTHON_MAIN: string = `
 import atexit, builtins, errno, io, json, os, pathlib, runpy, sys, types, weakref
 

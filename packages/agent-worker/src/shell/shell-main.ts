@@ -1,4 +1,4 @@
-/** The program that runs one command. */
+/** The entry point of the subprocess that runs one shell command. */
 
 import { serveJob } from "../subprocess/serve-job.ts";
 import type { ShellOrder } from "../workspace/shell.ts";

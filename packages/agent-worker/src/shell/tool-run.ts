@@ -1,5 +1,6 @@
 /**
- * One run of a tool of the simulated shell, such as `sed`, as its correction and its files see it.
+ * Types and helpers for one run of a tool of the simulated shell, such as `sed`. A "correction"
+ * wraps a tool of just-bash so that it behaves like the real tool, or refuses the command.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { ExecResult, ResolvedCommandContext } from "just-bash";
@@ -7,7 +8,7 @@ import type { ExecResult, ResolvedCommandContext } from "just-bash";
 export interface ToolRun {
   readonly name: string;
   readonly context: ResolvedCommandContext;
-  /** It gets files as they are, and not as in escaped-bytes.ts. */
+  /** Whether the tool gets the raw bytes of files, without the escaping of escaped-bytes.ts. */
   readonly takesBytes: boolean;
   /** The files that it has read as text, by their paths. */
   readonly texts: Map<string, string>;

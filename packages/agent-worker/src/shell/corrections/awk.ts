@@ -1,4 +1,7 @@
-/** Corrects `awk`: its options, and the variables and functions that it would ignore. */
+/**
+ * Makes just-bash's `awk` behave like the real one, or refuses the command. Covers its options, and
+ * the variables and functions that it would ignore.
+ */
 import { parseArgs } from "node:util";
 import { type Correction, readInputs, resolvePath, type ToolRun } from "../tool-run.ts";
 import { correctPattern } from "./patterns.ts";
@@ -129,7 +132,7 @@ function correctConstants(code: string, literals: string[]): string {
     });
 }
 
-/** It gives 0 for an array, and without an argument. */
+/** just-bash's `length` gives 0 for an array, and when it has no argument. */
 function correctLength(code: string): string {
   const isArray = (name: string): boolean =>
     new RegExp(`\\b${name}\\s*\\[|split\\([^,]*,\\s*${name}\\b`).test(code);
@@ -144,7 +147,7 @@ function correctLength(code: string): string {
   return [...functions, counted].join("\n");
 }
 
-/** awk turns a computed number into a text of 6 digits. This one gives up to 17. */
+/** Real awk prints a computed number with 6 significant digits. just-bash's prints up to 17. */
 function roundComputed(output: string, readGiven: () => string): string {
   let given: ReadonlySet<string> | undefined;
   return output.replace(/\b\d{1,6}\.(\d{10,})\b/g, (number, fraction: string) => {

@@ -1,4 +1,6 @@
-/** The corrections of tools that copy, move, remove, unpack and run files. */
+/**
+ * Makes just-bash's tools that copy, move, remove, unpack and run files behave like the real ones.
+ */
 import { type Correction, fail, resolvePath } from "../tool-run.ts";
 
 /** A file that goes to `folder/` must not become a file of that name. */
@@ -26,14 +28,17 @@ const correctCp: Correction = (args, run) =>
 const correctTar: Correction = (args, run) =>
   run.runOriginal(args.map((arg, i) => (i === 0 ? arg.replace(/^-?[zjvf]*x/, "$&p") : arg)));
 
-/** It would remove the working folder for `.`, and for the empty name of an unset variable. */
+/**
+ * just-bash's `rm` would remove the working folder if given `.` or an empty name, such as that of
+ * an unset variable.
+ */
 const correctRm: Correction = async (args, run) => {
   const dots = args.filter((arg) => /(?:^|\/)\.\.?\/*$/.test(arg));
   const result = await run.runOriginal(args.filter((arg) => arg !== "" && !dots.includes(arg)));
   return dots.length === 0 ? result : fail(run, "refusing to remove '.' or '..' directory");
 };
 
-/** It would take a script's `--help` for its own. */
+/** just-bash's `bash` would treat a `--help` meant for the script as its own option. */
 const correctBash: Correction = async (args, run) => {
   const [script = "-", ...rest] = args;
   if (script.startsWith("-") || !rest.includes("--help")) return run.runOriginal(args);

@@ -1,4 +1,7 @@
-/** Corrects `jq` and `yq`. They change or delete only at plain paths, and misread all others. */
+/**
+ * Makes just-bash's `jq` and `yq` behave like the real ones, or refuses the command. They can only
+ * assign or delete at plain paths, and misread all other paths.
+ */
 import { type Correction, readInputs, type ToolRun } from "../tool-run.ts";
 
 /** jq quotes each string. */

@@ -1,4 +1,7 @@
-/** Corrects `sed`: its backups, its classes of characters, and what it would misread. */
+/**
+ * Makes just-bash's `sed` behave like the real one, or refuses the command. Covers backup files,
+ * character classes, and scripts that it would misread.
+ */
 import { parseArgs } from "node:util";
 import { type Correction, resolvePath, type ToolRun } from "../tool-run.ts";
 import { correctPattern, expandHighBytes } from "./patterns.ts";

@@ -1,6 +1,7 @@
 /**
- * `sort` by bytes and by numbers, as without a locale. That of just-bash sorts like a dictionary.
- * It keeps the other orders, such as `-V`, and all others if a language is set.
+ * Implements `sort` by bytes and by numbers, as in the C locale, because just-bash's `sort` uses
+ * dictionary order. Other orders, such as `-V`, are left to just-bash. So is all sorting if a
+ * locale such as `en_US` is set.
  */
 import { parseArgs } from "node:util";
 import { restoreBytes } from "../escaped-bytes.ts";

@@ -1,4 +1,4 @@
-/** The small corrections of tools for text and data. */
+/** Small fixes that make just-bash's text and data tools behave like the real ones. */
 import { parseArgs } from "node:util";
 import { type Correction, readLines, resolvePath, succeed } from "../tool-run.ts";
 import { correctPattern, expandHighBytes } from "./patterns.ts";
@@ -49,7 +49,10 @@ const correctUniq: Correction = async (args, run) => {
   return succeed();
 };
 
-/** It drops an empty cell, and the next ones would move under a wrong heading. */
+/**
+ * just-bash's `column` drops an empty cell, which would move the next cells under the wrong
+ * heading.
+ */
 const correctColumn: Correction = async (args, run) => {
   const { values, positionals } = parseArgs({
     args: [...args],
@@ -108,7 +111,7 @@ const correctEcho: Correction = (args, run) =>
     /^-n?en?$/.test(args[0] ?? "") ? args.map((arg) => expandHighBytes(arg, "0")) : args,
   );
 
-/** It runs only its first argument of SQL. */
+/** just-bash's `sqlite3` runs only its first SQL argument. */
 const correctSqlite: Correction = async (args, run) => {
   const takesValue = (arg = ""): boolean => /^--?(?:cmd|separator|newline|nullvalue)$/.test(arg);
   const isOption = (arg: string, i: number): boolean =>
@@ -133,7 +136,10 @@ const XARGS_OPTIONS = {
   d: { type: "string" },
 } as const;
 
-/** It knows no quotes, splits a line although it has `-I`, and runs nothing without input. */
+/**
+ * just-bash's `xargs` ignores quotes, splits a line even with `-I`, and runs nothing if there is no
+ * input.
+ */
 const correctXargs: Correction = async (args, run) => {
   const { tokens } = parseArgs({
     args: [...args],
