@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 /**
- * With their versions. They are no peers, because npm would then refuse a project that has another
- * version for its own use.
+ * The optional packages and their versions. They are not peer dependencies, because npm would then
+ * refuse a project that uses another version itself.
  */
 export const OPTIONAL = { sharp: "0.35", "heic-decode": "2", "just-bash": "3" } as const;
 export type OptionalPackage = keyof typeof OPTIONAL;

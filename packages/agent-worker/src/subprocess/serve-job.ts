@@ -12,7 +12,10 @@ export interface JobPorts {
 /** The parent ends a job that takes too long. This is for a step thread that is gone. */
 const GRACE_MS = 10_000;
 
-/** It has a thread of its own, because a job may never give up the main one. */
+/**
+ * Kills the process when it exceeds its memory or time, or loses its parent. Runs in its own
+ * thread, because a job may block the main thread forever.
+ */
 const WATCHDOG = `
 const { bytesMax, untilMs, parent } = process.getBuiltinModule("node:worker_threads").workerData;
 setInterval(() => {
