@@ -1,4 +1,4 @@
-/** The program that converts one file. */
+/** The entry point of the subprocess that converts one file. */
 
 import { CONVERSION, type Conversion, type Converted } from "../files/conversion.ts";
 import { serveJob } from "../subprocess/serve-job.ts";

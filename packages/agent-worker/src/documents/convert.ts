@@ -1,4 +1,4 @@
-/** Converts a file apart from the step, so that no file can stall or end a worker. */
+/** Converts a file in a subprocess, so that no file can stall or crash a worker. */
 
 import { CONVERSION, type Conversion, type Converted, isHeic } from "../files/conversion.ts";
 import { installCommand, placesOf } from "../subprocess/optional-packages.ts";

@@ -1,4 +1,7 @@
-/** How the text of every format says what plain characters can't. Pure. */
+/**
+ * The markup that the text of all document formats uses for what plain text can't show, such as
+ * superscripts, links and comments. Pure.
+ */
 import { codePoint } from "dingbat-to-unicode";
 
 /** The formats of a run of text that change its meaning. */

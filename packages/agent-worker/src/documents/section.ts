@@ -1,3 +1,5 @@
+/** The types for the text extracted from a document. */
+
 /** A sheet, a slide or a page. */
 export interface Section {
   readonly kind?: "Sheet" | "Slide" | "Page";
