@@ -5,29 +5,29 @@
 import type { Right, SpaceLimits } from "@triad/protocol";
 
 export interface AccessKeyRecord {
-  /** Its name and tenant, like any id. */
+  /** The key's name, qualified with its tenant like any other id. */
   readonly id: string;
   readonly digest: string;
   readonly can: readonly Right[];
-  /** It has the permission `chat` too. From level 4 on. */
+  /** The key has the permission `chat` in addition to those in `can`. From level 4 on. */
   readonly chat?: true;
-  /** It has the permission `signal` too. From level 5 on. */
+  /** The key has the permission `signal` in addition to those in `can`. From level 5 on. */
   readonly signal?: true;
   readonly addedAt: number;
-  /** Log time, or null. */
+  /** The log time at which the key expires, or null if it never does. */
   readonly expiresAt: number | null;
-  /** Who made it, as in the audit log. From level 3 on. */
+  /** Who created the key, named as in the audit log. From level 3 on. */
   readonly madeBy?: string;
   /**
-   * The digest of the key that made it. A name would not do, because a key may be named like the
-   * owner or a person.
+   * The digest of the key that created this key. A name would be ambiguous, because a key may have
+   * the same name as the owner or a person.
    */
   readonly maker?: string;
 }
 
 export interface SpaceRecord {
   readonly limits: SpaceLimits;
-  /** Unfinished tasks. */
+  /** The number of the tenant's unfinished tasks. */
   readonly tasks: number;
   /** Tasks opened in the minute that began at this log time. */
   readonly minute: { readonly from: number; readonly tasks: number };
@@ -39,14 +39,17 @@ export interface SpaceRecord {
 
 export interface AuditRecord {
   /**
-   * Its number in its list. A tenant counts its own records, so that it learns nothing about those
-   * of others.
+   * The entry's number in its audit log. Each tenant numbers its own entries, so that gaps can't
+   * reveal the activity of other tenants.
    */
   readonly n: number;
-  /** In the cluster's list: its number in the list of its tenant. If absent, that is `n` too. */
+  /**
+   * Only in the cluster's audit log: the entry's number in the audit log of its tenant. If it is
+   * absent, that number is `n` too.
+   */
   readonly inSpace?: number;
   readonly at: number;
-  /** As checked by the coordinator that received the request. */
+  /** Who sent the request, as verified by the coordinator that received it. */
   readonly who: string;
   /** The command's type, and the id of what it changed. */
   readonly did: string;

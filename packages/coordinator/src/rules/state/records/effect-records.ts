@@ -26,13 +26,13 @@ export interface EffectRecord {
   readonly name: string;
   readonly inputDigest: string;
   /**
-   * What follows an unknown outcome: a call with the `sameKey`, a `repeat` with a new key, or `ask`
-   * a person.
+   * What happens after an unknown outcome. `sameKey` repeats the call with the same idempotency
+   * key, `repeat` repeats it with a new key, and `ask` asks a person.
    */
   readonly onDoubt: OnDoubt;
   /** The question to a person, if this effect is a question and not a call. */
   readonly question: string | null;
-  /** The whole question, and the whole arguments of an approval. From level 7 on. */
+  /** The full text of a long question, and an approval's full arguments. From level 7 on. */
   readonly questionBody?: StoredBody;
   readonly argumentsBody?: StoredBody;
   /** How often the call was repeated under a new idempotency key. */
@@ -41,20 +41,22 @@ export interface EffectRecord {
   readonly fence: number;
   readonly attempt: number;
   /**
-   * asked: a person must say what happened · released: a person said that it should be called
-   * again.
+   * `intended`: the call has begun. `done` and `failed`: it has an outcome. `asked`: the effect
+   * waits, for example for a person to say what happened. `released`: a person has said that the
+   * call should be made again.
    */
   readonly state: "intended" | "done" | "failed" | "asked" | "released";
   readonly outcome: EffectOutcome | null;
   /**
-   * This field and all following ones exist from level 1 on, and only if there is a value. See
-   * EffectIntended.
+   * The digest of the input without times, UUIDs and random numbers, by which a replay also finds a
+   * call whose prompt contains the current time. This field and all following ones exist from level
+   * 1 on, and only if there is a value. See EffectIntended.
    */
   readonly like?: string;
   readonly input?: string;
   /**
-   * For a model: the parts that `input` lacks, because they are stored once for all calls. Read the
-   * input with `readWholeInput` (sent-texts.ts). From level 9 on.
+   * For a model call: the parts that were cut out of `input`, because they are stored once for all
+   * calls. Read the input with `readWholeInput` (sent-texts.ts). From level 9 on.
    */
   readonly inputTexts?: readonly (readonly [at: number, digest: string])[];
   readonly answer?: AnswerRules;
@@ -62,19 +64,19 @@ export interface EffectRecord {
   readonly until?: number;
   /** The person who answered, if known. */
   readonly by?: string;
-  /** Who sent the answer, as checked. From level 2 on. */
+  /** Who sent the answer, as verified by the coordinator. From level 2 on. */
   readonly who?: string;
   /**
-   * The result ended the attempt, or its service was unavailable. The next start calls the effect
-   * again.
+   * The next start must make the call again instead of replaying its result, for example because
+   * the result ended the attempt, or because the service was unavailable.
    */
   readonly again?: true;
-  /** The task that this call opened for another agent. */
+  /** For a call of a subagent: the id of the task that the call has opened. */
   readonly call?: string;
-  /** Log time. */
+  /** When the effect began and ended, in log time. */
   readonly startedAt?: number;
   readonly endedAt?: number;
-  /** Where its last try has thrown. From level 8 on. */
+  /** The stack trace of the error that the last try has thrown. From level 8 on. */
   readonly stack?: string;
   /**
    * The position of its result in the order in which replays deliver them (result-order.ts of the
@@ -82,29 +84,30 @@ export interface EffectRecord {
    */
   readonly seq?: number;
   readonly after?: number;
-  /** The call can be undone, and whether it was. */
+  /** `undo` means that the call can be undone, and `undone` that this has happened. */
   readonly undo?: true;
   readonly undone?: true;
   /** The model's id for the tool call that this effect runs, or asks about. */
   readonly toolCall?: string;
-  /** What the caller has paid for the called task. Until level 2. */
+  /** The usage of the called task that was already charged to the caller. Written until level 2. */
   readonly paid?: Usage;
-  /** When the step's code got a result of its own call, by the clock of its worker. */
+  /** When the step's code got the result of a call that it made itself, by the worker's clock. */
   readonly at?: number;
   /**
-   * One of its tries may have happened, and has no result. From level 3 on, like the fields below.
+   * One of the call's tries has an unknown outcome: it may have happened, but has no result. From
+   * level 3 on, like the fields below.
    */
   readonly doubt?: true;
   readonly readOnly?: true;
   /**
-   * It is a part of an undo. `call`: it undoes one call, or asks a person to. `step`: it asks a
-   * person to undo the whole step. `over`: that undo has ended.
+   * Set if the effect is part of an undo. `call`: it undoes one call, or asks a person to do so.
+   * `step`: it asks a person to undo the whole step. `over`: that undo has ended.
    */
   readonly undoes?: "call" | "step" | "over";
-  /** From level 4 on, like the fields below. Read it with `kindOf`. */
+  /** The kind of effect, to be read with `kindOf`. From level 4 on, like the fields below. */
   readonly kind?: KindName;
   readonly approves?: NonNullable<EffectIntended["approves"]>;
-  /** For the model of a round: what it was sent (sent-texts.ts). */
+  /** For the model call of a round: a reference to what the model was sent (sent-texts.ts). */
   readonly request?: readonly [selection: string, ...digests: string[]];
   /**
    * Identifies calls with the same tool and input (tasks/repeats/equal-calls.ts). From level 5 on, like the
@@ -117,63 +120,75 @@ export interface EffectRecord {
   readonly parent?: number;
   readonly signal?: NonNullable<EffectIntended["signal"]>;
   /**
-   * The idempotency key that it has taken over from an equal call, or derived from that of its
-   * `parent`. It holds while `round` is 0.
+   * The idempotency key that the call has taken over from an equal call, or derived from the key of
+   * its `parent`. It applies only while `round` is 0.
    */
   readonly key?: string;
-  /** A later call has taken over its key, and stands for both. */
+  /** A later call has taken over this call's idempotency key, and now represents both calls. */
   readonly isSuperseded?: true;
-  /** For an approval: the equal calls that have run before its answer. */
+  /** For an approval: the calls with the same tool and input that ran before it was answered. */
   readonly earlierCalls?: readonly EarlierCall[];
-  /** For an approval: another task had an equal one open when it was asked. */
+  /** For an approval: when it was asked, another task had an open approval for an equal call. */
   readonly isAskedTwice?: true;
   /** How the tool's call has ended, if this is its last record (tool-ends.ts). From level 6 on. */
   readonly toolEnd?: EffectOutcome;
-  /** The record that has taken over its undo (shared-calls.ts). From level 6 on. */
+  /**
+   * The record that has taken over the duty to undo this call (shared-calls.ts). From level 6 on.
+   */
   readonly undoneBy?: EffectAddress;
   /**
-   * What all tries with its idempotency key have done, and their successful writing requests. From
-   * level 7 on, like the fields below. See EffectDone.
+   * What all tries have done with the call's idempotency key, and which of their write requests
+   * have succeeded. See EffectDone. From level 7 on, like the fields below.
    */
   readonly keyUse?: KeyUse;
   readonly writes?: readonly string[];
   readonly isWatchDoubt?: true;
   /** An operator has decided that the call's repeat gets a new key. */
   readonly isKeyFreed?: true;
-  /** For a call: a person has set its arguments. For an approval: it proposes that edit again. */
+  /**
+   * For a call: a person has edited its arguments. For an approval: the approval proposes the
+   * arguments of such an earlier edit.
+   */
   readonly edit?: NonNullable<EffectIntended["edit"]>;
-  /** For an approval: this user's last calls of its tool, and whether its question lists them. */
+  /** For an approval: this user's latest calls of the tool, and whether the question lists them. */
   readonly recent?: { readonly calls: readonly RecentCall[]; readonly isInQuestion: boolean };
-  /** For an approval: the idempotency keys of earlier calls that it has said its call will have. */
+  /**
+   * For an approval: the idempotency keys of earlier calls, if the approval has told its reader
+   * that the new call will reuse them.
+   */
   readonly promisedKeys?: readonly string[];
-  /** Its `key` is that of a call that may have happened. From level 8 on, like the fields below. */
+  /** `key` comes from a call that may have happened. From level 8 on, like the fields below. */
   readonly sharesKey?: true;
-  /** The other outermost tasks whose failed calls have had its `key` before. */
+  /** The other outermost tasks whose failed calls have used this `key` before. */
   readonly keyOrigins?: readonly string[];
   /** The random values that the code drew before this call. */
   readonly draws?: NonNullable<EffectIntended["draws"]>;
   /**
-   * The question of a step whose code no longer fits (stops.ts). Equal stops share a group. A stop
-   * from before level 9 has only `version` and `group`.
+   * Set on the question that is asked when a step stops because its changed code no longer fits its
+   * journal (stops.ts). Equal stops share a group. A stop from before level 9 has only `version`
+   * and `group`.
    */
   readonly stop?: { readonly version: string; readonly group: string } & Omit<
     NonNullable<EffectIntended["stop"]>,
     "error"
   >;
-  /** The effect of this step that has taken over its key (repeated-effects.ts). */
+  /** The number of the effect in this step that has taken over the key (repeated-effects.ts). */
   readonly keyHeir?: number;
-  /** So many tries in place have failed, and the call has not ended (call-tries.ts). */
+  /** How many tries have failed so far, while the call is still being retried (call-tries.ts). */
   readonly failedTries?: number;
-  /** It is in backoff until this time. `outcome` is that of its last try, which nobody gets. */
+  /**
+   * The call is in backoff until this time. Meanwhile `outcome` is that of its last try, and is not
+   * delivered to the step.
+   */
   readonly retryAt?: number;
-  /** It has had all its tries. */
+  /** The call has used up its retries. */
   readonly isSpent?: true;
-  /** For people: its latest failed tries after which it was tried again, the oldest first. */
+  /** For display: the latest failed tries that were followed by a retry, the oldest first. */
   readonly tries?: readonly TryRecord[];
   /** See EffectDone. From level 9 on, like the fields below. */
   readonly errorKind?: ErrorKind;
   readonly retryUntil?: number;
-  /** For a call whose outcome is unknown: what it has thrown. A crash leaves no error. */
+  /** For a call whose outcome is unknown: the error that it has thrown. A crash leaves no error. */
   readonly error?: TaskError;
 }
 
@@ -190,9 +205,9 @@ export interface EarlierCall {
   readonly task: string;
   readonly at: number;
   readonly state: "done" | "waiting" | "unknown";
-  /** Its undo has not ended yet. From level 6 on. */
+  /** The call is being undone, and that undo has not ended yet. From level 6 on. */
   readonly isBeingUndone?: true;
-  /** Its beginning, as JSON text. */
+  /** The beginning of the call's result, as JSON text. */
   readonly result?: string;
 }
 
@@ -202,9 +217,9 @@ export interface RecentCall {
   readonly state: CallState;
   /** The beginning of its arguments, as JSON text. */
   readonly input: string;
-  /** The call that waits for the approval will get its idempotency key. */
+  /** The call that waits for the approval will get this call's idempotency key. */
   readonly hasSameKey: boolean;
-  /** It is among the approval's `earlierCalls` too. */
+  /** This call is also listed in the approval's `earlierCalls`. */
   readonly isEarlierCall: boolean;
 }
 
@@ -215,10 +230,10 @@ export interface EqualCallsRecord {
   readonly origins?: readonly string[];
 }
 
-/** Each piece is a text, or the place of one in an event. */
+/** Each piece is either a literal text, or the offset and length of a text in an event. */
 export type TextPieces = readonly (string | readonly [from: number, length: number])[];
 
-/** How an effect is stored if an event has its texts (shared-texts.ts). */
+/** How an effect is stored if an event of the transcript has the same texts (shared-texts.ts). */
 export interface SharingRecord extends EffectRecord {
   readonly shares: readonly [
     conversation: string,
@@ -249,9 +264,9 @@ export interface FailureRecord {
   readonly stack?: string;
 }
 
-/** A start of a step has lost its worker or its thread. */
+/** Records that a step's worker or thread died while the step was running. */
 export interface CrashRecord {
-  /** When the cluster learned of it. */
+  /** When the cluster learned of the crash. */
   readonly at: number;
   readonly lost: "worker" | "thread";
   readonly worker: string;
@@ -261,7 +276,7 @@ export interface CrashRecord {
 /** Totals over the effects of one member of a step. Exists once there is an effect. */
 export interface JournalRecord {
   readonly count: number;
-  /** Size of all outcomes. */
+  /** The total size of all outcomes. */
   readonly bytes: number;
   /** The number of failed attempts, from level 1 on. */
   readonly failures?: number;
@@ -275,24 +290,30 @@ export interface JournalRecord {
    */
   readonly sees?: number;
   /**
-   * Set if the step is made again after an undo: the last event at that time. It sees the events up
-   * to there, and what its own task has set since `sees`.
+   * Set if the step runs again after an undo: the conversation's last event at that time. The step
+   * sees the events up to that one, and what its own task has set since `sees`.
    */
   readonly redone?: number;
   /** How many of its effects are parts of an undo, from level 3 on. */
   readonly undos?: number;
   /** How many of its other effects only record an input. From level 9 on. */
   readonly inputNotes?: number;
-  /** Its undo needs a person, and was put off after this start (undo-passes.ts). From level 8 on. */
+  /**
+   * The step's undo needs a person, so it was put off to the second pass after this start
+   * (undo-passes.ts). From level 8 on.
+   */
   readonly putOffStart?: number;
   /**
-   * The latest reports of calls that have no outcome, so that a repeated one counts once. From
-   * level 3 on.
+   * The ids of the latest reports of billed calls without a recorded outcome (paid-calls.ts), so
+   * that a repeated report counts once. From level 3 on.
    */
   readonly reported?: readonly string[];
-  /** The latest ones, the oldest first. From level 7 on. */
+  /** The step's latest crashes, the oldest first. From level 7 on. */
   readonly crashes?: readonly CrashRecord[];
-  /** Once the step has called an agent or has many effects. Level 5 gave it this name. */
+  /**
+   * The journal's index. It exists once the step has called an agent or has many effects. The name
+   * is from level 5, and is stored.
+   */
   readonly fanOut?: JournalIndex;
 }
 
@@ -300,11 +321,14 @@ export interface JournalRecord {
 export interface JournalIndex {
   /** The highest `seq` of the results that came from people, timers and called tasks. */
   readonly lastSeq: number;
-  /** Only these effects can have a result that the step has not got. Set once it is suspended. */
+  /**
+   * The numbers of the effects that may have an undelivered result. Set once the step has been
+   * suspended.
+   */
   readonly news?: readonly number[];
-  /** In ascending order. Only these effects can be open questions or sleeps. */
+  /** The numbers of the effects that may be open questions or sleeps, in ascending order. */
   readonly asked: readonly number[];
-  /** Only these effects can be calls of agents without a result. From level 7 on. */
+  /** The numbers of the effects that may be subagent calls without a result. From level 7 on. */
   readonly calling?: readonly number[];
 }
 
@@ -315,7 +339,10 @@ export interface ActingTasksRecord {
   readonly acting: readonly string[];
 }
 
-/** The tasks whose calls may differ from what a conversation was told. From level 6 on. */
+/**
+ * A conversation's model is told about earlier calls by notes in the transcript (told-calls.ts).
+ * This lists the tasks whose calls may have changed since the last note. From level 6 on.
+ */
 export interface ToldCallsRecord {
   readonly watched: readonly WatchedTask[];
 }
@@ -323,20 +350,26 @@ export interface ToldCallsRecord {
 export interface WatchedTask {
   readonly task: string;
   /**
-   * `own`: a task of this conversation. `source`: one of the branch that this one comes from.
-   * `otherVersion`: one that an edit has replaced. `earlierRequest`: one of the same subagent.
+   * How the task relates to the conversation.
+   * - `own`: it is a task of this conversation.
+   * - `source`: it belongs to the branch that this conversation comes from.
+   * - `otherVersion`: an edit of the chat has replaced it.
+   * - `earlierRequest`: it is an earlier request to the same subagent.
    */
   readonly origin: "own" | "source" | "otherVersion" | "earlierRequest";
-  /** The conversation's last event before it began to watch. */
+  /** The conversation's last event before it began to watch this task. */
   readonly since: number;
-  /** By the id of a call: the state that the last note gave it. */
+  /** Maps the id of each call to the state that the last note has reported for it. */
   readonly told: Readonly<Record<string, string>>;
-  /** The branch has some of the notes about this task, but nobody knows which. */
+  /** The branch has inherited some of the notes about this task, but it is unknown which. */
   readonly isStale?: true;
-  /** The task has ended, and event `seq` has told all. Unless it `isFinal`, it may be retried. */
+  /**
+   * The task has ended, and the notes up to event `seq` have reported all its calls. Unless
+   * `isFinal` is set, the task may still be retried.
+   */
   readonly settled?: {
     readonly seq: number;
-    /** The task's count of events at that time. Another count means that it has run again. */
+    /** The task's number of events at that time. A different number means that it has run again. */
     readonly taskEvents: number;
     readonly isFinal: boolean;
   };

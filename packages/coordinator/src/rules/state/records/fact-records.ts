@@ -6,18 +6,18 @@ import type { Fact } from "@triad/protocol";
 
 /** One change of a conversation's facts, with the values that it replaced. From level 3 on. */
 export interface FactChange {
-  /** The number of events before it. */
+  /** The number of transcript events before the change. */
   readonly after: number;
   readonly task: string;
-  /** 0 for the request, and for an undo. */
+  /** The step that made the change. 0 if the request or an undo made it. */
   readonly step: number;
-  /** null: there was no such fact. */
+  /** The replaced value of each changed fact. Null if there was no such fact. */
   readonly before: readonly (readonly [name: string, fact: Fact | null])[];
-  /** This change and the 255 before it. From level 4 on. */
+  /** A summary of this change and the 255 before it. From level 4 on. */
   readonly span?: FactSpan;
 }
 
-/** Changes that follow each other, as one. */
+/** Consecutive changes, merged into one so that a reader can skip them together. */
 export interface FactSpan extends Pick<FactChange, "after" | "before"> {
   /** For each name and each task that has changed it, the lowest step that did. */
   readonly setters: readonly (readonly [name: string, task: string, step: number])[];

@@ -11,11 +11,11 @@ import type { TextRating } from "@triad/protocol";
 export interface LessonsRecord {
   readonly fits: readonly Uint8Array[];
   readonly misfits: readonly Uint8Array[];
-  /** From level 5 on. Earlier ratings are among `fits` and `misfits`. */
+  /** Rated texts, from level 5 on. Earlier ratings are stored among `fits` and `misfits`. */
   readonly ratings?: readonly TextRating[];
 }
 
-/** A feedback item's text as the team's embedding model has read it. From level 5 on. */
+/** The embedding of a feedback text, by the team's embedding model. From level 5 on. */
 export interface LessonVectorRecord {
   readonly model: string;
   /** int8, as base64. */

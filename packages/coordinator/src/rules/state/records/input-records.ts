@@ -22,9 +22,11 @@ export interface InputRecord {
   readonly input: string;
   /** The whole input, if `input` is only its beginning. From level 7 on, like the next two. */
   readonly inputBody?: StoredBody;
-  /** The `shown` of all imported messages, one in each line. */
+  /** The display form (`shown`) of all imported messages, one on each line. */
   readonly shownBody?: StoredBody;
-  /** What its bodies take of the file quotas of its user and its tenant. */
+  /**
+   * How many bytes the request's stored texts take of the file quotas of its user and its tenant.
+   */
   readonly storedBytes?: number;
   /** Messages that enter the conversation before the input, such as a caller's history. */
   readonly observations: readonly Heard[];
@@ -53,8 +55,8 @@ export interface InputRecord {
    */
   readonly dropped?: readonly number[];
   /**
-   * What guardrails have made of `input` and of observations. Only views of the task show the
-   * originals.
+   * The texts with which guardrails have replaced `input` and observations. Only views of the task
+   * show the originals.
    */
   readonly rewritten?: Rewritten;
   /**
@@ -64,13 +66,13 @@ export interface InputRecord {
   readonly otherVersions?: readonly string[];
 }
 
-/** The whole of `getAgentInput`, if that is only a beginning. */
+/** The stored full text, if `getAgentInput` returns only the beginning of the message. */
 export function getAgentInputBody(record: InputRecord | undefined): StoredBody | undefined {
   const rewritten = record?.rewritten?.find(({ observation }) => observation === undefined);
   return rewritten === undefined ? record?.inputBody : rewritten.body;
 }
 
-/** Of a request, or of its record. */
+/** Lists the separately stored long texts (bodies) of a request or of its record. */
 export function listInputBodies({
   inputBody,
   shownBody,
@@ -117,11 +119,11 @@ export interface SealedRecord {
 /** How far the task's message has come through the input guardrails (message-check.ts). */
 export interface CheckRecord {
   /**
-   * `open`: the message has not passed, or it was refused. `passed`: it waits for its turn.
-   * `entered`: the conversation has it.
+   * `open`: the message has not passed the guardrails yet, or was refused. `passed`: it has passed,
+   * and waits for its turn. `entered`: it was added to the conversation.
    */
   readonly state: "open" | "passed" | "entered";
-  /** The message cancels the earlier tasks once it has passed. */
+  /** Once the message has passed the guardrails, it cancels the conversation's earlier tasks. */
   readonly interrupts?: true;
   /**
    * The agent whose model the guardrails use, and the last event that they see. Absent until the

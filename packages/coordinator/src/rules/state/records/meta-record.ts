@@ -14,27 +14,36 @@ export interface MetaRecord {
   /** Log time in milliseconds since the epoch. Never decreases. */
   readonly at: number;
   readonly running: number;
-  /** How many of those only wait. From level 3 on. Their inputs are not in `openBytes`. */
+  /**
+   * How many of the `running` tasks are idle, which means that they only wait. Their inputs don't
+   * count in `openBytes`. From level 3 on.
+   */
   readonly resting?: number;
   readonly openBytes: number;
   readonly ended: Readonly<Record<EndStatus, number>>;
   /**
-   * Log time of the oldest due record of each kind, or null. Saves a lookup for each command. The
-   * first also marks a pending removal (deletion.ts).
+   * The log time of the oldest ended task and of the oldest idempotency key that retention will
+   * remove, or null. They save a lookup in each command. `oldestTask` also marks a pending removal
+   * (deletion.ts).
    */
   readonly oldestTask: number | null;
   readonly oldestKey: number | null;
-  /** No record of expiries.ts ends before this time. Absent if there is none. From level 3 on. */
+  /**
+   * No record in expiries.ts expires before this time. Absent if there is none. From level 3 on.
+   */
   readonly nextExpiry?: number;
   /** A removal has begun and not ended (removal.ts). From level 4 on. */
   readonly isRemoving?: true;
-  /** A task waits for ticks (postponed.ts). From level 4 on. */
+  /** The end of a task was postponed to later ticks (postponed.ts). From level 4 on. */
   readonly hasPostponed?: true;
-  /** Called tasks wait for their end (cancel-marks.ts). From level 5 on, like the next field. */
+  /**
+   * Some subagent tasks are marked as cancelled, and have yet to be ended (cancel-marks.ts). From
+   * level 5 on, like the next field.
+   */
   readonly hasCancelMarks?: true;
   /** The open tasks after this key may have steps on a lost worker (lost-steps.ts). */
   readonly lostStepsAfter?: string;
-  /** A signal has waiters left for ticks (send-signal.ts). From level 5 on. */
+  /** Some waiting steps have yet to receive a signal (send-signal.ts). From level 5 on. */
   readonly hasPendingSignals?: true;
   /**
    * The team has changed, and the open and suspended tasks after this key are not checked yet
@@ -61,7 +70,7 @@ export interface MetaRecord {
   readonly scorings?: number;
 }
 
-/** Whether a command has left work that only ticks go on with. */
+/** Whether a command has left work that only ticks will continue. */
 export const waitsForTicks = (meta: MetaRecord): boolean =>
   (meta.hasPostponed ??
     meta.goneAgents ??

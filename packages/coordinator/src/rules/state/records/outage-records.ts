@@ -19,7 +19,7 @@ export interface OutageWait
     "kind" | "services" | "reason" | "brokenModel" | "suspicions" | "needsOperator"
   > {
   readonly since: number;
-  /** When the step tries for the last time, and then gives up. */
+  /** When the step makes its last try before it gives up. */
   readonly until: number;
   /** How often the step has found the service unavailable. */
   readonly tries: number;

@@ -1,4 +1,7 @@
-/** Record types by which a repeated request finds its task. */
+/**
+ * Record types that map a request to its task, so that a repeated request gets the same task
+ * instead of opening a second one.
+ */
 
 /** Equal requests without an idempotency key, and their tasks, newest last. From level 2 on. */
 export interface RequestRecord {
@@ -7,15 +10,21 @@ export interface RequestRecord {
 
 export interface RequestedTask {
   readonly task: string;
-  /** Its connection broke before the answer was complete. */
+  /** The client's connection broke before the answer was complete. */
   readonly isLeft?: true;
-  /** The task that a later, equal request would have opened, if it got this one. */
+  /**
+   * Set if a later, equal request was given this task: the id of the task that it would otherwise
+   * have opened.
+   */
   readonly insteadOf?: string;
-  /** See NoteRequest. From level 3 on. */
+  /**
+   * The text that the client has received. It is used if the next request brings no history. From
+   * level 3 on.
+   */
   readonly shown?: string;
 }
 
-/** An idempotency key. */
+/** Maps an idempotency key to the task that its first request has opened. */
 export interface KeyRecord {
   readonly task: string;
   readonly requestDigest: string;

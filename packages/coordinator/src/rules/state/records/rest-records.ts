@@ -11,22 +11,25 @@ export interface ListedQuestion {
   readonly n: number;
   readonly agent: string;
   readonly askedAt: number;
-  /** The group of a stop. From level 8 on. */
+  /**
+   * Set if the step has stopped because its code changed: the group of equal stops (stops.ts). From
+   * level 8 on.
+   */
   readonly stop?: string;
-  /** The end of its own time, or the deadline of its task. */
+  /** When the question times out, or the task reaches its deadline, whichever comes first. */
   readonly dueAt: number | null;
 }
 
-/** Why a task does nothing. */
+/** What a suspended task waits for. */
 export interface Rest {
   /**
-   * It waits for a person, or a task that it has called does. Otherwise it waits for a time or a
-   * signal.
+   * The task, or a task that it has called, waits for a person. If this is false, the task waits
+   * for a time or a signal.
    */
   readonly isForPerson: boolean;
   /** Its own step waits for a signal. From level 5 on. */
   readonly isForSignal?: true;
-  /** Its own step asks its user. `questions` lacks these, because no inbox lists them. */
+  /** Its own step asks its user. `questions` omits such questions, because no inbox lists them. */
   readonly isForUser?: true;
   /**
    * The log time at which something happens by itself: its start, its deadline, or the end of a
@@ -37,7 +40,7 @@ export interface Rest {
   readonly questions: readonly ListedQuestion[];
 }
 
-/** All that a coordinator keeps in memory of such a task. */
+/** All that a coordinator keeps in memory of a suspended task. */
 export interface RestRecord extends Rest {
   readonly openedAt: number;
 }
@@ -47,7 +50,7 @@ export interface ShareRecord {
   /** Unfinished tasks, also those that agents have called. */
   readonly open: number;
   readonly resting: number;
-  /** The size of the inputs of the tasks that are not suspended. */
+  /** The total size of the inputs of the tasks that are not suspended. */
   readonly bytes: number;
   /** Suspended tasks that were opened from outside, and wait for a person. */
   readonly forPeople: number;

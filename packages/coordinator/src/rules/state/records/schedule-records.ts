@@ -10,7 +10,7 @@ export interface ScheduleRecord {
   readonly requestDigest: string;
   readonly cron: string;
   readonly zone: string;
-  /** The conversation of all its tasks. If absent, each task has its own. */
+  /** The conversation of all the schedule's tasks. If absent, each task has its own. */
   readonly conversation?: string;
   readonly order: TaskOrder;
   readonly addedAt: number;

@@ -8,18 +8,18 @@ import type { TranscriptEvent } from "@triad/protocol";
 import type { EffectRecord, SharingRecord, TextPieces } from "./effect-records.ts";
 import { keys } from "./keys.ts";
 
-/** What this needs of a transaction. */
+/** The methods of a transaction that this file needs. */
 interface RecordStore {
   get(key: string): unknown;
   put(key: string, record: SharingRecord): void;
 }
 
-/** A shorter text takes less room than the reference to it. */
+/** A text below this length is not shared, because a reference to it would take more room. */
 const LENGTH_MIN = 96;
-/** Each search reads the whole event. */
+/** Limits the searches for one event, because each search reads the whole event. */
 const SEARCHES_MAX = 64;
 
-/** Effects hold JSON, so they have an answer in its quoted form. */
+/** Effects store JSON, so a plain answer must be quoted before it can be compared with them. */
 const toEventJson = ({ type, text }: TranscriptEvent): string =>
   type === "round" ? text : JSON.stringify(text);
 
@@ -49,8 +49,8 @@ export function shareTexts(
 }
 
 /**
- * The whole JSON text if the event has it, or else each long string in it. Undefined if the event
- * has none of them.
+ * Splits a JSON text into literal pieces and references to the event. It looks for the whole text
+ * first, and otherwise for each long string in it. Returns undefined if the event has none of them.
  */
 function findSharedPieces(
   json: string,
@@ -79,7 +79,7 @@ function findSharedPieces(
   return pieces.length === 0 ? undefined : [...pieces, json.slice(coveredLength)];
 }
 
-/** The effect with its whole texts. */
+/** Returns the effect with its shared texts filled in again. */
 export function restoreEffectTexts(
   state: Pick<RecordStore, "get">,
   record: EffectRecord | SharingRecord,
@@ -87,7 +87,8 @@ export function restoreEffectTexts(
   if (!("shares" in record)) return record;
   const { shares, ...effect } = record;
   const [conversation, seq, value, input] = shares;
-  // A transcript outlives its tasks. Only their removal may find it gone, and that reads no text.
+  // A transcript outlives its tasks. The event can be missing only while the tasks are being
+  // removed, and a removal does not use the texts.
   const event = state.get(keys.event(conversation, seq)) as TranscriptEvent | undefined;
   const text = event === undefined ? "" : toEventJson(event);
   const joinPieces = (pieces: TextPieces): string =>

@@ -9,7 +9,7 @@ import { keys } from "./keys.ts";
 import type { RareParts, StepRecord as Step, StepPage, StepRow } from "./step-records.ts";
 import type { Key, RecordAt } from "./tables.ts";
 
-/** What this needs of a transaction. */
+/** The methods of a transaction that this file needs. */
 interface RecordStore {
   get<K extends string>(key: K): RecordAt<K> | undefined;
   put(key: Key<"steps">, page: StepPage): void;
@@ -153,8 +153,8 @@ export const countStepsBeforePage = (n: number): number =>
 export const getPageEnd = (n: number): number => countStepsBeforePage(n) + PAGE_STEPS;
 
 /**
- * Removes the steps from `first` to `last`, which must be the last one of its page. Returns what
- * they had of outputs that may be stored in chunks.
+ * Removes the steps from `first` to `last`. `last` must be the last step of its page. Returns the
+ * outputs of the removed steps, so that the caller can release their chunks.
  */
 export function removeSteps(
   tx: RecordStore,

@@ -23,7 +23,10 @@ export interface StepMember {
   readonly fence: number;
   /** How much its vote counts. */
   readonly weight: number;
-  /** `answered`: another agent joins the answers. `voided`: the vote ended without this member. */
+  /**
+   * `answered` means that another agent joins the answers, and `voided` that the vote ended without
+   * this member.
+   */
   readonly outcome: "won" | "agreed" | "differed" | "answered" | "failed" | "voided";
   readonly output: Body | null;
   /** From level 1 on; absent if it set none. */
@@ -62,16 +65,19 @@ export interface StepRecord {
   readonly startedAt: number;
   readonly finishedAt: number;
   readonly members: readonly StepMember[] | null;
-  /** Only for an ensemble's steps, from level 1 on. */
+  /** How the answers became one. Only for an ensemble's steps, from level 1 on. */
   readonly verdict?: Verdict;
   /** The version of the team that ran it. From level 1 on. */
   readonly version?: string;
-  /** The number of its note with the input that its hand-off has passed. From level 9 on. */
+  /**
+   * For a hand-off with a typed input: the number of the effect that records the input. From level
+   * 9 on.
+   */
   readonly inputEffect?: number;
 }
 
 type Step = StepRecord;
-/** What most steps don't have. `output` is here if the event does not have it as its text. */
+/** The fields that most steps lack. `output` is stored only if it differs from the event's text. */
 export type RareParts = Partial<Pick<Step, "output" | "members" | "verdict" | "inputEffect">>;
 
 export type StepRow = readonly [
@@ -103,7 +109,10 @@ export interface StepPage {
 /** Totals over a task's committed rounds. A round is one model call with its tool calls. */
 export interface RoundsRecord {
   readonly count: number;
-  /** What they have taken since the present agent got the task. The router learns the sum. */
+  /**
+   * The time and cost of the rounds since the current agent got the task. The router learns from
+   * this sum, as if the rounds were one step.
+   */
   readonly serviceMs: number;
   readonly costUsd: number;
 }

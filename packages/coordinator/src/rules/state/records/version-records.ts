@@ -18,9 +18,12 @@ export interface RolloutRecord {
   readonly since: number;
   /** Present while `before` can take over again (version-trial.ts). */
   readonly trial?: VersionTrial;
-  /** The last version that was automatically taken back. */
+  /** The last version that was rolled back automatically. */
   readonly takenBack?: { readonly version: string; readonly at: number; readonly reason: string };
-  /** The last version that a model's refusal has kept out. From level 8 on, like `regressions`. */
+  /**
+   * The last version that was not rolled out because a model rejected it. From level 8 on, like
+   * `regressions`.
+   */
   readonly keptOut?: { readonly version: string; readonly at: number; readonly reason: string };
   /** The agents that fail far more often in the current version, with their last failure's time. */
   readonly regressions?: readonly { readonly agent: string; readonly at: number }[];
@@ -33,20 +36,22 @@ export interface RolloutRecord {
 export interface VersionTrial {
   /** The failures that count against the current version. */
   readonly failures: number;
-  /** The agents that have passed. Absent if none has. From level 7 on, like `confirmed`. */
+  /**
+   * The agents that have passed the trial. Absent if none has. From level 7 on, like `confirmed`.
+   */
   readonly passed?: readonly string[];
   /** Written at level 7: the agent of each failure that is known to be the version's fault. */
   readonly confirmed?: readonly string[];
-  /** These failures, from level 8 on. Read them with `listCountedFailures`. */
+  /** Replaces `confirmed` from level 8 on. Read both with `listCountedFailures`. */
   readonly counted?: readonly CountedFailure[];
 }
 
 export interface CountedFailure {
   readonly agent: string;
-  /** The task that was opened from outside. */
+  /** The outermost task, which is the one that a client has opened. */
   readonly task?: string;
   readonly reason: string;
-  /** It counts only until any agent has passed. */
+  /** The failure counts only as long as no agent has passed the trial. */
   readonly isProvisional?: boolean;
 }
 
@@ -57,7 +62,7 @@ export function listCountedFailures({
   return counted ?? confirmed.map((agent) => ({ agent, reason: "an error" }));
 }
 
-/** What a step notes during a trial. From level 7 on. */
+/** What a step records while a new version of the team is on trial. From level 7 on. */
 export interface TrialMarks {
   /** The version on trial, if it has run every start of the step. */
   readonly onlyVersion?: string;
@@ -84,17 +89,17 @@ export interface VersionRecord {
   readonly agents: readonly string[];
   /** Its agent with `isEntry`, or null. From level 4 on. */
   readonly entry?: string | null;
-  /** Log time since when it has had no worker. */
+  /** The log time since which the version has had no worker. */
   readonly emptyAt?: number;
   /** The labels of its models, if its workers check them. From level 8 on. */
   readonly models?: readonly string[];
-  /** A warning for its author. */
+  /** A warning for the version's author. */
   readonly warning?: string;
 }
 
 /**
- * The retentions of memory of versions that have had all tasks. Each still applies until its time.
- * From level 4 on.
+ * The retention periods for users' memory that earlier versions have set, if those versions were
+ * fully rolled out. Each still applies until its `until`. From level 4 on.
  */
 export interface EarlierRetentions {
   readonly earlier: readonly { readonly keepMs: number; readonly until: number }[];

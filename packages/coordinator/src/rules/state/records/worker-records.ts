@@ -24,6 +24,9 @@ export interface WorkerRecord {
   readonly checksMessages?: boolean;
   /** The pools (groups of agents) that it serves. From level 5 on. */
   readonly pools?: readonly string[];
-  /** Since when it is down. `isLost`: it fell silent instead of signing off. From level 2 on. */
+  /**
+   * When the worker went down. `isLost` means that it fell silent instead of shutting down in
+   * order. From level 2 on.
+   */
   readonly down?: { readonly at: number; readonly isLost: boolean };
 }
