@@ -43,9 +43,9 @@ export type StateEvent =
       readonly fence: number;
     }
   | { readonly kind: "waiting"; readonly task: string }
-  /** The task, or one that it has called, begins or ends to wait for a service. */
+  /** The task, or a task that it has called, starts or stops waiting for a service. */
   | { readonly kind: "outage"; readonly task: string }
-  /** The same for a signal. */
+  /** The task, or a task that it has called, starts or stops waiting for a signal. */
   | { readonly kind: "signalWait"; readonly task: string }
   | {
       readonly kind: "callEnded";
@@ -62,7 +62,7 @@ export type StateEvent =
       readonly outcome: "committed" | "failed" | "lost" | "fenced";
       readonly serviceMs: number;
     }
-  /** The task has replaced what another one had set meanwhile. */
+  /** Values of these facts were lost, as when the task overwrote what another task had set. */
   | { readonly kind: "factsLost"; readonly task: string; readonly names: readonly string[] }
   | { readonly kind: "handoff" }
   | { readonly kind: "refused"; readonly agent: string; readonly refusal: Refusal }
@@ -88,7 +88,7 @@ export type StateEvent =
     }
   /** A record refers to these chunks now. Coordinators that lack one fetch it from the others. */
   | { readonly kind: "referred"; readonly chunks: readonly string[] }
-  /** A try of a call has failed, and another follows. From level 8 on. */
+  /** A try of a call has failed, and a retry follows. */
   | { readonly kind: "callRetried"; readonly agent: string }
   | { readonly kind: "team" }
   /** The limits of a tenant have changed. */
@@ -121,8 +121,8 @@ export class Application {
   readonly sha256: Sha256;
   readonly events: StateEvent[] = [];
   /**
-   * True in the leader's dry run of the command, on a copy that it discards. Then everything that
-   * neither its answer nor its routing reads is skipped.
+   * True during the leader's dry run of the command, on a copy of the state that it discards. A dry
+   * run skips all work that neither the command's reply nor its routing depends on.
    */
   readonly rehearsal: boolean;
   /**
@@ -141,7 +141,7 @@ export class Application {
   readonly ended: { readonly task: string; readonly sees: number }[] = [];
   /** The tasks that were written, and may have become suspended or woken up. See idle-tasks.ts. */
   readonly mayRest: string[] = [];
-  /** What this command has spent on ends of called tasks (cancel-calls.ts). */
+  /** How many records this command has spent on cancelling subagent tasks (cancel-calls.ts). */
   cancelledRecords = 0;
   /** The fences that this command has issued. Each command has a range of FENCE_STRIDE. */
   private assigned = 0;
@@ -154,10 +154,7 @@ export class Application {
     this.sha256 = sha256;
   }
 
-  /**
-   * Returns the fence (fencing token) for a new assignment of a step. No two assignments have the
-   * same.
-   */
+  /** Returns the fence (fencing token) for a new assignment of a step. Each fence is unique. */
   nextFence(): number {
     return this.seq * limits.FENCE_STRIDE + this.assigned++;
   }

@@ -7,11 +7,11 @@ import { CHECK_STEP } from "@triad/protocol";
 import type { TaskRecord, WorkerRecord } from "../records/records.ts";
 import type { StateReader } from "./state-reader.ts";
 
-/** Stored data may list a worker of level 3, which would take a check for a step of the agent. */
+/** Stored data may list a worker of level 3, which would mistake a check for the agent's step. */
 export const canRunGuardrails = ({ checksMessages }: WorkerRecord): boolean =>
   checksMessages !== undefined;
 
-/** Whether the team has guardrails for messages. While no worker is up, the latest one tells. */
+/** Whether the team has input guardrails. While no worker is up, the newest worker decides. */
 export function hasInputGuardrails(tx: StateReader): boolean {
   const workers = tx.workers();
   if (!workers.some((worker) => worker.checksMessages === true)) return false;
@@ -23,14 +23,14 @@ export function hasInputGuardrails(tx: StateReader): boolean {
 /** Whether the open step runs the guardrails, or undoes their calls. */
 export const isInGuardrailStep = ({ step }: TaskRecord): boolean => step?.n === CHECK_STEP;
 
-/** Whether no guardrail has passed the message, although one must. */
+/** Whether the message needs a check by the guardrails, and has not passed it. */
 export const isUnchecked = ({ check }: TaskRecord): boolean => check?.state === "open";
 
 /** Whether the message has a check, and is not in the conversation. */
 export const isHeldByGuardrail = ({ check }: TaskRecord): boolean =>
   check !== undefined && check.state !== "entered";
 
-/** Whether the task has ended, and no agent has heard its message. */
+/** Whether the task has ended before any agent saw its message. */
 export const endedBeforeAnyAgent = (task: TaskRecord): boolean =>
   task.refusal === "input" || (task.phase === "ended" && isHeldByGuardrail(task));
 

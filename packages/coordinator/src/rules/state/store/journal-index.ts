@@ -62,7 +62,7 @@ export function noteSleepEnded(app: Application, place: JournalAddress, n: numbe
   updateIndex(app, place, ({ asked }) => ({ asked: removeNumber(asked, n) }));
 }
 
-/** Call this whenever the call of an agent begins, also again. */
+/** Call this whenever a subagent call begins or is repeated. */
 export function noteCalling(app: Application, place: JournalAddress, n: number): void {
   updateIndex(app, place, ({ calling }) => (calling ? { calling: addNumber(calling, n) } : {}));
 }
@@ -77,7 +77,7 @@ export function noteResult(app: Application, place: JournalAddress, n: number, s
   }));
 }
 
-/** The step is suspended. The results that this start has got are no longer new. */
+/** Call this when the step is suspended. Results that this start has received are no longer new. */
 export function noteSuspended(app: Application, place: JournalAddress, member: Member): void {
   updateIndex(app, place, () => ({
     news: readUndeliveredResults(app.tx, place, member).map(({ n }) => n),

@@ -53,7 +53,7 @@ export function fillOutbox({ tx, events, at }: Application): void {
     if (
       task === undefined ||
       task.parent !== undefined ||
-      // A receiver would pass it on to the user, who must not read it.
+      // A receiver would forward the message to the user, who must not see a trial run.
       task.isStaffTry ||
       task.isTemporary ||
       !addToOutbox(tx, { task: task.id, event: n })
@@ -75,7 +75,7 @@ function listAddresses(tx: StateReader, space: string): readonly string[] {
   return space === "" || tx.webhook(space) === undefined ? all : [...all, OWN_ADDRESS];
 }
 
-/** A new address gets what happens from now on. */
+/** Sets the outbox's addresses. A new address gets only the messages that are added from now on. */
 function replaceAddresses(
   { first, next, addresses }: OutboxRecord,
   wanted: readonly string[],
@@ -87,7 +87,7 @@ function replaceAddresses(
   };
 }
 
-/** Returns false if nobody is to be told. */
+/** Returns false if there is no address to send the message to. */
 function addToOutbox(tx: Transaction, message: OutboxMessageRecord): boolean {
   const space = "task" in message ? spaceOf(message.task) : "";
   const addresses = listAddresses(tx, space);
@@ -124,7 +124,7 @@ export function setSpaceWebhook(
     : before?.old;
   if (webhook === undefined) tx.remove(keys.webhook(space));
   else tx.put(keys.webhook(space), { ...webhook, ...(old === undefined ? {} : { old }) });
-  // So that the list of tenants has it.
+  // Stores the tenant's record, so that the tenant appears in the list of tenants.
   tx.put(keys.space(space), readSpace(tx, space, app.at));
   syncAddresses(tx, space);
   app.emit({ kind: "webhook", space });

@@ -13,12 +13,12 @@ import type { StateReader } from "./state-reader.ts";
 export type PostponedRecord = PostponedEnd<OpenStep>;
 
 /**
- * What one command reads for one task. A task with the default limit of rounds needs no second
- * piece.
+ * How many records one command may read for one task. A task with the default limit of rounds fits
+ * into one piece.
  */
 export const createWorkBudget = (): WorkBudget => ({ records: 600 });
 
-/** What the end of a task counts in a piece. */
+/** How many records of the budget it costs to end one task. */
 export const RECORDS_OF_END = 10;
 
 export function postponeEnd({ tx }: Application, task: string, record: PostponedRecord): void {

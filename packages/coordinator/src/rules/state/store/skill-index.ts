@@ -23,14 +23,14 @@ export class SkillIndex {
   private readonly combined = new Map<string, readonly string[]>();
   private readonly all: readonly string[];
   private readonly agents: AgentDeclarations;
-  /** Agent → all agents with its job. Made when a text first needs it. */
+  /** Maps an agent to all agents with the same job. Built on first use. */
   private jobs: ReadonlyMap<string, readonly string[]> | undefined;
-  /** The same without the internal agents. */
+  /** The same index without the internal agents, which users can't reach. */
   readonly forUsers: SkillIndex;
 
-  /** No step is routed to these, so no other list has them. */
+  /** The chat agents. No step is routed to them, so they are in no other list. */
   readonly chatAgents: readonly string[];
-  /** Several agents could get a task, and each takes a typed input. */
+  /** A request must name its agent, because there are several and each takes a typed input. */
   readonly needsName: boolean;
 
   constructor(declared: AgentDeclarations) {
@@ -73,7 +73,9 @@ export class SkillIndex {
     return able;
   }
 
-  /** The agents that share this one's routed texts, with itself. Empty if it declares no skill. */
+  /**
+   * The agents that share this agent's routed texts, including itself. Empty if it has no skill.
+   */
   listSameJob(agent: string): readonly string[] {
     this.jobs ??= new Map(
       [...Map.groupBy(this.agents, describeDeclaredJob)].flatMap(([job, same]) => {

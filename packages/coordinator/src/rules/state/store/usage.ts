@@ -33,9 +33,7 @@ export function chargeTask(task: TaskRecord, used: Usage): TaskRecord {
     : { ...paid, budget: { ...budget, spentUsd: Math.max(0, budget.spentUsd + used.costUsd) } };
 }
 
-/**
- * Takes a step's usage back, because the step continues. It is counted again when the step ends.
- */
+/** Subtracts a step's usage because the step continues. It is added again when the step ends. */
 export function refundTask(task: TaskRecord, { tokensIn, tokensOut, costUsd }: Usage): TaskRecord {
   return chargeTask(task, { tokensIn: -tokensIn, tokensOut: -tokensOut, costUsd: -costUsd });
 }

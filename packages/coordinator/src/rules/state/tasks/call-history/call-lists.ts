@@ -1,7 +1,7 @@
 /**
- * An index of the recent calls of the same tool with the same input. By it, a second `refund({
- * order: 7 })` finds the first without reading every step. equal-calls.ts decides what follows from
- * that.
+ * An index of the recent calls of the same tool with the same input. With it, a second
+ * `refund({ order: 7 })` finds the first without reading every step. equal-calls.ts decides what
+ * follows from that.
  *
  * Each user has their own lists in a conversation. A called task uses those of its outermost
  * caller, `root`.
@@ -36,7 +36,7 @@ export const isSameStep = (a: JournalAddress, b: JournalAddress): boolean =>
 export const isSameEffect = (a: PlacedEffect, b: PlacedEffect): boolean =>
   isSameStep(a.place, b.place) && a.effect.n === b.effect.n;
 
-/** Also for two effects inside one call of a tool with `effect: false`. */
+/** Whether both are the same effect, or are inside the same call of a tool with `effect: false`. */
 export const isSameToolCall = (a: PlacedEffect, b: PlacedEffect): boolean =>
   isSameEffect(a, b) ||
   (isSameStep(a.place, b.place) &&
@@ -54,7 +54,7 @@ export function putEffect({ tx }: Application, placed: PlacedEffect): void {
   tx.put(keys.effect(...getAddress(placed)), placed.effect);
 }
 
-/** The oldest first. */
+/** Reads the calls of a list, the oldest first. */
 export function readList(
   tx: StateReader,
   root: TaskRecord,
@@ -89,7 +89,7 @@ function putList(
   tx.put(keys.listing(root.conversation, list), { list });
 }
 
-/** The conversations of all versions of the task's chat, with its own. */
+/** The conversations of all versions of the task's chat, including the task's own. */
 export function listRelatedConversations(tx: StateReader, root: TaskRecord): readonly string[] {
   return [...new Set([...readOrigins(tx, root), ...listBranches(tx, root.conversation)])];
 }

@@ -36,11 +36,11 @@ export interface FoundCall extends Call {
   readonly callers: readonly FoundCall[];
 }
 
-/** The steps and effects that one search reads. */
+/** The maximum number of steps and effects that one search reads. */
 export const READS_MAX = 512;
-/** The steps with an undo that are read first, however long ago they were. */
+/** Up to this many steps with an undo are read first, however old they are. */
 const UNDO_STEPS_MAX = 64;
-/** The pairs of a name and a state in one summary. */
+/** The maximum number of entries, each a name with a state, in one summary. */
 const SUMMARY_ENTRIES_MAX = 24;
 
 export class CallSearch {
@@ -164,7 +164,7 @@ export const isSuperseded = ({ effect }: Call): boolean => effect.isSuperseded =
 export const hasLastingEffect = (call: Call): boolean =>
   isStanding(call.state) && mayChangeSomething(call);
 
-/** The same whatever its state. */
+/** Whether the call is of a kind that may change something outside, regardless of its state. */
 export const mayChangeSomething = (call: Call): boolean =>
   !isAgentCall(call) && !isSuperseded(call) && (!call.hasBegun || call.effects.some(mayAct));
 

@@ -18,10 +18,13 @@ export interface Call {
   readonly name: string;
   /** The model's id for the call. */
   readonly toolCall: string | undefined;
-  /** The beginning of a tool's arguments, as JSON text. No model gets those of other effects. */
+  /**
+   * The beginning of a tool's arguments, as JSON text. The input of other effects is hidden from
+   * models.
+   */
   readonly input: string | undefined;
   readonly state: CallState;
-  /** False while there is only its approval. */
+  /** False while the call has only an approval, and has not run. */
   readonly hasBegun: boolean;
   /** Its last record, with the outcome of the whole call. */
   readonly effect: EffectRecord;
@@ -33,7 +36,7 @@ export interface Call {
 export interface StepState {
   readonly tx: StateReader;
   readonly work: WorkState;
-  /** Its code has run to its end. */
+  /** The step's code has run to its end. */
   readonly isCommitted: boolean;
   /** The state of a call that has no outcome. */
   readonly unfinished: "running" | "waiting" | "unknown";
@@ -96,7 +99,7 @@ export function listCalls(step: StepState): readonly Call[] {
 
 function groupRecordsByCall(effects: readonly EffectRecord[]): readonly EffectRecord[][] {
   const calls: EffectRecord[][] = [];
-  // Some models use an id again, so only a call that has not ended takes further records.
+  // Some models reuse the ids of tool calls, so a record joins a call only if that is still open.
   const openCalls = new Map<string, EffectRecord[]>();
   for (const effect of effects.filter(isPartOfCall)) {
     const { toolCall } = effect.inTool ?? effect;

@@ -24,7 +24,10 @@ function getOwnState({ undoing, phase }: TaskRecord): WorkState {
   return phase === "ended" ? "stopped" : "active";
 }
 
-/** A called task learns of its caller's end only later, so its own record is not enough. */
+/**
+ * The work state of a subagent's task. It learns of its caller's end only later, so its own record
+ * is not enough.
+ */
 export function getCalledState(
   called: TaskRecord,
   caller: TaskRecord,

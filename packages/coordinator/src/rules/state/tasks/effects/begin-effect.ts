@@ -172,7 +172,7 @@ export function waitForAnswer(
   if (open.signal !== undefined) awaitSignal(app, command, open);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
 
-  // A person who was already asked is not told again because another branch continued.
+  // A question that was already announced is not announced again when another branch continues.
   const isNewQuestion = record.state !== "asked" && open.signal === undefined;
   const announced = isNewQuestion
     ? { ...announceQuestion(app, task, member, record), step: task.step }

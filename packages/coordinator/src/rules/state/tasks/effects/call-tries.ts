@@ -16,7 +16,7 @@ export function isKnownTry({ failedTries = 0 }: EffectRecord, { retry }: EffectD
   return retry !== undefined && retry.failedTries <= failedTries;
 }
 
-/** The effect after one of its tries has ended, at this log time. */
+/** Returns the effect as it is after one of its tries has ended at the log time `at`. */
 export function noteEndOfTry(effect: EffectRecord, done: EffectDone, at: number): EffectRecord {
   const { retry, outcome, isSpent } = done;
   if (retry === undefined || outcome.kind !== "threw") {

@@ -112,7 +112,7 @@ function isInDoubt(before: EffectRecord, command: EffectDone): boolean {
   if (command.doubt === true) return true;
   // With the same idempotency key, a result is that of all tries. `repeat` uses a new key.
   const { outcome } = command;
-  // A repeat that has only asked a person says nothing about the call whose key it has.
+  // A repeat that has only asked a person says nothing about the call whose key it took over.
   const hasResult =
     outcome.kind === "returned" && !(before.key !== undefined && isQuestionOutcome(outcome));
   const coversAllTries = hasResult && before.onDoubt !== "repeat";
@@ -162,7 +162,7 @@ function updateCallStatistics(
   effect: EffectRecord,
   command: EffectDone,
 ): void {
-  // A note calls no service, and a step may make a new one at each start.
+  // A note is no progress: it calls no service, and a step may make a new one at each start.
   const isProgress = command.reached !== undefined || effectKind(effect).work !== "note";
   if (isProgress) noteCallEnded(app, noteProgress(app, owner), command);
   addUsageOfCall(app, owner.member, effect, command);

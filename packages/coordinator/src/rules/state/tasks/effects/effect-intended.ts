@@ -38,7 +38,7 @@ import { clearFailure, subtractOutcome } from "./repeat-call.ts";
 
 export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
   const owner = findJournalWriter(app, command);
-  if (!isOwned(owner)) return owner; // J2
+  if (!isOwned(owner)) return owner; // Only the fence that holds the step may write (J2).
   const reply = checkChatQuestion(app.tx, owner.task, command) ?? recordIntent(app, owner, command);
   const isAccepted = reply.effect !== undefined;
   if (!isAccepted) return reply;
@@ -84,7 +84,7 @@ function recordIntent(app: Application, owner: OwnedStep, command: EffectIntende
   const mayDiffer = before.state === "failed" && !isSameStart;
   if (!isSameCall && !mayDiffer) return refuseMismatch(before, command);
   if (isSameStart && isNextTry(before, command)) {
-    // For a replay, the code has made the call at its first try.
+    // For the order of a replay, a retry keeps the position (`after`) of the call's first try.
     return handleEarlierRecord(app, owner, before, { ...command, after: before.after ?? 0 });
   }
   if (isSameStart)
@@ -142,7 +142,10 @@ function hasTimedOut({ tx }: Application, place: JournalAddress, call: EffectRec
   );
 }
 
-/** The receiver must not take this call for the earlier one. */
+/**
+ * Begins the call with a new idempotency key, so that the receiver can't mistake it for the earlier
+ * call.
+ */
 function callWithNewKey(
   app: Application,
   owner: OwnedStep,
@@ -189,7 +192,7 @@ function handleReleased(
   command: EffectIntended,
 ): CommandResult {
   if (before.question === null) {
-    // It has a new key.
+    // The call has a new idempotency key, so the history of the old key is dropped.
     const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = before;
     return markIntended(app, owner, fresh);
   }

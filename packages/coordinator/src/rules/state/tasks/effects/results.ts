@@ -116,7 +116,8 @@ function storeInlineOrAsChunk(
 ): EffectOutcome {
   const usedBytes = journal.bytes + countJsonBytes(marks.files);
   const bytesLeft = limits.EFFECTS_BYTES_MAX - usedBytes;
-  // Rules read the answer to an approval, and a refusal may have a reason.
+  // The answer to an approval gets more inline room: the rules read it, and a denial may include a
+  // reason.
   const inlineBytesMax = Math.max(
     approves === undefined ? limits.SMALL_RESULT_BYTES : limits.INPUT_SHOWN_BYTES_MAX,
     limits.INLINE_RESULTS_BYTES - usedBytes,

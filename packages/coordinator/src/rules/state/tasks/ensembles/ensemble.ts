@@ -31,8 +31,8 @@ import {
 } from "./member-answers.ts";
 
 /**
- * Whether several agents take the task's open step. The check and the step that joins their answers
- * have only one agent, and their work is undone one by one.
+ * Whether several agents take the task's open step. The guardrail check and the step that joins the
+ * answers have only one agent, and an undo handles the members one at a time.
  */
 export function isEnsembleStep({ strategy, step, undoing }: TaskRecord): boolean {
   return (

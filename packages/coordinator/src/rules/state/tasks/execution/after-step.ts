@@ -37,7 +37,7 @@ import { reuseStepRecords } from "../undo/undo.ts";
 import { assignPicks } from "./assignment.ts";
 import { countMembers, createStep, getJob } from "./members.ts";
 
-/** A task remembers so many earlier tasks whose work it has taken over. */
+/** How many of the earlier tasks whose work it has taken over a task remembers. */
 const STEERED_KEPT = 32;
 
 export interface CommitOptions {
@@ -85,7 +85,8 @@ export function handOff(
   { picks, joins, round }: CommitOptions,
 ): void {
   const step = createHandoffStep(app, task, conversation.lastAgent ?? "", next, joins);
-  // A task that took over would have its own message as the input.
+  // No steering task takes over a hand-off with a typed input, because it would use its own message
+  // as that input.
   const mayYield = round !== undefined && next.inputEffect === undefined;
   if (mayYield && yieldToSteeringTask(app, task, conversation, step, picks)) return;
   const error = checkHandoff(app, task, next, joins === true);

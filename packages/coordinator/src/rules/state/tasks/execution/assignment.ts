@@ -158,8 +158,8 @@ function reportChangedCalls(app: Application, task: TaskRecord): void {
 export const clearOutage = ({ outage: _, ...member }: Member): Member => member;
 
 /**
- * Forgets the member's outages, so that it may wait the full time again, and that a worker has it
- * in memory.
+ * Clears the member's outages, so that it may wait the full time again. Also clears its wake-up
+ * time, and the note that a worker keeps the step in memory.
  */
 export const clearWaits = ({
   endedWaits: _ended,
@@ -168,7 +168,7 @@ export const clearWaits = ({
   ...member
 }: Member): Member => clearOutage(member);
 
-/** Later starts replay this agent's calls, so no other may get them. */
+/** Fixes the chosen agent. Later starts replay its calls, so no other agent may get the step. */
 const clearAlternatives = (
   { alternatives: _, ...member }: Member,
   { agent }: Assignment,

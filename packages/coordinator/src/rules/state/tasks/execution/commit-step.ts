@@ -148,7 +148,10 @@ export function commitStep(
     finishTask(app, committed, conversation, partial, options, agent);
 }
 
-/** A step that goes on has only its round. Any other has its calls first, and then its output. */
+/**
+ * Appends the step's events. A step that continues with another round adds only its round. Any
+ * other step adds its calls first, and then its output.
+ */
 function appendStepEvents(
   app: Application,
   before: ConversationRecord,
@@ -277,7 +280,9 @@ function createStepRecord(
   };
 }
 
-/** @param text that of the conversation's last event. The step refers to it for its output */
+/**
+ * @param text the text of the conversation's last event, to which the step refers for its output
+ */
 function storeStep(
   app: Application,
   task: TaskRecord,

@@ -44,7 +44,9 @@ export function countMembers(task: TaskRecord): number {
   return task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
 }
 
-/** What was asked for. It holds for all rounds of the agent. */
+/**
+ * The job of a step: the skills that were asked for, and by whom. All rounds of the agent share it.
+ */
 export function getJob({ requires, askedBy }: OpenStep): Pick<OpenStep, "requires" | "askedBy"> {
   return askedBy === undefined ? { requires } : { requires, askedBy };
 }

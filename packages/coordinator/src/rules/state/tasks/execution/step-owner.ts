@@ -25,8 +25,8 @@ type StepReport = {
 };
 
 /**
- * Returns the open step if the report's fence still owns it. Otherwise returns the answer, and
- * changes nothing.
+ * Returns the open step if the report's fence still owns it. Otherwise returns the reply for the
+ * worker, and changes nothing.
  */
 export function findOwnedStep(app: Application, report: StepReport): OwnedStep | CommandResult {
   const task = app.tx.task(report.task);

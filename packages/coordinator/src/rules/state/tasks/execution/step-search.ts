@@ -14,7 +14,7 @@ import { markUndoable, unmarkUndoable } from "../../store/undo-index.ts";
 import { canUndo } from "../undo/undoable.ts";
 import { countMembers } from "./members.ts";
 
-/** Returns whether the task has all its records now. */
+/** Continues to build the task's index, and returns whether the index is complete. */
 export function indexSteps(tx: Transaction, task: TaskRecord, budget: WorkBudget): boolean {
   if (isIndexed(tx, task)) return true;
   let next = readSearch(tx, task.id)?.next ?? CHECK_STEP;
@@ -24,7 +24,7 @@ export function indexSteps(tx: Transaction, task: TaskRecord, budget: WorkBudget
   return isDone;
 }
 
-/** Returns false if the budget has ended in a called task. */
+/** Indexes one step. Returns false if the budget ran out inside a task that the step has called. */
 function indexStep(tx: Transaction, task: TaskRecord, n: number, budget: WorkBudget): boolean {
   const effects = Array.from({ length: countMembers(task) }, (_, k) =>
     tx.effects(task.id, n, k),

@@ -107,7 +107,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   chargeVariant(app, task, member, command);
 
   const { round, goesOn, refusal } = command;
-  // One refusal ends an ensemble too.
+  // A guardrail's refusal in one member ends the whole ensemble.
   if (!isEnsembleStep(task) || refusal !== undefined) {
     abortOtherMembers(app, task.step, member.member);
     if (refusal !== undefined) removePartials(app, task.id);

@@ -68,11 +68,12 @@ export function listCauses(
   { task, step, member, again = [] }: StepFailed,
 ): Causes {
   if (getTaskDefaults(tx, tx.task(task)).keepsRejectedAnswer) return again;
-  // An older team's step asks again for each verdict that it rejects, and must not get more chances.
+  // With older `defaults`, a step asks the model again for each verdict that it rejects. Such
+  // attempts must keep counting, or the step would get more of them than before.
   return again.filter((n) => tx.effect(task, step, member, n)?.state !== "done");
 }
 
-/** The member with only these attempts counting, of all that it has made. */
+/** Returns the member with only the `counted` attempts counting. All others become `forgiven`. */
 export function keepCountedAttempts(member: Member, counted: readonly Causes[]): Member {
   const { endedBy: _, ...rest } = member;
   const forgiven = member.attempt - counted.length;

@@ -1,4 +1,4 @@
-/** Keeps the error of an attempt with its step, for the people who look at the task later. */
+/** Stores the error of each failed attempt with its step, for people who inspect the task later. */
 import type { StepFailed } from "@triad/protocol";
 import { keys } from "../../records/keys.ts";
 import type { Member } from "../../records/records.ts";

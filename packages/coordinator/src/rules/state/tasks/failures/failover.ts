@@ -45,7 +45,9 @@ import { clearWaits } from "../execution/assignment.ts";
 import { createFirstStep } from "../lifecycle/first-step.ts";
 import { recordFailedAttempt } from "./failed-attempts.ts";
 
-/** If so many fail at one step, the task is the cause. */
+/**
+ * After this many replacements in one step, the task itself is the likely cause of the failures.
+ */
 const REPLACEMENTS_MAX = 2;
 
 /** A call of a model, or a read that needs no undo. */
@@ -82,7 +84,7 @@ export function findReplacement(
   return replacement && { ...replacement, routing: { ...failed.routing, replaces } };
 }
 
-/** The task whose step waits for the other agent, or undefined if it must fail. */
+/** Returns the task with its step waiting for another agent, or undefined if the task must fail. */
 export function failOverTask(
   app: Application,
   task: TaskRecord,
@@ -212,7 +214,7 @@ function replaceAgent(
   return giveStep(tx, task, member);
 }
 
-/** @param member has another agent than before */
+/** Gives the step to another agent. `member` already names that agent. */
 function giveStep(
   tx: Application["tx"],
   task: TaskRecord & { readonly step: OpenStep },
@@ -229,8 +231,8 @@ function giveStep(
 }
 
 /**
- * Keeps what a failure in the next round needs to know, so that it reads no earlier one. Returns it
- * as a field for the task.
+ * Returns the task's field `choice`. It caches what a failover in the next round needs to know, so
+ * that the earlier rounds need not be read.
  */
 export function keepRoutingChoice(
   tx: StateReader,
@@ -270,7 +272,7 @@ function findRoutingChoice(
   // Walks back through the agent's rounds to its first. CHECK_STEP (0), which runs the input
   // guardrails, is the lowest step that a task can have.
   for (let n = open.n; n >= CHECK_STEP; n--) {
-    if (!hasOnlyRead(tx, task, n)) return undefined; // Follows R2.
+    if (!hasOnlyRead(tx, task, n)) return undefined; // The agent has done more than read (R2).
     // `keepRoutingChoice` has stored the answer for all earlier rounds.
     if (task.choice?.step === n - 1) return task.choice.routing ?? undefined;
     const previousStep = tx.step(task.id, n - 1);

@@ -92,8 +92,8 @@ export function waitForService(
       ...(needsOperator && { needsOperator }),
     };
     next = { ...released, outage: wait, retryAt: Math.min(until, app.at + pauseMs) };
-    // With a strike, the model is available, so the same agent must find out which request it
-    // rejects.
+    // After a strike the model is known to be available. The step then stays with its agent, to
+    // find out whether this request is at fault.
     if (kind === "model" && suspicion === undefined) {
       const services = [...new Set([...(member.outage?.services ?? []), ...awaitedServices])];
       const forAll = { ...wait, services: services.sort().slice(0, limits.SERVICES_MAX) };
@@ -104,7 +104,10 @@ export function waitForService(
   if (member.outage === undefined || next.outage === undefined) announceOutage(app, task);
 }
 
-/** A call of the step has an outcome. That ends its wait, unless a service is still unavailable. */
+/**
+ * Call this when a call of the step has an outcome. That ends the step's wait for a service, unless
+ * the call must be repeated.
+ */
 export function noteCallEnded(
   app: Application,
   { task, member }: OwnedStep,
@@ -119,7 +122,7 @@ export function noteCallEnded(
   announceOutage(app, task);
 }
 
-/** What the task's own step waits for. */
+/** The outage for which the task's own step waits, if any. */
 export function findOutage({ step }: TaskRecord): OutageWait | undefined {
   return step?.members.find(
     ({ state, outage }) => outage !== undefined && (state === "waiting" || state === "assigned"),

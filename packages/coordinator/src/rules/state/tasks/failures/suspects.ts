@@ -17,7 +17,10 @@ export const isSuspect = ({ deaths = 0 }: Pick<Member, "deaths">): boolean =>
 
 export const clearDeaths = ({ deaths: _, ...member }: Member): Member => member;
 
-/** The member has lost its worker. A drain does not count, nor does a wait for a model. */
+/**
+ * Counts the death of the member's worker against the step. A worker that has shut down in order
+ * does not count, and neither does a death while the step only waited for a model.
+ */
 export function countDeath(tx: StateReader, task: TaskRecord, member: Member): Member {
   const worker = tx.worker(member.worker);
   if (worker?.token === member.workerToken && worker.down?.isLost === false) return member;
@@ -29,7 +32,9 @@ export function countDeath(tx: StateReader, task: TaskRecord, member: Member): M
   return { ...member, deaths: (member.deaths ?? 0) + 1 };
 }
 
-/** Undefined if the step may start again. */
+/**
+ * Returns an error if too many workers have died at this step, or undefined if it may start again.
+ */
 export function checkDeaths({ deaths = 0 }: Member): TaskError | undefined {
   if (deaths < DEATHS_MAX) return undefined;
   const message = `${deaths} workers died at the same point of this step, so it is probably the cause; check the memory that its tools need`;

@@ -78,11 +78,14 @@ export function findDuplicate(
   };
 }
 
-/** A subagent's input is not counted. Nobody could repeat its call later, and its caller has a limit. */
+/**
+ * The size of the request's stored texts, for the quotas. A subagent's input is not counted: nobody
+ * could repeat a rejected call later, and its caller is limited already.
+ */
 export const countStoredBytes = (command: OpenTask, asker: Asker): number =>
   asker === "user" ? sumBodyBytes(listInputBodies(command)) : 0;
 
-/** What the request holds inline. */
+/** The size of the texts and facts that the request has inline. */
 export function countRequestBytes(command: TaskOrder & Pick<OpenTask, "imported">): number {
   let bytes = utf8Length(command.input) + countDeltaBytes(command.facts);
   for (const observation of command.observations) bytes += utf8Length(observation.text);
@@ -135,7 +138,8 @@ export function validateTaskOrder(
     return refuseCommand(USER_MISSING.code, USER_MISSING.message);
   if (countDeltaBytes(command.facts) > limits.FACTS_BYTES_MAX)
     return refuseCommand("TRIAD_BODY_TOO_LARGE", FACTS_TOO_LARGE.message);
-  // An imported chat has a limit of its own. So have the facts, unless the team has a combined one.
+  // An imported chat has its own size limit. So do the facts, unless the team's `defaults` have a
+  // combined limit.
   const facts = getSizeLimits(defaults).combinedRequestBytesMax === undefined ? {} : command.facts;
   const bytes = countRequestBytes({ ...command, facts, imported: [] });
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {

@@ -24,7 +24,8 @@ export function createFirstStep(
     return { ...createStep(n, task.requires, to, members), ...(askedBy && { askedBy }) };
   }
 
-  // 3. The last agent keeps the conversation, or the entry gets it. Otherwise the text decides.
+  // 3. The last agent keeps the conversation, or the entry agent gets it. Otherwise the router
+  //    chooses by the message's text.
   const fixed = findFixedAgent(tx, conversation, task);
   return fixed?.requires === undefined
     ? createStep(n, task.requires, fixed?.agent ?? null, members)

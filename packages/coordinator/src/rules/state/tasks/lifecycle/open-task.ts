@@ -79,7 +79,7 @@ export function addTask(
     origin.parent === undefined &&
     origin.scores === undefined &&
     !command.staffTry?.isCalled &&
-    // The guardrails are those of other agents (checkChatAgent).
+    // A chat agent's request skips the guardrails, which belong to other agents (checkChatAgent).
     command.chatRequest === undefined &&
     hasInputGuardrails(tx);
 
@@ -161,8 +161,8 @@ export function interruptEarlierTasks(
 }
 
 /**
- * An edit has taken these messages back. A stored chat may show them again, so it keeps their
- * memory.
+ * Cancels the tasks whose messages an edit has replaced, and removes them from the user's memory. A
+ * stored chat may show those messages again, so their memory is kept there.
  */
 function cancelEditedTasks(app: Application, ids: readonly string[]): void {
   const error = { code: "TRIAD_CANCELLED", message: "the user has edited the message" };

@@ -61,7 +61,8 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   const overload = checkOverload(tx, task.id, 0) ?? checkSpaceLimits(tx, task.id, app.at);
   if (overload !== undefined) return overload;
 
-  // If none of its calls stood at the time of an edit, the new branch does not watch the task yet.
+  // If none of the task's calls was in effect when the chat was edited, the new branch does not
+  // watch the task yet. It must now, because the retry may make calls.
   const conversation = tx.conversation(task.conversation);
   if (conversation !== undefined && getTaskDefaults(tx, task).editReplacesTasks)
     announceToOtherBranches(app, conversation, task);
@@ -110,7 +111,9 @@ export function reopenTask(
   return resumeTask(app, app.tell(unpaid, { event: "retried", step: open.steps + 1 }), picks);
 }
 
-/** An ended task counts as open again. The caller stores it. */
+/**
+ * Counts an ended task as open again, and returns its new record. The caller stores that record.
+ */
 export function markTaskOpen(app: Application, task: TaskRecord): TaskRecord {
   const { tx } = app;
   const { failedStep: _, keepsWork: _keepsWork, endedAt, ...rest } = task;

@@ -50,7 +50,7 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
   const countOfTenant = existing.filter((one) => spaceOf(one.id) === spaceOf(id)).length;
   if (!hasShare(countOfTenant, existing.length, limits.SCHEDULES_MAX))
     return refuseCommand("TRIAD_SCHEDULES_MAX", `there are ${countOfTenant} schedules`);
-  const isDue = before?.nextAt != null && before.nextAt <= app.at; // Follows S3.
+  const isDue = before?.nextAt != null && before.nextAt <= app.at; // A due slot stays (S3).
   const record: ScheduleRecord = {
     last: null,
     missed: 0,
@@ -91,7 +91,7 @@ export function startSlot(app: Application, command: StartSlot): CommandResult {
   // is the digest of the schedule for which the leader has computed this.
   const { from: expectedSlot, slot, task, nextAt = null } = command;
   const isReplaced = command.of !== undefined && command.of !== schedule.requestDigest;
-  // Follows S1 and S3.
+  // The slot has started already (S1), or was computed for a schedule that is replaced (S3).
   if (schedule.nextAt !== expectedSlot || isReplaced) return { outcome: "duplicate" };
   if (slot < expectedSlot || slot > app.at || (nextAt !== null && nextAt <= slot)) {
     return refuseCommand("TRIAD_BAD_REQUEST", `schedule ${schedule.id} has no slot then`);

@@ -58,7 +58,7 @@ export function startOrEnqueue(
   }
   const queued = { ...conversation, queue: [...conversation.queue, task.id] };
   app.putTask({ ...task, status: "queued" });
-  // A message that steers or interrupts the running task can't wait for its turn to be checked.
+  // A message that steers or interrupts the running task is checked at once, not in its turn.
   if (isUnchecked(task) && (task.steers ?? task.check?.interrupts) === true)
     beginCheck(app, task, queued, picks);
   else startIfFree(app, queued, picks);
@@ -178,7 +178,7 @@ export interface EndOptions {
   readonly missing?: readonly number[];
   /** Nothing is undone. */
   readonly keepsWork?: true;
-  /** Its work has been undone, and the conversation knows of its calls. */
+  /** The task's work has been undone, and the conversation has been told about its calls. */
   readonly isUndone?: true;
   /** The step that was open when the undo began. A retry may go on from an earlier one. */
   readonly stoppedStep?: OpenStep | null;
@@ -186,9 +186,9 @@ export interface EndOptions {
 }
 
 /**
- * Ends a task and starts the next one of its conversation. The caller must not have stored `before`
- * and `conversation` itself, and must have checked that the task has not ended, and does not undo
- * its work: the first end in the log wins.
+ * Ends a task and starts the next one of its conversation. This function stores the task and the
+ * conversation, so the caller must not. The caller must have checked that the task has not ended
+ * and is not being undone, because the first end in the log wins.
  */
 export function endTask(
   app: Application,
@@ -267,7 +267,7 @@ function createEndedRecord(
   };
 }
 
-/** The task's open step is undone. An earlier step follows, or the task ends. */
+/** Call this when the open step has been undone. Opens the next step to undo, or ends the task. */
 export function continueUndo(
   app: Application,
   before: TaskRecord,
@@ -293,7 +293,8 @@ function tellEarlyEnd(
   task: TaskRecord,
   { isUndone, stoppedStep }: EndOptions,
 ): ConversationRecord {
-  // An undo is watched from its beginning. One that began before level 6 has written its note then.
+  // A task that was undone has been watched since its undo began. An undo that began before level 6
+  // wrote its note at that time.
   if (isUndone !== true) watchTasks(app, conversation, [task.id], "own");
   const ended = app.tx.task(task.id) ?? task;
   // Only the stopped step knows which agent has made its calls.
@@ -319,7 +320,8 @@ function leaveConversation(
     return;
   }
   const text = describeEnd(task, ending.error);
-  // A note would separate an answer from its end. The next start tells what is left.
+  // After a completed task, a note about calls would come between the answer and the `ended` event.
+  // So the next step to start reports any remaining changes.
   const told = task.status === "completed" ? before : tellEarlyEnd(app, before, task, ending);
   const conversation = app.append(
     { ...told, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },

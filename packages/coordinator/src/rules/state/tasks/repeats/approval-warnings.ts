@@ -1,12 +1,13 @@
 /**
- * Adds to an approval what its reader must know of earlier calls, in all versions of its chat.
- * leader/questions/waiting-view.ts turns that into text.
+ * Adds warnings about earlier calls to an approval, such as "this refund was already made". It
+ * covers all versions of the chat. leader/questions/waiting-view.ts turns the warnings into text.
  *
- * - W1: It shows the equal calls that stand, and this user's recent calls of the tool whatever
- *   their arguments. That includes those that run while it is open.
- * - W2: It says whether the call will have the idempotency key of an earlier one.
- * - W3: If a person had edited that earlier call, it proposes the edited arguments. The model may
- *   ask for 650 euros again, but the key belongs to the 65 that were approved.
+ * - W1: The approval shows the equal calls that stand (have happened or still may, and are not
+ *   undone), and this user's recent calls of the tool whatever their arguments. That includes calls
+ *   that run while the approval is open.
+ * - W2: The approval says whether the call will have the idempotency key of an earlier one.
+ * - W3: If a person had edited that earlier call, the approval proposes the edited arguments. The
+ *   model may ask for 650 euros again, but the key belongs to the 65 that were approved.
  */
 import { approvedCall, calledName, kindOf } from "@triad/protocol";
 import { writeApprovalQuestion } from "@triad/protocol/internal";
@@ -77,14 +78,17 @@ export function indexApproval(app: Application, asked: PlacedEffect, digest: str
   return { ...addWarnings(app, root, { ...asked, effect }), ...(isAskedTwice && { isAskedTwice }) };
 }
 
-/** W3. A yes to this approval is stored as that edit (effect-resolved.ts). */
+/**
+ * Makes the approval propose the arguments of an earlier edit (W3). A yes is then stored as that
+ * edit (effect-resolved.ts).
+ */
 function proposeEdit(approval: EffectRecord, edit: EffectRecord["edit"]): EffectRecord {
   const { answer, equality } = approval;
   const isOfOtherArguments = edit !== undefined && edit.digest !== equality?.digest;
   if (!isOfOtherArguments || edit.arguments === undefined || answer?.tool === undefined)
     return approval;
   const { name } = answer.tool;
-  // These have the model's arguments.
+  // The stored question and arguments are dropped, because they contain the model's arguments.
   const { questionBody: _question, argumentsBody: _arguments, ...rest } = approval;
   return {
     ...rest,
@@ -95,7 +99,10 @@ function proposeEdit(approval: EffectRecord, edit: EffectRecord["edit"]): Effect
   };
 }
 
-/** W3. @param answer as JSON text */
+/**
+ * Turns a yes to a proposed edit into an answer with the edited arguments (W3).
+ * @param answer as JSON text
+ */
 export function applyProposedEdit(approval: EffectRecord, answer: string): string {
   const edited = kindOf(approval) === "approval" ? approval.edit?.arguments : undefined;
   return edited !== undefined && answer === '"yes"' ? `{"arguments":${edited}}` : answer;
@@ -151,8 +158,8 @@ function addWarnings(app: Application, root: TaskRecord, asked: PlacedEffect): E
   const keys = [...(promisedKeys ?? []), ...(holder ? listKeys(app, holder) : [])];
   if (calls.length === 0) return approval;
 
-  // The question of an older team keeps its wording, unless something could be paid twice
-  // unnoticed.
+  // With older `defaults`, the question keeps its wording and lists no recent calls, unless
+  // something could otherwise be paid twice unnoticed.
   const { listsRecentCalls } = getTaskDefaults(tx, asked.task);
   const isRisky = ({ state, effect }: ListedCall): boolean =>
     state === "unknown" || (state === "failed" && effect.writes !== undefined);

@@ -48,13 +48,16 @@ function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): rea
   );
 }
 
-/** A repeat may take over the key of such a call, but not while a person is asked what happened. */
+/**
+ * A repeat may take over the key of a call with an unknown outcome, but not while a person is being
+ * asked what happened.
+ */
 const hasUnknownOutcome = ({ state, effect }: ListedCall): boolean =>
   state === "unknown" && effect.state !== "asked";
 
 /**
- * Whether the worker of this step learns of the call by its own replay. After an undo, a round asks
- * its model anew, and so never replays the calls of the answer before.
+ * Whether the worker of this step learns of the call through its own replay. After an undo, a round
+ * asks its model again, and so never replays the calls of the model's previous response.
  */
 function isKnownToStep(tx: StateReader, call: ListedCall, place: JournalAddress): boolean {
   if (!isSameStep(call.place, place)) return false;
@@ -124,7 +127,7 @@ export function compareWithEqualCalls(
   return record;
 }
 
-/** Q2, Q3 */
+/** Marks the call as a duplicate (Q3), or else chooses its idempotency key (Q2). */
 function applyRule(app: Application, begun: PlacedEffect, digest: string): EffectRecord {
   const { tx } = app;
   const others = readEqualCallsOfChat(tx, findRootTask(tx, begun.task), digest).filter(
@@ -143,7 +146,8 @@ function applyRule(app: Application, begun: PlacedEffect, digest: string): Effec
 function indexCall(app: Application, begun: PlacedEffect, digest: string): void {
   const root = findRootTask(app.tx, begun.task);
   const isSame = begun.effect.equality?.digest === digest ? isSameEffect : isSameToolCall;
-  // A retry of the call whose key it has inherited must learn what has become of that key.
+  // A call with an inherited key stays listed, because a retry of the key's first owner must learn
+  // what has become of that key.
   const matters = ({ state, holdsKey, effect }: ListedCall): boolean =>
     isStanding(state) || holdsKey || effect.key !== undefined;
   const others = readEqualCalls(app.tx, root, digest).filter(

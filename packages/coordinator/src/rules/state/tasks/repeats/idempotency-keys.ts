@@ -73,7 +73,7 @@ export function chooseKey(
   return shareKey(app, { ...begun, effect: sharing }, user);
 }
 
-/** K4 */
+/** Finds the earlier call whose key this call's approval has promised to use (K4). */
 function findPromisedCall(
   app: Application,
   begun: PlacedEffect,
@@ -86,7 +86,10 @@ function findPromisedCall(
   return others.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
 }
 
-/** K5: the call of another task that has this task's key, unless this task has used it since. */
+/**
+ * Finds the call of another task that has taken over this task's key (K5), unless this task has
+ * used the key again since.
+ */
 export function findKeyBorrower(
   tx: StateReader,
   repeat: PlacedEffect,
@@ -102,7 +105,10 @@ export function findKeyBorrower(
   });
 }
 
-/** False if the provider would replay an error, or a payment that was taken back. */
+/**
+ * Whether a repeat may share this call's key. False if the provider would then replay an error, or
+ * a payment that was undone.
+ */
 export const usesKey = ({ state, effect }: ListedCall): boolean =>
   isStanding(state) && !isInUndo(state) && !effect.isKeyFreed;
 
@@ -112,7 +118,10 @@ export function listKeys(app: Application, listed: ListedCall): readonly string[
   return effects.map((effect) => getKey(app, { ...listed, effect }));
 }
 
-/** K1, K2. @param repeat a call, or its approval */
+/**
+ * Finds the earlier call whose key the repeat takes over (K1, K2).
+ * @param repeat a call, or its approval
+ */
 export function findKeyHolder(
   tx: StateReader,
   repeat: PlacedEffect,
@@ -153,7 +162,9 @@ function listRecordsOfCall(tx: StateReader, { place, effect }: PlacedEffect): Ef
   return records;
 }
 
-/** A call that was made before keeps its key. A repeat may have taken that over meanwhile. */
+/**
+ * A call that was tried before keeps its key. But a repeat may have taken that key over meanwhile.
+ */
 function keepOwnKey(
   app: Application,
   begun: PlacedEffect,
@@ -175,7 +186,8 @@ function keepOwnKey(
 function shareKey(app: Application, begun: PlacedEffect, repeat: ListedCall): EffectRecord {
   const { effect } = begun;
   if (hasSameRoot(app.tx, repeat, begun)) return supersede(effect);
-  // `once` shares no result between tasks. So the provider gives it, and the repeat keeps the undo.
+  // `once` shares no result between outermost tasks. So this call is made, the provider replays the
+  // result for the shared key, and the repeat keeps the duty to undo.
   const { undo: _undo, ...withoutUndo } = effect;
   return { ...withoutUndo, undoneBy: getAddress(repeat) };
 }
@@ -210,7 +222,7 @@ type KeyHistory = Pick<
   "keyUse" | "writes" | "isWatchDoubt" | "sharesKey" | "keyOrigins"
 >;
 
-/** What the earlier tries with a key have done. It goes with that key. */
+/** What the earlier tries with a key have done. This history moves with the key. */
 export function readKeyHistory(history: KeyHistory): KeyHistory {
   const { keyUse, writes, isWatchDoubt, sharesKey, keyOrigins } = history;
   return {
@@ -229,10 +241,13 @@ export const getKey = (app: Application, { place, effect }: Omit<PlacedEffect, "
 export const getInheritedKey = ({ key, round }: EffectRecord): string | undefined =>
   round === 0 ? key : undefined;
 
-/** The history of a call's key, with the try that has just ended. A result makes it needless. */
+/**
+ * Adds the try that has just ended to the history of the call's key. Once the call has a result,
+ * the history is no longer needed.
+ */
 export function addToKeyHistory(before: EffectRecord, done: EffectDone): KeyHistory {
   if (done.outcome.kind === "returned" && !isQuestionOutcome(done.outcome)) return {};
-  // A try that nobody has watched may have done anything.
+  // A try whose requests were not observed may have done anything, so its key counts as used.
   const earlier = before.keyUse ?? (before.doubt && "used");
   const isUnwatchedFailure = done.outcome.kind === "threw" && (earlier ?? done.doubt) !== undefined;
   const latest = done.keyUse ?? (isUnwatchedFailure ? "used" : earlier);

@@ -23,7 +23,7 @@ export interface ListedCall extends PlacedEffect {
   readonly state: CallState;
   /** The tool's whole call. Only an effect inside a tool, or a tool that has asked, has this. */
   readonly call: Call | undefined;
-  /** It has failed or has no result, and its repeat gets its key. */
+  /** The call has failed or has no result, and a repeat of it gets the same idempotency key. */
   readonly holdsKey: boolean;
 }
 
@@ -49,7 +49,7 @@ export function readEqualCalls(
     });
 }
 
-/** The same in all versions of the chat. */
+/** The calls with this digest in all versions of the chat, the oldest first. */
 export function readEqualCallsOfChat(
   tx: StateReader,
   root: TaskRecord,
@@ -63,7 +63,7 @@ export function readEqualCallsOfChat(
 export const compareStarts = (a: PlacedEffect, b: PlacedEffect): number =>
   (a.effect.startedAt ?? 0) - (b.effect.startedAt ?? 0);
 
-/** Undefined if another record stands for the call. */
+/** Reads the state of a listed call. Undefined if another record represents the call. */
 export function readListedCall(
   tx: StateReader,
   listed: PlacedEffect,
@@ -91,7 +91,10 @@ export function readListedCall(
   return { ...listed, call, state: getEffectState(step, effect), holdsKey: holdsKey(effect) };
 }
 
-/** The rule is in key-rule.ts of the protocol. Its result is the record's `keyUse`. */
+/**
+ * Whether a repeat of this call gets the same idempotency key. That depends on the record's
+ * `keyUse`, which key-rule.ts of the protocol computes.
+ */
 function keepsKey(effect: EffectRecord, state: CallState, hasToolFailed: boolean): boolean {
   const { equality, keyUse, outcome, onDoubt, isKeyFreed, isSuperseded } = effect;
   // While a person is asked what has happened, the key is theirs to decide about.
@@ -104,7 +107,7 @@ function keepsKey(effect: EffectRecord, state: CallState, hasToolFailed: boolean
       // Before level 7, nobody watched whether a failure was a rejection by the service.
       return keyUse !== undefined && keyUse !== "refused" && onDoubt !== "repeat";
     case "done":
-      // The tool has paid, and then failed. Its repeat runs this effect again.
+      // If this effect succeeded and its tool failed later, the tool's repeat runs it again.
       return hasToolFailed;
     default:
       return false;

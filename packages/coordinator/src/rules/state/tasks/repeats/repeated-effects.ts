@@ -1,7 +1,8 @@
 /**
- * A step's own loop may repeat a failed effect, with the same name, `id` and input. If that one may
- * have happened, the repeat takes over its idempotency key and its undo, as that of a tool does
- * (idempotency-keys.ts). The worker names the failed effect, so healthy steps need no list of calls.
+ * A step's own code may repeat a failed effect, with the same name, `id` and input. If the failed
+ * effect may have happened, the repeat takes over its idempotency key and its undo, just as the
+ * repeat of a tool call does (idempotency-keys.ts). The worker names the failed effect, so steps
+ * without failures need no list of calls.
  */
 import type { EffectIntended } from "@triad/protocol";
 import type { EffectRecord } from "../../records/records.ts";
@@ -32,7 +33,7 @@ export function inheritStepKey(
   return { ...effect, ...readKeyHistory(holder), key, doubt: true };
 }
 
-/** Follows a key from heir to heir. */
+/** Follows `keyHeir` from effect to effect, and returns the effect that has the key now. */
 function findHolder(
   { tx }: Application,
   { task, step, member }: EffectIntended,

@@ -23,9 +23,9 @@ import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { collectCallerMessages } from "./copied-context.ts";
 import { findEarlierCalls, recallEvents, recallFacts } from "./earlier-calls.ts";
 
-/** Smaller facts are copied. That takes fewer records than sharing them. */
+/** Facts up to this total size are copied, because that takes fewer records than sharing them. */
 const COPIED_FACT_BYTES_MAX = 2_048;
-/** Kept free for the notes of what is left out. */
+/** The room that is reserved for the notes that say what was left out. */
 const NOTE_BYTES = 1_024;
 
 export interface CallContext {
@@ -97,7 +97,7 @@ export function collectCallContext(
   return { facts, observations: notes, inherit };
 }
 
-/** Those that the caller sees, and then those that the subagent has set in earlier calls. */
+/** The facts that the caller sees, plus those that the subagent has set in earlier calls. */
 function readCallerFacts(
   tx: StateReader,
   caller: TaskRecord,
@@ -125,7 +125,10 @@ function omitSeen(
   );
 }
 
-/** One that the conversation has from before the team had memory would be written to that memory. */
+/**
+ * Drops facts that are named like user facts. The conversation may have one from before the team
+ * had memory, and passing it on would write it to the user's memory.
+ */
 function omitUserFacts(tx: StateReader, caller: TaskRecord, facts: FactsDelta): FactsDelta {
   const ofUser = listUserFactNames(tx, caller, facts);
   return Object.fromEntries(Object.entries(facts).filter(([name]) => !ofUser.includes(name)));

@@ -257,7 +257,8 @@ function createCallResult(app: Application, called: TaskRecord): EffectResult | 
     ...(callReport !== "" && { callReport }),
   };
   const value = JSON.stringify(about);
-  // The subagent has had its user's memory, and its answer is not shown in the conversation.
+  // The result is private if the subagent could read its user's memory, because a subagent's answer
+  // is not shown in the conversation.
   const person = findTaskPerson(app.tx, called);
   const isPrivate = person !== undefined && readUser(app.tx, person) !== undefined;
   const marks = { ...buildFilesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };

@@ -19,7 +19,7 @@ import { countMembers } from "../execution/members.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 
 const ERROR = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
-/** What one command may spend on ends of called tasks, in records. */
+/** How many records one command may spend on ending subagent tasks. */
 const BATCH_RECORDS = 600;
 
 const hasBudgetLeft = (app: Application): boolean => app.cancelledRecords < BATCH_RECORDS;

@@ -18,7 +18,10 @@ import type { Application } from "../../store/application.ts";
 
 /** A subagent gets its caller's messages from at most this many of the latest events. */
 const EVENTS_READ_MAX = 64;
-/** How far back they are searched. The rounds of tool loops lie between them, and are skipped. */
+/**
+ * How many events are searched for those messages. The rounds of tool loops lie between the
+ * messages, and are skipped.
+ */
 const ROUNDS_READ_MAX = 256;
 /** The newest texts of the caller's conversation, with a note if there are more. */
 export function collectCallerMessages(

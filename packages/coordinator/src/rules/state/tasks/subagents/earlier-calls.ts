@@ -130,7 +130,7 @@ export function recallEvents(
   for (const event of listOwnEvents(app.tx, calls)) {
     bytes += countEventBytes(event);
     isCut = bytes > limits.RECALLED_BYTES_MAX || events.length >= limits.RECALLED_EVENTS_MAX;
-    if (isCut) break; // Follows E3.
+    if (isCut) break; // The copy is limited, so the oldest work is left out (E3).
     events.unshift(event);
   }
   const createNote = (text: string): CopiedEvent => ({
@@ -147,7 +147,9 @@ export function recallEvents(
   ]);
 }
 
-/** The newest first, without what each call was given of other conversations. */
+/**
+ * The events of these calls, the newest first, without those inherited from other conversations.
+ */
 function* listOwnEvents(tx: StateReader, calls: readonly TaskRecord[]): Generator<TranscriptEvent> {
   for (const { id, conversation } of calls) {
     for (let seq = tx.conversation(conversation)?.events ?? 0; seq > 0; seq--) {

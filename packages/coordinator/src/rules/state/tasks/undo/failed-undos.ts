@@ -34,7 +34,10 @@ export function describeFailedUndo(
   return { ...record, question: lines.filter(Boolean).join("\n") };
 }
 
-/** Lets the next start run the undo again. It keeps its key, because an earlier try may have worked. */
+/**
+ * Lets the next start run the undo again. The undo keeps its idempotency key, because an earlier
+ * try may have worked.
+ */
 export function releaseFailedUndo(
   app: Application,
   place: JournalAddress,

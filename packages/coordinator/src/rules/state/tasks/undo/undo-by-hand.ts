@@ -19,7 +19,9 @@ import { canUndo } from "./undoable.ts";
 const WHY_LENGTH_MAX = 500;
 
 /**
- * A customer can neither undo a call nor know its outcome, and must not read the service's error.
+ * Addresses a question about repairing a call to an operator (`staff`), if the team's `defaults`
+ * say so. A customer can neither undo a call nor know its outcome, and must not read the service's
+ * error.
  */
 export function addressRepairQuestion(
   { tx }: Application,
@@ -39,7 +41,10 @@ export function askIfAgentIsGone(app: Application, id: string): void {
   });
 }
 
-/** The answer ends the undo of this step. `--repeat` starts it again. */
+/**
+ * Asks a person to undo the open step by hand. Their answer ends the undo of this step, unless they
+ * answer with `--repeat`, which runs the undo again.
+ */
 export function askToUndo(app: Application, task: TaskRecord, why: TaskError): void {
   const { step } = task;
   const member = step?.members.at(-1);

@@ -77,8 +77,8 @@ export function putOffStep(app: Application, task: TaskRecord): NextUndo | undef
 }
 
 /**
- * Call this for each task that a command has suspended. If its caller, or the task itself, only
- * awaits subagents that wait for a person, that step starts again and skips them.
+ * Call this for each task that a command has suspended. If the task or a caller is in its first
+ * pass and only awaits subagents that wait for a person, its step starts again and skips them.
  */
 export function skipWaitingSubagents(app: Application, id: string): void {
   const { tx } = app;

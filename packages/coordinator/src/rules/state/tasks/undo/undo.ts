@@ -110,7 +110,8 @@ export function applyStepUndone(
     // An effect with `undoes` is a part of the undo itself. One with `call` has called a subagent.
     if (effect.undoes !== undefined) app.tx.put(key, { ...effect, undoes: "over" });
     else if (canUndo(app.tx, effect) || effect.call !== undefined) {
-      // A failure stays a failure if the step went on after it. It may have paid in another way.
+      // A failed call is not made again, because the step may have continued after the failure and,
+      // for example, paid in another way.
       const isMadeAgain =
         effect.outcome !== null && (effect.state !== "failed" || effect.call !== undefined);
       app.tx.put(key, { ...effect, undone: true, ...(isMadeAgain ? { again: true } : {}) });
@@ -201,8 +202,9 @@ export function chooseRetryStep(app: Application, task: TaskRecord, first: OpenS
 }
 
 /**
- * A step that is made again must see what the steps before it have done this time. A round sees
- * everything, and asks its model anew: the recorded answer was about results that hold no longer.
+ * Updates what a step sees when it runs again, because it must see what the steps before it have
+ * done this time. A round sees everything and asks its model again, because the recorded response
+ * was based on results that are no longer true.
  */
 function resetView(
   app: Application,

@@ -63,7 +63,8 @@ export function findStepToUndo(
 function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: number): boolean {
   const journal = tx.journal(task.id, step, member);
   if (journal === undefined) return false;
-  // A called task notes such work at its callers' steps, so thousands of them need not be read.
+  // A subagent with work to undo marks the step that called it. So if this step is not marked, its
+  // subagents, which may be thousands, need not be read.
   const skipsSubagents =
     journal.fanOut !== undefined &&
     task.isIndexed === true &&
@@ -74,13 +75,16 @@ function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: 
     .some((effect) => (!skipsSubagents || effect.undo === true) && canUndo(tx, effect));
 }
 
-/** The step is committed. If its calls with an undo have all failed, no search needs to read it. */
+/**
+ * Call this when a step is committed. If all its calls with an undo have failed, the step is
+ * unmarked, so that no search needs to read it.
+ */
 export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): void {
   if (!isMarkedUndoable(tx, task.id, n)) return;
   const effects = Array.from({ length: countMembers(task) }, (_, memberIndex) =>
     tx.effects(task.id, n, memberIndex),
   ).flat();
-  // The search through a called task from before level 4 has no bound.
+  // A called task from before level 4 has no index, so searching it could take too long.
   const isOld = ({ call }: EffectRecord): boolean =>
     call !== undefined && tx.task(call)?.isIndexed !== true;
   if (!effects.some((effect) => isOld(effect) || canUndo(tx, effect)))

@@ -1,6 +1,6 @@
 /**
- * Gives the facts of undone steps their earlier values back. If a step has booked a room and set
- * the fact `room`, that fact must go with the booking.
+ * Restores the earlier values of the facts that undone steps have set. If a step has booked a room
+ * and set the fact `room`, that fact must go with the booking.
  *
  * This happens when the undo begins, because the undo may wait for a person while the conversation
  * goes on. told-calls.ts tells the model about the calls themselves.
@@ -35,13 +35,14 @@ interface UndoneStep {
   readonly sees: number | undefined;
   /** The facts that only tools without `undo` have set. */
   readonly keptFacts: readonly string[];
-  /** The facts that tools with and without `undo` have changed. They are taken back whole. */
+  /** The facts that tools both with and without `undo` have changed. They are reverted entirely. */
   readonly mixedFacts: readonly string[];
 }
 
 /**
- * If the facts have changed too often for one command, it changes nothing, and returns what it has
- * found. The next call gets that as `progress`.
+ * Reverts the facts of the steps that will be undone. If they have changed too often for one
+ * command, this changes nothing and returns what it has found. The next call gets that as
+ * `progress`.
  */
 export function revertUndoneWork(
   app: Application,
@@ -141,14 +142,14 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
   };
 }
 
-/** A call of a tool, a service or a subagent. */
+/** The names of the facts that a call of a tool, a service or a subagent has set. */
 
 const listFactNames = ({ outcome }: EffectRecord): readonly string[] =>
   outcome?.kind === "returned" ? Object.keys(outcome.facts ?? {}) : [];
 
 interface UndoneSteps {
   readonly task: string;
-  /** The last event before them. */
+  /** The conversation's last event before the undone steps. */
   readonly sees: number;
   readonly isUndone: (step: number, name: string) => boolean;
 }
@@ -210,7 +211,7 @@ function collectEarlierFacts(
   );
 }
 
-/** Whether its own task has taken this value back, by the rule of `readUndoneStep`. */
+/** Whether the task that set this value has since undone it, by the rule of `readUndoneStep`. */
 function wasUndone(tx: StateReader, { task: id, step }: Fact): boolean {
   const task = tx.task(id);
   if (task === undefined || task.status === "completed") return false;

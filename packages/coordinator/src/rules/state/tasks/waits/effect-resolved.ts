@@ -101,7 +101,10 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };
 }
 
-/** The call has not happened, so it has no undo, and its repeat may have a new key. */
+/**
+ * A person has said that the call did not happen. So it needs no undo, and a repeat may get a new
+ * idempotency key.
+ */
 function markAsFailed(effect: EffectRecord): EffectRecord {
   const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...known } = effect;
   return { ...known, isSpent: true, errorKind: "final" };
@@ -163,7 +166,7 @@ function endOverdueWaits(app: Application, step: OpenStep, address: JournalAddre
 /** The result if nobody answered in time. */
 function createTimeoutResult({ answer, question }: EffectRecord): EffectResult | EffectOutcome {
   if (answer?.otherwise !== undefined) return createResult(answer.otherwise);
-  // The error may reach the model and the user.
+  // The error may reach the model and the user, so it must not quote a question for an operator.
   const subject =
     answer?.answeredBy === "staff"
       ? "a question for the staff"

@@ -38,8 +38,8 @@ import { isKept, keepStep } from "./kept-steps.ts";
 import { awaitSignal } from "./signal-waits.ts";
 
 /**
- * Delay before the step is replayed after the first answer, for each DELAYED_EFFECTS effects. A
- * start replays all of them, so a wider step starts less often.
+ * The delay between the first answer and the step's replay, for each DELAYED_EFFECTS effects. Each
+ * start replays all effects, so a step with more of them is replayed less often.
  */
 const REPLAY_DELAY_MS = 1_000;
 const DELAYED_EFFECTS = 256;
@@ -98,7 +98,7 @@ export function parkStep(
 export const isBackoffOver = ({ state, wakeAt }: Member, at: number): boolean =>
   state === "parked" && wakeAt !== undefined && wakeAt <= at;
 
-/** Resumes such members. Undefined if the task has none. */
+/** Resumes the task's members whose backoff has ended. Returns undefined if there are none. */
 export function endBackoffs(app: Application, command: StartTask): CommandResult | undefined {
   const step = app.tx.task(command.task)?.step;
   const due = step?.members.filter((member) => isBackoffOver(member, app.at)) ?? [];
@@ -108,7 +108,10 @@ export function endBackoffs(app: Application, command: StartTask): CommandResult
   return { ...ok, task: command.task };
 }
 
-/** Whether the step `awaits` subagents or sleeps. Empty if it waits for a person or a signal. */
+/**
+ * Returns the member's fields that say whether the step `awaits` subagents or sleeps. Neither is
+ * set if it waits for a person or a signal.
+ */
 function describeWait(
   { tx }: Application,
   place: JournalAddress,

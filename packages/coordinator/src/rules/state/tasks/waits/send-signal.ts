@@ -30,7 +30,7 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
   const refusal = checkRoom(tx, id, command);
   if (refusal !== undefined || app.rehearsal) return refusal ?? ok;
   const signal = keepSignal(app, id, command);
-  // It must not overtake an earlier signal of its name.
+  // A signal must not overtake an earlier one with the same name that is still pending.
   const isBehind =
     tx.meta().hasPendingSignals === true && tx.first(keys.pendingSignals(id), 1).size > 0;
   if (isBehind || !resumeSomeWaiters(app, signal)) {
@@ -55,7 +55,7 @@ export function continuePendingSignal(app: Application): void {
   }
 }
 
-/** Returns whether all have the signal now. */
+/** Resumes one batch of waiters, and returns whether all waiters have the signal now. */
 function resumeSomeWaiters(app: Application, signal: SignalRecord): boolean {
   const due = readWaiters(app.tx, signal.id, WAITERS_AT_ONCE).filter(
     ({ after }) => after < signal.seq,

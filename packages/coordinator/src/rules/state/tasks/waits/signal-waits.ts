@@ -6,9 +6,10 @@
  * - W1: A wait gets the first signal of its name after `after`, whether that came before or after
  *   the wait began. It does not use the signal up.
  * - W2: Only the step's code has the schema. If the data does not fit, it begins another wait, with
- *   a later `after` and the same end.
- * - W3: A waiter is listed each time its step is suspended. So a step that was retried misses
- *   nothing. The entry of a step that is over goes with the next signal, or with its journal.
+ *   a later `after` and the same deadline.
+ * - W3: The wait is indexed as a waiter each time its step is suspended. So a step that was retried
+ *   misses nothing. The entry of a finished step is removed by the next signal, or with its
+ *   journal.
  */
 import { type EffectOutcome, spaceOf } from "@triad/protocol";
 import type { EffectRecord } from "../../records/effect-records.ts";
@@ -42,7 +43,7 @@ function takeKeptSignal(app: Application, place: JournalAddress, effect: EffectR
   return next !== undefined;
 }
 
-/** The result is a ReceivedSignal. The caller resumes the step. */
+/** Stores the signal as the wait's result, a ReceivedSignal. The caller resumes the step. */
 export function receiveSignal(
   app: Application,
   place: JournalAddress,
@@ -60,7 +61,10 @@ export function receiveSignal(
   endSignalWait(app, place, { ...effect, ...(who !== undefined && { who }) }, result);
 }
 
-/** The deadline has passed. A signal that is still on its way to this waiter counts. */
+/**
+ * Call this when the wait's deadline has passed. A stored signal that has not reached this waiter
+ * yet still counts.
+ */
 export function timeOutSignalWait(
   app: Application,
   place: JournalAddress,
@@ -88,7 +92,10 @@ export function endSignalWait(
   announceChange(app, place.task);
 }
 
-/** No `waiting` event is recorded, because its readers would ask a person. */
+/**
+ * Tells listeners that the wait has changed, for the task and its callers. No `waiting` event is
+ * recorded, because clients would take it for a question to a person.
+ */
 function announceChange(app: Application, task: string): void {
   app.emit({ kind: "signalWait", task });
   const caller = app.tx.task(task)?.parent;

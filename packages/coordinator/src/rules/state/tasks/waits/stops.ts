@@ -38,7 +38,8 @@ export function describeStop(
 
   // Stops are equal if the same edit has caused them, whatever the data of their tasks.
   const version = findVersionByWorkerId(app.tx, member.worker) ?? "";
-  // The name tells two effects apart, but all prompts, subagents and questions have the same name.
+  // A different name is enough to tell two effects apart. But model calls, subagent calls and
+  // questions each share one name, so their inputs are compared too.
   const comparesInputs =
     recorded !== undefined && recorded.name === call?.name && !isAgentsDeed(recorded);
   const cause = [
@@ -53,7 +54,10 @@ export function describeStop(
   return { question: paragraphs.join("\n\n"), stop: { version, group, ...change } };
 }
 
-/** A thrown error counts in a version's trial, as it would without the stop. */
+/**
+ * If the step has thrown an error, that counts against a version on trial, as it would without the
+ * stop.
+ */
 export function noteStopInTrial(
   app: Application,
   owner: OwnedStep,
@@ -78,7 +82,7 @@ function excerpt(text: string, from: number): string {
   return `${from > 0 ? "…" : ""}${text.slice(from, end).toWellFormed()}${end < text.length ? "…" : ""}`;
 }
 
-/** Without those that have digits, such as ids and times. */
+/** The words of a text, without those that contain digits, such as ids and times. */
 function listWords(text: string): string[] {
   return text.split(/[ \n".,:{}[\]\\]+/).filter((word) => !/\d/.test(word));
 }
