@@ -14,7 +14,7 @@ export interface RoutingCandidate {
   readonly capacity: number;
   /** How well the text fits it. 0 if the text does not decide. */
   readonly affinity: number;
-  /** The same for the previous turn. */
+  /** How well the text of the previous turn fits the agent. */
   readonly lastTurnAffinity: number;
   /** Whether it was compared with the text. */
   readonly hasExamples: boolean;

@@ -9,9 +9,12 @@ import type { RouterSettings } from "./router-settings.ts";
 import { toSkillShares } from "./statistics.ts";
 import type { ScoredCandidate } from "./utility.ts";
 
-/** The share of the tasks for an agent that may have recovered. */
+/** The share of the tasks that goes to an agent that may have recovered. */
 const RECOVERY_SHARE = 0.3;
-/** An agent that seems a fifth worse gets a quarter as many tries. None is ever left out. */
+/**
+ * With this exponent, an agent that seems a fifth worse is drawn a quarter as often. WEIGHT_MIN
+ * ensures that no agent is ever left out.
+ */
 const SCORE_EXPONENT = 6;
 const WEIGHT_MIN = 0.01;
 
@@ -21,7 +24,7 @@ export function pickForExploration(
   ranked: readonly ScoredCandidate[],
   { exploreShare, newBelowSamples }: RouterSettings,
 ): ScoredCandidate | undefined {
-  // A team's first tasks follow what it declares.
+  // While all agents are new, nothing is explored, so a team's first tasks follow its declarations.
   if (explore >= RECOVERY_SHARE || ranked.every(({ samples }) => samples < newBelowSamples))
     return undefined;
   const skills = toSkillShares(requires);

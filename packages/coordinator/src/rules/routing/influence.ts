@@ -11,7 +11,7 @@
 /** The customer that has done more harm than all others. */
 export interface Outlier {
   readonly customer: number;
-  /** How much more. */
+  /** How much more harm this customer has done than the others. */
   readonly excess: number;
   /** How many of its latest results in a row were above the limit. */
   readonly limitedResults: number;

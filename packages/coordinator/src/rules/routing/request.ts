@@ -1,4 +1,4 @@
-/** What the router is asked for one step. */
+/** The router's input for one step: the required skills, and the context of the conversation. */
 import type { Requirements } from "@triad/protocol";
 
 export interface RoutingRequest {

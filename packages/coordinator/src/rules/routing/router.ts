@@ -138,8 +138,8 @@ export function chooseCandidate(
   if (ranked.length === 1) return { picked: best, reason: "only" };
   const incumbent = ranked.find((scored) => scored.candidate.agent === request.incumbent);
 
-  // 1. Now and then another agent is tried. Not for a text alone: given to an agent for another
-  //    subject, it teaches nothing and costs a wrong answer.
+  // 1. Now and then another agent is tried. This does not happen if only the text decides: an agent
+  //    for another subject would give a wrong answer, and nothing would be learned.
   const mayExplore = incumbent === undefined && hasRequiredSkills;
   const pick = settings.ratingWeight === undefined ? pickNewcomer : pickForExploration;
   const tried = mayExplore ? pick(request, ranked, settings) : undefined;

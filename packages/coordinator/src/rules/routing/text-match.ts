@@ -7,14 +7,14 @@ import type { StateReader } from "../state/store/state-reader.ts";
 
 export interface RoutedText {
   readonly input: string;
-  /** As the log has them: the vectors of this text and of the conversation's text before. */
+  /** The vectors of this text and of the conversation's previous text, as stored in the log. */
   readonly embedding: Uint8Array | null;
   readonly lastTurn: Uint8Array | null;
   /** The agent of the conversation's last step. */
   readonly incumbent: string | null;
   /** How the incumbent's last answer has ended. "Anything else?" is a closing. */
   readonly follows?: "question" | "closing" | "statement";
-  /** Those of the version that runs the text's task. Without a task, the team's apply. */
+  /** The defaults of the version that runs the text's task. Without a task, the team's apply. */
   readonly defaults?: Defaults;
 }
 

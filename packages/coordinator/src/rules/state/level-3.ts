@@ -14,7 +14,8 @@ import { updateIdleState } from "./tasks/lifecycle/idle-tasks.ts";
 
 export function raiseToLevel3(tx: Transaction): void {
   const { at } = tx.meta();
-  // Listing the earlier ends too would stop a large cluster for seconds.
+  // Only tasks that end from now on are indexed by tenant. Indexing the earlier ones too would
+  // block a large cluster for seconds.
   tx.put(keys.spaceEndsFrom, { at, id: "" });
   const open = [...tx.list(keys.opens).keys()].flatMap(
     (key) => tx.task(key.slice(keys.opens.length)) ?? [],

@@ -31,10 +31,16 @@ const ALONE = 8;
  * other's luck.
  */
 const NEIGHBOURS = 8;
-/** The weights of a step add up to 1, so L is at most 2. This is below 1/(2L). */
+/**
+ * The step size of equation 4. The weights of a step add up to 1, so the Lipschitz bound L is at
+ * most 2. This value is below 1/(2L).
+ */
 export const ALPHA = 0.24;
 const ROUNDS = 4;
-/** With 1, this would be Thompson sampling, which explores more than pays off. */
+/**
+ * Scales the uncertainty of each belief in a draw. With 1, this would be Thompson sampling, which
+ * explores more than pays off.
+ */
 const BOLDNESS = 0.45;
 /**
  * One conversation in twenty gets the prompt as written, and another one the variant with the
@@ -42,8 +48,8 @@ const BOLDNESS = 0.45;
  */
 const KEPT = 0.05;
 /**
- * A variant that was good for long must not live on that. Its mean counts as at most this far above
- * that of its last scores.
+ * A variant with a long good record must not hide a recent fall. So its mean counts as at most this
+ * far above the mean of its latest scores.
  */
 const ABOVE_RECENT = 0.05;
 
@@ -54,11 +60,11 @@ function measured(evidence: Evidence): number {
   return recent.count === 0 ? mean : Math.min(mean, recent.sum / recent.count + ABOVE_RECENT);
 }
 
-/** The neighbours can't count for more than they have seen. */
+/** The weight of the neighbours' opinion, which never exceeds the number of their scores. */
 const trustOf = ({ neighbours: [count] }: Belief): number =>
   (NEIGHBOURS * count) / (NEIGHBOURS + count);
 
-/** P after some steps of equation 4. */
+/** The believed gains (P) after ROUNDS iterations of equation 4. */
 export function advanced(beliefs: readonly Belief[]): readonly number[] {
   const means = beliefs.map(({ evidence }) => measured(evidence));
   let gains = beliefs.map(({ gain }) => gain);
@@ -105,7 +111,7 @@ const QUANTILES = [
   -1.732, -1.15, -0.812, -0.549, -0.319, -0.105, 0.105, 0.319, 0.549, 0.812, 1.15, 1.732,
 ];
 
-/** Proportional to each one's chance of being the best. */
+/** For each variant, a number that is proportional to its chance of being the best. */
 function chancesOf(beliefs: readonly Belief[]): readonly number[] {
   const widths = beliefs.map(
     (belief) => BOLDNESS * rootOf(VARIANCE / (belief.evidence.count + ALONE)),

@@ -1,10 +1,14 @@
 /**
- * The scores of a variant or a version: one value for each conversation. Like all files of this
- * folder, it runs in apply and uses only + − × ÷.
+ * The statistics (evidence) by which variants and versions are compared: the sums of their scores,
+ * and the latest values. Each conversation adds one value. Like all files of this folder, this runs
+ * while the log is applied, so it uses only + − × ÷ to give every coordinator the same bits.
  */
 import { type ScoreSums, sumsOf } from "@triad/protocol";
 
-/** The paper's number of conversations. */
+/**
+ * How many of the latest conversations are kept. The number is from the paper on which Triad is
+ * based.
+ */
 export const WINDOW = 100;
 
 /** `by` is a short hash of the customer whose rating it is, or 0. */
@@ -46,7 +50,7 @@ export function withValue(evidence: Evidence, value: number, by = 0, at = 0): Ev
   };
 }
 
-/** A conversation has another value now, or none any more. */
+/** Replaces the value of conversation `serial`, or removes it if `after` is undefined. */
 export function withChange(
   evidence: Evidence,
   serial: number,

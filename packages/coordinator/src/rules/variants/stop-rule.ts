@@ -11,13 +11,13 @@ import {
 import { type Evidence, latest, WINDOW } from "./evidence.ts";
 
 /**
- * The square of the number of standard errors that counts as clear. The rule is applied after every
- * score without end, so it is stricter after the first ones.
+ * The square of the number of standard errors at which a difference is significant. The rule is
+ * checked after every score, without end, so it gets stricter after the first scores.
  */
 const CLEAR = { atFirst: 9, later: 12 };
 /** No variant is stopped on fewer conversations. */
 const COUNT_MIN = 10;
-/** A deep fall shows in the shorter window long before it shows in the whole one. */
+/** A sharp drop shows in the shorter window long before it shows in the full one. */
 const WINDOWS = [WINDOW, WINDOW / 2];
 
 const meanOf = ({ sum, count }: ScoreSums): number => sum / count;

@@ -1,4 +1,7 @@
-/** Exploration in teams with `defaults` before "0.8": only new agents are tried. */
+/**
+ * Exploration for teams with `defaults` before "0.8". Now and then a step goes to a new agent
+ * instead of the best one, so that the router learns about it. Only new agents are tried.
+ */
 import { sumMeasurements } from "../../routing/expectation.ts";
 import type { RoutingRequest } from "../../routing/request.ts";
 import type { RouterSettings } from "../../routing/router-settings.ts";

@@ -22,7 +22,10 @@ const ATTEMPTS_KEPT = 32;
 const HALF_LIFE_ATTEMPTS = 12;
 const HALF_LIFE_MS_MAX = 3_600_000;
 
-/** A customer's further attempts replace its own, so that it can't push those of others out. */
+/**
+ * Adds an attempt. Above a limit, a customer's new attempt replaces their own oldest one, so that
+ * one customer can't push out the attempts of others.
+ */
 export function addAttempt(
   attempts: readonly RecentAttempt[],
   attempt: RecentAttempt,

@@ -34,7 +34,7 @@ export interface JobCandidate extends RoutingCandidate {
 
 /** No pull towards the candidates' mean, and no exploration: this file does both in its own way. */
 const SETTINGS = { ...ROUTER_DEFAULTS, poolWeight: 0, exploreShare: 0 };
-/** A draw costs the square of this number. */
+/** How many agents take part in a draw, whose cost grows with the square of this number. */
 const DRAWN_MAX = 8;
 
 export function routeWithinJob(

@@ -40,7 +40,7 @@ export function noteCallOutcome(
   // A model is only ever retried with the same request, so its input needs no digest.
   const digestInput = (): string =>
     target.kind === "model" ? "" : app.sha256(encodeCanonical(effect.input ?? "")).slice(0, 8);
-  /** @param failedInput undefined if the failure has had its retry already */
+  /** @param failedInput undefined if the failure was already retried */
   const note = (called: CallTarget, error: string | undefined, failedInput?: string): void => {
     if (command.isCustomersFault !== true)
       app.emit({ kind: "callEnded", task, target: called, hasFailed: error !== undefined });
@@ -131,7 +131,7 @@ function addFailure(
   return [latest, ...others].slice(0, limits.FAILED_CALLS_KEPT);
 }
 
-/** Keeps both ends, because the cause often follows a long query. */
+/** Cuts out the middle of a long error, because the cause often comes after a long query. */
 export function shortenError(error: string): string {
   if (error.length <= limits.CALL_ERROR_LENGTH_MAX) return error;
   const half = limits.CALL_ERROR_LENGTH_MAX / 2;

@@ -13,8 +13,8 @@ import { chargeBudgets } from "./budget.ts";
 import { addUsageOfUnrecorded } from "./usage-sums.ts";
 
 /**
- * The ids of so many reports are kept, to detect duplicates. A worker repeats one only until it is
- * answered.
+ * How many report ids are kept to detect duplicates. A worker repeats a report only until it gets a
+ * reply.
  */
 const REPORTS_KEPT = 256;
 
@@ -29,11 +29,13 @@ export function applyCallPaid(app: Application, command: CallPaid): CommandResul
   const journal = readJournal(tx, command);
   const { reported = [] } = journal;
   const reportId = `${fence} ${command.n}`;
-  // The answer was recorded after all, and only the reply was lost.
+  // The report is a duplicate, or the model's answer was recorded after all and only the reply to
+  // the worker was lost.
   if (reported.includes(reportId) || (effect?.fence === fence && effect.outcome !== null))
     return { outcome: "duplicate", task: task.id };
   putJournal(app, command, { ...journal, reported: [...reported, reportId].slice(-REPORTS_KEPT) });
-  // This reports no new call. Failed tries that were reported before now count against the budget.
+  // A `blame` reports no new call. It makes failed tries, which were reported earlier, count
+  // against the budget.
   if (command.kind === "blame") {
     chargeBudgets(app, task.id, usage.costUsd);
     app.putTask({ ...chargeTask(task, usage), usage: task.usage ?? NO_USAGE });
@@ -89,7 +91,7 @@ export function chargeCallers(app: Application, id: string): void {
   chargeCallers(app, caller.id);
 }
 
-/** Until level 2, the caller's effect had this sum. */
+/** The usage that the caller was already charged. Until level 2, the caller's effect stored it. */
 function readChargedUsage(
   { id, parent }: TaskRecord,
   effect: EffectRecord | undefined,

@@ -22,7 +22,7 @@ const NEW: SpaceRecord = {
   month: { from: 0, usd: 0 },
 };
 
-/** The tenant as it is at this log time: a new minute and a new month begin with nothing. */
+/** The tenant's record at this log time. The counters are reset in each new minute and month. */
 export function readSpace(tx: Pick<StateReader, "space">, space: string, at: number): SpaceRecord {
   const { minute, month, ...rest } = tx.space(space) ?? NEW;
   const minuteFrom = at - (at % MINUTE_MS);
@@ -111,7 +111,9 @@ export function waitsForBudget(
   return limitUsd !== undefined && isSpent(readSpace(tx, space, at).month.usd, limitUsd);
 }
 
-/** Ten calls of 0.10 dollars add up to a little less than 1. */
+/**
+ * Allows for rounding: in floating point, ten calls of 0.10 dollars add up to slightly less than 1.
+ */
 const isSpent = (usd: number, limitUsd: number): boolean => usd >= limitUsd * (1 - 1e-12);
 
 export function limitSpace(app: Application, { space, limits }: LimitSpace): CommandResult {

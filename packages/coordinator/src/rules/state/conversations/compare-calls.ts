@@ -26,13 +26,16 @@ import { isInHistory } from "./watched-tasks.ts";
 
 export interface Comparison extends CallChanges {
   readonly watched: WatchedTask;
-  /** `watched` differs from the stored entry. */
+  /** Whether `watched` differs from the stored entry. */
   readonly hasChanged: boolean;
-  /** Only a retry could change one of its calls. */
+  /** The task has ended, and only a retry could still change one of its calls. */
   readonly isSettled: boolean;
 }
 
-/** @param startingStep that step tells its own calls when it ends */
+/**
+ * @param startingStep the step that starts now. Its calls are skipped, because it reports them
+ * itself when it ends
+ */
 export function compareCalls(
   tx: StateReader,
   before: WatchedTask,
@@ -47,7 +50,8 @@ export function compareCalls(
       getOutermostCall(call).step !== startingStep && toToldState(call) !== before.told[call.id],
   );
   const toReport = changed.filter((call) => needsReport(tx, before, call));
-  // A call that nobody has heard of is compared again. Its caller may be undone later.
+  // A call that was never reported is not remembered. It is compared again next time, because its
+  // caller may be undone later.
   const toRemember = changed.filter((call) => call.id in before.told || toReport.includes(call));
   const told = Object.fromEntries(toRemember.map((call) => [call.id, toToldState(call)]));
   return {
@@ -82,7 +86,8 @@ function needsReport(
   // A repeat has taken this call over, and is reported in its place.
   if (isSuperseded(call)) return false;
   if (!wasTold && isInUndo(call.state) && isFromBeforeNotes(tx, call)) return false;
-  // Of a call of a subagent, only the undo is news. The subagent's own calls are judged one by one.
+  // For a call of a subagent, only an undo is reported. The subagent's own calls are judged one by
+  // one.
   if (isAgentCall(call))
     return isInHistory(origin) && call.callers.length === 0 && call.state === "undone";
   if (isInHistory(origin) && isInUndo(call.state)) return true;
@@ -90,14 +95,14 @@ function needsReport(
   return wasTold || hasLastingEffect(call);
 }
 
-/** The same for a task of this conversation, whose history may show the call already. */
+/** Like `needsReport`, for a task of this conversation, whose history may show the call already. */
 function needsOwnReport(tx: StateReader, call: FoundCall, wasTold: boolean): boolean {
   const outermostCall = getOutermostCall(call);
   if (!tellsItsCalls(tx, outermostCall.task, findAgent(tx, outermostCall))) return wasTold;
   // A committed step has put its calls into the history itself.
   const isCommitted = outermostCall.step <= outermostCall.task.steps;
   if (outermostCall === call) {
-    // A call of custom step code is only corrected, never introduced.
+    // A call made by custom step code is reported only to correct an earlier note about it.
     const isOfCustomCode = call.input === undefined;
     return isOfCustomCode ? wasTold : !isCommitted;
   }
@@ -109,7 +114,10 @@ function needsOwnReport(tx: StateReader, call: FoundCall, wasTold: boolean): boo
   return wasTold || (hasLastingEffect(call) && !isInAnswer);
 }
 
-/** A step that began before feature level 3 keeps its release's transcript, which has no such notes. */
+/**
+ * A step that began before feature level 3 gets no such notes, so that its transcript stays as its
+ * release would have written it.
+ */
 function isFromBeforeNotes(tx: StateReader, call: FoundCall): boolean {
   const { task, step, member } = getOutermostCall(call);
   return task.isIndexed !== true && tx.journal(task.id, step, member)?.sees === undefined;

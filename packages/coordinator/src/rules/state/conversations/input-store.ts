@@ -1,6 +1,7 @@
 /**
- * Writes and removes the record of a task's request. Its bodies stay as long as it does, and count
- * as files in the quotas of its user and its tenant (`space`).
+ * Writes and removes the record of a task's request. The request's long texts (bodies) are stored
+ * separately and kept as long as the record. They count as files in the quotas of the task's user
+ * and tenant (`space`).
  */
 
 import { spaceOf } from "@triad/protocol";

@@ -17,7 +17,7 @@ interface Note {
   readonly task: string;
   readonly step: number;
   readonly text: string;
-  /** Without them, a model gets the text. */
+  /** If `messages` is absent, a model gets the text. */
   readonly messages?: readonly ConversationMessage[];
   readonly facts?: FactsDelta;
 }
@@ -40,7 +40,8 @@ export function appendNote(
   { messages, facts = {}, ...note }: Note,
 ): ConversationRecord {
   const json = messages && JSON.stringify(messages);
-  // Only texts that are full of control characters grow so much as JSON.
+  // The messages can exceed the limit only if their texts are full of control characters, which
+  // JSON escapes. A model then gets the text.
   const fits = json !== undefined && utf8Length(json) <= limits.INLINE_BODY_BYTES_MAX;
   return app.append(conversation, {
     type: "observed",

@@ -83,7 +83,7 @@ export function appendMessage(
   facts: FactsDelta,
   copiedEvents: SeenEvents | undefined,
 ): ConversationRecord {
-  // The user of a called task has not written its input.
+  // A subagent's input was written by its caller, so it is not attributed to the user.
   const author = task.parent === undefined && !input.staffTry?.isCalled ? labelsOf(task) : {};
   const files = input.files ?? copiedEvents?.opened.files;
   const body = getAgentInputBody(input);

@@ -48,7 +48,7 @@ export function openRequested(app: Application, command: OpenTask): CommandResul
   return result;
 }
 
-/** The same request after a cancellation, or long after the answer, is meant as a new one. */
+/** After a cancellation, or long after the answer, an equal request is meant as a new one. */
 function isReusable({ tx, at }: Application, id: string): boolean {
   const task = tx.task(id);
   return (

@@ -66,7 +66,7 @@ function compareWatchedTasks(
     }
     const task = isCurrent ? current : tx.task(watched.task);
     if (task === undefined) continue;
-    // A retry would have added events.
+    // The number of events is unchanged, so the task was not retried.
     const isStillSettled = task.phase === "ended" && task.events === watched.settled?.taskEvents;
     if (isStillSettled) {
       skipped.push(watched);

@@ -1,6 +1,6 @@
 /**
- * Checks whether the team can take a step at all. A step that nobody can ever take must end instead
- * of waiting.
+ * Finds the agents that can take a step, and checks whether there are any. A task whose step no
+ * agent can ever take must fail instead of waiting for ever.
  */
 
 import type { Requirements, TaskError } from "@triad/protocol";

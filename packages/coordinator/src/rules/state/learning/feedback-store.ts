@@ -41,7 +41,7 @@ export function listTexts({ fits, misfits, ratings = [] }: LessonsRecord): reado
 const isSameVector = (a: Uint8Array, b: Uint8Array): boolean =>
   a.every((value, i) => value === b[i]);
 
-/** The feedback items that count: a good and a bad rating of the same text cancel each other. */
+/** Reads the feedback that counts. A good and a bad rating of the same text cancel each other. */
 export function readNetFeedback(tx: StateReader, agent: string): Required<LessonsRecord> {
   const lessons = readFeedback(tx, agent);
   const ratings: TextRating[] = [];
@@ -56,7 +56,8 @@ export function readNetFeedback(tx: StateReader, agent: string): Required<Lesson
 }
 
 /**
- * Replaces all that the agent has learned about the same text. The oldest feedback item makes room.
+ * Adds a text, and replaces all that the agent has learned about the same text. If the list is
+ * full, the oldest item is dropped.
  */
 export function addFeedback(
   app: Application,
@@ -74,7 +75,10 @@ export function addFeedback(
   });
 }
 
-/** Replaces the user's earlier rating of the text. No user and no text can push out all others. */
+/**
+ * Adds a rating, which replaces the user's earlier rating of the text. Ratings are limited per user
+ * and per text, so that neither can push out all others.
+ */
 export function addRating(
   app: Application,
   subject: FeedbackSubject,
@@ -111,7 +115,7 @@ function changeFeedback(
   if (text.length !== MEANING_DIM || text.every((value) => value === 0)) return;
   if (agent === ROUTING_AGENT || checkReachable(tx, agent, "user") !== undefined) return;
   const before = readFeedback(tx, agent);
-  // A copy, because the vector may be a view of a whole entry.
+  // The vector is copied, because it may be a view into the buffer of a whole log entry.
   const after = change(before, new Uint8Array(text));
   tx.put(keys.lessons(agent), after);
   const kept = new Set(listTexts(after));

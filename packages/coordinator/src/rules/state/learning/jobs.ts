@@ -14,7 +14,7 @@ import { getTaskRoutingRules } from "./team-routing.ts";
 const hasJobs = (tx: StateReader, task: TaskRecord | undefined): boolean =>
   getTaskRoutingRules(tx, task).jobsAreSkills;
 
-/** The agents that share this one's routed texts, and itself first. */
+/** The agent itself, followed by the other agents that share its routed texts. */
 export function listSameJob(tx: StateReader, name: string, most: number): readonly string[] {
   const fallback = tx.agent(ROUTING_AGENT)?.manifest.routing?.fallback;
   const sameJob = name === fallback ? [] : getSkillIndex(tx).forUsers.listSameJob(name);
@@ -23,8 +23,9 @@ export function listSameJob(tx: StateReader, name: string, most: number): readon
 }
 
 /**
- * The routing agent and a transfer name an agent, but they choose for the router, and so they mean
- * its job. Undefined for any other hand-off, and if nobody shares that job.
+ * The agents that may take a hand-off instead of `to`. The routing agent and a transfer
+ * (transfers.ts) name an agent, but they choose on the router's behalf, so any agent with the same
+ * job will do. Returns undefined for other hand-offs, and if no other agent has that job.
  */
 export function listHandoffAlternatives(
   tx: StateReader,
@@ -53,7 +54,7 @@ export function declaresHandoff(
 }
 
 /**
- * What a call has named, as `calls` does: an agent, or one skill.
+ * The name by which a call has addressed its subagent, as in `calls`: an agent, or one skill.
  * @param task the caller or the subagent, which run on the same version
  */
 export function nameCallee(

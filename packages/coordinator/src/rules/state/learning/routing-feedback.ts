@@ -24,7 +24,7 @@ import { checkReachable } from "./candidates.ts";
 import { addFeedback, addRating } from "./feedback-store.ts";
 import { countTransfers } from "./transfers.ts";
 
-/** Ratings in between say nothing about the choice of the agent. */
+/** A rating between these two values says nothing about whether the right agent was chosen. */
 const GOOD_FROM = 0.7;
 const BAD_UP_TO = 0.3;
 const RATER_LENGTH = 6;
@@ -90,13 +90,16 @@ export function learnFromFeedback(
   addRating(app, { task, agent: rated.agent, text: embedding }, rater, quality >= GOOD_FROM);
 }
 
-/** A digest, because routing feedback outlives the user's other records. */
+/** Identifies the rater by a digest, because routing feedback outlives the user's other records. */
 function identifyRater(app: Application, task: TaskRecord, agent: string): string {
   const person = task.user === undefined ? task.conversation : `user ${task.user}`;
   return app.sha256(utf8Bytes(`${agent} ${person}`)).slice(0, RATER_LENGTH);
 }
 
-/** The task need not have a result: the wrong agent may have failed at it. */
+/**
+ * Applies a correction that names the right agent for a task. The task need not have a result,
+ * because the wrong agent may have failed at it.
+ */
 export function correctRouting(
   app: Application,
   { task: id, agent, embedding }: CorrectRouting,
@@ -112,7 +115,10 @@ export function correctRouting(
   return { ...ok, task: id };
 }
 
-/** An agent that has the task after so many steps is at work, also if its tools leave no record. */
+/**
+ * An agent that still has the task after this many steps counts as working on it, even if its tools
+ * leave no record.
+ */
 const PASSING_STEPS_MAX = 256;
 
 /**

@@ -12,9 +12,9 @@ import { chooseVersion, readAgentManifest } from "../store/version-choice.ts";
 import { isForAnybody } from "./first-agent.ts";
 import { declaresHandoff } from "./jobs.ts";
 
-/** After so many, the agent that has the message must answer. */
+/** After this many transfers, the agent that has the message must answer. */
 const TRANSFERS_MAX = 3;
-/** A later hand-off is part of a long job, and corrects no choice of the router. */
+/** A hand-off after this many steps is part of a long job, and does not correct the router. */
 const STEPS_READ_MAX = 64;
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Counts what agents have done, for people: who hands off to whom, who calls whom, and how the work
- * at each skill has ended. The router reads none of it. Its estimates begin with a guess, and
- * forget, so they can't say what was measured.
+ * Counts what agents have done, for display: who hands off to whom, who calls whom, and how the
+ * work at each skill has ended. The router reads none of these counts. Its own estimates can't
+ * serve for display, because they begin with a guess and forget old results.
  */
 
 import type { Requirements } from "@triad/protocol";

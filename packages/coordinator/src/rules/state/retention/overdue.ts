@@ -11,7 +11,10 @@ import type { StateReader } from "../store/state-reader.ts";
 
 const PAGE = 1_000;
 
-/** Whether a chat or a user's memory would be removed. If too much is due to read it all, it counts. */
+/**
+ * Whether a chat or a user's memory would be removed at `at`. If too many records are due to read
+ * them all, the answer is yes.
+ */
 export function hasOverdueRecords(tx: StateReader, at: number): boolean {
   if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > at) return false;
   const due = [...tx.first(keys.dues("own"), PAGE).values()].filter((one) => one.at <= at);
@@ -28,7 +31,10 @@ export function hasOverdueRecords(tx: StateReader, at: number): boolean {
 const isPastRetention = (tx: StateReader, { updatedAt, open }: ChatRecord, at: number): boolean =>
   addRetention(tx, updatedAt, open > 0 ? "wait" : "chat") <= at;
 
-/** Reads all chats. One with an open task is not removed. */
+/**
+ * Counts the chats that would be removed at `at`, by reading all chats. A chat with an open task is
+ * not removed.
+ */
 export function countOverdueChats(tx: StateReader, at: number): number {
   const { reachesAllFrom = Number.POSITIVE_INFINITY } = readRetentionRecord(tx) ?? {};
   let count = 0;

@@ -177,7 +177,8 @@ function releaseConversation(
 ): boolean {
   while (budget.records > 0) {
     let released = releaseFiles(app, id, isForgotten, BATCH_SIZE);
-    // Last, so that a deletion finds the conversation as long as anything of it is left.
+    // The index entries go last, so that a user's deletion finds the conversation as long as any of
+    // it is left.
     if (released < BATCH_SIZE) released += unlistConversation(app, id, BATCH_SIZE);
     budget.records -= RECORDS_PER_RELEASE * released;
     if (released < BATCH_SIZE) return true;

@@ -1,6 +1,7 @@
 /**
- * An idle cluster gives a new version no step, so its trial can't find a mistyped model. Therefore a
- * new worker tests its new models before it registers. This tells the worker which ones are new.
+ * Makes a new version of the team check its models before it takes over. An idle cluster gives a
+ * new version no step, so its trial can't find a mistyped model. Therefore a new worker tests its
+ * new models before it registers. This file tells the worker which ones are new.
  */
 import type { CommandResult, RegisterTeam } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -32,7 +33,7 @@ export function holdForModelCheck(
   const running = new Set(older.flatMap((id) => listModels(tx, id)));
   const newModels = models.filter((label) => !running.has(label));
   if (newModels.length === 0) return undefined;
-  // With a retryable code, the worker would only send the same command again.
+  // This code is not retryable, because the worker would otherwise just resend the same command.
   return refuseCommand("TRIAD_VERSION_FAILED", "the new models are not checked yet", { newModels });
 }
 

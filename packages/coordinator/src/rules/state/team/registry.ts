@@ -129,7 +129,10 @@ function refuseOtherTeam({ tx }: Application, { name }: TeamManifest): CommandRe
   return refuseCommand("TRIAD_TEAM_VERSION", message);
 }
 
-/** The author numbers the prompts; 0 means no number. */
+/**
+ * Warns if a prompt's text has changed but its version number has not. The author sets these
+ * numbers, and 0 means none.
+ */
 function checkPromptVersions(app: Application, manifest: TeamManifest): string | undefined {
   const changed = manifest.agents.filter(({ name, prompt }) => {
     const before = app.tx.agent(name)?.manifest.prompt;

@@ -1,13 +1,14 @@
 /**
- * Notices that an agent fails far more often in the current version than in its last one. The trial
- * lets errors of the team's own code pass, so an operator must decide about them.
+ * Detects that an agent fails far more often in the current version than in its previous one. A
+ * version's trial (version-trial.ts) tolerates errors of the team's own code, so these are reported
+ * for an operator to decide.
  */
 import { keys } from "../records/keys.ts";
 import type { VersionFigures } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
-/** More than one bad task causes with the default attempts. */
+/** This is more failures than a single bad task causes with the default number of attempts. */
 const FAILURES_MIN = 5;
 const FAILURE_RATE_MIN = 0.2;
 const FACTOR_MIN = 4;

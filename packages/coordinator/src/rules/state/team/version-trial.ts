@@ -36,7 +36,7 @@ const REASON_LENGTH = 512;
 const hasWorkerUp = (tx: StateReader, version: string | undefined): boolean =>
   tx.workers().some((worker) => worker.state === "up" && getWorkerVersion(tx, worker) === version);
 
-/** Whether the version was taken back, and the one that has replaced it still runs. */
+/** Whether the version was rolled back, and the one that has replaced it still runs. */
 export function isRejected(tx: StateReader, version: string | undefined): boolean {
   const { takenBack, current } = tx.rollout() ?? {};
   return takenBack !== undefined && takenBack.version === version && hasWorkerUp(tx, current);
@@ -79,7 +79,7 @@ export function noteVersionSuccess(
   if (isRepeat && hasWorkerUp(tx, before)) countFailure(app, task, trialFailure);
 }
 
-/** Follows T1. */
+/** Whether this step lets its agent pass the trial (T1). */
 function provesAgent(
   tx: StateReader,
   task: TaskRecord,
@@ -114,11 +114,12 @@ export function noteVersionFailure(
 ): Member | undefined {
   const { tx } = app;
   if (task.scores !== undefined || task.isStaffTry || !mayBlameVersion(error)) return undefined;
-  // The reason for a rollback is kept, and its error may quote the chat.
+  // A temporary chat does not count, because the reason for a rollback is stored, and its error may
+  // quote the chat.
   if (task.isTemporary) return undefined;
 
   const version = findVersionByWorkerId(tx, member.worker);
-  // These steps were running when the version was taken back.
+  // This step was already running when its version was rolled back.
   if (isRejected(tx, version)) return member;
   const agent = member.agent ?? "";
   const rollout = tx.rollout();
@@ -155,7 +156,7 @@ function mayBlameVersion(error: TaskError): boolean {
   return !isOfSubagent && !forbidsRetry(error) && !blamesCustomer(error);
 }
 
-/** Stores the failure (T3), or takes the version back (T4). */
+/** Stores the failure (T3), or rolls the version back (T4). */
 function countFailure(
   app: Application,
   failedTask: TaskRecord,

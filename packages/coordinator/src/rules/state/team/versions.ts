@@ -246,14 +246,15 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
   const running = listRunningVersions(tx);
   for (const { id, agents } of tx.versions())
     if (id !== version.id && !running.has(id)) forgetVersion(tx, id, agents);
-  // A version that was only tried with a share is not the one that the next version falls back to.
+  // A canary, which only had a share of the tasks, does not become the next version's fallback.
   const proven =
     rollout === undefined
       ? undefined
       : rollout.share === 1
         ? rollout.current
         : (rollout.before ?? rollout.current);
-  // Going back to the previous version for all tasks leaves none for the version that it replaces.
+  // A full rollback to the previous version gets no fallback, so the replaced version gets no
+  // tasks.
   const isReturn = version.id === rollout?.before && share === 1;
   const before =
     proven !== undefined && !isReturn && proven !== version.id && running.has(proven)
@@ -312,7 +313,7 @@ export function reconcileVersions(app: Application): void {
     }
     if (version.emptyAt === undefined) tx.put(keys.version(version.id), { ...rest, emptyAt });
     const isDue = emptyAt + limits.VERSION_EMPTY_MS <= app.at;
-    // A team without any workers stays the team, because they will come back.
+    // If there are no workers at all, the current version is kept, because they will come back.
     if (version.id === current && running.size === 0) continue;
     if (!isDue) earliestEmptyAt = Math.min(earliestEmptyAt ?? emptyAt, emptyAt);
     else if (version.id !== current) dropVersion(app, version);

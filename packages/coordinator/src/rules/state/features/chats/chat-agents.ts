@@ -1,6 +1,8 @@
 /**
- * The rules for the tasks of chat agents (docs/internals/chat-agents.md). Such an agent runs an
- * application's own loop, and needs a route's request for that. From feature level 8 on.
+ * The rules for the tasks of chat agents (docs/internals/chat-agents.md). A chat agent runs an
+ * application's own AI SDK loop, so each of its tasks needs the request that the application's
+ * route has received. This file checks that the agent can be reached, rejects questions that its
+ * chat UI could not show, and finds the stored texts of a request.
  */
 import type { Dispatch } from "@triad/protocol";
 import { type CommandResult, type EffectIntended, isAgentsDeed, isSleep } from "@triad/protocol";
@@ -74,7 +76,10 @@ export function checkChatQuestion(
   return refuseCommand("TRIAD_STEP_INVALID", message);
 }
 
-/** Where the text of a request is. Undefined if a part has been removed with an earlier task. */
+/**
+ * The pieces that make up the text of a request. A request shares pieces with earlier tasks of its
+ * chat. Returns undefined if one of them was removed with its task.
+ */
 export function listChatSpans(
   state: StateReader,
   { conversation }: { readonly conversation: string },

@@ -11,7 +11,7 @@ import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { findConversationChat, readTaskAt } from "./chat-store.ts";
 
-/** For each branch on the way to this task: the position of its last task on that way. */
+/** Maps each branch on the path to `last` to the position of its last task on that path. */
 export function tracePath(
   tx: StateReader,
   { branches }: ChatRecord,
@@ -27,7 +27,7 @@ export function tracePath(
   return places;
 }
 
-/** The tasks that are not on the way to `last`. The newest branch and task come first. */
+/** The tasks that are not on the path to `last`. The newest branch and task come first. */
 export function* listOtherVersions(
   tx: StateReader,
   chat: ChatRecord,

@@ -35,7 +35,10 @@ export function removeFromLists(tx: Transaction, chat: ChatRecord): void {
   for (const [key] of listEntries(chat)) tx.remove(key);
 }
 
-/** Level 6 has no such lists, and may have millions of chats. So ticks list them in pieces. */
+/**
+ * A state of level 6 has no such lists, and may have millions of chats. So ticks add the chats to
+ * the lists in batches.
+ */
 export function beginListingChats(tx: Transaction): void {
   tx.put(keys.meta, { ...tx.meta(), unlistedChatsAfter: keys.chats });
   listSomeChats(tx);

@@ -6,11 +6,12 @@
  * Retention removes tasks in the order of `endedAt`, so a task is made due by backdating that
  * field.
  *
- * - R1: A chat goes as a whole, some time after its last task has ended. Until then it keeps its
- *   tasks and those that they called. When these are due, they only leave the lists of ended tasks.
+ * - R1: A chat is removed as a whole, some time after its last task has ended. Until then it keeps
+ *   its tasks and those that they called. When these are due, they only leave the lists of ended
+ *   tasks.
  * - R2: A longer retention applies to all chats. A shorter one applies to a chat from its next
  *   message on, and not before EARLIER_RETENTION_MS have passed. So a version with a wrong setting
- *   can be taken back. With newer defaults, it then also reaches idle chats (old-chats.ts).
+ *   can be rolled back. With newer defaults, it then also reaches idle chats (old-chats.ts).
  * - R3: An expired chat makes one task of each branch due. The removal of that task makes the next
  *   one due, and those that it called.
  */
@@ -90,7 +91,7 @@ export function expireChat(app: Application, key: string): void {
   const isWaiting = hasOpenTasks || chat.isTemporary === true;
   const dueAt = addRetention(app.tx, chat.updatedAt, isWaiting ? "wait" : "chat");
   if (dueAt > app.at) {
-    rescheduleChat(app, chat, dueAt); // Follows R2.
+    rescheduleChat(app, chat, dueAt); // The retention has not ended yet (R2).
     return;
   }
   if (hasOpenTasks) {

@@ -18,7 +18,10 @@ export const readChat = (tx: StateReader, key: string): ChatRecord | undefined =
 export const readChatMessage = (tx: StateReader, task: string): ChatMessageRecord =>
   tx.get(keys.chatMessage(task)) ?? {};
 
-/** Undefined once the chat is being removed, even if a new one has its id. */
+/**
+ * The chat of which the conversation is a branch. Undefined once that chat is being removed, even
+ * if a new chat has its id.
+ */
 export function findConversationChat(
   tx: StateReader,
   conversation: ConversationRecord | undefined,
@@ -62,7 +65,10 @@ export function putChat(app: Application, chat: ChatRecord): void {
   scheduleExpiry(app, "chat", chat.key, chat.dueAt);
 }
 
-/** Changes only when retention checks the chat next. So no export repeats it. */
+/**
+ * Changes only the time at which retention next checks the chat. The chat's version stays the same,
+ * so the next export does not include it again.
+ */
 export function rescheduleChat(app: Application, chat: ChatRecord, dueAt: number): void {
   cancelExpiry(app, "chat", chat.key, chat.dueAt);
   app.tx.put(keys.chat(chat.key), { ...chat, dueAt });
@@ -88,6 +94,6 @@ export function dropChat(app: Application, chat: ChatRecord): void {
   app.tx.remove(keys.chat(chat.key));
 }
 
-/** Whether a route's messages are the task's history. */
+/** Whether an application's route has passed messages as the task's history (shaped-history.ts). */
 export const hasRoute = (tx: StateReader, { id, chat }: TaskRecord): boolean =>
   chat !== undefined && readChatMessage(tx, id).shape !== undefined;

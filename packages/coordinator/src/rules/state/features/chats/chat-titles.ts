@@ -1,6 +1,6 @@
 /**
- * Lets a model write the title of a chat, once, after its first answer. Like a score, that is a
- * task of the scoring agent (scoring.ts).
+ * Lets a model write the title of a stored chat, once, after the chat's first answer. Like a score,
+ * the title is produced by a task of the built-in scoring agent (scoring.ts).
  */
 import { chatTitleOf, SCORING_AGENT } from "@triad/protocol";
 import { keys } from "../../records/keys.ts";
@@ -9,8 +9,8 @@ import type { Application } from "../../store/application.ts";
 import { findTaskChat, putChat, readChatMessage } from "./chat-store.ts";
 
 /**
- * @param begin opens the task, and returns its id. Undefined if too many wait, so that the next
- *   answer tries again
+ * @param begin opens the task that writes the title, and returns its id. It returns undefined if
+ * too many scoring tasks are open, and the chat's next answer then tries again
  */
 export function beginTitle(
   app: Application,

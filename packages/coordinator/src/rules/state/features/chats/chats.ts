@@ -143,7 +143,7 @@ export function enterChat(
     });
   }
   if (before.chat !== undefined) {
-    putChat(app, { ...chat, head: task }); // Follows C1.
+    putChat(app, { ...chat, head: task }); // See C1 above.
     return before;
   }
   const branch = {
@@ -175,8 +175,8 @@ function createBranch(
     ...empty,
     events,
     root: tx.event(source.id, events)?.id ?? "",
-    sources: [...(source.sources ?? []), [source.id, events]], // Follows C2.
-    opened: task.place, // Follows C3.
+    sources: [...(source.sources ?? []), [source.id, events]], // See C2 above.
+    opened: task.place, // See C3 above.
     factNames: facts.length,
     factBytes: facts.reduce((sum, [name, { value }]) => sum + countFactBytes(name, value), 0),
     lastAgent: after.lastAgent ?? null,

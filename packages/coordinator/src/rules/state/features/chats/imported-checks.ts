@@ -48,7 +48,7 @@ export function applyImportVerdicts(
       if (key !== undefined && (isOfUser || !follows)) isRefused = false;
       if (needsCheck && isOfUser) isRefused = isDropped;
       if (isDropped) return { ...message, events: [] };
-      // Without its key, because the same text may answer another message.
+      // The key is dropped, because the same text may later be the reply to another message.
       if (isRefused && events.some(({ by }) => by === "assistant"))
         return { shown, events: events.filter(({ by }) => by !== "assistant") };
       const rewrite = needsCheck && rewritten?.find(({ observation }) => observation === place);

@@ -20,7 +20,7 @@ export const isLinkedFile = ({ type, url, mediaType }: SentPart): boolean =>
   typeof mediaType === "string" &&
   mediaType.length <= limits.NAME_LENGTH_MAX;
 
-/** What the event of a user's message has beside its text. */
+/** Encodes the linked files as the field `messages` of the event of a user's message. */
 export function encodeLinkedFiles(sent: readonly SentPart[]): { readonly messages?: string } {
   const parts = sent.filter(isLinkedFile).map(({ url, mediaType, filename }) => ({
     type: "file" as const,

@@ -1,9 +1,11 @@
 /**
- * Turns a conversation into the history that a route has passed, when the route's task starts.
+ * With `client.streamChat`, an application's route may pass another history than the stored
+ * conversation. This changes the conversation to match when the route's task starts. The
+ * coordinator that got the request has already planned the changes (the `shape`).
  *
- * Suppose the conversation is A, B, C, and the route passes A, B2, C. A marker hides B and C. Then
- * come B2 and a copy of C, which stores no text. So events stay in the order in which a model reads
- * them, and the facts stay as they are. The coordinator that got the request has made the plan.
+ * Suppose the conversation is A, B, C, and the route passes A, B2, C. A marker event hides B and C.
+ * Then come B2 and a copy of C, which stores no text. So events stay in the order in which a model
+ * reads them, and the facts stay as they are.
  */
 import {
   CLUSTER_VOICE,
@@ -87,7 +89,7 @@ function addLateEvents(
   const changes = hidden.length + appended.length > 0 || late.some(isRemoved);
   if (late.length === 0 || !changes) return shape;
 
-  // What another plan has added is part of this one too.
+  // Events that another plan has added are not copied, because this plan covers them too.
   const kept = late.filter(
     (event) =>
       (event.copyOf ?? event.importKey ?? readMarker(event)) === undefined &&

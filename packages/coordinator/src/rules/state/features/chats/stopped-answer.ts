@@ -21,8 +21,8 @@ export function noteShown(app: Application, { task: id, step, text }: NoteShown)
 }
 
 /**
- * For the event that ends the task. If the step was committed meanwhile, the conversation has its
- * whole text.
+ * The partial answer, as a field for the event that ends the task. It is empty if the step was
+ * committed meanwhile, because the conversation then has the whole text.
  */
 export function buildStoppedAnswer({
   shown,

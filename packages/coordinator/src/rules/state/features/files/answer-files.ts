@@ -21,7 +21,7 @@ const isSameFile = (a: FileView, b: FileView): boolean => a.id === b.id && a.nam
 const listEffectFiles = ({ outcome }: EffectRecord): readonly FileView[] =>
   outcome?.kind === "returned" ? (outcome.files ?? []) : [];
 
-/** The files as a field of a record, each once. */
+/** The files without duplicates, as a field for a record. The field is absent if there are none. */
 export function buildFilesField(all: readonly FileView[]): {
   readonly files?: readonly FileView[];
 } {
@@ -45,7 +45,9 @@ export function listStepFiles(
   );
 }
 
-/** Returns undefined if the answer would have too many. */
+/**
+ * Adds a step's files to the task's answer. Returns undefined if the answer would have too many.
+ */
 export function addAnswerFiles<T extends TaskRecord>(
   task: T,
   files: readonly FileView[] = [],
@@ -74,11 +76,11 @@ export function dropEffectFiles(task: TaskRecord, effects: readonly EffectRecord
   return dropFiles(task, (file) => lost.some((other) => isSameFile(other, file)));
 }
 
-/** Without the files of the steps from `first` on. */
+/** Returns the task without the files that the steps from `first` on have added. */
 export function dropFilesFromStep(tx: StateReader, task: TaskRecord, first: number): TaskRecord {
   const stepByFile = new Map(task.fileSteps);
   let trimmedTask = dropFiles(task, ({ name }) => (stepByFile.get(name) ?? 0) >= first);
-  // Level 3 has not noted the steps of its files.
+  // A task of level 3 has not recorded which step added each file.
   const hasFileOfUnknownStep = (): boolean =>
     task.isIndexed !== true &&
     trimmedTask.outputFiles?.some(({ name }) => !stepByFile.has(name)) === true;

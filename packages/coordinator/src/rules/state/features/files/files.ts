@@ -114,7 +114,9 @@ function checkSpaceQuota(tx: StateReader, space: string, bytes: number): Command
   );
 }
 
-/** The bodies of a request count like files (input-store.ts). */
+/**
+ * The separately stored texts (bodies) of a request count towards the file quotas (input-store.ts).
+ */
 export function checkBodyQuotas(
   tx: StateReader,
   { task, user }: OpenTask,

@@ -16,7 +16,7 @@ import { type Application, ok } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { forgetItems, readUser } from "./user-memory.ts";
 
-/** The records that the command itself changes. */
+/** How many records the `ForgetUser` command itself may change. Later commands do the rest. */
 const FIRST_BATCH_RECORDS = 512;
 const ITEMS_AT_ONCE = 32;
 
@@ -34,7 +34,7 @@ export function forgetUser(app: Application, { space, user }: ForgetUser): Comma
 export const isForgettingUsers = (tx: StateReader): boolean =>
   tx.first(keys.forgetUsers, 1).size > 0;
 
-/** Goes on with the people that earlier commands have not finished. */
+/** Continues the deletions of users that earlier commands have not finished. */
 export function forgetSomeUsers(app: Application, budget: WorkBudget): void {
   while (budget.records > 0) {
     const [key] = app.tx.first(keys.forgetUsers, 1).keys();
@@ -44,8 +44,8 @@ export function forgetSomeUsers(app: Application, budget: WorkBudget): void {
 }
 
 /**
- * Returns whether nothing is left. An undo may bring a replaced fact back, so one command must see
- * both the memory and its holders empty.
+ * Deletes one batch, and returns whether nothing is left. An undo may restore a replaced fact, so
+ * the deletion is complete only when one command finds both the memory and its holders empty.
  */
 function forgetBatch(app: Application, person: string, budget: WorkBudget): boolean {
   for (let user = readUser(app.tx, person); user !== undefined; user = readUser(app.tx, person)) {

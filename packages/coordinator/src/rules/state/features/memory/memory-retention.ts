@@ -5,8 +5,8 @@
  *
  * - R1: The retention of the version that has, or last had, all tasks always applies. So a canary
  *   removes nothing.
- * - R2: It applies for EARLIER_RETENTION_MS more after another version has taken its place. So a
- *   return to it finds everything.
+ * - R2: That retention still applies for EARLIER_RETENTION_MS after another version has taken over.
+ *   So a rollback finds everything.
  * - R3: A longer retention applies at once, to the users that its version serves. It applies to
  *   absent users once that version has all tasks.
  */
@@ -30,7 +30,7 @@ function listEarlierRetentions({ tx, at }: Application): EarlierRetentions["earl
   return (tx.get(keys.earlierRetentions)?.earlier ?? []).filter(({ until }) => until > at);
 }
 
-/** No version may keep memory for a shorter time than this now. */
+/** The shortest retention that currently applies, whatever a version has set. */
 export function computeMinimumRetention(app: Application): number {
   return Math.max(
     readProvenRetention(app.tx) ?? 0,

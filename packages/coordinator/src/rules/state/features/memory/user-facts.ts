@@ -115,8 +115,8 @@ export const USER_MISSING: TaskError = {
 };
 
 /**
- * The names among these that belong to a user. Without a task, those that do so in each version
- * that gets tasks.
+ * The names in `delta` that are user facts. Without a task, a name counts only if it is a user fact
+ * in every version that gets tasks.
  */
 export function listUserFactNames(
   tx: StateReader,
@@ -148,7 +148,7 @@ export function noteAnswerer(
     return;
   noteWriter(app, conversation, by);
   const task = app.tx.task(id);
-  // Follows U4.
+  // After another user's answer, the task may change no user facts (U4).
   if (task !== undefined && user !== by) app.putTask({ ...task, hasOthersAnswer: true });
 }
 
@@ -208,8 +208,8 @@ export function setFacts(
     delta[name] == null ? null : { value: delta[name], ...provenance },
   ]);
   if (!fitsUser(tx, person, changes)) return { error: USER_FACTS_TOO_LARGE };
-  // The conversation may have such a name from a time without memory. Removing the fact removes
-  // that one too.
+  // The conversation may have a fact with a `user:` name from before the team had memory. Removing
+  // the user fact removes that fact too.
   const isForConversation = (name: string): boolean =>
     !userFactNames.includes(name) ||
     (delta[name] === null && tx.get(keys.fact(before.id, name)) !== undefined);
@@ -265,7 +265,8 @@ export function walkNotes(
  */
 export function undoUserFacts(app: Application, task: TaskRecord, walk: NotesWalk): void {
   if (task.user === undefined) return;
-  // The notes tell what was set. The version that undoes it may have no memory.
+  // The key is built directly, because the version that runs the undo may have no memory. The notes
+  // still tell what was set.
   const person = toPersonKey(spaceOf(task.id), task.user);
   const currentFacts = readUser(app.tx, person)?.facts ?? {};
 

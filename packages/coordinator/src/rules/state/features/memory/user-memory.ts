@@ -93,8 +93,8 @@ export function* readExchanges(
 }
 
 /**
- * A conversation's id can be used again after retention. Whether the exchange is from the
- * conversation that has its id now.
+ * Whether the exchange belongs to the conversation that has its id now. A conversation's id can be
+ * reused after retention has removed it.
  */
 export function isInTranscript(tx: StateReader, { conversation, at }: Exchange): boolean {
   return (
@@ -226,7 +226,7 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
     addExchange(app, asked, agent, output);
 }
 
-/** Each message goes to its own user. */
+/** Stores the exchange in the memory of the user who sent this task's message. */
 function addExchange(app: Application, task: TaskRecord, agent: string, output: Body): void {
   const person = findTaskPerson(app.tx, task);
   if (person === undefined) return;
@@ -303,7 +303,8 @@ export function forgetTraces(app: Application, conversation: string, countMax: n
 }
 
 /**
- * An exchange goes when it is old enough. The facts go when the user has been away for that long.
+ * Removes the exchanges that are older than the retention. The facts are removed only when the user
+ * has been inactive for that long.
  */
 export function expireUser(app: Application, person: string): void {
   const user = readUser(app.tx, person);

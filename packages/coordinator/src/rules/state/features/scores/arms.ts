@@ -26,7 +26,7 @@ import type { StateReader } from "../../store/state-reader.ts";
 
 /** Enough for two versions, so that a rollback finds what was learned. */
 const ARMS_KEPT = 2 * (VARIANTS_MAX + 1);
-/** More neighbours would add nothing, because together they count like 8 scores. */
+/** More opinions would add nothing, because all neighbours together count as only 8 scores. */
 const OPINIONS_KEPT = 32;
 
 export function readVariants(tx: StateReader, agent: string): VariantsRecord {
@@ -202,7 +202,7 @@ export function setVariant(
   const isRunning = arm.stopped === undefined;
   if (shouldRun === isRunning) return { outcome: "duplicate" };
   if (shouldRun) noteHistory(app, { kind: "variantStarted", of: `${variant} of ${agent}` });
-  // With its old scores, it would be stopped again at once.
+  // A restarted variant gets a new arm, because its old scores would stop it again at once.
   const changed = shouldRun
     ? createArm(arm, app.seq)
     : applyStopReason(app, agent, arm, "a person asked for it");
@@ -210,7 +210,7 @@ export function setVariant(
   return ok;
 }
 
-/** The agent has left the team. */
+/** Call this when the agent has left the team. */
 export function forgetVariants({ tx }: Application, agent: string): void {
   if (tx.get(keys.variants(agent)) === undefined) return;
   tx.remove(keys.variants(agent));

@@ -34,7 +34,10 @@ import { learnVariant, readVariants } from "./arms.ts";
 
 /** Limits the means of one conversation, because a long one keeps meeting new versions. */
 const MEANS_KEPT = 256;
-/** A mean's `serial` is its position in the evidence, from 1. This says that it is not in there. */
+/**
+ * A mean's `serial` is its position in the evidence, from 1. This value marks a mean that is not in
+ * the evidence.
+ */
 const NOT_COUNTED = 0;
 /** Ratings have a daily limit for each customer. Computed scores have none. */
 const NO_CUSTOMER = 0;
@@ -52,7 +55,7 @@ export const hasFailed = ({ status }: TaskRecord): boolean =>
 const isSameSubject = (a: ScoreSubject, b: ScoreSubject): boolean =>
   a.every((part, i) => part === b[i]);
 
-/** Stores the outcome, and brings all that counts it up to date (N2). */
+/** Stores the outcome, and updates all statistics that count it (N2). */
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
   if (app.rehearsal) return;
   // The tasks of subagents, those that compute scores, and an operator's trial runs don't count.
@@ -98,8 +101,8 @@ function listScoreValues(
       values.push([["version", version, name, ensureVersionScores(app, version)], value]);
   }
   for (const { agent, variant, since, from: scoreName, isReplaced } of outcome.draws) {
-    // Nobody rates a task without an answer. So a variant that makes tasks fail would never be
-    // stopped.
+    // A failed task counts as 0. Nobody rates a task without an answer, so a variant that makes
+    // tasks fail would otherwise never be stopped.
     const countsAsZero =
       hasFailed(task) &&
       !blamesCustomer(task.error) &&

@@ -66,7 +66,7 @@ export function chooseVariant(
   // Draws are stored twice: in the task's outcome, for its scores, and in the conversation's trial.
   const outcome = tx.outcome(root.id) ?? NO_OUTCOME;
   const taskDraw = outcome.draws.find((draw) => draw.agent === agent);
-  // A replay must ask what it asked before, even if the variant was stopped meanwhile.
+  // A replay must send the same prompt as before, even if the variant was stopped meanwhile.
   const isReplay = member.start > 0 && member.because !== "retry";
   if (isReplay && arms.some(({ name }) => name === taskDraw?.variant)) return taskDraw?.variant;
   const trial = tx.conversationTrial(root.conversation) ?? NO_TRIAL;

@@ -1,8 +1,8 @@
 /**
  * Evaluates a task after it has ended, for example by a model that grades its answer. Each of the
- * team's scores is computed by a task of the built-in scoring agent. So it has attempts, a time
- * limit and recorded model calls like any other, and fails on its own. A task with the field
- * `scores` is such a scoring task. Chat titles are written in the same way.
+ * team's scores is computed by a task of the built-in scoring agent. So it has attempts, a timeout
+ * and recorded model calls like any other, and fails on its own. A task with the field `scores` is
+ * such a scoring task. Chat titles are written in the same way.
  *
  * - S1: Such a task sees the conversation as the scored task left it (pinned-view.ts). It has a
  *   conversation of its own, so nothing waits for it.
@@ -37,7 +37,7 @@ export function handleTaskEnded(app: Application, id: string, sees: number): voi
   const { tx } = app;
   const task = tx.task(id);
   if (task?.phase !== "ended" || task.parent !== undefined) return;
-  // No other model gets to read a temporary chat.
+  // A temporary chat is neither scored nor titled, so that no other model reads it.
   if (task.isTemporary) return;
   if (task.scores !== undefined) {
     if (task.scores.name === TITLE_TASK) noteTitle(app, task, task.scores.task);
@@ -134,7 +134,7 @@ function recordScore(
   });
 }
 
-/** An ended task is open again. Its scores go, and its ratings stay. */
+/** Call this when an ended task is reopened. Removes its scores, and keeps its ratings. */
 export function removeScores(app: Application, task: TaskRecord): void {
   const outcome = app.rehearsal ? undefined : app.tx.outcome(task.id);
   if (outcome === undefined) return;
