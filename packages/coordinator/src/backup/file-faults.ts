@@ -1,4 +1,7 @@
-/** Finds the files that a backup's folder lacks, while it is filled and afterwards. */
+/**
+ * Finds the files that are missing or damaged in a backup's folder of files: while they are copied
+ * there (`backUpFiles`), and when the folder is checked later (`verifyFiles`).
+ */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
@@ -55,7 +58,8 @@ async function tryCopy(
 ): Promise<Problem | undefined> {
   let found: Problem = { problem: "missing" };
   let bytes = 0;
-  // A source that fails only ends early. So each error of `copyFiles` is one of the target.
+  // An error of the source is caught here, and just ends the stream early. So any error that
+  // `copyFiles` throws comes from the target.
   async function* read(): AsyncGenerator<Uint8Array> {
     try {
       const pieces = await source(file);

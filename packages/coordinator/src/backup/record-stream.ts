@@ -1,12 +1,13 @@
 /**
- * Reads the slices of a running coordinator's state at the pace of a backup's reader. The state's
- * file grows meanwhile (record-copy.ts), so this watches the disk.
+ * Streams a running coordinator's state in slices, as fast as the backup's reader takes them. The
+ * state's file grows for as long as the read is open (record-copy.ts), so this watches the disk.
  *
- * - G1: If the file has grown by more than the rest of the backup, a copy is cheaper. The rest then
- *   goes to a temporary folder at full speed, which ends the growth. The same happens when half of
- *   the disk's room is used up.
- * - G2: The backup fails before its growth takes the disk's reserve. On a disk that is full already,
- *   it may take a part of it: that is when operators save chats before they remove them.
+ * - G1: If the file has grown by more than the rest of the backup, a copy is cheaper. The rest is
+ *   then copied to a temporary folder at full speed, which ends the growth. The same happens when
+ *   half of the disk's free room is used up.
+ * - G2: The backup fails before the growth uses the disk's reserve. On a disk that is full already,
+ *   it may use a part of the reserve, because that is when operators need to save chats before they
+ *   remove them.
  */
 import { randomUUID } from "node:crypto";
 import { accessSync, constants, statfsSync } from "node:fs";
@@ -19,7 +20,7 @@ import type { Clock } from "../ports.ts";
 
 const MIB = 1024 * 1024;
 const WATCH_MS = 250;
-/** What the file may grow between two checks. */
+/** A margin for how much the file may grow between two checks. */
 const MARGIN_BYTES: number = 64 * MIB;
 /** Linux's number for tmpfs, whose files take memory. */
 const TMPFS = 0x01021994;
@@ -35,7 +36,9 @@ export class RecordStream implements AsyncIterable<Buffer> {
   private readonly ports: RecordStreamPorts;
   private readonly atStart: DiskFigures;
   private readonly freeBytesMin: number;
-  /** Each reads one slice from the copy. They come before those that the cursor still has. */
+  /**
+   * Each function reads one slice from the temporary copy. These slices come before the cursor's.
+   */
   private readonly copied: (() => Promise<Buffer>)[] = [];
   private copying: Promise<void> | undefined;
   private file: FileHandle | undefined;
@@ -92,7 +95,7 @@ export class RecordStream implements AsyncIterable<Buffer> {
     try {
       accessSync(temporaryFolder, constants.W_OK);
     } catch {
-      return false; // The backup can do without, and G2 names the folder if it can't.
+      return false; // The backup can do without a copy. If not, the error (G2) names TMPDIR.
     }
     const { type, bavail, bsize } = statfsSync(temporaryFolder);
     return type !== TMPFS && bavail * bsize > bytes + this.freeBytesMin;

@@ -1,4 +1,7 @@
-/** Writes the state of a backup into an empty folder, from either format. */
+/**
+ * Writes the state of a backup into an empty folder. It accepts both formats: an LMDB file (format
+ * 1), and slices of records (format 2).
+ */
 import { type FileHandle, open } from "node:fs/promises";
 import { appendSlice } from "../log/disk/record-copy.ts";
 import { type Database, openDatabase } from "../log/disk/state-file.ts";

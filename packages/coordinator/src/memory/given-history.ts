@@ -1,4 +1,6 @@
-/** For a replay: gives an in-memory leader the conversation that a recorded task began with. */
+/**
+ * For `triad replay`: gives an in-memory leader the conversation with which a recorded task began.
+ */
 import type { RecordedCall, Recording, StoredBody } from "@triad/protocol";
 import { factsAfter } from "../api/views/recording.ts";
 import { mergeFacts } from "../rules/state/conversations/facts.ts";
@@ -7,8 +9,8 @@ import { createConversation } from "../rules/state/tasks/lifecycle/open-task.ts"
 import type { MemoryLeader } from "./memory-leader.ts";
 
 /**
- * The events keep their times, and so their ids.
- * @param store keeps a text that is too large for an event
+ * Writes the recorded history. The events keep their times, so that they get the same ids.
+ * @param store stores a text that is too large for an event
  */
 export function placeHistory(
   leader: MemoryLeader,
@@ -20,7 +22,7 @@ export function placeHistory(
       ...createConversation(past.conversation),
       lastAgent: past.lastAgent ?? null,
     };
-    // The steps keep the order of the facts.
+    // Each fact gets its own step number, which preserves the order of the facts.
     for (const [step, [name, value]] of Object.entries(factsAfter(past.history)).entries())
       conversation =
         mergeFacts(app, conversation, { [name]: value }, { task: "", step, agent: "" }) ??

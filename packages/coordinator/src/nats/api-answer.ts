@@ -1,9 +1,10 @@
 /**
  * Sends one HTTP answer over NATS in numbered pieces, with flow control.
  *
- * A1: At most API_PIECES_MAX pieces may be unacknowledged.
- * A2: If nothing is in flight, an empty piece is sent after API_BEAT_MS of silence. The client must
- * acknowledge it like any other, so that each side notices within seconds if the other is gone.
+ * - A1: At most API_PIECES_MAX pieces may be unacknowledged.
+ * - A2: If nothing is in flight, an empty piece is sent after API_BEAT_MS of silence. The client
+ *   must acknowledge it like any other, so that each side notices within seconds if the other is
+ *   gone.
  */
 import { type ApiAnswer, limits } from "@triad/protocol";
 
@@ -72,7 +73,7 @@ export class OutgoingAnswer {
     this.wakeUp();
   }
 
-  /** Follows A2. */
+  /** Sends an empty piece if the answer has been silent for too long (A2). */
   beat(nowMs: number): void {
     if (this.sent === this.taken && nowMs - this.sentAtMs >= limits.API_BEAT_MS)
       this.send(nowMs, {});

@@ -3,13 +3,13 @@
  * server through an in-memory connection, so routes, checks and errors are the same. Answers are
  * sent in pieces that the client acknowledges (api-answer.ts).
  *
- * D1: Every process that may publish on this subject may use the API. NATS has its own credentials,
- * and they allow more than the API does. A request without a key therefore carries this
- * coordinator's own bearer token.
- * D2: If the client reads nothing for STALLED_READER_MS, the request is aborted and its answer
- * dropped.
- * D3: No message may cause an exception in the NATS client's reader. That would end the reader, and
- * this coordinator would receive nothing more.
+ * - D1: Every process that may publish on this subject may use the API. NATS has its own
+ *   credentials, and they allow more than the API does. A request without a key therefore carries
+ *   this coordinator's own bearer token.
+ * - D2: If the client reads nothing for STALLED_READER_MS, the request is aborted and its answer
+ *   dropped.
+ * - D3: No message may cause an exception in the NATS client's reader. That would end the reader,
+ *   and this coordinator would receive nothing more.
  */
 import type { IncomingMessage, Server } from "node:http";
 import { duplexPair } from "node:stream";
@@ -89,7 +89,7 @@ export class NatsApiServer {
           else if (message.kind === "apiFlow") this.flow(message);
           else this.options.dropped("invalid", subject);
         } catch (cause) {
-          this.options.dropped("invalid", subject); // Follows D3.
+          this.options.dropped("invalid", subject); // See D3 above.
           if (!(cause instanceof TriadError))
             this.options.warn("a message to the API could not be handled", {
               error: String(cause),
@@ -200,7 +200,7 @@ export class NatsApiServer {
           ...(bodyBytes === 0
             ? {}
             : { "content-type": "application/json", "content-length": bodyBytes }),
-          ...(authorization === undefined ? {} : { authorization }), // Follows D1.
+          ...(authorization === undefined ? {} : { authorization }), // See D1 above.
         },
       },
       resolve,
@@ -230,7 +230,7 @@ export class NatsApiServer {
     const nowMs = this.options.monotonicMs();
     for (const [stream, open] of this.open) {
       if (open.answer.stalledMs(nowMs) > STALLED_READER_MS)
-        this.end(stream, open); // Follows D2.
+        this.end(stream, open); // See D2 above.
       else open.answer.beat(nowMs);
     }
   }

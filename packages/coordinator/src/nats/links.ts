@@ -11,7 +11,10 @@ import { linkOf, type NatsLink, openLink } from "./nats-link.ts";
 export interface Links {
   readonly link: NatsLink;
   readonly snapshotLink: NatsLink;
-  /** Moves both to another nats-server if the first one leads to no leader. Call it regularly. */
+  /**
+   * Moves both connections to another nats-server if no leader is heard through the current one.
+   * Call it regularly.
+   */
   readonly seek: (hasLeader: boolean, nowMs: number) => void;
 }
 

@@ -84,7 +84,7 @@ export class LocalNats {
     return count;
   }
 
-  /** Follows L1. */
+  /** Delivers in a later iteration of the event loop, in the order of publishing (L1). */
   private soon(run: () => void): void {
     this.due.push(run);
     if (this.due.length > 1) return;
@@ -107,7 +107,7 @@ export class LocalNats {
 
 class LocalConnection {
   readonly info: { readonly max_payload: number } = { max_payload: limits.FRAME_BYTES_MAX };
-  /** For `frameFor`. */
+  /** Tells `frameFor` that messages stay within this process. */
   readonly isInProcess = true;
   readonly noEcho: boolean;
   private readonly bus: LocalNats;

@@ -1,4 +1,7 @@
-/** Chooses the store of files, and removes garbage from it every second. */
+/**
+ * Chooses the store for the bytes of uploaded and generated files, and deletes unused objects
+ * (garbage) from it every second.
+ */
 import { messageOf, TriadError } from "@triad/protocol";
 import type { Commands } from "../api/requests/commands.ts";
 import type { ClusterKnowledge } from "../leader/cluster-status/cluster-knowledge.ts";
@@ -14,7 +17,8 @@ import type { Parts } from "./parts.ts";
 const PASS_MS = 1_000;
 
 /**
- * Without a named store, the folder of the cluster serves while all coordinators share its machine.
+ * Returns the store that the operator has configured. Without one, the cluster's folder is used,
+ * but only while all coordinators are on the same machine.
  */
 export function chooseStore({ options, objects }: Parts, directory: MemberDirectory): ObjectStore {
   if (objects !== undefined) return objects;
@@ -46,7 +50,7 @@ export function createFileKeeper(
   });
 }
 
-/** Returns the function that stops it. */
+/** Starts deleting garbage, and returns a function that stops it. */
 export function startSweeping(
   { clock, log, metrics }: Parts,
   replica: Replica,

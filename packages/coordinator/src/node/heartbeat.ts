@@ -1,9 +1,11 @@
 /**
  * Publishes this coordinator's status four times a second, or twice while nothing in it changes. It
- * also checks whether its state still matches the majority's.
+ * also compares the hashes of its checkpoints with those of the other coordinators, to detect that
+ * its state has diverged.
  *
- * B1: Once a coordinator finds itself in the minority, it votes for nobody, commits nothing and
- * confirms no read until it ends. Its folder is marked first, so that no restart brings it back.
+ * B1: Once a coordinator finds that its state differs from the majority's, it votes for nobody,
+ * commits nothing and confirms no read until it ends. Its folder is marked first, so that no
+ * restart brings it back.
  */
 import { type CoordinatorStatus, limits } from "@triad/protocol";
 import type { ClusterKnowledge } from "../leader/cluster-status/cluster-knowledge.ts";
@@ -20,8 +22,8 @@ import { noteLog } from "./log-upkeep.ts";
 import type { Parts } from "./parts.ts";
 
 /**
- * Time for the last status to leave, so that the others can count the difference. The state had
- * been wrong for up to one heartbeat already.
+ * A diverged coordinator waits this long before it exits, so that its last status is sent and the
+ * others can count the difference. Its state has been wrong for up to one heartbeat already.
  */
 const LAST_STATUS_MS = 10;
 
@@ -64,7 +66,7 @@ export function runHeartbeat(ports: HeartbeatPorts): () => void {
     if (!ports.knowledge.divergesFromMajority(checkpoints)) return;
     cancel();
     const diverged = ports.markDiverged();
-    ports.leaveConsensus(); // Follows B1.
+    ports.leaveConsensus(); // See B1 above.
     setTimeout(() => ports.onFatal(diverged), LAST_STATUS_MS);
   };
   cancel = ports.schedule(beat);

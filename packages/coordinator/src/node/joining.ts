@@ -102,7 +102,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedCluster> 
   }
 }
 
-/** Follows J1 and J2. */
+/** Creates a new node id (J1), or returns the one that an interrupted join has saved (J2). */
 function nodeOf(dataDir: string): string {
   const file = join(dataDir, JOINING);
   if (existsSync(file))

@@ -1,5 +1,6 @@
 /**
- * Creates the body store, with its files on this disk and its connection to the other coordinators.
+ * Creates the store for large texts (bodies), which are too large for the log. It keeps their
+ * chunks as files on this disk, and exchanges them with the other coordinators.
  */
 import { createHash } from "node:crypto";
 import { limits } from "@triad/protocol";

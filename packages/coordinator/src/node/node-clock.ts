@@ -2,11 +2,12 @@
 import type { Clock, NextPass } from "../ports.ts";
 
 /**
- * A shared pass runs at the multiples of its period, which is a multiple of this time. They count
- * from the start of the process, so the coordinators do not tick at the same moments.
+ * Periodic work (a pass) shares one timer with all work that is due at the same time. A shared pass
+ * runs at the multiples of its period, which must be a multiple of this grid. The multiples count
+ * from the start of the process, so the coordinators don't tick at the same moments.
  */
 const PASS_GRID_MS = 50;
-/** A longer time is a pause, which must not end early. */
+/** A longer period is not shared, because it is a delay that must not end early. */
 const SHARED_MS_MAX = 1_000;
 
 export class NodeClock implements Clock {

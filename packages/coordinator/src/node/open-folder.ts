@@ -1,4 +1,7 @@
-/** Opens a coordinator's folder, and checks the applied state before it is opened. */
+/**
+ * Opens a coordinator's data folder. After a crash during start-up, the stored state is first
+ * checked for damage in another process.
+ */
 import { existsSync } from "node:fs";
 import { SERVED_LEVEL_MIN } from "@triad/protocol";
 import type { Logger } from "pino";
@@ -34,8 +37,8 @@ export function checkStates(dataDir: string, logBase: number, log: Logger): void
 }
 
 /**
- * Refuses a folder that this version could serve only by raising a level that is held. Nothing in
- * it is changed.
+ * Refuses a folder whose feature level is too low for this version, if `--hold-level` forbids
+ * raising it. Nothing in the folder is changed.
  */
 export function assertServed({
   dataDir,

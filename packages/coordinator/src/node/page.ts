@@ -3,7 +3,10 @@ import { originsOf } from "../api/http/cluster-origins.ts";
 import type { PageOptions } from "../api/http/routes/page-routes.ts";
 import type { MemberDirectory } from "../leader/members/member-directory.ts";
 
-/** The files of the dashboard, and the origins of all coordinators that it may switch to. */
+/**
+ * Configures how a coordinator serves the dashboard: the folder of its files, and the origins of
+ * all coordinators, to which the dashboard may switch.
+ */
 export function createPage(directory: MemberDirectory): PageOptions {
   let known:
     | { readonly members: MemberDirectory["members"]; readonly origins: readonly string[] }

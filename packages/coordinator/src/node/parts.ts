@@ -23,6 +23,6 @@ export interface Parts extends Links {
   readonly disk: DiskSpace;
   readonly retention: RetentionWatch;
   readonly gate: ModelGate;
-  /** The store of files that the operator has named. */
+  /** The file store that the operator has configured, if any. */
   readonly objects: ObjectStore | undefined;
 }

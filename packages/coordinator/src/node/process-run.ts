@@ -1,6 +1,6 @@
 /**
- * Describes this process for the other coordinators, so that they can still tell about it when it
- * is gone.
+ * Describes this process for the other coordinators: when it started, whether the previous process
+ * crashed, and where its log is. So they can still report on it when it is down.
  */
 import { readlinkSync, statSync } from "node:fs";
 import type { ProcessRun } from "@triad/protocol";

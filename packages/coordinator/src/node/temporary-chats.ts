@@ -1,4 +1,4 @@
-/** Lets the leader delete the temporary chats that are due. */
+/** Runs a periodic job in which the leader deletes the temporary chats that are due. */
 import { messageOf } from "@triad/protocol";
 import type { Commands } from "../api/requests/commands.ts";
 import { TemporaryChats } from "../api/requests/temporary-chats.ts";
@@ -10,7 +10,7 @@ import type { Parts } from "./parts.ts";
 
 const PASS_MS = 5_000;
 
-/** Returns the function that stops it. */
+/** Starts the job, and returns a function that stops it. */
 export function startRemovingTemporaryChats(
   { clock, log, store }: Parts,
   replica: Replica,
@@ -22,7 +22,8 @@ export function startRemovingTemporaryChats(
     readBody: (body) => bodies.text(body),
     write: (command) => commands.write(command),
   });
-  // An erasure needs a checkpoint of the whole log. An election adds an entry that causes none.
+  // Erasing deleted chats from the disk needs a checkpoint of the whole log. An election adds an
+  // entry that causes no checkpoint, so the leader then writes a `Tick`.
   const lacksCheckpoint = (): boolean =>
     store.applied.index > store.checkpoint.index &&
     clock.wallMs() - store.meta().at > PASS_MS &&

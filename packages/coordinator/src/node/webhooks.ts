@@ -1,6 +1,6 @@
 /**
- * Starts the webhooks once there is an address, or if the log still has messages for addresses that
- * are not set any more. Their code is loaded only then.
+ * Starts the delivery of webhooks once an address is configured, or if the state still has messages
+ * for addresses that were removed. The webhook code is loaded only then.
  */
 import { TriadError } from "@triad/protocol";
 import type { Reads } from "../api/reads/reads.ts";
