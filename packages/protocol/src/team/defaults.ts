@@ -456,7 +456,7 @@ const ROWS = {
   releasesEndedStarts: defineRow({
     "0.9": [
       true,
-      "a step's open calls also reject when it has returned or waits out an outage, so `catch` and `finally` run",
+      "a step's open calls also reject when it has returned, waits out an outage, or is undone while it waits, so `catch` and `finally` run",
     ],
     without: [false, "they stay pending, and a shared limiter around them stays taken"],
   }),

@@ -434,6 +434,11 @@ export class EffectJournal implements StepJournal {
     return this.start.undoing?.hasQuestions === true;
   }
 
+  /** See `UndoWork.isReplayOnlyWaiting`. */
+  get isUndoReplayOnlyWaiting(): boolean {
+    return this.start.undoing?.isReplayOnlyWaiting === true;
+  }
+
   get inputNotes(): InputNotes {
     return this.start.inputNotes;
   }

@@ -22,6 +22,7 @@ import { addUnrecordedRetries } from "../compat/undo-retries.ts";
 import {
   createEffectKey,
   type EffectCall,
+  getCallKind,
   type JournalPorts,
   needsApprovalAfterCrash,
   type StepJournal,
@@ -61,6 +62,8 @@ export class UndoWork {
   private readonly stopped: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   /** What the replay has thrown. */
   private replayError: string | undefined;
+  /** Whether the replay has stopped at a call that the worker would make, as opposed to a wait. */
+  private hasStoppedAtWork = false;
   private hasBegun = false;
   private readonly defaults: Defaults;
 
@@ -74,13 +77,20 @@ export class UndoWork {
   }
 
   /**
+   * Whether the replay has neither thrown nor been cut off at a call. If its code is still pending,
+   * it waits for a person, a time or a subagent, like the code of a suspended step.
+   */
+  get isReplayOnlyWaiting(): boolean {
+    return this.replayError === undefined && !this.hasStoppedAtWork;
+  }
+
+  /**
    * Notes that the replay has reached a call. Returns true if the code must not get past it,
    * because the call has no final outcome or the undos have begun.
    * @param found the call's record, if it has one
    */
   stopsAt(call: EffectCall, invoke: Reached["invoke"], found: RecordedEffect | string): boolean {
-    if (this.hasBegun) return true;
-    if (typeof found !== "string") {
+    if (!this.hasBegun && typeof found !== "string") {
       this.reached.set(found.n, { call, invoke });
       if (this.missing.delete(found.n) && this.missing.size === 0) this.allReached.resolve();
       // With `ask`, a person says whether the call was made, and what it returned.
@@ -93,6 +103,7 @@ export class UndoWork {
         this.unasked.add(found.n);
       }
     }
+    this.hasStoppedAtWork ||= getCallKind(call).endedBy === "worker";
     this.stopped.resolve();
     return true;
   }
