@@ -3,6 +3,7 @@
  * facts agree with the ledger.
  */
 import { isDeepStrictEqual } from "node:util";
+import type { TaskRow } from "triad/client";
 import { refusalOf } from "../../../packages/testkit/src/provider-rules.ts";
 import type { Play } from "../play.ts";
 import { hasVersions } from "../script/story.ts";
@@ -73,7 +74,9 @@ function checkPayment(play: Play, request: ModelRequest, payment: Payment): void
   // Without `defaults`, a model reads the plain error of a lost response, and no unknown outcome.
   const mayReadPlainError =
     play.defaults.retriesUnansweredTool &&
-    !payment.tries.some(({ call, isAnswered }) => call === payment.call && isAnswered);
+    !payment.tries.some(
+      (one) => one.call === payment.call && one.isAnswered && one.at < request.at,
+    );
   if (claim === "not made" && isOwed && hasStood && !mayReadPlainError)
     trace.fail("truth/told-as-not-made", detail);
   if (claim === "done" && isOwed && payment.undos.some(({ at }) => at < viewAt))
@@ -102,12 +105,21 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
   const payer = chain.at(-1);
   if (payer === undefined || reader === undefined) return false;
   // Without `defaults`, a model gets only the answers of ensembles and of completed subagents.
-  const isInCompletedSubagent = chain.some((row) => row.calledBy && row.status === "completed");
+  const isInCompletedSubagent = chain.some(
+    (row) => row.calledBy && hasCompleted(play, row, request.at),
+  );
   if (!defaults.reportsAllCalls && (isInCompletedSubagent || play.isInEnsemble(call.task)))
     return false;
   // Without `defaults`, a model knows nothing of the tasks that an edit has replaced.
   const knowsOtherVersions = hasVersions(story.channel) && defaults.editReplacesTasks;
   return knowsOtherVersions || payer.conversation === reader.conversation;
+}
+
+/** An undo cancels a subagent that has completed, so its final status alone does not show this. */
+function hasCompleted({ world }: Play, { task, status }: TaskRow, before: Moment): boolean {
+  const last = world.model.requests.findLast((one) => one.task === task && one.at < before)?.move;
+  const hasAnswered = last !== undefined && !last.fault && last.content.startsWith("Finished");
+  return status === "completed" || (status === "cancelled" && hasAnswered);
 }
 
 export async function checkFacts(play: Play, conversation: string): Promise<void> {
