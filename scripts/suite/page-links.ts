@@ -19,14 +19,22 @@ export const toAnchor = (heading: string): string =>
     .replaceAll(/[^\p{L}\p{N} _-]/gu, "")
     .replaceAll(" ", "-");
 
-/** Whether the target file exists and has this heading. */
+/**
+ * The anchors of a page's headings, and those of its `<a id="…">` tags. Such a tag keeps links
+ * working after a heading was renamed or moved.
+ */
+export function listAnchors(page: string): readonly string[] {
+  return [...readProse(page).matchAll(/^#+ (.+)$|<a id="([^"]+)">/gm)].map(
+    ([, heading = "", id]) => id ?? toAnchor(heading),
+  );
+}
+
+/** Whether the target file exists and has this anchor. */
 function leadsSomewhere(page: string, target: string): boolean {
   const [path = "", part] = target.split("#");
   const file = path === "" ? page : join(dirname(page), path);
   if (!existsSync(file) || part === undefined) return existsSync(file);
-  return [...readProse(file).matchAll(/^#+ (.+)$/gm)].some(
-    ([, text = ""]) => toAnchor(text) === part,
-  );
+  return listAnchors(file).includes(part);
 }
 
 export function findDeadLinks(page: string): readonly string[] {
