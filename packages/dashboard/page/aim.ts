@@ -14,7 +14,7 @@ import { useLayoutEffect, useState } from "preact/hooks";
 /** Longer than it takes a person to see that something has moved, and to hold back a click. */
 const STILL_MS = 400;
 
-interface Stand {
+interface TrackedPosition {
   left: number;
   top: number;
   movedAt: number;
@@ -23,7 +23,7 @@ interface Stand {
   readonly onStill: (isStill: boolean) => void;
 }
 
-const stands = new Map<Element, Stand>();
+const stands = new Map<Element, TrackedPosition>();
 const pointer = { x: Number.NaN, y: Number.NaN, aimedAt: Number.NEGATIVE_INFINITY };
 
 /**
@@ -43,31 +43,31 @@ addEventListener("wheel", ({ timeStamp }) => Object.assign(pointer, { aimedAt: t
 });
 
 /** The place in the document, which does not change when the reader scrolls. */
-function placeOf(element: Element): Pick<Stand, "left" | "top"> {
+function getPosition(element: Element): Pick<TrackedPosition, "left" | "top"> {
   const { left, top } = element.getBoundingClientRect();
   return { left: left + scrollX, top: top + scrollY };
 }
 
-function moved(stand: Stand, place: Pick<Stand, "left" | "top">): void {
+function moved(stand: TrackedPosition, position: Pick<TrackedPosition, "left" | "top">): void {
   clearTimeout(stand.timer);
   const timer = setTimeout(() => {
     stand.timer = undefined;
     stand.onStill(true);
   }, STILL_MS);
-  Object.assign(stand, { ...place, movedAt: performance.now(), timer });
+  Object.assign(stand, { ...position, movedAt: performance.now(), timer });
   stand.onStill(false);
 }
 
 function look(): void {
   for (const [element, stand] of stands) {
-    const place = placeOf(element);
-    if (Math.abs(place.left - stand.left) >= 1 || Math.abs(place.top - stand.top) >= 1)
-      moved(stand, place);
+    const position = getPosition(element);
+    if (Math.abs(position.left - stand.left) >= 1 || Math.abs(position.top - stand.top) >= 1)
+      moved(stand, position);
   }
 }
 const changes = new MutationObserver(look);
 
-function watch(element: Element, onStill: Stand["onStill"]): () => void {
+function watch(element: Element, onStill: TrackedPosition["onStill"]): () => void {
   if (stands.size === 0) {
     changes.observe(document.body, {
       subtree: true,
@@ -77,9 +77,9 @@ function watch(element: Element, onStill: Stand["onStill"]): () => void {
     });
     addEventListener("resize", look);
   }
-  const stand: Stand = { left: 0, top: 0, movedAt: 0, timer: undefined, onStill };
+  const stand: TrackedPosition = { left: 0, top: 0, movedAt: 0, timer: undefined, onStill };
   stands.set(element, stand);
-  moved(stand, placeOf(element));
+  moved(stand, getPosition(element));
   return () => {
     clearTimeout(stand.timer);
     stands.delete(element);

@@ -34,24 +34,29 @@ import { TryView } from "./views/try.tsx";
 import { UsageView } from "./views/usage.tsx";
 import { UserView } from "./views/user.tsx";
 
-interface Place {
+interface Section {
   readonly name: string;
   /** After `g`, this key leads there. */
   readonly key: string;
   readonly href: string;
   readonly views: readonly Route["view"][];
 }
-const INBOX: Place = { name: "Inbox", key: "i", href: hrefs.inbox(), views: ["inbox"] };
-const AGENTS: Place = { name: "Agents", key: "a", href: hrefs.agents, views: ["agents", "agent"] };
-const HISTORY: Place = {
+const INBOX: Section = { name: "Inbox", key: "i", href: hrefs.inbox(), views: ["inbox"] };
+const AGENTS: Section = {
+  name: "Agents",
+  key: "a",
+  href: hrefs.agents,
+  views: ["agents", "agent"],
+};
+const HISTORY: Section = {
   name: "History",
   key: "h",
   href: hrefs.history,
   views: ["history", "log"],
 };
-const CLUSTER: Place = { name: "Cluster", key: "c", href: hrefs.cluster, views: ["cluster"] };
-const TRY: Place = { name: "Try", key: "y", href: hrefs.try(), views: ["try", "compare"] };
-const PLACES: readonly Place[] = [
+const CLUSTER: Section = { name: "Cluster", key: "c", href: hrefs.cluster, views: ["cluster"] };
+const TRY: Section = { name: "Try", key: "y", href: hrefs.try(), views: ["try", "compare"] };
+const SECTIONS: readonly Section[] = [
   { name: "Overview", key: "o", href: hrefs.overview, views: ["overview"] },
   INBOX,
   { name: "Tasks", key: "t", href: hrefs.tasks(), views: ["tasks", "conversation", "user"] },
@@ -108,7 +113,7 @@ function titleOf(route: Route): string {
   if (route.view === "user") return route.user;
   if (route.view === "log") return `Log of ${route.id}`;
   if (route.view === "experiments") return "Experiments";
-  return PLACES.find(({ views }) => views.includes(route.view))?.name ?? "Page not found";
+  return SECTIONS.find(({ views }) => views.includes(route.view))?.name ?? "Page not found";
 }
 
 function Connection() {
@@ -219,8 +224,8 @@ export function App() {
     ...(useMay("submit") ? [] : [TRY]),
   ];
   const chat = useStore(lastChat);
-  const places = PLACES.filter((place) => !closed.includes(place)).map((place) =>
-    place === TRY ? { ...TRY, href: hrefs.try(chat) } : place,
+  const sections = SECTIONS.filter((section) => !closed.includes(section)).map((section) =>
+    section === TRY ? { ...TRY, href: hrefs.try(chat) } : section,
   );
   const isOpen = !closed.some(({ views }) => views.includes(route.view));
   const main = useRef<HTMLElement>(null);
@@ -252,7 +257,7 @@ export function App() {
           {cluster === undefined ? null : <span class="cluster-name only-wide">{cluster}</span>}
         </a>
         <nav aria-label="Views">
-          {places.map(({ name, href, views }) => {
+          {sections.map(({ name, href, views }) => {
             const isHere = views.includes(route.view);
             return (
               <a
@@ -268,7 +273,7 @@ export function App() {
           })}
         </nav>
         <Connection />
-        <Shortcuts places={places} />
+        <Shortcuts sections={sections} />
         <Account />
       </header>
       <main ref={main} tabIndex={-1}>

@@ -8,13 +8,13 @@ import { followQuestions } from "./open-questions.ts";
 import { sendNotices } from "./parts/frame/notices.tsx";
 import { comeBack } from "./session.ts";
 
-const place = document.getElementById("page");
-if (place === null) throw new Error("index.html has no #page");
+const container = document.getElementById("page");
+if (container === null) throw new Error("index.html has no #page");
 await comeBack().catch((error: unknown) =>
   keepOut(error instanceof Error ? error.message : String(error)),
 );
-place.textContent = "";
-render(<App />, place);
+container.textContent = "";
+render(<App />, container);
 followQuestions();
 sendNotices();
 void followCluster();

@@ -80,16 +80,16 @@ function rootProblem(schema: Fields): string | undefined {
   return schemaProblem(schema, "()");
 }
 
-function schemaProblem(schema: Fields, place: string): string | undefined {
+function schemaProblem(schema: Fields, path: string): string | undefined {
   const refused = REFUSED.find((keyword) => schema[keyword] !== undefined);
-  if (refused !== undefined) return `In context=${place}, '${refused}' is not permitted`;
+  if (refused !== undefined) return `In context=${path}, '${refused}' is not permitted`;
   const properties = Object.entries(fieldsOf(schema["properties"]));
   if (schema["type"] === "object" && schema["additionalProperties"] !== false)
-    return `In context=${place}, 'additionalProperties' is required to be supplied and to be false`;
+    return `In context=${path}, 'additionalProperties' is required to be supplied and to be false`;
   const required = Array.isArray(schema["required"]) ? schema["required"] : [];
   const missing = properties.find(([name]) => !required.includes(name));
   if (missing !== undefined)
-    return `In context=${place}, 'required' must include every key in properties. Missing '${missing[0]}'`;
+    return `In context=${path}, 'required' must include every key in properties. Missing '${missing[0]}'`;
   const items = schema["items"] === undefined ? [] : [["items", schema["items"]] as const];
   const parts = [...properties, ...Object.entries(fieldsOf(schema["$defs"])), ...items];
   const within = [
@@ -97,7 +97,7 @@ function schemaProblem(schema: Fields, place: string): string | undefined {
     ...listOf(schema["anyOf"]).map((part, i) => [`anyOf ${i}`, part] as const),
   ];
   for (const [name, part] of within) {
-    const problem = schemaProblem(fieldsOf(part), `${place} ${name}`);
+    const problem = schemaProblem(fieldsOf(part), `${path} ${name}`);
     if (problem !== undefined) return problem;
   }
   return undefined;

@@ -84,11 +84,11 @@ export const createRefusalResult = (output: string): StepResult =>
   withExtras(createFinishResult({ output }), { refusal: "input" });
 
 /** For a place where the original would reach a model. @throws TriadError TRIAD_STEP_INVALID */
-export function forbidRewrite(verdict: Verdict, place: string): string | undefined {
+export function forbidRewrite(verdict: Verdict, path: string): string | undefined {
   if (typeof verdict !== "object") return verdict;
   throw new TriadError(
     "TRIAD_STEP_INVALID",
-    `a guardrail has rewritten the message, but ${place} can only refuse it`,
+    `a guardrail has rewritten the message, but ${path} can only refuse it`,
   );
 }
 

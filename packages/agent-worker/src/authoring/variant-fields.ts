@@ -214,18 +214,18 @@ export function withVariants(
   for (const [name, all] of Object.entries({ ...team.variants, ...own })) {
     const isOwn = Object.hasOwn(own, name);
     const given = partFor(agent, all);
-    const place = `agent "${agent.name}", variants, ${name}`;
+    const path = `agent "${agent.name}", variants, ${name}`;
     const lost = isOwn ? Object.keys(all).find((field) => !Object.hasOwn(given, field)) : undefined;
     if (lost !== undefined)
       problems.push(
-        `${place}: it has \`${lost}\`, but the agent has no \`${lost === "instructions" || lost === "prompt" ? lost : "model"}\``,
+        `${path}: it has \`${lost}\`, but the agent has no \`${lost === "instructions" || lost === "prompt" ? lost : "model"}\``,
       );
     if (Object.keys(given).length === 0) continue;
     try {
       changes.set(name, changeOf(agent, given));
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
-      problems.push(`${place}: ${error.message}`);
+      problems.push(`${path}: ${error.message}`);
     }
     list.push(manifestOf(agent, name, given, from, !isOwn));
   }

@@ -50,8 +50,8 @@ export const workspaceSchema: z.ZodType<WorkspaceConfig> = z.strictObject(
   },
 );
 
-const pathOf = (place: string | URL): string =>
-  place instanceof URL || place.startsWith("file:") ? fileURLToPath(place) : place;
+const pathOf = (location: string | URL): string =>
+  location instanceof URL || location.startsWith("file:") ? fileURLToPath(location) : location;
 
 /**
  * @param caller the file that has called `defineTeam`. Code without a file starts at the working

@@ -23,7 +23,7 @@ export class ChatOutput {
   private readonly encoder = new ChunkLines();
   private readonly texts: string[] = [];
   /** The index in `texts` of each text that has begun, by its id. */
-  private readonly places = new Map<unknown, number>();
+  private readonly positions = new Map<unknown, number>();
   private lines = "";
   private transientLength = 0;
   private isClosed: boolean;
@@ -81,9 +81,9 @@ export class ChatOutput {
 
   private collectText({ type, id, delta, errorText }: UiChunk): void {
     if (type === "text-start") {
-      this.places.set(id, this.texts.push("") - 1);
-    } else if (type === "text-delta" && this.places.has(id)) {
-      this.texts[this.places.get(id) as number] += String(delta);
+      this.positions.set(id, this.texts.push("") - 1);
+    } else if (type === "text-delta" && this.positions.has(id)) {
+      this.texts[this.positions.get(id) as number] += String(delta);
     } else if (type === "error") {
       this.errorText ??= String(errorText);
     }

@@ -67,8 +67,8 @@ export class StreamRecorder {
       }
     }
     const whole = answer.whole();
-    const places = new Map<object, number>(whole.content.map((part, at) => [part, at]));
-    return { ...whole, stream: this.parts.map((part) => places.get(part) ?? part) };
+    const positions = new Map<object, number>(whole.content.map((part, at) => [part, at]));
+    return { ...whole, stream: this.parts.map((part) => positions.get(part) ?? part) };
   }
 }
 

@@ -1,7 +1,7 @@
 /** Converts a file in a subprocess, so that no file can stall or crash a worker. */
 
 import { CONVERSION, type Conversion, type Converted, isHeic } from "../files/conversion.ts";
-import { installCommand, placesOf } from "../subprocess/optional-packages.ts";
+import { installCommand, locatePackages } from "../subprocess/optional-packages.ts";
 import { beside, JobQueue } from "../subprocess/subprocess.ts";
 
 const queue = new JobQueue(2);
@@ -13,7 +13,7 @@ export async function convert(job: Conversion): Promise<Converted> {
       : isHeic(job.bytes)
         ? (["sharp", "heic-decode"] as const)
         : (["sharp"] as const);
-  const packages = placesOf(needed);
+  const packages = locatePackages(needed);
   const install = installCommand(needed, packages);
   if (install !== undefined)
     return {

@@ -145,12 +145,12 @@ function chooseModel(
   const same = list.findIndex(
     ({ modelObject, model }) => modelObject === wanted || model === wanted,
   );
-  const place =
+  const position =
     same === -1 ? list.findIndex(({ model = "" }) => getModelLabel(model) === label) : same;
   const picked = options === undefined ? [wanted] : { ...options, model: wanted };
-  if (place === -1) return { picked };
+  if (position === -1) return { picked };
   if (getDefaults(agent).asksPickedModel || options || agent.pickModel)
-    return { model: place, picked };
+    return { model: position, picked };
 
   if (same === -1 && !warned.has(agent)) {
     warned.add(agent);
@@ -158,7 +158,7 @@ function chooseModel(
       `\`prepareStep\` has returned its own ${label}, but the listed model of that name is asked, with its key. To ask yours, set \`defaults: "0.8"\``,
     );
   }
-  return { model: place };
+  return { model: position };
 }
 
 export const hasHooks = ({ prepareStep, stopWhen }: LoopHooks): boolean =>

@@ -18,9 +18,9 @@ import { type ListCall, ModelTries } from "./model-tries.ts";
  */
 const SPREAD = 0.5;
 
-/** Rotates the list so that it begins with the model at the index `place`. */
-export function rotateModels<M>(models: readonly M[], place: number): readonly M[] {
-  return [...models.slice(place % models.length), ...models.slice(0, place % models.length)];
+/** Rotates the list so that it begins with the model at the index `position`. */
+export function rotateModels<M>(models: readonly M[], position: number): readonly M[] {
+  return [...models.slice(position % models.length), ...models.slice(0, position % models.length)];
 }
 
 /**

@@ -110,9 +110,9 @@ export class Probes {
       key: `controls of ${ports.key?.service ?? route.model.label.slice(-128)}`,
       perMinute: PROBES_PER_MINUTE,
     };
-    const freePlace = await createCallLimiter("control", limits, ports)?.(ports.signal()); // C3
+    const freeSlot = await createCallLimiter("control", limits, ports)?.(ports.signal()); // C3
     const beganAtMs = ports.nowMs();
-    const isAnswered = await probe(route, queue, ports).finally(freePlace);
+    const isAnswered = await probe(route, queue, ports).finally(freeSlot);
     if (isAnswered) this.contradictions = 0;
     const isOverruled =
       this.contradictions >= CONTRADICTIONS_MAX && beganAtMs - this.answeredAtMs < ANSWER_HOLDS_MS;

@@ -19,7 +19,7 @@ import { ASK_AGAIN } from "../effects/effect-call.ts";
 export type Sought = Pick<RecordedCall, "name" | "input" | "inputDigest" | "like"> & {
   readonly plainDigest?: string;
 };
-export type Place = Pick<Dispatch, "task" | "step" | "attempt">;
+export type AttemptAddress = Pick<Dispatch, "task" | "step" | "attempt">;
 
 const isAlike = (call: RecordedCall, sought: Sought): boolean =>
   call.name === sought.name &&
@@ -35,7 +35,7 @@ export class TaskRecord {
    */
   readonly reads: Set<string>;
   private readonly past: Pick<Recording, "calls" | "earlier" | "later">;
-  private readonly used = new Map<RecordedCall, Place>();
+  private readonly used = new Map<RecordedCall, AttemptAddress>();
 
   constructor({ agents }: TeamDefinition, past: Pick<Recording, "calls" | "earlier" | "later">) {
     const tools = agents.flatMap(({ tools: own = {} }) => Object.entries(own));
@@ -68,8 +68,8 @@ export class TaskRecord {
    * The records that may answer this call, the best first. A failure or a model response that ended
    * an attempt is used again in the next attempt.
    */
-  candidates(sought: Sought, place: Place): readonly RecordedCall[] {
-    const isHere = ({ task, step }: Omit<Place, "attempt">): boolean =>
+  candidates(sought: Sought, place: AttemptAddress): readonly RecordedCall[] {
+    const isHere = ({ task, step }: Omit<AttemptAddress, "attempt">): boolean =>
       task === place.task && step === place.step;
     const alike = this.past.calls.filter((call) => isAlike(call, sought));
     const free = alike.filter((call) => !this.used.has(call));
@@ -85,17 +85,17 @@ export class TaskRecord {
     return [...free.filter(isHere), ...again, ...free.filter((call) => !isHere(call))];
   }
 
-  use(call: RecordedCall, place: Place): RecordedCall {
+  use(call: RecordedCall, place: AttemptAddress): RecordedCall {
     this.used.set(call, place);
     return call;
   }
 
-  take(sought: Sought, place: Place): RecordedCall | undefined {
+  take(sought: Sought, place: AttemptAddress): RecordedCall | undefined {
     const [call] = this.candidates(sought, place);
     return call && this.use(call, place);
   }
 
-  takeRead(sought: Sought, place: Place): RecordedCall | undefined {
+  takeRead(sought: Sought, place: AttemptAddress): RecordedCall | undefined {
     const { earlier, calls, later } = this.past;
     const isWrite = (call: RecordedCall): boolean => call.kind === "deed" && this.isAction(call);
     const [own] = this.candidates(sought, place);
@@ -124,7 +124,7 @@ export class TaskRecord {
   }
 
   /** The value that the step has noted, such as its time. */
-  noted(name: string, { task, step }: Place, input?: string): string | undefined {
+  noted(name: string, { task, step }: AttemptAddress, input?: string): string | undefined {
     return this.past.calls.find(
       (call) =>
         call.name === name &&

@@ -12,7 +12,7 @@ import { recallScores } from "./recall-rank.ts";
  * The position of a hit: the exchange's number and task, whether the hit is its answer, and the
  * score.
  */
-export type Place = readonly [n: number, task: string, isAnswer: boolean, score: number];
+export type HitPosition = readonly [n: number, task: string, isAnswer: boolean, score: number];
 
 export type CosinesOf = (
   newestFirst: readonly { readonly by: string; readonly text: string }[],
@@ -59,11 +59,11 @@ export interface Search {
 }
 
 /** Best first. */
-export async function findPlaces(
+export async function findHits(
   reader: TranscriptReader,
   dispatch: Dispatch,
   { query, k, cosinesOf }: Search,
-): Promise<readonly Place[]> {
+): Promise<readonly HitPosition[]> {
   const all: Exchange[] = [];
   for (let before: number | undefined = Number.MAX_SAFE_INTEGER; before !== undefined; ) {
     const { exchanges, begunAt = 0 }: Page = await page(
@@ -89,22 +89,22 @@ export async function findPlaces(
       { n, task, conversation, isAnswer: false, by: "user", text: input },
     ]);
   const scores = recallScores(query, messages, await cosinesOf(messages));
-  const places = messages.flatMap(({ n, task, isAnswer, text }, i): Place[] =>
+  const hits = messages.flatMap(({ n, task, isAnswer, text }, i): HitPosition[] =>
     text === "" ? [] : [[n, task, isAnswer, scores[i] ?? 0]],
   );
-  return places
+  return hits
     .filter(([, , , score]) => score > 0)
     .sort((a, b) => b[3] - a[3])
     .slice(0, k);
 }
 
 /** What has been removed since the search is left out. */
-export async function readPlaces(
+export async function readHits(
   reader: TranscriptReader,
   dispatch: Dispatch,
-  places: readonly Place[],
+  hits: readonly HitPosition[],
 ): Promise<readonly Recalled[]> {
-  const found = places.map(async ([n, task, isAnswer, score]): Promise<Recalled[]> => {
+  const found = hits.map(async ([n, task, isAnswer, score]): Promise<Recalled[]> => {
     const [exchange] = (await page(reader, dispatch, n + 1, 1)).exchanges;
     if (exchange?.task !== task) return [];
     const { at, agent, input, output, conversation } = exchange;

@@ -14,7 +14,7 @@ export const OPTIONAL = { sharp: "0.35", "heic-decode": "2", "just-bash": "3" } 
 export type OptionalPackage = keyof typeof OPTIONAL;
 
 /** For each package that is installed: a URL from which Node finds it. */
-export type PackagePlaces = Readonly<Partial<Record<OptionalPackage, string>>>;
+export type PackageLocations = Readonly<Partial<Record<OptionalPackage, string>>>;
 
 let team: string | undefined;
 
@@ -33,23 +33,23 @@ function isFoundFrom(url: string, name: string): boolean {
   }
 }
 
-export function placesOf(names: readonly OptionalPackage[]): PackagePlaces {
-  const places = [
+export function locatePackages(names: readonly OptionalPackage[]): PackageLocations {
+  const locations = [
     team,
     pathToFileURL(join(process.cwd(), "package.json")).href,
     import.meta.url,
   ].filter((url) => url !== undefined);
   return Object.fromEntries(
-    names.map((name) => [name, places.find((url) => isFoundFrom(url, name))]),
+    names.map((name) => [name, locations.find((url) => isFoundFrom(url, name))]),
   );
 }
 
 /** Undefined if all are installed. */
 export function installCommand(
   names: readonly OptionalPackage[],
-  places: PackagePlaces = placesOf(names),
+  locations: PackageLocations = locatePackages(names),
 ): string | undefined {
-  const missing = names.filter((name) => places[name] === undefined);
+  const missing = names.filter((name) => locations[name] === undefined);
   return missing.length === 0
     ? undefined
     : `npm install ${missing.map((name) => `${name}@${OPTIONAL[name]}`).join(" ")}`;

@@ -1,11 +1,11 @@
 /** The other side of subprocess.ts: takes one job, and sends its result. */
 import { registerHooks } from "node:module";
 import { Worker } from "node:worker_threads";
-import type { OptionalPackage, PackagePlaces } from "./optional-packages.ts";
+import type { OptionalPackage, PackageLocations } from "./optional-packages.ts";
 import type { FromJob, JobLimits, ToJob } from "./subprocess.ts";
 
 export interface JobPorts {
-  readonly packages: PackagePlaces;
+  readonly packages: PackageLocations;
   read(name: string): Promise<Uint8Array>;
 }
 
@@ -31,7 +31,7 @@ function watch({ memoryMib, timeMs }: JobLimits): void {
   new Worker(WATCHDOG, { eval: true, workerData }).unref();
 }
 
-function findAt(packages: PackagePlaces): void {
+function findAt(packages: PackageLocations): void {
   registerHooks({
     resolve(specifier, context, next) {
       const parentURL = Object.hasOwn(packages, specifier)

@@ -5,7 +5,7 @@
  */
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { PackagePlaces } from "./optional-packages.ts";
+import type { PackageLocations } from "./optional-packages.ts";
 
 export interface JobLimits {
   readonly timeMs: number;
@@ -13,7 +13,7 @@ export interface JobLimits {
 }
 
 export type ToJob =
-  | { readonly job: unknown; readonly limits: JobLimits; readonly packages: PackagePlaces }
+  | { readonly job: unknown; readonly limits: JobLimits; readonly packages: PackageLocations }
   | { readonly n: number; readonly bytes: Uint8Array };
 /** With `need`, the job asks for the bytes of a file. */
 export type FromJob = { readonly result: unknown } | { readonly n: number; readonly need: string };
@@ -23,7 +23,7 @@ export interface Job {
   readonly main: URL;
   readonly job: unknown;
   readonly limits: JobLimits;
-  readonly packages: PackagePlaces;
+  readonly packages: PackageLocations;
   readonly read?: (name: string) => Promise<Uint8Array>;
   readonly signal?: AbortSignal;
 }

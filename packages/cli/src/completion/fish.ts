@@ -42,9 +42,9 @@ const quoted = (text: string): string =>
 
 function linesOf(node: CommandNode): string[] {
   const path = quoted(node.path.join(" "));
-  const at = (place?: number): string =>
-    quoted(`__triad_at ${path}${place === undefined ? "" : ` ${place}`}`);
-  const start = (place?: number): string => `complete -c triad -n ${at(place)}`;
+  const at = (position?: number): string =>
+    quoted(`__triad_at ${path}${position === undefined ? "" : ` ${position}`}`);
+  const start = (position?: number): string => `complete -c triad -n ${at(position)}`;
   return [
     ...node.subcommands.map(
       ({ name, description }) => `${start(0)} -a ${quoted(name)} -d ${quoted(description)}`,
@@ -52,8 +52,8 @@ function linesOf(node: CommandNode): string[] {
     ...node.options.map((option) => `${start()}${flags(option)} -d ${quoted(option.description)}`),
     ...(node.subcommands.length > 0
       ? []
-      : node.values.flatMap((value, place) =>
-          value.kind === "text" ? [] : [`${start(place)}${offer(value)}`],
+      : node.values.flatMap((value, position) =>
+          value.kind === "text" ? [] : [`${start(position)}${offer(value)}`],
         )),
   ];
 }

@@ -88,7 +88,7 @@ function argumentCases(node: CommandNode): string[] {
     ];
   }
   return node.values.map(
-    (value, place) => `    (${shellQuoted(`${path}:${place}`)}) ${offer(value)} ;;`,
+    (value, position) => `    (${shellQuoted(`${path}:${position}`)}) ${offer(value)} ;;`,
   );
 }
 

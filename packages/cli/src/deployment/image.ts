@@ -69,8 +69,11 @@ export function renderBuildStage({ project, out }: DeploymentPlan): string {
   const copies = listOutsideTarballs(project).flatMap((path) => {
     const copy = relative(project.root, join(project.folder, out, "docker", basename(path)));
     // Lockfiles have a relative path, also if package.json has an absolute one.
-    const places = new Set([toImagePath(project, path), resolve(toImagePath(project, "."), path)]);
-    return [...places].map((place) => `COPY ${JSON.stringify([copy, place])}`);
+    const locations = new Set([
+      toImagePath(project, path),
+      resolve(toImagePath(project, "."), path),
+    ]);
+    return [...locations].map((place) => `COPY ${JSON.stringify([copy, place])}`);
   });
   const install = chooseInstallCommand(project);
   return [

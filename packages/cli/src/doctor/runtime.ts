@@ -41,8 +41,8 @@ export function compareVersions(a: string, b: string): number {
   const numbers = (text: string): number[] =>
     (/\d+(?:\.\d+)*/.exec(text)?.[0] ?? "0").split(".").map(Number);
   const [left, right] = [numbers(a), numbers(b)];
-  for (let place = 0; place < Math.max(left.length, right.length); place++) {
-    const difference = (left[place] ?? 0) - (right[place] ?? 0);
+  for (let position = 0; position < Math.max(left.length, right.length); position++) {
+    const difference = (left[position] ?? 0) - (right[position] ?? 0);
     if (difference !== 0) return difference;
   }
   return 0;

@@ -85,7 +85,7 @@ export function readBatch(
   const lineOfId = new Map<OwnId, number>();
   let sameId: string | undefined;
   let problemCount = 0;
-  for (const place of placesOf(bytes)) {
+  for (const place of listLineRanges(bytes)) {
     const found = readLine(bytes, place, check);
     if (found === undefined) continue;
     if (typeof found !== "string") {
@@ -137,7 +137,7 @@ export function readBatch(
   };
 }
 
-interface Place {
+interface LineRange {
   readonly line: number;
   readonly start: number;
   readonly end: number;
@@ -162,7 +162,7 @@ function hashOf(bytes: Uint8Array, lines: readonly BatchLine[]): string {
   return hash.digest("hex");
 }
 
-function* placesOf(bytes: Uint8Array): Generator<Place, void, undefined> {
+function* listLineRanges(bytes: Uint8Array): Generator<LineRange, void, undefined> {
   let start = 0;
   for (let line = 1; start < bytes.length; line++) {
     const found = bytes.indexOf(NEWLINE, start);
@@ -173,7 +173,7 @@ function* placesOf(bytes: Uint8Array): Generator<Place, void, undefined> {
 }
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-const textOf = (bytes: Uint8Array, place: Pick<Place, "start" | "end">): string =>
+const textOf = (bytes: Uint8Array, place: Pick<LineRange, "start" | "end">): string =>
   decoder.decode(bytes.subarray(place.start, place.end));
 
 interface ReadLine extends Omit<BatchLine, "place"> {
@@ -184,7 +184,7 @@ interface ReadLine extends Omit<BatchLine, "place"> {
 /** Returns the line, or a text that says what is wrong with it, or undefined if it is blank. */
 function readLine(
   bytes: Uint8Array,
-  place: Place,
+  place: LineRange,
   check: BodyCheck,
 ): ReadLine | string | undefined {
   const text = textOf(bytes, place);

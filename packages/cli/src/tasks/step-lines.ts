@@ -174,11 +174,11 @@ function attemptLines(
   room: number,
 ): readonly string[] {
   const took = duration(Date.parse(endedAt) - Date.parse(startedAt));
-  const places = stack.split("\n").filter((line) => /^\s+at /.test(line));
+  const frames = stack.split("\n").filter((line) => /^\s+at /.test(line));
   return [
     styled("red", `attempt ${attempt} failed after ${took}: ${agent} on ${worker}`),
     `${INDENT}${clip(`${error.code}: ${error.message}`, room)}`,
-    ...places.slice(0, STACK_LINES).map((place) => `${INDENT}${clip(place, room)}`),
+    ...frames.slice(0, STACK_LINES).map((place) => `${INDENT}${clip(place, room)}`),
   ];
 }
 

@@ -119,8 +119,8 @@ export function afterKey(state: ScreenState, key: Key, tables: readonly TableSha
   }
 }
 
-function replaced<T>(list: readonly T[], place: number, value: T, fallback: T): T[] {
-  return Array.from({ length: Math.max(list.length, place + 1) }, (_, index) =>
-    index === place ? value : (list[index] ?? fallback),
+function replaced<T>(list: readonly T[], position: number, value: T, fallback: T): T[] {
+  return Array.from({ length: Math.max(list.length, position + 1) }, (_, index) =>
+    index === position ? value : (list[index] ?? fallback),
   );
 }

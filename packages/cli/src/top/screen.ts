@@ -72,9 +72,9 @@ export function textLines(input: ScreenInput, columns: number = Number.MAX_SAFE_
   const tables = topTables(input.model, input.nowMs);
   return [
     ...healthLines(input, { ...wide, columns: Number.MAX_SAFE_INTEGER }),
-    ...tables.flatMap((table, place) => [
+    ...tables.flatMap((table, position) => [
       "",
-      ...tableLines(table, place, input, wide, table.rows.length, false),
+      ...tableLines(table, position, input, wide, table.rows.length, false),
     ]),
   ];
 }
@@ -95,18 +95,18 @@ export function screenLines(input: ScreenInput, size: ScreenSize): string[] {
     input.paint,
   );
   const room = size.rows - head.length - 1;
-  const places = placesShown(tables, room, input.state.focus);
+  const places = listVisibleTables(tables, room, input.state.focus);
   // Each table needs a blank line and its titles. The remaining rows are shared, small tables
   // first.
   const shares = shareRows(
-    places.map((place) => tables[place]?.rows.length ?? 0),
+    places.map((position) => tables[position]?.rows.length ?? 0),
     room - 2 * places.length,
   );
-  const body = places.flatMap((place, index) => {
-    const table = tables[place];
+  const body = places.flatMap((position, index) => {
+    const table = tables[position];
     return table === undefined
       ? []
-      : ["", ...tableLines(table, place, input, size, shares[index] ?? 0, true)];
+      : ["", ...tableLines(table, position, input, size, shares[index] ?? 0, true)];
   });
   const lines = [...head, ...body].slice(0, Math.max(0, size.rows - 1));
   return [...lines, footer].slice(0, size.rows);
@@ -116,23 +116,27 @@ export function screenLines(input: ScreenInput, size: ScreenSize): string[] {
 const TABLE_ROWS_MIN = 2;
 
 /** All tables if each has enough room, else only the one with the focus. */
-function placesShown(tables: readonly TopTable[], room: number, focus: number): number[] {
+function listVisibleTables(tables: readonly TopTable[], room: number, focus: number): number[] {
   const needed = tables.reduce(
     (sum, { rows }) => sum + 2 + Math.min(rows.length, TABLE_ROWS_MIN),
     0,
   );
-  return needed <= room ? tables.map((_, place) => place) : [Math.min(focus, tables.length - 1)];
+  return needed <= room
+    ? tables.map((_, position) => position)
+    : [Math.min(focus, tables.length - 1)];
 }
 
 /** Shares `room` rows among the tables, shortest first. No table gets more rows than it has. */
 export function shareRows(wanted: readonly number[], room: number): number[] {
   const shares = wanted.map(() => 0);
   let left = Math.max(0, room);
-  const order = wanted.map((_, place) => place).sort((a, b) => (wanted[a] ?? 0) - (wanted[b] ?? 0));
-  for (const [served, place] of order.entries()) {
+  const order = wanted
+    .map((_, position) => position)
+    .sort((a, b) => (wanted[a] ?? 0) - (wanted[b] ?? 0));
+  for (const [served, position] of order.entries()) {
     const fair = Math.floor(left / (order.length - served));
-    shares[place] = Math.min(wanted[place] ?? 0, fair);
-    left -= shares[place];
+    shares[position] = Math.min(wanted[position] ?? 0, fair);
+    left -= shares[position];
   }
   return shares;
 }
@@ -187,13 +191,13 @@ const NAME_COLUMNS_MIN = 16;
 /** The titles and at most `rowsMax` rows. */
 function tableLines(
   table: TopTable,
-  place: number,
+  position: number,
   { state, paint }: ScreenInput,
   { columns }: ScreenSize,
   rowsMax: number,
   keys: boolean,
 ): string[] {
-  const sort = sortOf(state, place);
+  const sort = sortOf(state, position);
   const widths = table.columns.map(({ title }, column) =>
     Math.max(widthOf(title) + 1, ...table.rows.map((row) => widthOf(row[column]?.text ?? ""))),
   );
@@ -204,9 +208,9 @@ function tableLines(
   if (wanted !== undefined)
     widths[names] = Math.min(wanted, Math.max(NAME_COLUMNS_MIN, wanted - excess));
   const rows = sorted(table, sort);
-  const from = keys ? Math.max(0, Math.min(state.scroll[place] ?? 0, rows.length - rowsMax)) : 0;
+  const from = keys ? Math.max(0, Math.min(state.scroll[position] ?? 0, rows.length - rowsMax)) : 0;
   const shown = rows.slice(from, from + rowsMax);
-  const focused = keys && state.focus === place;
+  const focused = keys && state.focus === position;
   const titles = table.columns.map(({ title, right }, column): Span[] => {
     const mark = keys && sort.column === column ? (sort.reversed ? "▴" : "▾") : "";
     return [

@@ -107,8 +107,8 @@ describe("the queue of waiting tasks", () => {
       ({ kind: "full", agent: task.startsWith("a") ? "alice" : "bob", wants: "" }) as const;
     for (const task of ["a1", "a2", "a3", "b1"]) queue.add(task);
     settle(queue, tryOne);
-    const ahead = (task: string, placeFree: boolean) =>
-      ["alice", "bob"].map((agent) => queue.countAhead(task, agent, placeFree));
+    const ahead = (task: string, hasFreeSlot: boolean) =>
+      ["alice", "bob"].map((agent) => queue.countAhead(task, agent, hasFreeSlot));
     expect([ahead("new", false), ahead("new", true)]).toEqual([
       [3, 1],
       [3, 1],

@@ -111,12 +111,12 @@ function useChoice(questions: readonly OpenQuestion[]) {
   );
   const open = questions.filter((one) => !answered.has(nameOf(one)));
   /** Where the chosen question was last. Its successor stands there once it is gone. */
-  const place = useRef(0);
-  const successor = open[place.current] ?? open[0];
+  const position = useRef(0);
+  const successor = open[position.current] ?? open[0];
   const shown = chosen === undefined || answered.has(nameOf(chosen)) ? successor : chosen;
   useLayoutEffect(() => choose(shown), [shown]);
   const at = shown === undefined ? -1 : open.findIndex((one) => nameOf(one) === nameOf(shown));
-  if (at >= 0) place.current = at;
+  if (at >= 0) position.current = at;
   const note = (receipt: Receipt): void => setReceipts((before) => [receipt, ...before]);
   return {
     open,
@@ -125,7 +125,7 @@ function useChoice(questions: readonly OpenQuestion[]) {
     choose,
     receipts,
     note,
-    previous: open[place.current - 1],
+    previous: open[position.current - 1],
     next: at < 0 ? successor : open[at + 1],
   };
 }

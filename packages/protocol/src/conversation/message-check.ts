@@ -20,10 +20,10 @@ import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wi
 export const CHECK_STEP = 0;
 
 /** A check gets imported messages as further observations, so it needs room for both. */
-const PLACES_MAX = HISTORY_PARTS_MAX + SHAPED_CHECKS_MAX;
+const OBSERVATIONS_MAX = HISTORY_PARTS_MAX + SHAPED_CHECKS_MAX;
 
 const earlierMessage = z.object({
-  observation: whole.max(PLACES_MAX),
+  observation: whole.max(OBSERVATIONS_MAX),
   files: list(whole.max(FILES_MAX), FILES_MAX),
 });
 /**
@@ -32,22 +32,22 @@ const earlierMessage = z.object({
  */
 export interface EarlierMessage extends Shape<typeof earlierMessage> {}
 
-export const earlierMessagesSchema = list(earlierMessage, PLACES_MAX);
+export const earlierMessagesSchema = list(earlierMessage, OBSERVATIONS_MAX);
 
 /** The messages that the check has dropped, as positions in the request's `observations`. */
-export const droppedSchema = list(whole.max(PLACES_MAX), PLACES_MAX);
+export const droppedSchema = list(whole.max(OBSERVATIONS_MAX), OBSERVATIONS_MAX);
 
 /**
  * The messages that the check has rewritten. One without `observation` is the task's own message.
  */
 export const rewrittenSchema = list(
   z.object({
-    observation: optional(whole.max(PLACES_MAX)),
+    observation: optional(whole.max(OBSERVATIONS_MAX)),
     text: text(INLINE_BODY_BYTES_MAX),
     /** The whole text, if `text` is only its beginning. */
     body: optional(storedBodySchema),
   }),
-  PLACES_MAX + 1,
+  OBSERVATIONS_MAX + 1,
 );
 export type Rewritten = readonly {
   readonly observation?: number;
@@ -57,7 +57,7 @@ export type Rewritten = readonly {
 
 export const checkSchema = z.object({
   openedAt: whole,
-  observations: list(storedObservationSchema, PLACES_MAX),
+  observations: list(storedObservationSchema, OBSERVATIONS_MAX),
   facts: factsDeltaSchema,
   history: earlierMessagesSchema,
 });

@@ -47,10 +47,10 @@ function getKey(
   root: TreeRow | undefined,
 ): string {
   if (kind === "task") return task;
-  const place = `${task}/${inCheck ? 0 : step}/${member}`;
-  if (effect !== undefined && kind === "attempt") return `${place}/${effect}/${name}`;
-  if (effect !== undefined) return `${place}/${effect}`;
-  return kind === "agent" ? place : `${place}/${name}@${startMs - (root?.startMs ?? 0)}`;
+  const stepKey = `${task}/${inCheck ? 0 : step}/${member}`;
+  if (effect !== undefined && kind === "attempt") return `${stepKey}/${effect}/${name}`;
+  if (effect !== undefined) return `${stepKey}/${effect}`;
+  return kind === "agent" ? stepKey : `${stepKey}/${name}@${startMs - (root?.startMs ?? 0)}`;
 }
 
 const isRemarkable = ({ kind, state, failures, afterCrash }: TreeRow): boolean =>

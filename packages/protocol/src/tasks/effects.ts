@@ -26,7 +26,7 @@ import { seqSchema } from "./result-order.ts";
 import { taskErrorSchema } from "./task.ts";
 
 /** Number of an effect within its step, from 1, in the order of the calls. */
-export const place = z.number().int().min(1).max(limits.EFFECT_NUMBER_MAX);
+export const effectNumber = z.number().int().min(1).max(limits.EFFECT_NUMBER_MAX);
 export const effectName = text(limits.NAME_LENGTH_MAX).min(1);
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
 
@@ -143,7 +143,7 @@ export type ErrorKind = Shape<typeof errorKindSchema>;
 export const UNDO_BY_HAND = "undo by hand";
 
 const found = {
-  n: place,
+  n: effectNumber,
   name: effectName,
   /** Whether it is a model call, a tool call, a question and so on. Older records lack it. */
   kind: optional(effectKindSchema),
@@ -161,7 +161,7 @@ const found = {
   question: optional(text(limits.QUESTION_COMPARED_LENGTH)),
   draws: optional(drawsSchema),
   /** See EffectIntended. */
-  parent: optional(place),
+  parent: optional(effectNumber),
   /** The call changes nothing outside. Records before feature level 9 lack this and `isUndo`. */
   readOnly: optional(z.literal(true)),
   /** An undo has made this call, and not the step's code. */
@@ -285,7 +285,7 @@ export const chatAnswer = z.object({
   task: id,
   step: whole,
   member: whole.max(limits.ENSEMBLE_MAX),
-  n: place,
+  n: effectNumber,
   ...answerValue,
 });
 /** The question, and the answer as JSON text. */

@@ -48,8 +48,8 @@ export function parseStart(text: string, nowMs: number = Date.now()): Start | un
 
 /** Parses a text like "tomorrow at 9 in Berlin". Clock changes are handled as for schedules. */
 function placed(text: string, nowMs: number): number | undefined {
-  const [, day = "", hour = "", minute = "0", half, place = ""] = PLACED.exec(text) ?? [];
-  const zone = zoneOf(place);
+  const [, day = "", hour = "", minute = "0", half, location = ""] = PLACED.exec(text) ?? [];
+  const zone = zoneOf(location);
   const hours = hoursOf(Number(hour), half?.toLowerCase());
   if (zone === undefined || hours === undefined) return undefined;
   const today = Math.floor(localOf(nowMs, zone) / DAY_MS) * DAY_MS;
@@ -74,8 +74,8 @@ function dayOf(date: string): number | undefined {
  * A time zone by its name or its city. Abbreviations are rejected: CST is a time in Chicago, in
  * Shanghai and in Havana.
  */
-function zoneOf(place: string): string | undefined {
-  const name = place.replaceAll(" ", "_");
+function zoneOf(location: string): string | undefined {
+  const name = location.replaceAll(" ", "_");
   if (/^(?:UTC|GMT)$/i.test(name)) return "UTC";
   return (name.includes("/") ? [name] : REGIONS.map((region) => `${region}/${name}`)).find(isZone);
 }

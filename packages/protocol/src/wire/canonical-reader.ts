@@ -88,8 +88,8 @@ class Reader {
     const { bytes, at } = this;
     let hash = length;
     for (let i = at; i < end; i++) hash = (Math.imul(hash, 31) + bytes[i]!) | 0;
-    const place = hash & (RECURRING_KEPT - 1);
-    const known = recurring[place]!;
+    const slot = hash & (RECURRING_KEPT - 1);
+    const known = recurring[slot]!;
     let same = 0;
     if (known.length === length)
       while (same < length && charCodeAt.call(known, same) === bytes[at + same]) same++;
@@ -98,7 +98,7 @@ class Reader {
       return known;
     }
     const text = this.longText(end);
-    if (text.length === length) recurring[place] = text;
+    if (text.length === length) recurring[slot] = text;
     return text;
   }
 

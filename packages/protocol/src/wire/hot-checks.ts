@@ -118,7 +118,7 @@ function isRouting(value: unknown): boolean {
 function isPick(value: unknown): boolean {
   if (!isObject(value) || !hasSize(value, 8)) return false;
   return (
-    isPlace(value) &&
+    isJournalAddress(value) &&
     isName(value.agent) &&
     isName(value.worker) &&
     isWhole(value.workerToken) &&
@@ -127,7 +127,7 @@ function isPick(value: unknown): boolean {
   );
 }
 
-const isPlace = (value: Loose): boolean =>
+const isJournalAddress = (value: Loose): boolean =>
   isIdentity(value.task) && isWhole(value.step) && isWhole(value.member, limits.ENSEMBLE_MAX);
 
 function isEvidence(value: unknown): boolean {
@@ -285,7 +285,7 @@ function isReturnedCall(value: Loose): boolean {
  * gives.
  */
 export function isPlainCommand(value: unknown): value is Command {
-  if (!isObject(value) || !isPlace(value) || !isWhole(value.fence)) return false;
+  if (!isObject(value) || !isJournalAddress(value) || !isWhole(value.fence)) return false;
   if (value.type === "StepFinished") return isSmallFinish(value);
   return value.type === "EffectIntended"
     ? isIntendedCall(value)
@@ -319,7 +319,7 @@ function isPlainResult(value: unknown): value is CommandResult {
 function isDispatchItem(value: unknown): value is DispatchItem {
   if (!isObject(value) || !hasSize(value, 11)) return false;
   return (
-    isPlace(value) &&
+    isJournalAddress(value) &&
     isWhole(value.no) &&
     isWhole(value.fence) &&
     isWhole(value.attempt) &&

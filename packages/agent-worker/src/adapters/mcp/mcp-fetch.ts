@@ -59,9 +59,9 @@ export function mcpFetch(
         () => fetch(url, { ...init, redirect: "manual" }),
         true,
       );
-      const place = response.headers.get("location");
-      if (response.status < 300 || response.status >= 400 || place === null) return response;
-      const next = new URL(place, url);
+      const location = response.headers.get("location");
+      if (response.status < 300 || response.status >= 400 || location === null) return response;
+      const next = new URL(location, url);
       // A server behind a proxy may not know that it is called by https.
       if (next.hostname === url.hostname && url.protocol === "https:")
         Object.assign(next, { protocol: "https:", port: url.port });

@@ -19,7 +19,10 @@ interface Dispatcher {
  * Where all copies of undici share their dispatcher. Node 26 reads the first place, and Node 22 the
  * second.
  */
-const PLACES = [Symbol.for("undici.globalDispatcher.2"), Symbol.for("undici.globalDispatcher.1")];
+const DISPATCHER_SYMBOLS = [
+  Symbol.for("undici.globalDispatcher.2"),
+  Symbol.for("undici.globalDispatcher.1"),
+];
 
 const patient = new AsyncLocalStorage<object>();
 const wrapped = new WeakSet<Dispatcher>();
@@ -29,7 +32,7 @@ export function getDispatcher(): object | undefined {
   void Headers;
   // A program's own copy of undici may have filled the other place, without the proxy.
   const isNew = Number.parseInt(process.versions["undici"] ?? "", 10) >= 8;
-  return Reflect.get(globalThis, PLACES[isNew ? 0 : 1]!);
+  return Reflect.get(globalThis, DISPATCHER_SYMBOLS[isNew ? 0 : 1]!);
 }
 
 /**
@@ -39,15 +42,15 @@ export function getDispatcher(): object | undefined {
 export function withoutTimeouts<T>(ask: () => Promise<T>, isAlone: boolean = false): Promise<T> {
   // Node makes its dispatcher when a part of `fetch` is first used.
   void Headers;
-  for (const place of PLACES) {
-    const current = Reflect.get(globalThis, place) as Dispatcher | undefined;
+  for (const symbol of DISPATCHER_SYMBOLS) {
+    const current = Reflect.get(globalThis, symbol) as Dispatcher | undefined;
     if (current?.compose === undefined || wrapped.has(current)) continue;
     const own = current.compose((next) => (options, handler) => {
       const ours = patient.getStore();
       return next(ours === undefined ? options : { ...options, ...ours }, handler);
     });
     wrapped.add(own);
-    Reflect.set(globalThis, place, own);
+    Reflect.set(globalThis, symbol, own);
   }
   return patient.run(
     { headersTimeout: 0, bodyTimeout: 0, ...(isAlone ? { reset: true } : {}) },

@@ -3,7 +3,7 @@
  * "order.lines[0].amount is a BigInt".
  */
 import { isFactName, type Json, TriadError } from "@triad/protocol";
-import { placeOf, whatIs } from "./place-in-value.ts";
+import { appendToPath, whatIs } from "./value-path.ts";
 
 /** What the author can write instead. */
 const ADVICE: Readonly<Record<string, string>> = {
@@ -14,46 +14,46 @@ const ADVICE: Readonly<Record<string, string>> = {
 };
 
 /** Copies a value without its undefined fields. @throws TriadError TRIAD_BODY_INVALID */
-export function toPlainJson(value: unknown, place: string, depthMax: number): Json {
-  return copyValue(value, place, depthMax, []);
+export function toPlainJson(value: unknown, path: string, depthMax: number): Json {
+  return copyValue(value, path, depthMax, []);
 }
 
 function copyValue(
   value: unknown,
-  place: string,
+  path: string,
   depthMax: number,
   enclosing: readonly unknown[],
 ): Json {
   if (value === null || typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value === "number" && Number.isFinite(value)) return value;
-  if (typeof value !== "object") throw refused(place, value);
-  if (enclosing.includes(value)) throw invalid(`${place} contains itself`);
+  if (typeof value !== "object") throw refused(path, value);
+  if (enclosing.includes(value)) throw invalid(`${path} contains itself`);
   if (enclosing.length >= depthMax)
-    throw invalid(`${place} is nested deeper than ${depthMax} levels`);
+    throw invalid(`${path} is nested deeper than ${depthMax} levels`);
   const within = [...enclosing, value];
   // `Array.from` turns holes into undefined, which is rejected. Leaving them out would shift the
   // other items.
   if (Array.isArray(value))
     return Array.from(value, (item: unknown, i) =>
-      copyValue(item, placeOf(place, i), depthMax, within),
+      copyValue(item, appendToPath(path, i), depthMax, within),
     );
   const prototype = Object.getPrototypeOf(value) as unknown;
-  if (prototype !== Object.prototype && prototype !== null) throw refused(place, value);
+  if (prototype !== Object.prototype && prototype !== null) throw refused(path, value);
   const copy: Record<string, Json> = {};
   for (const [name, item] of Object.entries(value)) {
     if (item === undefined) continue;
     if (!isFactName(name, Number.POSITIVE_INFINITY) && name !== "")
-      throw invalid(`${placeOf(place, name)}: no field may have the name "${name}"`);
-    copy[name] = copyValue(item, placeOf(place, name), depthMax, within);
+      throw invalid(`${appendToPath(path, name)}: no field may have the name "${name}"`);
+    copy[name] = copyValue(item, appendToPath(path, name), depthMax, within);
   }
   return copy;
 }
 
-function refused(place: string, value: unknown): TriadError {
+function refused(path: string, value: unknown): TriadError {
   const what = whatIs(value);
   const advice = ADVICE[what];
   return invalid(
-    `${place} is ${what}, which is not JSON${advice === undefined ? "" : `: ${advice}`}`,
+    `${path} is ${what}, which is not JSON${advice === undefined ? "" : `: ${advice}`}`,
   );
 }
 

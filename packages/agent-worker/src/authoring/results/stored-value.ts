@@ -9,7 +9,7 @@
  *   objects are mostly responses of libraries, of which little is used.
  */
 import { parse, stringify } from "devalue";
-import { placeOf, whatIs } from "./place-in-value.ts";
+import { appendToPath, whatIs } from "./value-path.ts";
 
 const MARK = "devalue ";
 
@@ -82,7 +82,7 @@ class ValueCopy {
    * @param isOfClass the value is inside an object of a class, where whatever JSON leaves out may
    *   be left out
    */
-  of(value: unknown, place: string, isOfClass: boolean): unknown {
+  of(value: unknown, path: string, isOfClass: boolean): unknown {
     switch (typeof value) {
       case "string":
       case "boolean":
@@ -95,13 +95,13 @@ class ValueCopy {
         this.isJson = false;
         return value;
       case "object":
-        return value === null ? null : this.ofObject(value, place, isOfClass);
+        return value === null ? null : this.ofObject(value, path, isOfClass);
       default:
-        throw new UnstorableValue(`${place} is ${whatIs(value)}`);
+        throw new UnstorableValue(`${path} is ${whatIs(value)}`);
     }
   }
 
-  private ofObject(value: object, place: string, isOfClass: boolean): unknown {
+  private ofObject(value: object, path: string, isOfClass: boolean): unknown {
     const copied = this.copies.get(value);
     if (copied !== undefined) {
       if (this.open.has(value)) this.isJson = false;
@@ -112,30 +112,30 @@ class ValueCopy {
       return value;
     }
     if ("toJSON" in value && typeof value.toJSON === "function")
-      return this.of(value.toJSON(""), place, true);
-    if (value instanceof Promise) throw new UnstorableValue(`${place} is a promise; await it`);
+      return this.of(value.toJSON(""), path, true);
+    if (value instanceof Promise) throw new UnstorableValue(`${path} is a promise; await it`);
     this.open.add(value);
-    const copy = this.filled(value, place, isOfClass);
+    const copy = this.filled(value, path, isOfClass);
     this.open.delete(value);
     return copy;
   }
 
-  private filled(value: object, place: string, isOfClass: boolean): unknown {
-    if (Array.isArray(value)) return this.list(value, place, isOfClass);
+  private filled(value: object, path: string, isOfClass: boolean): unknown {
+    if (Array.isArray(value)) return this.list(value, path, isOfClass);
     if (value instanceof Map) {
       this.isJson = false;
       const copy = this.begun(value, new Map<unknown, unknown>());
       for (const [key, item] of value)
         copy.set(
-          this.of(key, `${place} (a key)`, isOfClass),
-          this.of(item, placeOf(place, String(key)), isOfClass),
+          this.of(key, `${path} (a key)`, isOfClass),
+          this.of(item, appendToPath(path, String(key)), isOfClass),
         );
       return copy;
     }
     if (value instanceof Set) {
       this.isJson = false;
       const copy = this.begun(value, new Set<unknown>());
-      for (const item of value) copy.add(this.of(item, `${place} (an element)`, isOfClass));
+      for (const item of value) copy.add(this.of(item, `${path} (an element)`, isOfClass));
       return copy;
     }
     const prototype = Object.getPrototypeOf(value) as unknown;
@@ -143,7 +143,7 @@ class ValueCopy {
     const copy = this.begun(value, {} as Record<string, unknown>);
     for (const [name, item] of Object.entries(value)) {
       if ((isOfClass || !isPlain) && (item === undefined || isLeftOut(item))) continue;
-      const kept = this.of(item, placeOf(place, name), isOfClass || !isPlain);
+      const kept = this.of(item, appendToPath(path, name), isOfClass || !isPlain);
       Object.defineProperty(copy, name, {
         value: kept,
         enumerable: true,
@@ -154,12 +154,13 @@ class ValueCopy {
     return copy;
   }
 
-  private list(value: readonly unknown[], place: string, isOfClass: boolean): unknown[] {
+  private list(value: readonly unknown[], path: string, isOfClass: boolean): unknown[] {
     const copy = this.begun(value, [] as unknown[]);
     copy.length = value.length;
     // Holes stay holes.
     value.forEach((item, i) => {
-      copy[i] = isOfClass && isLeftOut(item) ? null : this.of(item, placeOf(place, i), isOfClass);
+      copy[i] =
+        isOfClass && isLeftOut(item) ? null : this.of(item, appendToPath(path, i), isOfClass);
     });
     if (Object.keys(copy).length < copy.length) this.isJson = false;
     return copy;

@@ -6,7 +6,7 @@ import { effectKind, limits, type TeamManifest } from "@triad/protocol";
 import type { EffectCommand } from "../../ports.ts";
 import type { HeldStep } from "./held-step.ts";
 
-const PLACES = limits.CONCURRENCY_DEFAULT;
+const SLOTS = limits.CONCURRENCY_DEFAULT;
 
 export class FullAgents {
   /** The agents with the default `concurrency` that no warning has been given for yet. */
@@ -20,7 +20,7 @@ export class FullAgents {
     warn: (agent: string, message: string) => void,
   ) {
     const withDefault = agents.filter(
-      ({ concurrency, instructed }) => concurrency === PLACES && instructed !== "rounds",
+      ({ concurrency, instructed }) => concurrency === SLOTS && instructed !== "rounds",
     );
     this.watched = new Set(withDefault.map(({ name }) => name));
     this.warn = warn;
@@ -38,11 +38,11 @@ export class FullAgents {
     this.waiting.set(step, command.n);
     const own = [...held.values()].filter(({ dispatch }) => dispatch.agent === agent);
     const waiting = own.filter((other) => this.waiting.has(other)).length;
-    if (own.length < PLACES || waiting <= PLACES / 2) return;
+    if (own.length < SLOTS || waiting <= SLOTS / 2) return;
     this.watched.delete(agent);
     this.warn(
       agent,
-      `the agent "${agent}" runs ${PLACES} steps on this worker, which is its \`concurrency\`, and most of them only wait for a model. Further tasks wait for ` +
+      `the agent "${agent}" runs ${SLOTS} steps on this worker, which is its \`concurrency\`, and most of them only wait for a model. Further tasks wait for ` +
         `a place. Raise \`concurrency\`, or give the agent \`instructions\` instead of a \`step\`: it then serves ${limits.CONCURRENCY_MAX} conversations at once (docs/agents/agents.md)`,
     );
   }

@@ -18,22 +18,22 @@ export function loadProblem(cause: unknown): string {
 function diagnose(error: Error): Partial<SourceProblem> {
   if (/^request for .* is not in cache/.test(error.message))
     return { remedy: "this is a fault of Node, so update it to 22.24 or newer" };
-  const place = findPlace(error);
-  if (place === undefined) return {};
+  const location = findSourceLocation(error);
+  if (location === undefined) return {};
   // Node gives this error no code, and its line is that of the compiled file.
   const [, specifier] = /requested module '(.+?)'/.exec(error.message) ?? [];
   if (specifier !== undefined) {
     const remedy = "correct the name, or mark it with `type` if it is a type";
-    return { ...place, line: findImportLine(place.file, specifier), remedy };
+    return { ...location, line: findImportLine(location.file, specifier), remedy };
   }
   const remedy =
     error instanceof SyntaxError
       ? "correct the syntax there"
       : "this code runs when the file is imported; if it needs variables, set them or use --env-file";
-  return { ...place, remedy };
+  return { ...location, remedy };
 }
 
-interface Place {
+interface SourceLocation {
   readonly file: string;
   readonly line: number;
 }
@@ -42,7 +42,7 @@ interface Place {
  * For a syntax error, Node puts the file above the message. Otherwise the first stack frame in the
  * user's own files counts.
  */
-function findPlace({ stack = "" }: Error): Place | undefined {
+function findSourceLocation({ stack = "" }: Error): SourceLocation | undefined {
   const [first = "", ...rest] = stack.split("\n");
   const above = /^(file:\/\/\S+|\/.+):(\d+)$/.exec(first);
   const frames = rest

@@ -15,12 +15,12 @@ export function readableLine(line: string, folder: string): string {
     readonly agent?: string;
     readonly stack?: string;
   };
-  const place = placeIn(stack, folder);
-  return `${visibleText(`${agent ?? "team"}: ${msg}${place === undefined ? "" : `\n  ${place}`}`)}\n`;
+  const location = findOwnFrame(stack, folder);
+  return `${visibleText(`${agent ?? "team"}: ${msg}${location === undefined ? "" : `\n  ${location}`}`)}\n`;
 }
 
 /** The first stack frame outside of packages. */
-function placeIn(stack: string | undefined, folder: string): string | undefined {
+function findOwnFrame(stack: string | undefined, folder: string): string | undefined {
   for (const line of stack?.split("\n") ?? []) {
     const [, name, file, at] = FRAME.exec(line) ?? [];
     if (file === undefined || file.includes("/node_modules/")) continue;

@@ -90,8 +90,8 @@ function correctProgram(program: string, run: ToolRun): string {
     run.refuse("this awk lacks the third argument of match. Use python3");
   return correctLength(correctConstants(correctSeparator(code, literals), literals))
     .replace(JOINED_TARGET, "$1($2)")
-    .replace(/"(\d+)"/g, (_whole, place: string) => {
-      const literal = literals[Number(place)] ?? "";
+    .replace(/"(\d+)"/g, (_whole, location: string) => {
+      const literal = literals[Number(location)] ?? "";
       return literal.startsWith("/") ? correctPattern(literal, run) : literal;
     });
 }
@@ -105,9 +105,9 @@ function correctSeparator(code: string, literals: readonly string[]): string {
   let isNeeded = false;
   const corrected = code
     .replace(/\bFS\b/g, "_separator")
-    .replace(ASSIGNMENTS, (whole, names: string, place?: string) => {
+    .replace(ASSIGNMENTS, (whole, names: string, location?: string) => {
       if (!names.includes("_separator")) return whole;
-      if (!/^"[|.*+?$()]"$/.test(literals[Number(place)] ?? "")) return `FS=${whole}`;
+      if (!/^"[|.*+?$()]"$/.test(literals[Number(location)] ?? "")) return `FS=${whole}`;
       isNeeded = true;
       return `FS="[" (${whole}) "]"`;
     });
@@ -115,19 +115,19 @@ function correctSeparator(code: string, literals: readonly string[]): string {
 }
 
 function correctConstants(code: string, literals: string[]): string {
-  const readString = (place: string): string =>
-    /^"(.*)"$/.exec(literals[Number(place)] ?? "")?.[1] ?? "";
+  const readString = (location: string): string =>
+    /^"(.*)"$/.exec(literals[Number(location)] ?? "")?.[1] ?? "";
   const addPattern = (pattern: string): string =>
     `"${literals.push(`/${pattern.replaceAll("/", "\\/")}/`) - 1}"`;
   return code
-    .replace(SPLIT_SEPARATOR, (whole, before: string, place: string) => {
-      const text = readString(place);
+    .replace(SPLIT_SEPARATOR, (whole, before: string, location: string) => {
+      const text = readString(location);
       const isPattern = text.length > 1 && /[[|+*]/.test(text) && !text.includes("\\");
       return isPattern ? before + addPattern(text) : whole;
     })
-    .replace(COMPARISON, (whole, sign: string, place: string) => {
+    .replace(COMPARISON, (whole, sign: string, location: string) => {
       // A string of digits is compared as a text, so "01" is not "1".
-      const text = readString(place);
+      const text = readString(location);
       return /^\d+$/.test(text) ? `${sign === "!" ? "!" : ""}~ ${addPattern(`^${text}$`)}` : whole;
     });
 }

@@ -8,7 +8,13 @@ import { markPrivate } from "../../effects/journal/call-marks.ts";
 import { journalOfRunningCall } from "../../effects/journal/running-call.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";
 import { scoreByBuiltInVectors, scoreByEmbedding } from "../text-meaning.ts";
-import { type CosinesOf, findPlaces, needsMemory, type Place, readPlaces } from "../user-recall.ts";
+import {
+  type CosinesOf,
+  findHits,
+  needsMemory,
+  type HitPosition,
+  readHits,
+} from "../user-recall.ts";
 
 const RECALL_DEFAULT = 5;
 const RECALL_MAX = 100;
@@ -67,16 +73,16 @@ async function recallOfUser(
   const { dispatch, memory } = ports;
   needsMemory(dispatch, 'turn.recall with `of: "user"`');
   markPrivate();
-  const search = (): Promise<readonly Place[]> =>
-    findPlaces(memory.reader, dispatch, { query, k, cosinesOf });
+  const search = (): Promise<readonly HitPosition[]> =>
+    findHits(memory.reader, dispatch, { query, k, cosinesOf });
   const effects = ports.effects();
   // Inside a tool or an effect, that call's result is recorded, so the search needs no record.
-  const places =
+  const hits =
     journalOfRunningCall.getStore() === effects
       ? search()
       : effects.run(
           { kind: "note", name: "turn.recall", input: { query, k }, onDoubt: "sameKey" },
           search,
         );
-  return readPlaces(memory.reader, dispatch, (await places) as readonly Place[]);
+  return readHits(memory.reader, dispatch, (await hits) as readonly HitPosition[]);
 }

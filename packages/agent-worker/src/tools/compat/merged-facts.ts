@@ -31,9 +31,9 @@ export class MergedFacts {
     call: KeptChanges["call"],
     readBase: () => KeptChanges["base"],
   ): (changes: FactsDelta) => readonly string[] {
-    const place = this.kept.push(undefined) - 1;
+    const position = this.kept.push(undefined) - 1;
     return (changes) => {
-      this.kept[place] = { call, changes, base: readBase() };
+      this.kept[position] = { call, changes, base: readBase() };
       return Object.keys(changes).filter((name) => !this.merge(name));
     };
   }

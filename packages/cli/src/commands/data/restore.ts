@@ -65,7 +65,7 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
   const copied = await restoreFiles(files, first?.id ?? "", folder);
   if (copied !== undefined && copied.missingFiles > 0)
     note(
-      `warning: ${copied.missingFiles} of ${copied.files} files are missing from ${placeOfFiles(files)}; copy them there, or their tasks lack them`,
+      `warning: ${copied.missingFiles} of ${copied.files} files are missing from ${getFileStoreLocation(files)}; copy them there, or their tasks lack them`,
     );
   const overdueChats = await checkRetention(files, first?.id ?? "");
   if (asJson === true)
@@ -112,7 +112,7 @@ async function checkContextKey(files: ClusterFiles, coordinator: string): Promis
   );
 }
 
-const placeOfFiles = (files: ClusterFiles): string =>
+const getFileStoreLocation = (files: ClusterFiles): string =>
   process.env["TRIAD_FILES"] || files.filesFolder;
 
 /**
@@ -133,10 +133,12 @@ async function restoreFiles(
     return await copyFiles(named, source, await storeOf(process.env, files.filesFolder));
   } catch (cause) {
     if (folder !== undefined) {
-      const message = `the cluster is restored, but not all files; copy ${folder} to ${placeOfFiles(files)}: ${messageOf(cause)}`;
+      const message = `the cluster is restored, but not all files; copy ${folder} to ${getFileStoreLocation(files)}: ${messageOf(cause)}`;
       throw new TriadError("TRIAD_BACKUP_FAILED", message, { folder }, { cause });
     }
-    note(`warning: the files in ${placeOfFiles(files)} could not be checked: ${messageOf(cause)}`);
+    note(
+      `warning: the files in ${getFileStoreLocation(files)} could not be checked: ${messageOf(cause)}`,
+    );
     return undefined;
   }
 }

@@ -141,10 +141,12 @@ async function loggerOf(file: string): Promise<Logger> {
       agent?: string;
     };
     if (level < WARN || msg === undefined) return;
-    const place = stack
+    const location = stack
       ?.split("\n")
       .find((text) => /^\s+at .*\/(?!node_modules)[^/]+\.\w+:\d+/.test(text));
-    note(`${styled("red", agent ?? "triad")}  ${msg}${place === undefined ? "" : `\n${place}`}`);
+    note(
+      `${styled("red", agent ?? "triad")}  ${msg}${location === undefined ? "" : `\n${location}`}`,
+    );
   };
   return pino({ level: "info" }, { write });
 }

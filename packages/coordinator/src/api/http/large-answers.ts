@@ -20,12 +20,12 @@ const LARGE_ANSWERS_MAX = 8;
 const LARGE_ANSWER_MS = 120_000;
 
 export class LargeAnswers {
-  private readonly places = new SharedSlots(LARGE_ANSWERS_MAX);
+  private readonly slots = new SharedSlots(LARGE_ANSWERS_MAX);
 
   /** Throws TRIAD_OVERLOADED if too many large responses are being sent. */
   send(reply: FastifyReply, view: object): FastifyReply {
     if (!isLarge(view)) return reply.send(view);
-    const free = this.places.take(reply.request.caller?.space ?? "");
+    const free = this.slots.take(reply.request.caller?.space ?? "");
     if (free === undefined)
       throw new TriadError(
         "TRIAD_OVERLOADED",

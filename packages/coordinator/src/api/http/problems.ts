@@ -69,8 +69,8 @@ function named(type: string): string {
 const MISSING = "is missing";
 
 function lineOf({ path, message }: Problem, where: string): string {
-  const place = path === "" ? where : path;
-  return message === MISSING ? `\`${place}\` ${MISSING}` : `${place}: ${message}`;
+  const location = path === "" ? where : path;
+  return message === MISSING ? `\`${location}\` ${MISSING}` : `${location}: ${message}`;
 }
 
 /** Lists the known fields if the request has an unknown one. */

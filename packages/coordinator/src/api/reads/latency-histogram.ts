@@ -18,11 +18,11 @@ export class LatencyHistogram {
   }
 
   add(ms: number): void {
-    const place =
+    const bucket =
       ms <= LEAST_MS
         ? 0
         : Math.min(BUCKETS - 1, Math.ceil(Math.log(ms / LEAST_MS) / Math.log(GROWTH)));
-    this.counts[place] = (this.counts[place] ?? 0) + 1;
+    this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
     this.total++;
   }
 
@@ -33,9 +33,9 @@ export class LatencyHistogram {
   percentileMs(share: number): number | null {
     if (this.total === 0) return null;
     let left = Math.ceil(share * this.total);
-    for (let place = 0; place < BUCKETS; place++) {
-      left -= this.counts[place] ?? 0;
-      if (left <= 0) return LEAST_MS * GROWTH ** place;
+    for (let bucket = 0; bucket < BUCKETS; bucket++) {
+      left -= this.counts[bucket] ?? 0;
+      if (left <= 0) return LEAST_MS * GROWTH ** bucket;
     }
     return LEAST_MS * GROWTH ** (BUCKETS - 1);
   }

@@ -42,8 +42,8 @@ class EarlierAnswers {
   constructor(state: StateReader, { id, conversation }: TaskRecord) {
     this.state = state;
     const newest = state.conversation(conversation)?.opened ?? 0;
-    for (let place = Math.max(1, newest - TASKS_SEARCHED + 1); place <= newest; place++) {
-      const listed = state.get(keys.conversationTask(conversation, place));
+    for (let position = Math.max(1, newest - TASKS_SEARCHED + 1); position <= newest; position++) {
+      const listed = state.get(keys.conversationTask(conversation, position));
       const task = listed && state.task(listed.task);
       if (task?.id === id) {
         break;

@@ -11,12 +11,12 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
  */
 export function sortFactsByAge(tx: StateReader, all: Facts): FactsDelta {
   const facts = Object.entries(all);
-  const places = new Map<string, number>();
+  const positions = new Map<string, number>();
   for (const [, { task }] of facts) {
     // A deleted task gets position 0, so its facts count as the oldest.
-    if (!places.has(task)) places.set(task, tx.task(task)?.place ?? 0);
+    if (!positions.has(task)) positions.set(task, tx.task(task)?.place ?? 0);
   }
-  const getTaskPosition = ({ task }: Fact): number => places.get(task) ?? 0;
+  const getTaskPosition = ({ task }: Fact): number => positions.get(task) ?? 0;
   facts.sort(([, a], [, b]) => getTaskPosition(a) - getTaskPosition(b) || a.step - b.step);
   return Object.fromEntries(facts.map(([name, { value }]) => [name, value]));
 }

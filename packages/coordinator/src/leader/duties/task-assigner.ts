@@ -49,10 +49,10 @@ export class TaskAssigner {
 
   /**
    * Call this after each applied entry.
-   * @param isPlaceFreed whether an agent may have free capacity again
+   * @param isSlotFreed whether an agent may have free capacity again
    */
-  applied(isPlaceFreed: boolean): void {
-    if (isPlaceFreed) this.ports.waiting.slotFreed();
+  applied(isSlotFreed: boolean): void {
+    if (isSlotFreed) this.ports.waiting.slotFreed();
     if (this.ports.waiting.hasUntried) this.schedule();
   }
 

@@ -83,16 +83,16 @@ export class AgentLines {
   /** The task whose turn it is at this agent. It stays in its group. */
   findNextTask(
     agent: string,
-    places: SlotCounts,
+    slots: SlotCounts,
     except?: ReadonlySet<TaskGroup>,
   ): NextTask | undefined {
     let best: NextTask | undefined;
     let compared = 0;
     for (const group of this.lines.get(agent)?.values() ?? []) {
       if (except?.has(group)) continue;
-      const candidate = group.tasks.next(places);
+      const candidate = group.tasks.next(slots);
       if (candidate === undefined) continue;
-      if (best === undefined || compareSlotCounts(best.queueKey, candidate.queueKey, places) > 0)
+      if (best === undefined || compareSlotCounts(best.queueKey, candidate.queueKey, slots) > 0)
         best = { group, ...candidate };
       if (++compared >= GROUPS_COMPARED_MAX) break;
     }
@@ -118,10 +118,10 @@ export class AgentLines {
    * For a task that is in this agent's line already, the result is 0 if a slot is free, because it
    * is next. Otherwise the rest of the line counts, so that the router may prefer another agent.
    */
-  countAhead(task: string, agent: string, placeFree: boolean, { space, user }: QueueKey): number {
+  countAhead(task: string, agent: string, hasFreeSlot: boolean, { space, user }: QueueKey): number {
     const atAgent = this.counts.of(agent);
     const isInLine = this.groupOf.get(task)?.agent === agent;
-    if (atAgent.count === 0 || (isInLine && placeFree)) return 0;
+    if (atAgent.count === 0 || (isInLine && hasFreeSlot)) return 0;
     const inSpace = atAgent.of(space);
     const aheadOfSameUser = inSpace.of(user).count - (isInLine ? 1 : 0);
     const aheadInSpace = estimateTasksAhead(inSpace, user, aheadOfSameUser);

@@ -55,9 +55,9 @@ function findLeastServed(
   let fewest = Number.POSITIVE_INFINITY;
   let compared = 0;
   for (const name of names) {
-    const places = countSlots(name);
-    if (places < fewest) [best, fewest] = [name, places];
-    if (places === 0 || (Number.isFinite(places) && ++compared >= COMPARED_MAX)) break;
+    const slots = countSlots(name);
+    if (slots < fewest) [best, fewest] = [name, slots];
+    if (slots === 0 || (Number.isFinite(slots) && ++compared >= COMPARED_MAX)) break;
   }
   return best;
 }

@@ -38,10 +38,10 @@ export function countSlots(
 /**
  * How many slots `a` has more than `b`. Users are compared within a tenant, and tenants otherwise.
  */
-export function compareSlotCounts(a: QueueKey, b: QueueKey, places: SlotCounts): number {
+export function compareSlotCounts(a: QueueKey, b: QueueKey, slots: SlotCounts): number {
   return a.space === b.space
-    ? places.ofUser(a) - places.ofUser(b)
-    : places.ofSpace(a.space) - places.ofSpace(b.space);
+    ? slots.ofUser(a) - slots.ofUser(b)
+    : slots.ofSpace(a.space) - slots.ofSpace(b.space);
 }
 
 /**

@@ -110,11 +110,11 @@ export class Load {
   }
 
   /** The number of waiting tasks that compete with this one for the agent. */
-  countWaitingAhead(task: TaskRecord | undefined, agent: string, placeFree: boolean): number {
+  countWaitingAhead(task: TaskRecord | undefined, agent: string, hasFreeSlot: boolean): number {
     return this.waiting.countAhead(
       task?.id ?? "",
       agent,
-      placeFree,
+      hasFreeSlot,
       task === undefined ? NOBODY : getQueueKey(task),
     );
   }
@@ -150,12 +150,12 @@ export class Load {
 
   /**
    * Whether a new step must queue behind the tasks that already wait for the agent.
-   * @param hasPlace its task continues with the same agent. It then yields only to a queue key that
+   * @param holdsSlot its task continues with the same agent. It then yields only to a queue key that
    *   runs at least two steps fewer
    */
-  mustQueue(tx: StateReader, task: TaskRecord, agent: string, hasPlace: boolean): boolean {
+  mustQueue(tx: StateReader, task: TaskRecord, agent: string, holdsSlot: boolean): boolean {
     const next = this.waiting.findNextQueueKey(agent, this.running(tx, []));
-    if (next === undefined || !hasPlace) return next !== undefined;
+    if (next === undefined || !holdsSlot) return next !== undefined;
     return (
       compareSlotCounts(
         getQueueKey(task),

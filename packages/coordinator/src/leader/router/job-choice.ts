@@ -88,9 +88,9 @@ function addModelLoad(
   const model = manifest.models?.find(({ label }) => !models.isUnavailable(nameService(label)));
   if (manifest.models !== undefined && model === undefined) return undefined;
   const load = model && models.readLoad(model.label);
-  const places = load?.places ?? model?.concurrency ?? candidate.capacity;
-  if (places >= candidate.capacity) return candidate;
+  const slots = load?.places ?? model?.concurrency ?? candidate.capacity;
+  if (slots >= candidate.capacity) return candidate;
   // Other agents may use the model too.
   const inFlight = Math.max(candidate.inFlight, load?.calls ?? 0);
-  return { ...candidate, capacity: places, inFlight };
+  return { ...candidate, capacity: slots, inFlight };
 }

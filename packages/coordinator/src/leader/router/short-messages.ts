@@ -86,19 +86,19 @@ export function isBareReply(input: string, { textKind, confidence = 0 }: Routing
 /**
  * Adds what the earlier messages say about a new one. If none of them had a subject, the last
  * agent was a guess, and has no bonus.
- * @param place that of the new message
+ * @param position that of the new message
  */
 export function addContext(
   tx: StateReader,
   texts: TeamTexts,
   text: RoutedText,
   conversation: ConversationRecord | undefined,
-  place: number = (conversation?.opened ?? 0) + 1,
+  position: number = (conversation?.opened ?? 0) + 1,
 ): RoutedText {
   if (conversation === undefined || text.embedding === null) return text;
   const { defaults = getDefaults(tx.team()) } = text;
   if (!detectsShortMessages(tx, defaults)) return text;
-  const earlier = listRecentTasks(tx, conversation, place);
+  const earlier = listRecentTasks(tx, conversation, position);
   if (earlier.length === 0) return text;
   const sentences = earlier.filter(({ id }) => tx.step(id, 1)?.routing.textKind !== "reply");
   if (sentences.length > 0 && sentences.every((task) => wasGuessed(tx, task))) {

@@ -22,7 +22,7 @@ const VERSIONS_MAX = 64;
 /** The version of an object that was stored while the bucket had no versioning. */
 const NO_VERSION = "null";
 
-interface Place {
+interface ObjectLocation {
   readonly Bucket: string;
   readonly Key: string;
 }
@@ -82,28 +82,28 @@ export function bucketStore(
 
 class BucketStore implements ObjectStore {
   private readonly s3: S3;
-  private readonly placeOf: (object: string) => Place;
+  private readonly locate: (object: string) => ObjectLocation;
   /**
    * The ids of the uploads in parts that this process has begun and not completed, by their keys.
    */
   private readonly begun = new Map<string, string>();
 
-  constructor(s3: S3, placeOf: (object: string) => Place) {
+  constructor(s3: S3, locate: (object: string) => ObjectLocation) {
     this.s3 = s3;
-    this.placeOf = placeOf;
+    this.locate = locate;
   }
 
   /** A small object needs one request. A large one goes in parts, through one buffer. */
   async put(object: string, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-    const place = this.placeOf(object);
+    const location = this.locate(object);
     const part = Buffer.allocUnsafeSlow(PART_BYTES);
     const Parts: CompletedPart[] = [];
     let filled = 0;
     const send = async (): Promise<string> => {
-      const UploadId = this.begun.get(place.Key) ?? (await this.begin(place));
+      const UploadId = this.begun.get(location.Key) ?? (await this.begin(location));
       const PartNumber = Parts.length + 1;
       const { ETag } = await this.s3.uploadPart({
-        ...place,
+        ...location,
         UploadId,
         PartNumber,
         Body: part.subarray(0, filled),
@@ -121,21 +121,21 @@ class BucketStore implements ObjectStore {
         at += some.length;
       }
     }
-    if (Parts.length === 0) await this.s3.putObject({ ...place, Body: part.subarray(0, filled) });
+    if (Parts.length === 0)
+      await this.s3.putObject({ ...location, Body: part.subarray(0, filled) });
     else
       await this.s3.completeMultipartUpload({
-        ...place,
+        ...location,
         UploadId: await send(),
         MultipartUpload: { Parts },
       });
-    this.begun.delete(place.Key);
+    this.begun.delete(location.Key);
   }
 
   async read(object: string, from: number, to: number): Promise<AsyncIterable<Uint8Array>> {
     try {
-      return (
-        await this.s3.getObject({ ...this.placeOf(object), Range: `bytes=${from}-${to - 1}` })
-      ).Body as AsyncIterable<Uint8Array>;
+      return (await this.s3.getObject({ ...this.locate(object), Range: `bytes=${from}-${to - 1}` }))
+        .Body as AsyncIterable<Uint8Array>;
     } catch (error) {
       // A missing bucket or a proxy answers 404 too, which says nothing about the object.
       const isMissing = error instanceof S3ServiceException && error.name === "NoSuchKey";
@@ -144,26 +144,28 @@ class BucketStore implements ObjectStore {
   }
 
   async remove(object: string): Promise<void> {
-    const place = this.placeOf(object);
+    const location = this.locate(object);
     const limit = { abortSignal: AbortSignal.timeout(REMOVAL_MS) };
-    const wasWhole = await this.deleteVersions(place, limit);
-    const known = this.begun.get(place.Key);
+    const wasWhole = await this.deleteVersions(location, limit);
+    const known = this.begun.get(location.Key);
     for (const UploadId of known !== undefined
       ? [known]
       : wasWhole
         ? []
-        : await this.listUploads(place, limit)) {
-      await this.s3.abortMultipartUpload({ ...place, UploadId }, limit).catch((error: unknown) => {
-        if (statusOf(error) !== 404) throw error;
-      });
+        : await this.listUploads(location, limit)) {
+      await this.s3
+        .abortMultipartUpload({ ...location, UploadId }, limit)
+        .catch((error: unknown) => {
+          if (statusOf(error) !== 404) throw error;
+        });
     }
-    this.begun.delete(place.Key);
+    this.begun.delete(location.Key);
   }
 
-  private async begin(place: Place): Promise<string> {
-    const { UploadId } = await this.s3.createMultipartUpload(place);
+  private async begin(location: ObjectLocation): Promise<string> {
+    const { UploadId } = await this.s3.createMultipartUpload(location);
     if (UploadId === undefined) throw new Error("the bucket gave the upload no id");
-    this.begun.set(place.Key, UploadId);
+    this.begun.set(location.Key, UploadId);
     return UploadId;
   }
 
@@ -171,23 +173,23 @@ class BucketStore implements ObjectStore {
    * In a bucket with versioning, a deletion without a version only hides the bytes behind a marker.
    * Returns whether there was an object.
    */
-  private async deleteVersions(place: Place, limit: Limit): Promise<boolean> {
+  private async deleteVersions(location: ObjectLocation, limit: Limit): Promise<boolean> {
     for (let deleted = 0; deleted < VERSIONS_MAX; deleted++) {
-      const newest = await this.newest(place, limit);
+      const newest = await this.newest(location, limit);
       if (newest === "none") return deleted > 0;
       if (newest !== "unknown" && newest.version !== NO_VERSION) {
-        await this.s3.deleteObject({ ...place, VersionId: newest.version }, limit);
+        await this.s3.deleteObject({ ...location, VersionId: newest.version }, limit);
         continue;
       }
       // This needs no right to delete versions. It also fails if the bucket refuses the key as a
       // whole.
-      const { DeleteMarker, VersionId } = await this.s3.deleteObject(place, limit);
+      const { DeleteMarker, VersionId } = await this.s3.deleteObject(location, limit);
       if (DeleteMarker === true && newest !== "unknown")
-        await this.s3.deleteObject({ ...place, VersionId: NO_VERSION }, limit);
-      if (DeleteMarker === true) await this.s3.deleteObject({ ...place, VersionId }, limit);
+        await this.s3.deleteObject({ ...location, VersionId: NO_VERSION }, limit);
+      if (DeleteMarker === true) await this.s3.deleteObject({ ...location, VersionId }, limit);
       if (DeleteMarker !== true || newest === "unknown") return deleted > 0 || newest !== "unknown";
     }
-    throw new Error(`the bucket still has ${place.Key} after ${VERSIONS_MAX} deletions`);
+    throw new Error(`the bucket still has ${location.Key} after ${VERSIONS_MAX} deletions`);
   }
 
   /**
@@ -195,11 +197,11 @@ class BucketStore implements ObjectStore {
    * an object is missing.
    */
   private async newest(
-    place: Place,
+    location: ObjectLocation,
     limit: Limit,
   ): Promise<{ readonly version: string } | "none" | "unknown"> {
     try {
-      return { version: (await this.s3.headObject(place, limit)).VersionId ?? NO_VERSION };
+      return { version: (await this.s3.headObject(location, limit)).VersionId ?? NO_VERSION };
     } catch (error) {
       if (
         !(error instanceof S3ServiceException) ||
@@ -217,7 +219,10 @@ class BucketStore implements ObjectStore {
    * The uploads of a process that has crashed. If the key may not list them, only a lifecycle rule
    * of the bucket can remove them.
    */
-  private async listUploads({ Bucket, Key }: Place, limit: Limit): Promise<readonly string[]> {
+  private async listUploads(
+    { Bucket, Key }: ObjectLocation,
+    limit: Limit,
+  ): Promise<readonly string[]> {
     try {
       const { Uploads = [] } = await this.s3.listMultipartUploads({ Bucket, Prefix: Key }, limit);
       return Uploads.flatMap((upload) => (upload.Key === Key ? (upload.UploadId ?? []) : []));

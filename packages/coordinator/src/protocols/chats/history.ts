@@ -151,10 +151,10 @@ export function locateUserMessages(
   return observations.flatMap(({ by, text }, observation) => {
     const isJoined = by === "history" && /^user: /m.test(text);
     if (by !== "user" && !isJoined) return [];
-    const place = isJoined
+    const position = isJoined
       ? observations.findLastIndex((one) => one.by === "history")
       : observation;
-    const end = said.length - observations.length + place + 1;
+    const end = said.length - observations.length + position + 1;
     const own = said.slice(isJoined ? 0 : end - 1, end).flatMap(({ files = [] }) => files);
     return [{ observation, files: attached.flatMap((file, n) => (own.includes(file) ? [n] : [])) }];
   });

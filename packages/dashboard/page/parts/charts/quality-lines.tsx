@@ -17,17 +17,17 @@ const BOTTOM = 22;
 const LABEL_APART = 14;
 
 /** Places the labels at the lines' ends so that none overlap. */
-function labelPlaces(
+function layOutLabels(
   ends: readonly { readonly skill: string; readonly y: number }[],
 ): ReadonlyMap<string, number> {
-  const places = new Map<string, number>();
+  const positions = new Map<string, number>();
   let free = TOP;
   for (const { skill, y } of ends.toSorted((a, b) => a.y - b.y)) {
-    const place = Math.max(free, y);
-    places.set(skill, place);
-    free = place + LABEL_APART;
+    const position = Math.max(free, y);
+    positions.set(skill, position);
+    free = position + LABEL_APART;
   }
-  return places;
+  return positions;
 }
 
 /**
@@ -60,7 +60,7 @@ export function QualityLines({ points }: { readonly points: AgentHistoryView["po
       points.findLast((point) => point.skills[skill] !== undefined)?.skills[skill]?.quality ?? 0,
     ),
   }));
-  const labels = labelPlaces(ends);
+  const labels = layOutLabels(ends);
   return (
     <figure class="quality-lines" ref={place}>
       <svg viewBox={`0 0 ${width} ${HEIGHT}`} aria-hidden="true">

@@ -14,8 +14,8 @@ export interface AimedProps {
 }
 
 export function Aimed({ label, isOn, onMissed, children }: AimedProps) {
-  const place = useRef<HTMLFieldSetElement>(null);
-  const { isStill, isMeant } = useAim(place);
+  const container = useRef<HTMLFieldSetElement>(null);
+  const { isStill, isMeant } = useAim(container);
   const guard = (event: MouseEvent): void => {
     if (!(event.target as Element).closest("button") || (isOn && isMeant(event))) return;
     event.preventDefault();
@@ -24,7 +24,7 @@ export function Aimed({ label, isOn, onMissed, children }: AimedProps) {
   };
   return (
     <fieldset
-      ref={place}
+      ref={container}
       class={`aimed ${isOn ? "" : "is-off"}`}
       aria-label={label}
       aria-disabled={!isOn || !isStill}

@@ -25,9 +25,9 @@ function search(): void {
 }
 
 export function Shortcuts({
-  places,
+  sections,
 }: {
-  readonly places: readonly {
+  readonly sections: readonly {
     readonly name: string;
     readonly href: string;
     readonly key: string;
@@ -37,9 +37,9 @@ export function Shortcuts({
   const isOn = useStore(usesKeys);
   const last = useRef("");
   useKeys((key) => {
-    const place = last.current === "g" ? places.find((one) => one.key === key) : undefined;
+    const section = last.current === "g" ? sections.find((one) => one.key === key) : undefined;
     last.current = key;
-    if (place !== undefined) return () => location.assign(place.href);
+    if (section !== undefined) return () => location.assign(section.href);
     return key === "?" ? () => setIsShown(true) : key === "/" ? search : undefined;
   });
   return (
@@ -55,7 +55,7 @@ export function Shortcuts({
       {isShown ? (
         <Dialog title="Keyboard shortcuts" onClose={() => setIsShown(false)}>
           <dl class="facts">
-            {[...places.map(({ key, name }) => [`g ${key}`, `Go to ${name}`]), ...KEYS].map(
+            {[...sections.map(({ key, name }) => [`g ${key}`, `Go to ${name}`]), ...KEYS].map(
               ([keys, what]) => (
                 <div key={keys}>
                   <dt>{what}</dt>

@@ -67,10 +67,12 @@ function Choices({
   choices,
 }: AnswerControlsProps & Omit<Extract<AnswerKind, { kind: "buttons" }>, "kind">) {
   const [isChanging, setIsChanging] = useState<boolean>();
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     if (isChanging !== undefined)
-      place.current?.querySelector<HTMLElement>("input, select, textarea, [data-change]")?.focus();
+      container.current
+        ?.querySelector<HTMLElement>("input, select, textarea, [data-change]")
+        ?.focus();
   }, [isChanging]);
   const isFixed = Object.hasOwn(Object(tool?.schema), "const");
   const fields = isFixed ? [] : formFields(tool?.schema, tool?.arguments);
@@ -83,7 +85,7 @@ function Choices({
   const approve = (changed: Json): void =>
     send({ done: { arguments: changed } }, `yes, with ${summarizeJson(JSON.stringify(changed))}`);
   return (
-    <div ref={place} class="choices">
+    <div ref={container} class="choices">
       {isChanging === true ? (
         <ValueForm name={name} fields={fields} isOpen={isOpen} send={approve}>
           {(isChanged) => (

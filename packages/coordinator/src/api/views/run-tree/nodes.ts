@@ -3,11 +3,11 @@ import type { TreeRow, Usage } from "@triad/protocol";
 import { sumUsage } from "../../../rules/state/store/usage.ts";
 import type { Pace } from "../pace.ts";
 
-export type Place = Pick<TreeRow, "task" | "step" | "member" | "inCheck">;
+export type StepAddress = Pick<TreeRow, "task" | "step" | "member" | "inCheck">;
 
 /** Times are log times. */
 export interface TreeNode extends Pick<TreeRow, "kind" | "name" | "text" | "state"> {
-  readonly place: Place;
+  readonly place: StepAddress;
   readonly effect?: number;
   /** The `effect` of the tool inside which the call was made. */
   readonly parent?: number | undefined;

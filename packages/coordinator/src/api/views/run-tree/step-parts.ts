@@ -10,11 +10,11 @@ import type { RecordAt } from "../../../rules/state/records/tables.ts";
 import { readTaskEvent } from "../../../rules/state/records/task-events.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import type { Pace } from "../pace.ts";
-import { joinNotes, type Place, type TreeNode } from "./nodes.ts";
+import { joinNotes, type StepAddress, type TreeNode } from "./nodes.ts";
 
 /** One agent's part in one step. */
 export interface StepPart {
-  readonly place: Place;
+  readonly place: StepAddress;
   readonly agent: string;
   readonly state: TreeNode["state"];
   /** Each time that a worker got it. Empty if the task had only one for each step. */

@@ -97,10 +97,10 @@ export async function stepWork(
     isWhole = false,
   }: StepQuery = {},
 ): Promise<StepWork> {
-  const places = listJournalSteps(task, step).flatMap((n) =>
+  const addresses = listJournalSteps(task, step).flatMap((n) =>
     Array.from({ length: membersOf(task) }, (_, member) => ({ task: task.id, step: n, member })),
   );
-  const listed = (await listEffects(history, task, places)).filter(
+  const listed = (await listEffects(history, task, addresses)).filter(
     ({ effect }) => effect.n > after,
   );
   const effects: EffectView[] = [];
@@ -128,7 +128,7 @@ export async function stepWork(
     if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
       await pace.rest();
   }
-  const failedAttempts = places.flatMap((place) => listFailedAttempts(history, place));
+  const failedAttempts = addresses.flatMap((place) => listFailedAttempts(history, place));
   const began = ({ startedAt = "" }: EffectView): string => startedAt;
   return {
     effects: effects.sort((a, b) =>
@@ -169,11 +169,11 @@ export async function readPacedStep(
 async function listEffects(
   history: HistoryReader,
   task: TaskRecord,
-  places: readonly JournalAddress[],
+  addresses: readonly JournalAddress[],
 ): Promise<readonly ListedEffect[]> {
   const listed: ListedEffect[] = [];
   const pace = new Pace();
-  for (const { step, member } of places) {
+  for (const { step, member } of addresses) {
     const state = await readPacedStep(history, task, step, member, pace);
     const callStates = new Map(listCalls(state).map((call) => [call.effect.n, call.state]));
     for (const effect of state.effects)

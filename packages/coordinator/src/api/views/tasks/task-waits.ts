@@ -88,8 +88,8 @@ const isAsking = (state: StateReader, { id, status, step }: TaskRecord): boolean
 /** The task before this queued one in the same conversation. */
 function findTaskAhead(state: StateReader, { id, conversation }: TaskRecord): string | undefined {
   const found = state.conversation(conversation);
-  const place = found?.queue.indexOf(id) ?? -1;
-  return place > 0 ? found?.queue[place - 1] : (found?.busy ?? undefined);
+  const position = found?.queue.indexOf(id) ?? -1;
+  return position > 0 ? found?.queue[position - 1] : (found?.busy ?? undefined);
 }
 
 /** In a single task's view, these two fields also have the waits of called tasks. */

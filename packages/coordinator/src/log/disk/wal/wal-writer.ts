@@ -53,7 +53,7 @@ export interface WriteSet {
 }
 
 /** Receives the place of every entry. */
-export interface PlaceListener {
+export interface PositionListener {
   written(index: number, segment: number, offset: number): void;
   truncatedFrom(index: number): void;
   /** A segment begins after the entry with this index. */
@@ -72,7 +72,7 @@ export class SegmentWriter {
   readonly #disk: Disk;
   readonly #folder: string;
   readonly #segmentBytes: number;
-  readonly #places: PlaceListener;
+  readonly #places: PositionListener;
   #file: DiskFile;
   #capacity: number;
   #end: LogEnd;
@@ -83,7 +83,7 @@ export class SegmentWriter {
     disk: Disk,
     folder: string,
     segmentBytes: number,
-    places: PlaceListener,
+    places: PositionListener,
     file: DiskFile,
     end: LogEnd,
   ) {
@@ -101,7 +101,7 @@ export class SegmentWriter {
     disk: Disk,
     folder: string,
     segmentBytes: number,
-    places: PlaceListener,
+    places: PositionListener,
   ): SegmentWriter {
     const end: LogEnd = END_OF_EMPTY_LOG;
     const file = createZeroed(disk, `${folder}/${segmentName(end.segment)}`, segmentBytes);
@@ -119,7 +119,7 @@ export class SegmentWriter {
     disk: Disk,
     folder: string,
     segmentBytes: number,
-    places: PlaceListener,
+    places: PositionListener,
     end: LogEnd,
     wipe: boolean,
   ): SegmentWriter {

@@ -102,9 +102,9 @@ export class StepLayout {
     yield* this.showOthers();
     const own = this.listOwn();
     if (own.length > 0 && this.running.size > 0) this.endsBefore = "anything";
-    const placeOf = (part: Held): number =>
+    const getPosition = (part: Held): number =>
       part.place ?? (part.type === "call" ? 0 : Number.MAX_SAFE_INTEGER);
-    yield* this.show(own.toSorted((a, b) => placeOf(a) - placeOf(b)));
+    yield* this.show(own.toSorted((a, b) => getPosition(a) - getPosition(b)));
     for (const { type, id } of own) if (type === "question") this.asked.add(id);
     yield* this.usage.splice(0);
   }

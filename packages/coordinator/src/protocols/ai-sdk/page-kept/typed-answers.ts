@@ -23,17 +23,17 @@ const hashLatestMessage = ({ sha256 }: AdapterPorts, task: string): string =>
 
 /**
  * Records the assistant message that answers this request, and returns its mark (page-ids.ts).
- * @param place the typed message's position in the chat, which tells apart several rejected answers
+ * @param position the typed message's position in the chat, which tells apart several rejected answers
  *   to one question
  */
 export async function noteTypedAnswer(
   ports: AdapterPorts,
   { task, answered, complaint }: ChatTask,
-  place: number,
+  position: number,
 ): Promise<string> {
   if (answered === undefined) return "";
   const fits = complaint === undefined;
-  const digest = hashAnswer(ports, fits ? answered : `${answered} ${place}`);
+  const digest = hashAnswer(ports, fits ? answered : `${answered} ${position}`);
   const record = fits ? undefined : ports.state.task(task);
   const open = record === undefined ? [] : listOpenAsked(ports.state, record);
   const message: PageMessage = {

@@ -21,7 +21,7 @@ export interface KnownMessage {
   readonly isReply: boolean;
 }
 
-export interface RoutePlace {
+export interface RoutePosition {
   /** For each of the route's messages, by position: its task, if it has one. */
   readonly known: readonly (KnownMessage | undefined)[];
   /** The task that the last message has already opened in an earlier request. */
@@ -36,12 +36,12 @@ export interface RoutePlace {
 }
 
 /** @param messages the route's messages, of which the last is the user's */
-export async function findRoutePlace(
+export async function findRoutePosition(
   { state }: AdapterPorts,
   chat: StoredChat,
   messages: readonly SentMessage[],
-): Promise<RoutePlace> {
-  const places = new Map(
+): Promise<RoutePosition> {
+  const positions = new Map(
     messages.flatMap(({ id, role }, at) => (role === "user" ? [[id, at]] : [])),
   );
   const shownBranch = new Map([...chat.path(chat.head())].map((task) => [task.id, task]));
@@ -53,7 +53,7 @@ export async function findRoutePlace(
     const { replies = [] } = readChatMessage(state, task.id);
     const typed = replies.map(({ message, form, text }) => decodeMessageForm(message, form, text));
     for (const [n, first] of [readUserMessage(state, task.id), ...typed].entries()) {
-      const at = places.get(first.id) ?? -1;
+      const at = positions.get(first.id) ?? -1;
       const sent = messages[at];
       if (sent === undefined || known[at]?.isSame) continue;
       const isSame = isSentAgain(state, task.id, first, sent);
@@ -90,7 +90,7 @@ async function matchByContent(
   state: AdapterPorts["state"],
   tasks: readonly TaskRecord[],
   messages: readonly SentMessage[],
-): Promise<RoutePlace["known"]> {
+): Promise<RoutePosition["known"]> {
   const known: (KnownMessage | undefined)[] = messages.map(() => undefined);
   const earlier = [...messages.entries()].slice(0, -1).filter(([, { role }]) => role === "user");
   const pace = new Pace();

@@ -14,7 +14,7 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 import type { StoredChat } from "../stored/stored-chat.ts";
 import type { SentMessage } from "../ui-messages.ts";
 import { ChatEvents, readMessages } from "./chat-events.ts";
-import type { RoutePlace } from "./known-messages.ts";
+import type { RoutePosition } from "./known-messages.ts";
 import { importPieces } from "./pieces.ts";
 import { WantedHistory } from "./wanted-history.ts";
 
@@ -35,15 +35,15 @@ export async function planShape(
   ports: AdapterPorts,
   chat: StoredChat,
   messages: readonly SentMessage[],
-  place: RoutePlace,
+  position: RoutePosition,
   upTo: number,
 ): Promise<ShapePlan> {
   const { state } = ports;
-  const { after } = place;
+  const { after } = position;
   const events = await ChatEvents.read(ports, after?.conversation ?? "", upTo);
   const wanted = new WantedHistory(ports, chat, events);
   const { warnings } = wanted;
-  const items = importPieces(await wanted.collect(messages.slice(0, -1), place), {
+  const items = importPieces(await wanted.collect(messages.slice(0, -1), position), {
     stored: events.byKey,
     hasGuardrails: hasInputGuardrails(state),
     isShown: after === undefined,

@@ -3,7 +3,7 @@
  * the model reads them as the route has passed them (plan-shape.ts).
  */
 import { planRegeneration } from "../../chats/regenerated.ts";
-import { findRoutePlace } from "./known-messages.ts";
+import { findRoutePosition } from "./known-messages.ts";
 import type { RouteMessage, RouteResult } from "./route-message.ts";
 
 const NOT_LAST =
@@ -11,7 +11,7 @@ const NOT_LAST =
 
 export async function takeWithRouteHistory(message: RouteMessage): Promise<RouteResult> {
   const { ports, chat, asked } = message;
-  const match = await findRoutePlace(ports, chat, asked.messages);
+  const match = await findRoutePosition(ports, chat, asked.messages);
   const earlierResult = await message.findEarlierResult(match);
   if (earlierResult !== undefined) return earlierResult;
 

@@ -25,7 +25,7 @@ import type { StoredChat } from "../stored/stored-chat.ts";
 import { readUiMessage, type SentMessage } from "../ui-messages.ts";
 import { type ChatEvents, readMessages } from "./chat-events.ts";
 import { compareOnce } from "./compared-answers.ts";
-import type { KnownMessage, RoutePlace } from "./known-messages.ts";
+import type { KnownMessage, RoutePosition } from "./known-messages.ts";
 import { createPiece, type Piece, type Wanted } from "./pieces.ts";
 import {
   condense,
@@ -69,7 +69,7 @@ export class WantedHistory {
    * because the events of a task that has waited lie between those of later tasks.
    */
   private run: EventRecord[] = [];
-  private runPlace = 0;
+  private runPosition = 0;
   private readonly passed = { message: new Set<string>(), answer: new Set<string>() };
   private readonly answers = new Map<string, Promise<RecordedAnswer>>();
   private allCalls: Map<string, Part> | undefined;
@@ -88,7 +88,7 @@ export class WantedHistory {
   /** @param messages the route's messages, without the new one */
   async collect(
     messages: readonly SentMessage[],
-    { known, after }: RoutePlace,
+    { known, after }: RoutePosition,
   ): Promise<readonly Wanted[]> {
     const exchanges = groupExchanges(messages, known);
     for (const [index, exchange] of exchanges.entries()) {
@@ -331,8 +331,8 @@ export class WantedHistory {
   }
 
   private addEvents({ place }: TaskRecord, events: readonly EventRecord[]): void {
-    if (place < this.runPlace) this.endRun();
-    this.runPlace = place;
+    if (place < this.runPosition) this.endRun();
+    this.runPosition = place;
     for (const event of events) this.run.push(event);
   }
 
@@ -386,7 +386,7 @@ const readLetters = (value: unknown): string =>
 
 function groupExchanges(
   messages: readonly SentMessage[],
-  known: RoutePlace["known"],
+  known: RoutePosition["known"],
 ): readonly Exchange[] {
   const exchanges: Exchange[] = [{ rest: [], replies: 0 }];
   for (const [at, message] of messages.entries()) {

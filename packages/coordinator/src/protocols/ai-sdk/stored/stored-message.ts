@@ -42,7 +42,7 @@ import { isInstructed } from "../../chats/unfinished-task.ts";
 import { listOpenQuestions } from "../../parts/questions.ts";
 import { Session } from "../../session/session.ts";
 import type { PageMessage } from "../chunks/page-message.ts";
-import type { RoutePlace } from "../route/known-messages.ts";
+import type { RoutePosition } from "../route/known-messages.ts";
 import { planShape } from "../route/plan-shape.ts";
 import {
   readRouteMessage,
@@ -71,7 +71,7 @@ export interface Position {
   /** Set if a new branch is not an edit, so that it cancels no tasks of other branches. */
   readonly keepsOthers?: boolean;
   /** Set if a route's messages are the history. */
-  readonly route?: RoutePlace | undefined;
+  readonly route?: RoutePosition | undefined;
 }
 
 /** The most ids of open questions that are stored with a typed answer. */
@@ -306,7 +306,7 @@ export class StoredMessage {
     const plan = route && (await planShape(this.ports, chat, this.asked.messages, route, upTo));
     const history = plan?.imported.map(wrapImported) ?? lacking;
     const first = history.find(({ by }) => by === "user") ?? said;
-    const place: ChatPlace = {
+    const position: ChatPlace = {
       ...chat.names(first.imported?.events[0]?.text ?? getTaskInput([first])),
       message: sent.id,
       form: encodeMessageForm(sent, said, history),
@@ -330,7 +330,7 @@ export class StoredMessage {
       conversation: this.head?.conversation,
       isReplaced: ({ phase }) => !goesOn && !keepsOthers && phase !== "ended",
     });
-    const task = await this.request(earlier, place, otherVersions).submit(
+    const task = await this.request(earlier, position, otherVersions).submit(
       where,
       after === undefined || plan ? history : [...this.toldAfter(after), ...history],
       goesOn ? after.id : undefined,

@@ -23,10 +23,10 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
   if (unfinished.length === 0) return false;
   return unfinished.every(({ member, state, awaits }) => {
     if (state === "failed" || (state === "parked" && awaits !== true)) return true;
-    const place = { task: id, step: step.n, member };
+    const address = { task: id, step: step.n, member };
     if (state !== "parked") return false;
     let awaitsPeople = false;
-    for (const call of readOpenCalls(tx, place, "newestFirst")) {
+    for (const call of readOpenCalls(tx, address, "newestFirst")) {
       const called = tx.task(call);
       // A call that was cancelled before a retry never gets an outcome.
       if (called?.phase === "ended") continue;

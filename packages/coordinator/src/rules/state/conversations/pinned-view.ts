@@ -107,11 +107,11 @@ export function pinStart(
   if (start === 0 || agent === null || task.step === null || task.undoing !== undefined)
     return sees ?? newest;
   if (isInGuardrailStep(task) || !isInRounds(app.tx, task, agent)) return sees ?? newest;
-  const place = { task: task.id, step: task.step.n, member };
-  const call = findLastModelCall(app.tx, place);
+  const address = { task: task.id, step: task.step.n, member };
+  const call = findLastModelCall(app.tx, address);
   const replaysAnswer = call?.outcome?.kind === "returned" && call.again !== true;
   if (replaysAnswer) return sees ?? newest;
-  const { redone: _, ...journal } = readJournal(app.tx, place);
-  if (journal.sees !== undefined) putJournal(app, place, { ...journal, sees: newest });
+  const { redone: _, ...journal } = readJournal(app.tx, address);
+  if (journal.sees !== undefined) putJournal(app, address, { ...journal, sees: newest });
   return newest;
 }

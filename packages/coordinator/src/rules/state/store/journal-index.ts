@@ -17,28 +17,28 @@ const isOpenCall = ({ call, outcome }: EffectRecord): boolean =>
   call !== undefined && outcome === null;
 
 /** Call this before an effect is added. */
-export function ensureIndex(app: Application, place: JournalAddress, callsAgent: boolean): void {
-  const journal = readJournal(app.tx, place);
+export function ensureIndex(app: Application, address: JournalAddress, callsAgent: boolean): void {
+  const journal = readJournal(app.tx, address);
   if (journal.fanOut?.calling !== undefined) return;
   if (journal.count < INDEXED_FROM && !callsAgent) return;
-  const effects = app.tx.effects(place.task, place.step, place.member);
+  const effects = app.tx.effects(address.task, address.step, address.member);
   const fanOut: JournalIndex = {
     lastSeq: Math.max(0, ...effects.map(({ seq = 0 }) => seq)),
     asked: effects.filter(({ state }) => state === "asked").map(({ n }) => n),
     calling: effects.filter(isOpenCall).map(({ n }) => n),
   };
-  putJournal(app, place, { ...journal, fanOut });
+  putJournal(app, address, { ...journal, fanOut });
 }
 
 function updateIndex(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   change: (index: JournalIndex) => Partial<JournalIndex>,
 ): void {
-  const journal = readJournal(app.tx, place);
+  const journal = readJournal(app.tx, address);
   const { fanOut } = journal;
   if (fanOut !== undefined)
-    putJournal(app, place, { ...journal, fanOut: { ...fanOut, ...change(fanOut) } });
+    putJournal(app, address, { ...journal, fanOut: { ...fanOut, ...change(fanOut) } });
 }
 
 /** Keeps the list in ascending order. */
@@ -53,23 +53,28 @@ function removeNumber(numbers: readonly number[], n: number): readonly number[] 
 }
 
 /** Call this whenever an effect gets the state `asked`. */
-export function noteAsked(app: Application, place: JournalAddress, n: number): void {
-  updateIndex(app, place, ({ asked }) => ({ asked: addNumber(asked, n) }));
+export function noteAsked(app: Application, address: JournalAddress, n: number): void {
+  updateIndex(app, address, ({ asked }) => ({ asked: addNumber(asked, n) }));
 }
 
 /** The step's own worker has ended this sleep. */
-export function noteSleepEnded(app: Application, place: JournalAddress, n: number): void {
-  updateIndex(app, place, ({ asked }) => ({ asked: removeNumber(asked, n) }));
+export function noteSleepEnded(app: Application, address: JournalAddress, n: number): void {
+  updateIndex(app, address, ({ asked }) => ({ asked: removeNumber(asked, n) }));
 }
 
 /** Call this whenever a subagent call begins or is repeated. */
-export function noteCalling(app: Application, place: JournalAddress, n: number): void {
-  updateIndex(app, place, ({ calling }) => (calling ? { calling: addNumber(calling, n) } : {}));
+export function noteCalling(app: Application, address: JournalAddress, n: number): void {
+  updateIndex(app, address, ({ calling }) => (calling ? { calling: addNumber(calling, n) } : {}));
 }
 
 /** A person, a timer or a called task has ended this effect. */
-export function noteResult(app: Application, place: JournalAddress, n: number, seq: number): void {
-  updateIndex(app, place, ({ lastSeq, asked, calling, news }) => ({
+export function noteResult(
+  app: Application,
+  address: JournalAddress,
+  n: number,
+  seq: number,
+): void {
+  updateIndex(app, address, ({ lastSeq, asked, calling, news }) => ({
     lastSeq: Math.max(lastSeq, seq),
     asked: removeNumber(asked, n),
     ...(calling && { calling: removeNumber(calling, n) }),
@@ -78,9 +83,9 @@ export function noteResult(app: Application, place: JournalAddress, n: number, s
 }
 
 /** Call this when the step is suspended. Results that this start has received are no longer new. */
-export function noteSuspended(app: Application, place: JournalAddress, member: Member): void {
-  updateIndex(app, place, () => ({
-    news: readUndeliveredResults(app.tx, place, member).map(({ n }) => n),
+export function noteSuspended(app: Application, address: JournalAddress, member: Member): void {
+  updateIndex(app, address, () => ({
+    news: readUndeliveredResults(app.tx, address, member).map(({ n }) => n),
   }));
 }
 
@@ -105,5 +110,5 @@ export function* readOpenCalls(
   }
 }
 
-export const hasOpenCalls = (tx: StateReader, place: JournalAddress): boolean =>
-  readOpenCalls(tx, place).next().done !== true;
+export const hasOpenCalls = (tx: StateReader, address: JournalAddress): boolean =>
+  readOpenCalls(tx, address).next().done !== true;

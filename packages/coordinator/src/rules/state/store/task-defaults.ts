@@ -28,7 +28,7 @@ export function getRequestDefaults(tx: StateReader, conversation?: string): Defa
 }
 
 function findLatestTask(tx: StateReader, conversation: string): TaskRecord | undefined {
-  const place = tx.conversation(conversation)?.opened ?? 0;
-  const latest = tx.get(keys.conversationTask(conversation, place));
+  const position = tx.conversation(conversation)?.opened ?? 0;
+  const latest = tx.get(keys.conversationTask(conversation, position));
   return latest && tx.task(latest.task);
 }

@@ -53,7 +53,7 @@ export async function compareHistory(
   chat: StoredChat,
   messages: readonly SentMessage[],
 ): Promise<Comparison> {
-  const places = new Map(
+  const positions = new Map(
     messages.flatMap(({ id, role }, at) => (role === "user" ? [[id, at]] : [])),
   );
   const shownBranch = new Set([...chat.path(chat.head())].map(({ id }) => id));
@@ -72,7 +72,7 @@ export async function compareHistory(
       ...replies.map(({ message, form, text }) => decodeMessageForm(message, form, text)),
     ].map((message) => ({ id: message.id, digest: digestMessage(message) }));
     const hasChanged = ({ id, digest }: Arrived): boolean => {
-      const sent = messages[places.get(id) ?? -1];
+      const sent = messages[positions.get(id) ?? -1];
       return (
         sent !== undefined && digest !== undefined && !isSameMessage(state, task.id, digest, sent)
       );
@@ -83,7 +83,7 @@ export async function compareHistory(
     // If a task ended before any agent ran, the history that it imported never reached the
     // conversation. Such a task does not match, so that the history is imported again.
     else if (chat.shows(task) && !(endedBeforeAnyAgent(task) && imported.length > 0))
-      for (const at of own.flatMap(({ id }) => places.get(id) ?? []))
+      for (const at of own.flatMap(({ id }) => positions.get(id) ?? []))
         if (!shownBranch.has(fitting.get(at)?.id ?? "")) fitting.set(at, task);
     if (pace.took(input.length)) await pace.rest();
   }

@@ -21,9 +21,9 @@ import {
 export function readChatRequestAt(
   tx: StateReader,
   conversation: string,
-  place: number,
+  position: number,
 ): ChatAgentRequest | undefined {
-  const listed = tx.get(keys.conversationTask(conversation, place));
+  const listed = tx.get(keys.conversationTask(conversation, position));
   return listed && tx.input(listed.task)?.chatRequest;
 }
 

@@ -128,8 +128,8 @@ function wasDropped(tx: StateReader, { asker, asked }: Found, clicked: TaskRecor
     clicked.conversation === conversation
       ? clicked.place - 1
       : (tx.conversation(conversation)?.opened ?? 0);
-  for (let place = asker.place + 1; place <= last; place++) {
-    const { kept = [] } = readChatRequestAt(tx, conversation, place) ?? {};
+  for (let position = asker.place + 1; position <= last; position++) {
+    const { kept = [] } = readChatRequestAt(tx, conversation, position) ?? {};
     if (!asked.keys.some((key) => kept.includes(key))) {
       return true;
     }

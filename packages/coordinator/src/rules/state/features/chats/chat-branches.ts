@@ -17,14 +17,14 @@ export function tracePath(
   { branches }: ChatRecord,
   last: TaskRecord | undefined,
 ): ReadonlyMap<string, number> {
-  const places = new Map<string, number>();
+  const positions = new Map<string, number>();
   for (let task = last; task !== undefined; ) {
     const { conversation, place } = task;
-    places.set(conversation, place);
+    positions.set(conversation, place);
     const after = branches.find((branch) => branch.conversation === conversation)?.after;
     task = after === undefined ? undefined : tx.task(after);
   }
-  return places;
+  return positions;
 }
 
 /** The tasks that are not on the path to `last`. The newest branch and task come first. */
@@ -36,8 +36,12 @@ export function* listOtherVersions(
   const path = tracePath(tx, chat, last);
   for (const { conversation } of chat.branches.toReversed()) {
     const lastOnPath = path.get(conversation) ?? 0;
-    for (let place = tx.conversation(conversation)?.opened ?? 0; place > lastOnPath; place--) {
-      const task = readTaskAt(tx, conversation, place);
+    for (
+      let position = tx.conversation(conversation)?.opened ?? 0;
+      position > lastOnPath;
+      position--
+    ) {
+      const task = readTaskAt(tx, conversation, position);
       if (task === undefined) break;
       yield task;
     }

@@ -40,9 +40,9 @@ export const findTaskChat = (
 export function readTaskAt(
   tx: StateReader,
   conversation: string,
-  place: number,
+  position: number,
 ): TaskRecord | undefined {
-  const record = tx.get(keys.conversationTask(conversation, place));
+  const record = tx.get(keys.conversationTask(conversation, position));
   return record && tx.task(record.task);
 }
 

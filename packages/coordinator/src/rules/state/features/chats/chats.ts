@@ -50,7 +50,7 @@ const ONLY_TEMPORARY =
  * Returns why the message can't be added where its sender wants it: the chat has changed since the
  * sender read it, is being removed, or has reached a limit.
  */
-export function checkChatPlace(
+export function checkChatPosition(
   tx: StateReader,
   { conversation, sender, isTemporary }: OpenTask,
 ): CommandResult | undefined {

@@ -37,21 +37,21 @@ export function applyImportVerdicts(
   { dropped, rewritten }: Pick<StepFinished, "dropped" | "rewritten">,
 ): Pick<InputRecord, "imported"> {
   if (imported === undefined) return {};
-  let place = observations.length - 1;
+  let position = observations.length - 1;
   let isRefused = false;
   return {
     imported: imported.map(({ needsCheck, follows, ...message }) => {
       const { shown, events, key } = message;
       const isOfUser = events[0]?.by === "user";
-      if (needsCheck) place++;
-      const isDropped = needsCheck === true && dropped?.includes(place) === true;
+      if (needsCheck) position++;
+      const isDropped = needsCheck === true && dropped?.includes(position) === true;
       if (key !== undefined && (isOfUser || !follows)) isRefused = false;
       if (needsCheck && isOfUser) isRefused = isDropped;
       if (isDropped) return { ...message, events: [] };
       // The key is dropped, because the same text may later be the reply to another message.
       if (isRefused && events.some(({ by }) => by === "assistant"))
         return { shown, events: events.filter(({ by }) => by !== "assistant") };
-      const rewrite = needsCheck && rewritten?.find(({ observation }) => observation === place);
+      const rewrite = needsCheck && rewritten?.find(({ observation }) => observation === position);
       return { ...message, events: events.map((event) => applyRewrite(event, rewrite)) };
     }),
   };

@@ -131,9 +131,9 @@ function handleEarlierRecord(
 }
 
 /** Whether the call's attempt has run out of time. A crash ends no attempt. */
-function hasTimedOut({ tx }: Application, place: JournalAddress, call: EffectRecord): boolean {
-  const { failures = 0 } = readJournal(tx, place);
-  const failure = tx.failure(place.task, place.step, place.member, failures);
+function hasTimedOut({ tx }: Application, address: JournalAddress, call: EffectRecord): boolean {
+  const { failures = 0 } = readJournal(tx, address);
+  const failure = tx.failure(address.task, address.step, address.member, failures);
   if (failure?.attempt !== call.attempt || failure.endedAt < (call.startedAt ?? 0)) return false;
   const { code, details } = failure.error;
   return (

@@ -13,15 +13,15 @@ import { countOutcomeBytes } from "./results.ts";
 /** Removes a replaced outcome from the totals. */
 export function subtractOutcome(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   before: EffectRecord,
 ): void {
-  const journal = readJournal(app.tx, place);
+  const journal = readJournal(app.tx, address);
   const bytes = before.outcome === null ? 0 : countOutcomeBytes(before.outcome);
-  putJournal(app, place, { ...journal, bytes: journal.bytes - bytes });
+  putJournal(app, address, { ...journal, bytes: journal.bytes - bytes });
   app.release(...listOutcomeBodies(before.outcome));
   releaseRequest(app, before);
-  setWaiter(app, place, before, false);
+  setWaiter(app, address, before, false);
 }
 
 /** The record without its error. If the call is made again, it gets all its retries again. */

@@ -65,12 +65,12 @@ export function createStoredResult(
 
 export function writeResult(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   effect: EffectRecord,
   result: EffectResult | EffectOutcome,
 ): void {
-  const { task, step, member } = place;
-  const journal = readJournal(app.tx, place);
+  const { task, step, member } = address;
+  const journal = readJournal(app.tx, address);
   const outcome =
     "kind" in result ? result : storeInlineOrAsChunk(app, task, effect, result, journal);
   const open = app.tx.task(task)?.step;
@@ -80,9 +80,9 @@ export function writeResult(
   const start = putOffStart ?? open?.members[member]?.start ?? 0;
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
-  const seq = chooseSeq(app.tx, place, journal, seqOfOthers(start));
-  putJournal(app, place, { ...journal, bytes: journal.bytes + countOutcomeBytes(outcome) });
-  noteResult(app, place, effect.n, seq);
+  const seq = chooseSeq(app.tx, address, journal, seqOfOthers(start));
+  putJournal(app, address, { ...journal, bytes: journal.bytes + countOutcomeBytes(outcome) });
+  noteResult(app, address, effect.n, seq);
   app.tx.put(keys.effect(task, step, member, effect.n), {
     ...effect,
     state,
@@ -98,12 +98,12 @@ export function writeResult(
  */
 function chooseSeq(
   tx: StateReader,
-  place: JournalAddress,
+  address: JournalAddress,
   { fanOut }: JournalRecord,
   from: number,
 ): number {
   const rangeEnd = from + SEQS_APART;
-  if (fanOut === undefined || fanOut.lastSeq > rangeEnd) return computeNextSeq(tx, place, from);
+  if (fanOut === undefined || fanOut.lastSeq > rangeEnd) return computeNextSeq(tx, address, from);
   return Math.min(rangeEnd, Math.max(from, fanOut.lastSeq) + 1);
 }
 

@@ -7,13 +7,13 @@ import { type JournalAddress, putJournal, readJournal } from "../../store/journa
 
 export function recordFailedAttempt(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   { agent, worker, attempt, assignedAt }: Member,
   { error, stack }: Pick<StepFailed, "error" | "stack">,
 ): void {
-  const journal = readJournal(app.tx, place);
+  const journal = readJournal(app.tx, address);
   const failureNumber = (journal.failures ?? 0) + 1;
-  putJournal(app, place, { ...journal, failures: failureNumber });
+  putJournal(app, address, { ...journal, failures: failureNumber });
   const failure = {
     attempt,
     agent: agent ?? "",
@@ -23,7 +23,7 @@ export function recordFailedAttempt(
     error,
   };
   app.tx.put(
-    keys.failure(place.task, place.step, place.member, failureNumber),
+    keys.failure(address.task, address.step, address.member, failureNumber),
     stack === undefined ? failure : { ...failure, stack },
   );
 }

@@ -129,8 +129,8 @@ export function failOverAtOnce(
   }
   if (onModelOutage === "replace") return replaceAgent(app, task, failed, replacement);
 
-  const place = { task: task.id, step: task.step.n, member: failed.member };
-  recordFailedAttempt(app, place, failed, {
+  const address = { task: task.id, step: task.step.n, member: failed.member };
+  recordFailedAttempt(app, address, failed, {
     error: { code: "TRIAD_MODEL_FAILED", message: reason },
   });
   const unavailableAgents = [...(failed.unavailableAgents ?? []), failedAgent.name];

@@ -73,8 +73,8 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
     learnFailed(app, task, agentName, member.requires, version);
     noteRegression(app, agentName);
   }
-  const place = { task: task.id, step: task.step.n, member: member.member };
-  noteFailure(app, place, member, command);
+  const address = { task: task.id, step: task.step.n, member: member.member };
+  noteFailure(app, address, member, command);
 
   // An undo retries each of its calls itself. It also replays the step to find them, and code that
   // reads `turn.attempt` could take another path in a new attempt.
@@ -119,7 +119,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   }
 
   // 4. Otherwise give up.
-  prepareRetryOfTask(app, place, command);
+  prepareRetryOfTask(app, address, command);
   failMember(
     app,
     task,
@@ -133,40 +133,40 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
 /** Records the failure for display, and marks the calls that the next attempt must repeat. */
 function noteFailure(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   member: Member,
   command: StepFailed,
 ): void {
-  recordFailedAttempt(app, place, member, command);
-  if (readJournal(app.tx, place).count > 0) markCallsToRepeat(app, place, member, command);
+  recordFailedAttempt(app, address, member, command);
+  if (readJournal(app.tx, address).count > 0) markCallsToRepeat(app, address, member, command);
 }
 
 /** The next attempt makes these calls again, and does not use their recorded outcomes. */
 function markCallsToRepeat(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   member: Member,
   command: StepFailed,
 ): void {
   const again = new Set(command.again);
-  for (const effect of app.tx.effects(place.task, place.step, place.member)) {
+  for (const effect of app.tx.effects(address.task, address.step, address.member)) {
     // A failure that arrived from outside during this attempt never reached the step's code, so
     // that call is repeated too.
     const mustRepeat =
       again.has(effect.n) || (isUndelivered(effect, member) && effect.outcome?.kind === "threw");
     if (mustRepeat && effect.outcome !== null && effect.errorKind !== "final")
-      writeEffect(app, place, { ...effect, again: true });
+      writeEffect(app, address, { ...effect, again: true });
   }
 }
 
 /** A retry of the task repeats all calls that have ended the step, and their `retryForMs` begins anew. */
-function prepareRetryOfTask(app: Application, place: JournalAddress, command: StepFailed): void {
+function prepareRetryOfTask(app: Application, address: JournalAddress, command: StepFailed): void {
   for (const n of command.again ?? []) {
-    const effect = app.tx.effect(place.task, place.step, place.member, n);
+    const effect = app.tx.effect(address.task, address.step, address.member, n);
     if (effect?.outcome == null) continue;
     const { retryUntil, ...rest } = effect;
     if (retryUntil !== undefined || effect.again !== true)
-      writeEffect(app, place, { ...rest, again: true });
+      writeEffect(app, address, { ...rest, again: true });
   }
 }
 
@@ -263,8 +263,8 @@ function noteCrash(
   lost: CrashRecord["lost"],
 ): void {
   if (step === null) return;
-  const place = { task: id, step: step.n, member };
-  const journal = readJournal(app.tx, place);
+  const address = { task: id, step: step.n, member };
+  const journal = readJournal(app.tx, address);
   const crashes = [...(journal.crashes ?? []), { at: app.at, lost, worker, fence }];
-  putJournal(app, place, { ...journal, crashes: crashes.slice(-limits.STARTS_MAX) });
+  putJournal(app, address, { ...journal, crashes: crashes.slice(-limits.STARTS_MAX) });
 }

@@ -85,13 +85,13 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   for (const { member, state, wakeAt } of step.members) {
     if (state !== "parked") continue;
     dueAt = pickEarlierTime(dueAt, wakeAt);
-    const place = { task: id, step: step.n, member };
-    for (const called of readOpenCalls(tx, place, "newestFirst")) {
+    const address = { task: id, step: step.n, member };
+    for (const called of readOpenCalls(tx, address, "newestFirst")) {
       const subagentRest = tx.task(called)?.rests;
       if (subagentRest === undefined) return undefined;
       isForPerson ||= subagentRest.isForPerson;
     }
-    for (const effect of readAskedEffects(tx, place)) {
+    for (const effect of readAskedEffects(tx, address)) {
       isForPerson ||= !isSleep(effect);
       isForSignal ||= effect.signal !== undefined;
       isForUser ||= effect.answer?.answeredBy === "user";

@@ -16,7 +16,7 @@ import { checkFromStep } from "../../conversations/copied-events.ts";
 import { putInput } from "../../conversations/input-store.ts";
 import { inheritFactsOfOriginal } from "../../conversations/shared-facts.ts";
 import { denyApprovals } from "../../features/chats/chat-approvals.ts";
-import { checkChatPlace, enterChat } from "../../features/chats/chats.ts";
+import { checkChatPosition, enterChat } from "../../features/chats/chats.ts";
 import { takeFiles } from "../../features/files/files.ts";
 import { forgetExchanges } from "../../features/memory/user-memory.ts";
 import { listIgnoredQuestions } from "../../learning/router-question.ts";
@@ -56,7 +56,7 @@ export function openTask(
   // Each check returns undefined if the task may open.
   return (
     duplicateOrRefusal ??
-    checkChatPlace(app.tx, command) ??
+    checkChatPosition(app.tx, command) ??
     checkFromStep(app.tx, command) ??
     countForUser(app, command) ??
     addTask(app, command, parent === undefined ? {} : { parent }, inherit)

@@ -59,14 +59,14 @@ const hasUnknownOutcome = ({ state, effect }: ListedCall): boolean =>
  * Whether the worker of this step learns of the call through its own replay. After an undo, a round
  * asks its model again, and so never replays the calls of the model's previous response.
  */
-function isKnownToStep(tx: StateReader, call: ListedCall, place: JournalAddress): boolean {
-  if (!isSameStep(call.place, place)) return false;
+function isKnownToStep(tx: StateReader, call: ListedCall, address: JournalAddress): boolean {
+  if (!isSameStep(call.place, address)) return false;
   // A replay skips the calls inside a tool that has ended.
   if (call.state === "done" && call.effect.parent !== undefined) return false;
-  const agent = call.task.step?.members[place.member]?.agent ?? "";
+  const agent = call.task.step?.members[address.member]?.agent ?? "";
   if (call.state !== "done" || !isInRounds(tx, call.task, agent)) return true;
   // Each start of a step has a higher fence than the one before.
-  const { fence: answerFence = 0 } = findLastModelCall(tx, place) ?? {};
+  const { fence: answerFence = 0 } = findLastModelCall(tx, address) ?? {};
   return call.effect.fence >= answerFence;
 }
 
@@ -89,15 +89,15 @@ interface Lookup {
 export function lookUpEqualCall(
   tx: StateReader,
   task: TaskRecord,
-  place: JournalAddress,
+  address: JournalAddress,
   digest: string,
 ): Lookup {
   const calls = readCallsOfTask(tx, task, digest);
-  const outcome = calls.find((call) => call.state === "done" && !isKnownToStep(tx, call, place))
+  const outcome = calls.find((call) => call.state === "done" && !isKnownToStep(tx, call, address))
     ?.effect.outcome;
   if (outcome != null) return { outcome };
   const [oldest] = calls;
-  if (oldest === undefined || isSameStep(oldest.place, place) || hasUnknownOutcome(oldest))
+  if (oldest === undefined || isSameStep(oldest.place, address) || hasUnknownOutcome(oldest))
     return { isFree: true };
   const isWithWorker = oldest.effect.state === "intended" || oldest.effect.retryAt !== undefined;
   const isCalling = oldest.state === "running" && isWithWorker;
@@ -163,16 +163,16 @@ function indexCall(app: Application, begun: PlacedEffect, digest: string): void 
 export function checkEqualCalls(
   tx: StateReader,
   task: TaskRecord,
-  place: JournalAddress,
+  address: JournalAddress,
   n: number,
 ): CommandResult["equalCall"] {
-  const effect = tx.effect(place.task, place.step, place.member, n);
+  const effect = tx.effect(address.task, address.step, address.member, n);
   if (effect === undefined || (effect.equality ?? effect.key) === undefined) return undefined;
   if (effect.equality?.rule === "once") {
     const [oldest] = readCallsOfTask(tx, task, effect.equality.digest);
     // An intent of level 5 was not marked as superseded.
     const isSecond =
-      oldest !== undefined && !isSameStep(oldest.place, place) && !hasUnknownOutcome(oldest);
+      oldest !== undefined && !isSameStep(oldest.place, address) && !hasUnknownOutcome(oldest);
     if (effect.isSuperseded || isSecond) return { isDuplicate: true };
   }
   const key = getInheritedKey(effect);

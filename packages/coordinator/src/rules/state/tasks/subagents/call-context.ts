@@ -39,12 +39,12 @@ export interface CallContext {
 export function collectCallContext(
   app: Application,
   caller: TaskRecord,
-  place: JournalAddress,
+  address: JournalAddress,
   order: CallOrder,
 ): CallContext {
   const { tx } = app;
-  const view = getPinnedView(tx, caller, place.member);
-  const earlierCalls = findEarlierCalls(tx, caller, place, view, order);
+  const view = getPinnedView(tx, caller, address.member);
+  const earlierCalls = findEarlierCalls(tx, caller, address, view, order);
   const recalled = recallFacts(tx, earlierCalls);
   if (!getTaskDefaults(tx, caller).sharesCallerContext) {
     const { facts, notes } = fitFacts(
@@ -89,7 +89,7 @@ export function collectCallContext(
         ...message,
       });
     if (!sharesFacts) return conversation;
-    const id = `${caller.id} ${place.step} ${place.member} ${view.sees} ${factChanges}`;
+    const id = `${caller.id} ${address.step} ${address.member} ${view.sees} ${factChanges}`;
     return inheritFacts(app, conversation, id, () =>
       toSharedFacts(readCallerFacts(tx, caller, view)),
     );

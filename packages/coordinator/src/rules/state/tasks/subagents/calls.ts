@@ -48,35 +48,35 @@ import { cancelCalls } from "./cancel-calls.ts";
 
 /**
  * Opens the subagent's task. If that fails, the reason becomes the effect's outcome.
- * @param n the number of the calling effect in the journal at `place`
+ * @param n the number of the calling effect in the journal at `address`
  */
 export function openCall(
   app: Application,
   caller: TaskRecord,
-  place: JournalAddress,
+  address: JournalAddress,
   n: number,
   order: CallOrder,
   picks: readonly Assignment[],
 ): void {
   if (order.undoes !== undefined) {
-    undoCall(app, place, n, order.undoes);
+    undoCall(app, address, n, order.undoes);
     return;
   }
   const depth = (caller.parent?.depth ?? 0) + 1;
   const parent: ParentRecord = {
-    task: place.task,
-    step: place.step,
-    member: place.member,
+    task: address.task,
+    step: address.step,
+    member: address.member,
     n,
     depth,
   };
   if (depth > limits.CALL_DEPTH_MAX) {
     const message = `the call is ${depth} levels deep, and ${limits.CALL_DEPTH_MAX} are allowed`;
-    failCall(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
+    failCall(app, address, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
     return;
   }
   storeSpentTotal(app, caller);
-  const { facts, observations, inherit } = collectCallContext(app, caller, place, order);
+  const { facts, observations, inherit } = collectCallContext(app, caller, address, order);
   const { task, conversation, input, to, requires } = order;
   const { files } = app.tx.input(caller.id) ?? {};
   const result = openTask(
@@ -104,21 +104,26 @@ export function openCall(
     parent,
     inherit,
   );
-  if (result.outcome === "ok") countOpenCall(app, place);
+  if (result.outcome === "ok") countOpenCall(app, address);
   else
-    failCall(app, place, n, {
+    failCall(app, address, n, {
       code: result.code ?? "TRIAD_CALL_FAILED",
       message: result.message ?? "",
     });
 }
 
 /** The called task undoes its work. Its end is the result of this effect. */
-function undoCall(app: Application, place: JournalAddress, n: number, calledTaskId: string): void {
-  const effect = app.tx.effect(place.task, place.step, place.member, n);
-  if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
+function undoCall(
+  app: Application,
+  address: JournalAddress,
+  n: number,
+  calledTaskId: string,
+): void {
+  const effect = app.tx.effect(address.task, address.step, address.member, n);
+  if (effect === undefined) throw new Error(`task ${address.task} has no effect ${n}`);
   const mustWait = requestUndo(app, calledTaskId, n);
-  if (mustWait) countOpenCall(app, place);
-  else writeResult(app, place, effect, { kind: "returned", value: "{}" });
+  if (mustWait) countOpenCall(app, address);
+  else writeResult(app, address, effect, { kind: "returned", value: "{}" });
 }
 
 /**
@@ -149,7 +154,7 @@ function requestUndo(app: Application, calledTaskId: string, n: number): boolean
 export function continueCall(
   app: Application,
   caller: TaskRecord,
-  place: JournalAddress,
+  address: JournalAddress,
   effect: EffectRecord,
   order: CallOrder,
   picks: readonly Assignment[],
@@ -168,14 +173,14 @@ export function continueCall(
   const current = app.tx.task(called.id);
   if (current?.phase === "ended" && indexOrPostpone(app, current)) {
     chargeCallers(app, current.id);
-    writeResult(app, place, effect, createCallResult(app, current));
-  } else countOpenCall(app, place);
+    writeResult(app, address, effect, createCallResult(app, current));
+  } else countOpenCall(app, address);
   return true;
 }
 
-function countOpenCall(app: Application, place: JournalAddress): void {
-  const journal = readJournal(app.tx, place);
-  putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
+function countOpenCall(app: Application, address: JournalAddress): void {
+  const journal = readJournal(app.tx, address);
+  putJournal(app, address, { ...journal, calls: (journal.calls ?? 0) + 1 });
 }
 
 /**
@@ -234,10 +239,10 @@ function indexOrPostpone(app: Application, called: TaskRecord): boolean {
   return false;
 }
 
-function failCall(app: Application, place: JournalAddress, n: number, error: TaskError): void {
-  const effect = app.tx.effect(place.task, place.step, place.member, n);
-  if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
-  writeResult(app, place, effect, { kind: "threw", error });
+function failCall(app: Application, address: JournalAddress, n: number, error: TaskError): void {
+  const effect = app.tx.effect(address.task, address.step, address.member, n);
+  if (effect === undefined) throw new Error(`task ${address.task} has no effect ${n}`);
+  writeResult(app, address, effect, { kind: "threw", error });
 }
 
 /** The result for the caller: JSON text, or the output apart from the rest. */

@@ -27,13 +27,13 @@ const hasBudgetLeft = (app: Application): boolean => app.cancelledRecords < BATC
 export function cancelCalls(app: Application, task: TaskRecord, step: number): void {
   const { tx } = app;
   for (let member = 0; member < countMembers(task); member++) {
-    const place = { task: task.id, step, member };
-    if ((readJournal(tx, place).calls ?? 0) === 0) continue;
-    for (const call of [...readOpenCalls(tx, place)]) {
+    const address = { task: task.id, step, member };
+    if ((readJournal(tx, address).calls ?? 0) === 0) continue;
+    for (const call of [...readOpenCalls(tx, address)]) {
       if (hasBudgetLeft(app)) cancelCall(app, call);
       else markCancelled(tx, call);
     }
-    putJournal(app, place, { ...readJournal(tx, place), calls: 0 });
+    putJournal(app, address, { ...readJournal(tx, address), calls: 0 });
   }
 }
 

@@ -51,7 +51,7 @@ const CONVERSATION_FOLLOWS = " The conversation with the user follows.";
 export function findEarlierCalls(
   tx: StateReader,
   caller: TaskRecord,
-  place: JournalAddress,
+  address: JournalAddress,
   view: PinnedView,
   order: CallOrder,
 ): readonly TaskRecord[] {
@@ -63,7 +63,7 @@ export function findEarlierCalls(
   if (callee === undefined || !remembers) return [];
   const calls = new Map<string, TaskRecord>();
   let effectsRead = 0;
-  for (const { task, step, member } of listEarlierSteps(tx, caller, place, view)) {
+  for (const { task, step, member } of listEarlierSteps(tx, caller, address, view)) {
     const { count: effectCount = 0 } = tx.journal(task, step, member) ?? {};
     if (effectCount === 0 || effectCount > STEP_EFFECTS_MAX) continue;
     for (const { call: calledTaskId } of tx.effects(task, step, member).toReversed()) {
@@ -86,13 +86,13 @@ export function findEarlierCalls(
 function* listEarlierSteps(
   tx: StateReader,
   caller: TaskRecord,
-  place: JournalAddress,
+  address: JournalAddress,
   { conversation, sees: lastSeenEvent }: PinnedView,
 ): Generator<JournalAddress> {
   // A member of an ensemble makes all its rounds in one step.
-  const callingAgent = tx.agent(caller.step?.members[place.member]?.agent ?? "");
+  const callingAgent = tx.agent(caller.step?.members[address.member]?.agent ?? "");
   if (caller.strategy.kind === "ensemble" && callingAgent?.manifest.instructed === "rounds")
-    yield place;
+    yield address;
   const hidden = new HiddenEvents(caller.id);
   for (
     let seq = lastSeenEvent;

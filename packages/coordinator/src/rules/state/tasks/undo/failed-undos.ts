@@ -40,14 +40,14 @@ export function describeFailedUndo(
  */
 export function releaseFailedUndo(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   question: EffectRecord,
 ): void {
   const input = JSON.stringify({ effect: Number(question.input) });
   const undo = app.tx
-    .effects(place.task, place.step, place.member)
+    .effects(address.task, address.step, address.member)
     .findLast((one) => one.undoes === "call" && one.input === input);
   if (undo?.state !== "failed" || undo.call !== undefined) return;
-  subtractOutcome(app, place, undo);
-  writeEffect(app, place, { ...clearFailure(undo), state: "released" });
+  subtractOutcome(app, address, undo);
+  writeEffect(app, address, { ...clearFailure(undo), state: "released" });
 }

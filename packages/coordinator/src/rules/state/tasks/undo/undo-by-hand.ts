@@ -51,7 +51,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   if (step === null || member === undefined) throw new Error(`task ${task.id} undoes nothing`);
   // The undo has not found its first step yet.
   if (app.tx.get(keys.postponed(task.id)) !== undefined && member.state === "finished") return;
-  const place = { task: task.id, step: step.n, member: member.member };
+  const address = { task: task.id, step: step.n, member: member.member };
   const effects = app.tx.effects(task.id, step.n, member.member);
   if (
     member.state === "parked" &&
@@ -77,8 +77,12 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   const question =
     `Step ${step.n} could not undo its work: ${why.message.slice(0, WHY_LENGTH_MAX)}. ` +
     `Undo these calls yourself, unless the task shows their undo, and then say so: ${calls.join(", ")}`;
-  const journal = readJournal(app.tx, place);
-  putJournal(app, place, { ...journal, count: journal.count + 1, undos: (journal.undos ?? 0) + 1 });
+  const journal = readJournal(app.tx, address);
+  putJournal(app, address, {
+    ...journal,
+    count: journal.count + 1,
+    undos: (journal.undos ?? 0) + 1,
+  });
   const record: EffectRecord = {
     n: Math.max(0, ...effects.map(({ n }) => n)) + 1,
     kind: "question",
@@ -96,7 +100,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     ...addressRepairQuestion(app, task.id),
   };
   app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
-  noteAsked(app, place, record.n);
+  noteAsked(app, address, record.n);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   abortOtherMembers(app, step, -1);
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;

@@ -71,8 +71,8 @@ export function putOffStep(app: Application, task: TaskRecord): NextUndo | undef
   if (undoing === undefined || step === null || member === undefined) {
     throw new Error(`task ${task.id} undoes nothing`);
   }
-  const place = { task: task.id, step: step.n, member: member.member };
-  putJournal(app, place, { ...readJournal(app.tx, place), putOffStart: member.start });
+  const address = { task: task.id, step: step.n, member: member.member };
+  putJournal(app, address, { ...readJournal(app.tx, address), putOffStart: member.start });
   return findNextUndo(app.tx, task, undoing, step.n);
 }
 
@@ -106,9 +106,9 @@ export function skipWaitingSubagents(app: Application, id: string): void {
   openUndoStep(app, task, { undoing: task.undoing, step: { ...task.step, members } });
 }
 
-function awaitsOnlyPeople(tx: StateReader, place: JournalAddress): boolean {
+function awaitsOnlyPeople(tx: StateReader, address: JournalAddress): boolean {
   let awaitsAny = false;
-  for (const call of readOpenCalls(tx, place, "newestFirst")) {
+  for (const call of readOpenCalls(tx, address, "newestFirst")) {
     const called = tx.task(call);
     if (isUndoWaiting(tx, called)) {
       awaitsAny = true;
@@ -117,5 +117,5 @@ function awaitsOnlyPeople(tx: StateReader, place: JournalAddress): boolean {
     }
   }
   // An open wait is the backoff before a retry of an undo, after which the step starts anyway.
-  return awaitsAny && readAskedEffects(tx, place).length === 0;
+  return awaitsAny && readAskedEffects(tx, address).length === 0;
 }

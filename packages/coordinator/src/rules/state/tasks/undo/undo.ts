@@ -126,9 +126,9 @@ export function applyStepUndone(
   const task = dropEffectFiles(before, app.tx.effects(id, step.n, memberIndex).filter(losesFiles));
   const { undoing: _, ...rest } = task;
   const taskAsStopped = { ...task, step: undoing.step };
-  const place = { task: id, step: step.n, member: memberIndex };
-  const { putOffStart, ...journal } = readJournal(app.tx, place);
-  if (putOffStart !== undefined) putJournal(app, place, journal);
+  const address = { task: id, step: step.n, member: memberIndex };
+  const { putOffStart, ...journal } = readJournal(app.tx, address);
+  if (putOffStart !== undefined) putJournal(app, address, journal);
   const withPutOff = { ...taskAsStopped, undoing: { ...undoing, mayAsk: true as const } };
   const isStepUndone = findStepToUndo(app.tx, withPutOff, step.n)?.n !== step.n;
   if (isStepUndone) unmarkUndoable(app.tx, id, step.n, true);
@@ -186,8 +186,8 @@ export function chooseRetryStep(app: Application, task: TaskRecord, first: OpenS
   if (member?.agent == null || first.n === CHECK_STEP || !isInRounds(app.tx, task, member.agent))
     return first;
   const n = task.steps + 1;
-  const place = { task: task.id, step: n, member: 0 };
-  resetView(app, task, place, true);
+  const address = { task: task.id, step: n, member: 0 };
+  resetView(app, task, address, true);
   const { attempt, start } = task.step?.members[0] ?? member;
   const later = {
     attempt: Math.max(attempt, member.attempt),
@@ -209,20 +209,20 @@ export function chooseRetryStep(app: Application, task: TaskRecord, first: OpenS
 function resetView(
   app: Application,
   task: TaskRecord,
-  place: JournalAddress,
+  address: JournalAddress,
   isRound: boolean,
 ): void {
-  const journal = readJournal(app.tx, place);
+  const journal = readJournal(app.tx, address);
   const newestEvent = app.tx.conversation(task.conversation)?.events ?? 0;
   if (journal.sees !== undefined)
-    putJournal(app, place, {
+    putJournal(app, address, {
       ...journal,
       redone: newestEvent,
       sees: isRound ? newestEvent : journal.sees,
     });
-  for (const effect of isRound ? app.tx.effects(task.id, place.step, 0) : []) {
+  for (const effect of isRound ? app.tx.effects(task.id, address.step, 0) : []) {
     if (effect.outcome !== null && effectKind(effect).operation === "chat")
-      app.tx.put(keys.effect(task.id, place.step, 0, effect.n), { ...effect, again: true });
+      app.tx.put(keys.effect(task.id, address.step, 0, effect.n), { ...effect, again: true });
   }
 }
 

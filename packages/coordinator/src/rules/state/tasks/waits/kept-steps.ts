@@ -15,10 +15,10 @@ import { type JournalAddress, readJournal } from "../../store/journal.ts";
 /** Call this before the member gives its worker back. */
 export function keepStep(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   member: Member,
 ): Pick<Member, "kept"> {
-  if (readJournal(app.tx, place).fanOut === undefined) return {};
+  if (readJournal(app.tx, address).fanOut === undefined) return {};
   return { kept: { start: member.start, workerToken: member.workerToken } };
 }
 

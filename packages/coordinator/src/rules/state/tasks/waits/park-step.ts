@@ -62,24 +62,25 @@ export function parkStep(
   member: Member,
   wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept" | "wakeInMs" | "hasCaughtUp">>,
 ): void {
-  const place = { task: task.id, step: task.step.n, member: member.member };
+  const address = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(clearWaits(member));
-  const openWaits = keepReachedQuestions(app, place, member.fence, wait.asks);
-  for (const effect of openWaits) if (effect.signal !== undefined) awaitSignal(app, place, effect);
-  noteSuspended(app, place, member);
+  const openWaits = keepReachedQuestions(app, address, member.fence, wait.asks);
+  for (const effect of openWaits)
+    if (effect.signal !== undefined) awaitSignal(app, address, effect);
+  noteSuspended(app, address, member);
   const parked = replaceMember(task, {
     ...rest,
     state: "parked",
     fence: 0,
     workerToken: 0,
-    ...describeWait(app, place, openWaits),
-    ...(wait.isKept && keepStep(app, place, member)),
+    ...describeWait(app, address, openWaits),
+    ...(wait.isKept && keepStep(app, address, member)),
     ...(wait.wakeInMs !== undefined && { wakeAt: app.at + wait.wakeInMs }),
     ...(wait.hasCaughtUp && {
       lastSuspension: {
         attempt: member.attempt,
         start: member.start,
-        effects: readJournal(app.tx, place).count,
+        effects: readJournal(app.tx, address).count,
       },
     }),
   });
@@ -90,8 +91,8 @@ export function parkStep(
   freeConversation(app, waiting);
   // A result, or the decision to repeat a call, may have arrived while the step still ran.
   const isReleased = (n: number): boolean =>
-    app.tx.effect(task.id, place.step, place.member, n)?.state === "released";
-  resumeStep(app, place, wait.assign ?? [], wait.asks?.some(isReleased));
+    app.tx.effect(task.id, address.step, address.member, n)?.state === "released";
+  resumeStep(app, address, wait.assign ?? [], wait.asks?.some(isReleased));
 }
 
 /** Whether the member is suspended, and the backoff of one of its calls has ended. */
@@ -114,13 +115,13 @@ export function endBackoffs(app: Application, command: StartTask): CommandResult
  */
 function describeWait(
   { tx }: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   openWaits: readonly EffectRecord[],
 ): Pick<Member, "awaits" | "sleepsUntil"> {
   // A wait for a signal is recorded as a sleep too.
   const asksPerson = !openWaits.every(isSleep);
   if (asksPerson) return {};
-  const awaitsSubagents = openWaits.length === 0 || (readJournal(tx, place).calls ?? 0) > 0;
+  const awaitsSubagents = openWaits.length === 0 || (readJournal(tx, address).calls ?? 0) > 0;
   if (awaitsSubagents) return { awaits: true };
   if (openWaits.some(({ signal }) => signal !== undefined)) return {};
   const wakeTimes = openWaits.flatMap(({ until }) => until ?? []);
@@ -167,20 +168,20 @@ export function resumeStep(
   const { awaits: _awaits, sleepsUntil: _sleeps, wakeAt: _wakeAt, ...rest } = member;
   // `waiting` means waiting for a worker. As after a lost worker, the same attempt goes on.
   const ready: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
-  const place = { task: id, step, member: memberIndex };
-  const newResults = readUndeliveredResults(app.tx, place, member);
+  const address = { task: id, step, member: memberIndex };
+  const newResults = readUndeliveredResults(app.tx, address, member);
   if (isKept(member)) {
     if (newResults.length > 0 || isReleased) resumeTask(app, replaceMember(task, ready), picks);
     return;
   }
-  const awaitsSubagents = hasOpenCalls(app.tx, place);
-  const hasOpenWaits = awaitsSubagents || readAskedEffects(app.tx, place).length > 0;
+  const awaitsSubagents = hasOpenCalls(app.tx, address);
+  const hasOpenWaits = awaitsSubagents || readAskedEffects(app.tx, address).length > 0;
   if (newResults.length === 0 && !isReleased && hasOpenWaits) return;
   // A result that is not a subagent's, or the last subagent's answer, resumes the step without
   // delay.
   const resumesAtOnce =
     isReleased || newResults.some(({ call }) => call === undefined) || !awaitsSubagents;
-  const delayMs = REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, place).count / DELAYED_EFFECTS);
+  const delayMs = REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, address).count / DELAYED_EFFECTS);
   const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
   const next: Member = resumesAtOnce ? ready : { ...ready, awaits: true, retryAt: replayAt };
   resumeTask(app, replaceMember(task, next), picks);

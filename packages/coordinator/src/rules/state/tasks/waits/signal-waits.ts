@@ -28,25 +28,25 @@ import {
  * Ends the wait at once if its signal is stored already (W1), and otherwise lists it as a waiter
  * (W3). The caller resumes the step.
  */
-export function awaitSignal(app: Application, place: JournalAddress, effect: EffectRecord): void {
-  if (takeKeptSignal(app, place, effect)) return;
-  setWaiter(app, place, effect, true);
-  announceChange(app, place.task);
+export function awaitSignal(app: Application, address: JournalAddress, effect: EffectRecord): void {
+  if (takeKeptSignal(app, address, effect)) return;
+  setWaiter(app, address, effect, true);
+  announceChange(app, address.task);
 }
 
-function takeKeptSignal(app: Application, place: JournalAddress, effect: EffectRecord): boolean {
+function takeKeptSignal(app: Application, address: JournalAddress, effect: EffectRecord): boolean {
   if (effect.signal === undefined) throw new Error(`effect ${effect.n} waits for no signal`);
   const { name, after } = effect.signal;
-  const id = getSignalId(app.sha256, spaceOf(place.task), name);
+  const id = getSignalId(app.sha256, spaceOf(address.task), name);
   const next = listKeptSignals(app.tx, id).find(({ seq }) => seq > after);
-  if (next !== undefined) receiveSignal(app, place, effect, readSignal(app.tx, next));
+  if (next !== undefined) receiveSignal(app, address, effect, readSignal(app.tx, next));
   return next !== undefined;
 }
 
 /** Stores the signal as the wait's result, a ReceivedSignal. The caller resumes the step. */
 export function receiveSignal(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   effect: EffectRecord,
   { seq, data, body, who }: SignalRecord,
 ): void {
@@ -58,7 +58,7 @@ export function receiveSignal(
           ...createStoredResult(body, JSON.stringify({ seq, until: effect.until })),
           isSignal: true as const,
         };
-  endSignalWait(app, place, { ...effect, ...(who !== undefined && { who }) }, result);
+  endSignalWait(app, address, { ...effect, ...(who !== undefined && { who }) }, result);
 }
 
 /**
@@ -67,15 +67,15 @@ export function receiveSignal(
  */
 export function timeOutSignalWait(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   effect: EffectRecord,
 ): void {
-  if (takeKeptSignal(app, place, effect)) return;
+  if (takeKeptSignal(app, address, effect)) return;
   const otherwise = effect.answer?.otherwise;
   const error = { code: "TRIAD_SIGNAL_LATE", message: `the deadline ended the ${effect.question}` };
   endSignalWait(
     app,
-    place,
+    address,
     effect,
     otherwise === undefined ? { kind: "threw", error } : createResult(otherwise),
   );
@@ -83,13 +83,13 @@ export function timeOutSignalWait(
 
 export function endSignalWait(
   app: Application,
-  place: JournalAddress,
+  address: JournalAddress,
   effect: EffectRecord,
   result: EffectResult | EffectOutcome,
 ): void {
-  setWaiter(app, place, effect, false);
-  writeResult(app, place, effect, result);
-  announceChange(app, place.task);
+  setWaiter(app, address, effect, false);
+  writeResult(app, address, effect, result);
+  announceChange(app, address.task);
 }
 
 /**

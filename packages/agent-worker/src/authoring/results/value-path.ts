@@ -5,7 +5,7 @@
 const PLAIN_NAME = /^[\p{L}_$][\p{L}\p{N}_$]*$/u;
 const SHOWN_LENGTH_MAX = 80;
 
-export function placeOf(parent: string, part: string | number): string {
+export function appendToPath(parent: string, part: string | number): string {
   if (typeof part === "number") return `${parent}[${part}]`;
   const name = part.slice(0, SHOWN_LENGTH_MAX);
   return PLAIN_NAME.test(name) ? `${parent}.${name}` : `${parent}[${JSON.stringify(name)}]`;
