@@ -111,7 +111,7 @@ function take(event: LiveEvent): void {
  * Handles an event. An exception in a view is reported, but stops neither the other views nor the
  * connection.
  */
-function told(event: LiveEvent): void {
+function dispatchEvent(event: LiveEvent): void {
   try {
     take(event);
   } catch (error) {
@@ -136,7 +136,7 @@ export async function followCluster(): Promise<void> {
         silenceMs: SILENCE_MS,
       })) {
         if ((event as LiveEvent).event === "hello") heard = coordinators.current;
-        told(event as LiveEvent);
+        dispatchEvent(event as LiveEvent);
         pauseMs = RETRY_MS;
       }
     } catch (reason) {

@@ -24,7 +24,7 @@ export async function watchAwaitedPeople(
   batch: AwaitedPeople,
   signal: AbortSignal,
 ): Promise<void> {
-  const told = new Set<string>();
+  const reported = new Set<string>();
   while (!signal.aborted) {
     try {
       await pause(LOOK_EVERY_MS, undefined, { signal });
@@ -39,11 +39,11 @@ export async function watchAwaitedPeople(
       batch.counted(new Set(waiting.map(lineOf)).size);
       for (const { task, waiting: asked, isOnly } of waiting.flatMap(rowQuestions)) {
         const key = `${task}/${asked.step}/${asked.n}`;
-        if (!told.has(key))
+        if (!reported.has(key))
           batch.say(
             `task ${task} waits for a person: ${questionLines(task, asked, isOnly).join("\n")}`,
           );
-        told.add(key);
+        reported.add(key);
       }
     } catch {
       // Either the batch has ended, or the cluster does not answer. If that lasts, the batch's own

@@ -13,10 +13,10 @@ export async function watchStandstill(
   say: (text: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const told = new Set<string>();
+  const reported = new Set<string>();
   const once = (key: string, text: string): void => {
-    if (!told.has(key)) say(text);
-    told.add(key);
+    if (!reported.has(key)) say(text);
+    reported.add(key);
   };
   try {
     for (let waitMs = FIRST_LOOK_MS; ; waitMs = LOOK_EVERY_MS) {

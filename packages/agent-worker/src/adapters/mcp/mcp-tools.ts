@@ -132,7 +132,7 @@ async function definitionsOf(link: Link): Promise<readonly Definition[]> {
   const instructions =
     listed.instructions && cutWithMark(listed.instructions.trim(), INSTRUCTIONS_LENGTH_MAX);
   const isLost =
-    user?.tellsOfLoss === true &&
+    user?.reportsLostSession === true &&
     sessionId !== undefined &&
     lasting?.detectLoss(lasting.recorded, sessionId) === true;
   const news: ServerNews = { ...(instructions && { instructions }), ...(isLost && { isLost }) };

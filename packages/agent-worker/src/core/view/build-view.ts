@@ -105,16 +105,16 @@ function withHandedOn(
   );
   if (textTokens === 0 || given.every((event) => chosen.shown.includes(event))) return chosen;
   const share = Math.floor(textTokens / given.length);
-  const told = given
+  const lines = given
     .map((event) =>
       lineOf({ ...event, text: textWithin(event, share - countTokens(`${event.by}: `)) }),
     )
     .join("\n");
   const rest = choose(
     events.filter((event) => !given.includes(event)),
-    textTokens - countTokens(`${told}\n`),
+    textTokens - countTokens(`${lines}\n`),
   );
   const shown = events.filter((event) => given.includes(event) || rest.shown.includes(event));
-  const text = rest.text === "" ? told : `${rest.text}\n${told}`;
+  const text = rest.text === "" ? lines : `${rest.text}\n${lines}`;
   return { text, tokens: countTokens(text), shown };
 }

@@ -27,7 +27,7 @@ const HELD_MS = 2_500;
  * Interval of requests while calls run and none waits. Shorter than the silence after which the
  * leader forgets this worker.
  */
-const TELL_MS = 2_000;
+const REPORT_INTERVAL_MS = 2_000;
 /** After an endpoint has rejected a call, the leader is asked before each call for this long. */
 const WATCHED_MS = 10 * MINUTE_MS;
 
@@ -79,7 +79,7 @@ export class ModelQueue implements ModelTurns {
     if (estimatedTokens !== undefined) line.estimates.set(call, Math.ceil(estimatedTokens));
     const begun = new Promise<void>((begin) => line.waiting.set(call, { begin, queueKey }));
     if (this.isOpen(line)) this.begin(line, [call]);
-    else this.tellSoon(line);
+    else this.reportSoon(line);
     return { call, begun };
   }
 
@@ -96,7 +96,7 @@ export class ModelQueue implements ModelTurns {
       line.pauseMs = Math.max(line.pauseMs, Math.min(pauseMs, limits.PAUSE_MS_MAX));
       line.watchedUntilMs = this.options.clock.monotonicMs() + WATCHED_MS;
     }
-    if (!this.isOpen(line)) this.tellSoon(line);
+    if (!this.isOpen(line)) this.reportSoon(line);
   }
 
   close(): void {
@@ -160,16 +160,16 @@ export class ModelQueue implements ModelTurns {
   }
 
   /** Sends one request for everything that happens in one iteration of the event loop. */
-  private tellSoon(line: Line): void {
+  private reportSoon(line: Line): void {
     if (line.isDue) return;
     line.isDue = true;
     this.options.soon(() => {
       line.isDue = false;
-      void this.tell(line);
+      void this.report(line);
     });
   }
 
-  private async tell(line: Line): Promise<void> {
+  private async report(line: Line): Promise<void> {
     const { clock, directory } = this.options;
     const no = ++line.asked;
     const isOver = (): boolean => this.closed || no !== line.asked;
@@ -185,7 +185,7 @@ export class ModelQueue implements ModelTurns {
       this.begin(line, reply.begin);
       if (line.waiting.size > 0) continue;
       if (line.calls.size === 0) return;
-      await pause(clock, TELL_MS);
+      await pause(clock, REPORT_INTERVAL_MS);
     }
   }
 

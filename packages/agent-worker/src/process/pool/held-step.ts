@@ -40,8 +40,8 @@ export interface HeldStep {
   /** The calls that its thread is making, by the numbers of their effects. */
   readonly runningCalls: Map<number, RunningCall>;
   /** What its agent has emitted, for readers who come late. Undefined if it was too much. */
-  told: LiveEvent[] | undefined;
-  toldLength: number;
+  emitted: LiveEvent[] | undefined;
+  emittedLength: number;
 }
 
 interface RunningCall {
@@ -59,8 +59,8 @@ export function createHeldStep(dispatch: DispatchItem): HeldStep {
     nextLive: 0,
     lastEffect: 0,
     runningCalls: new Map(),
-    told: [],
-    toldLength: 0,
+    emitted: [],
+    emittedLength: 0,
   };
 }
 
@@ -122,12 +122,12 @@ function placeText(
  * @param to the id under which it listens
  */
 export function listSentEvents(
-  { dispatch, told = [] }: HeldStep,
+  { dispatch, emitted = [] }: HeldStep,
   worker: string,
   to: string,
 ): readonly LiveEvent[] {
   const { fence, step, member, attempt, start, agent } = dispatch;
-  const whole = told.map(({ text }) => text).join("");
+  const whole = emitted.map(({ text }) => text).join("");
   const pieces =
     whole === "" ? [""] : [...splitDelta(whole.slice(0, SHOWN_LENGTH_MAX).toWellFormed())];
   const about = {
@@ -146,10 +146,10 @@ export function listSentEvents(
 }
 
 function keep(held: HeldStep, live: LiveEvent): void {
-  held.toldLength += (live.beside ?? live).text.length;
-  if (held.toldLength > KEPT_LENGTH_MAX) held.told = undefined;
-  if (held.told === undefined) return;
-  const last = held.told.at(-1);
+  held.emittedLength += (live.beside ?? live).text.length;
+  if (held.emittedLength > KEPT_LENGTH_MAX) held.emitted = undefined;
+  if (held.emitted === undefined) return;
+  const last = held.emitted.at(-1);
   const text = `${(last?.beside ?? last)?.text ?? ""}${(live.beside ?? live).text}`;
   const goesOn =
     last?.event === "delta" &&
@@ -157,10 +157,10 @@ function keep(held: HeldStep, live: LiveEvent): void {
     last.after === live.after &&
     text.length <= PIECE_LENGTH_MAX;
   if (goesOn)
-    held.told[held.told.length - 1] = {
+    held.emitted[held.emitted.length - 1] = {
       ...last,
       n: live.n,
       ...(live.beside ? { beside: { ...live.beside, text } } : { text }),
     };
-  else held.told.push({ ...live, from: live.n });
+  else held.emitted.push({ ...live, from: live.n });
 }

@@ -53,7 +53,7 @@ export class TurnServers {
       cluster: memory,
       dispatch,
       sleep: surroundings.sleep,
-      tellsOfLoss: isLoop,
+      reportsLostSession: isLoop,
       warn,
       note: (session) => effects().log.sessions.set(session.key, session),
       ask: (question) => askForServer(question, effects()),

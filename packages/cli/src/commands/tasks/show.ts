@@ -30,9 +30,9 @@ export async function runTasksShow(
 ): Promise<number> {
   const client = await connectCluster(flags);
   const task = await client.task(id);
-  const told = await workOf(client, task);
-  if (flags.json === true) json(withWork(task, told));
-  else await print(client, task, told);
+  const work = await workOf(client, task);
+  if (flags.json === true) json(withWork(task, work));
+  else await print(client, task, work);
   return EXIT.done;
 }
 
@@ -45,26 +45,26 @@ async function workOf(
   const count = Math.min(last, STEPS_WITH_DETAILS);
   const numbers = Array.from({ length: count }, (_, i) => last - count + i + 1);
   if (status !== "completed") numbers.push(last + 1);
-  const told: ShownStep[] = [];
+  const work: ShownStep[] = [];
   for (const n of numbers) {
     try {
-      told.push(await client.step(task, n));
+      work.push(await client.step(task, n));
     } catch (error) {
       // The step has not begun, or this coordinator lags a little behind the one that returned the
       // task.
       if (!(error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND")) throw error;
     }
   }
-  return told;
+  return work;
 }
 
 /**
  * The task as the API returns it, with the details of each step. `openStep` is the step that is not
  * committed yet.
  */
-function withWork(task: TaskView, told: readonly ShownStep[]): object {
+function withWork(task: TaskView, work: readonly ShownStep[]): object {
   const steps = task.steps.map((step) => {
-    const own = told.filter(({ n }) => n <= step.n && n >= (step.joined?.from ?? step.n));
+    const own = work.filter(({ n }) => n <= step.n && n >= (step.joined?.from ?? step.n));
     if (own.every(({ effects }) => effects === undefined)) return step;
     return {
       ...step,
@@ -72,7 +72,7 @@ function withWork(task: TaskView, told: readonly ShownStep[]): object {
       failedAttempts: own.flatMap(({ failedAttempts = [] }) => failedAttempts),
     };
   });
-  const openStep = told.find(isOpen);
+  const openStep = work.find(isOpen);
   return { ...task, steps, ...(openStep === undefined ? {} : { openStep }) };
 }
 
@@ -81,18 +81,18 @@ const isOpen = ({ outcome }: ShownStep): boolean => outcome === "open" || outcom
 async function print(
   client: TriadClient,
   task: TaskView,
-  told: readonly ShownStep[],
+  work: readonly ShownStep[],
 ): Promise<void> {
   data(`${styled("bold", task.task)}  ${task.status}  in conversation ${task.conversation}`);
-  const open = told.find(isOpen);
+  const open = work.find(isOpen);
   if (task.input !== undefined) data(`asked: ${task.input}`);
   for (const file of task.files ?? []) data(`with ${fileWords(file)}`);
   if (task.calledBy !== undefined)
     data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);
   const cost = usageLine(task, open);
   data([...timesOf(task), ...(cost === undefined ? [] : [`cost ${cost}`])].join(", "));
-  printSteps(task, told);
-  for (const step of told) {
+  printSteps(task, work);
+  for (const step of work) {
     const lines = stepLines(step, windowColumns());
     if (lines.length > 0) data(`\n${lines.join("\n")}`);
   }
@@ -140,9 +140,9 @@ function timesOf({ openedAt, endedAt }: TaskView): readonly string[] {
   return [`opened ${openedAt}`, ...took];
 }
 
-function printSteps({ steps }: TaskView, told: readonly ShownStep[]): void {
+function printSteps({ steps }: TaskView, work: readonly ShownStep[]): void {
   if (steps.length === 0) return;
-  const byStep = new Map(told.map((step) => [step.n, step]));
+  const byStep = new Map(work.map((step) => [step.n, step]));
   const rows = steps.map((step) => [
     step.joined === undefined ? step.n : stepNumbers(step),
     step.agent,

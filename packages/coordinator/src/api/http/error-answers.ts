@@ -110,9 +110,9 @@ export function toPublicError(error: unknown, request: FastifyRequest): TriadErr
 
 /** Fastify's error handler. */
 export function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
-  const told = withoutOtherSpace(toPublicError(error, request), request);
-  const answer = toHttpResponse(told);
-  if (told.code === "TRIAD_BODY_TOO_LARGE" && !request.raw.readableEnded)
+  const publicError = withoutOtherSpace(toPublicError(error, request), request);
+  const answer = toHttpResponse(publicError);
+  if (publicError.code === "TRIAD_BODY_TOO_LARGE" && !request.raw.readableEnded)
     refuseUpload(request, reply, answer);
   else void reply.code(answer.status).headers(answer.headers).send(answer.body);
 }

@@ -43,9 +43,12 @@ export class OtlpTraces {
     .merge(resourceFromAttributes({ "service.name": "triad" }))
     .merge(detectResources({ detectors: [envDetector] }));
 
-  constructor(env: Readonly<Record<string, string | undefined>>, tell: (message: string) => void) {
+  constructor(
+    env: Readonly<Record<string, string | undefined>>,
+    report: (message: string) => void,
+  ) {
     // The exporter's warnings quote URLs, which may contain credentials.
-    const warn = (message: string): void => tell(withoutLogins(message));
+    const warn = (message: string): void => report(withoutLogins(message));
     // Its warnings are about settings that it can't read. Its errors are reported below.
     const ignore = (): void => undefined;
     const logger = { error: ignore, warn, info: ignore, debug: ignore, verbose: ignore };

@@ -42,7 +42,7 @@ import {
   locateUserMessages,
   readHistory,
   toObservations,
-  wasTold,
+  hasSystemMessages,
 } from "./history.ts";
 import { isOwnTask, noteOpener } from "./own-task.ts";
 import { planRegeneration } from "./regenerated.ts";
@@ -310,7 +310,7 @@ export class ChatMessage {
       return undefined;
     const system = filterSystemMessages(said.slice(0, known + 1));
     // Follows C3.
-    const changed = system.length === 0 || wasTold(state, earlier, system) ? [] : system;
+    const changed = system.length === 0 || hasSystemMessages(state, earlier, system) ? [] : system;
     const history = [
       ...changed,
       ...findUnheardMessages(state, earlier),

@@ -21,7 +21,7 @@ import {
   resolveChatNames,
   type Said,
 } from "./chat-request.ts";
-import { wasTold } from "./history.ts";
+import { hasSystemMessages } from "./history.ts";
 
 export interface Earlier {
   readonly task: TaskRecord;
@@ -68,7 +68,7 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
     (task) =>
       task.user === inBody.user &&
       !own.some(({ id }) => id === task.id) &&
-      (!needsSameSystem || wasTold(state, task, before)),
+      (!needsSameSystem || hasSystemMessages(state, task, before)),
   );
   return choose([...byKey, ...own], inBody);
 }
@@ -102,7 +102,7 @@ function chooseTask(
   const repeated = all.findLast(({ task }) => isRepeatedIn(task));
   if (repeated !== undefined) return repeated;
   // Follows E3.
-  const alike = preferTasks(all, ({ task }) => wasTold(state, task, before));
+  const alike = preferTasks(all, ({ task }) => hasSystemMessages(state, task, before));
   const left = preferTasks(alike, ({ question }) => question?.isOpen === true);
   return left.length === 1 ? left[0] : undefined;
 }

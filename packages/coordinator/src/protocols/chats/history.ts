@@ -74,15 +74,21 @@ export const filterSystemMessages = (said: readonly Said[]): readonly Said[] =>
   said.filter(({ by, text }) => by === "system" && text.trim() !== "");
 
 /** Whether this chat's system messages are the latest ones that the task's conversation has got. */
-export function wasTold(state: StateReader, task: TaskRecord, said: readonly Said[]): boolean {
+export function hasSystemMessages(
+  state: StateReader,
+  task: TaskRecord,
+  said: readonly Said[],
+): boolean {
   const wanted = filterSystemMessages(said);
-  const told = filterSystemMessages(
+  const systemMessages = filterSystemMessages(
     listHeardTasks(state, task).flatMap(({ id }) =>
       (state.input(id)?.observations ?? []).map(toChatEntry),
     ),
   );
-  if (wanted.length === 0) return told.length === 0;
-  return wanted.every(({ text }, at) => told.at(at - wanted.length)?.text.trim() === text.trim());
+  if (wanted.length === 0) return systemMessages.length === 0;
+  return wanted.every(
+    ({ text }, at) => systemMessages.at(at - wanted.length)?.text.trim() === text.trim(),
+  );
 }
 
 /** Room for the note about messages that are left out. */

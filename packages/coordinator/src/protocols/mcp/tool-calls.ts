@@ -25,8 +25,8 @@ import {
   toolResult,
 } from "./tools.ts";
 
-/** Waits for the task, reports progress lines through `tell`, and returns the tool's result. */
-export type ToolRun = (tell: (line: string) => Promise<void>) => Promise<object>;
+/** Waits for the task, reports progress lines through `report`, and returns the tool's result. */
+export type ToolRun = (report: (line: string) => Promise<void>) => Promise<object>;
 
 interface Client {
   readonly hasForms: boolean;
@@ -139,9 +139,9 @@ export async function beginCall(
     // `get` only watches a task, so cancelling or leaving that call must not cancel the task.
     const isWork = name !== "get";
     if (isWork && client.call !== undefined) await session.note(client.call, task);
-    return async (tell) => {
+    return async (report) => {
       if (begun.was === undefined && begun.complaint === undefined)
-        for await (const line of progress(session, task, client.signal)) await tell(line);
+        for await (const line of progress(session, task, client.signal)) await report(line);
       if (isWork) await session.cancelIfLeft(client, "mcp", task);
       if (client.signal.aborted && begun.digest !== undefined)
         await session.left(begun.digest, task);

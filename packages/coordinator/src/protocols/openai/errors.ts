@@ -53,10 +53,10 @@ export function sendOpenAiError(
     void reply.code(TASK_FAILED).header("x-should-retry", "false").send(error.body);
     return;
   }
-  const told = toPublicError(error, request);
-  const { status, headers } = toHttpResponse(told);
+  const publicError = toPublicError(error, request);
+  const { status, headers } = toHttpResponse(publicError);
   void reply
     .code(status)
-    .headers({ ...headers, "x-should-retry": String(told.retryable) })
-    .send(JSON.stringify(toErrorBody(told)));
+    .headers({ ...headers, "x-should-retry": String(publicError.retryable) })
+    .send(JSON.stringify(toErrorBody(publicError)));
 }

@@ -66,7 +66,7 @@ export class ShownStep {
   private readonly step: number;
   private text: string;
   private thoughts = "";
-  private readonly told = new Set<string>();
+  private readonly reported = new Set<string>();
   /** The calls whose errors the chat UI shows. Another attempt may still make them succeed. */
   private readonly failedCalls = new Set<string>();
   private readonly isPage: boolean;
@@ -93,7 +93,7 @@ export class ShownStep {
         at += item.length;
       } else if (item.type === "thoughts") yield* this.think(item);
       else if (this.isNew(item)) {
-        this.told.add(`${item.type} ${item.id}`);
+        this.reported.add(`${item.type} ${item.id}`);
         if (item.type === "result") this.noteResult(item);
         yield item;
       }
@@ -110,8 +110,8 @@ export class ShownStep {
   private isNew(item: Happening): boolean {
     if (item.type === "result" && this.failedCalls.has(item.id)) return item.error === undefined;
     return (
-      !this.told.has(`${item.type} ${item.id}`) &&
-      !(item.type === "progress" && this.told.has(`result ${item.call}`))
+      !this.reported.has(`${item.type} ${item.id}`) &&
+      !(item.type === "progress" && this.reported.has(`result ${item.call}`))
     );
   }
 

@@ -107,15 +107,16 @@ export function rpcErrors({
       void reply.code(status).type("application/json").send(JSON.stringify(body));
     };
     if (error instanceof RpcError) return send(error);
-    const told = toPublicError(error, request);
-    const { status, headers } = toHttpResponse(told);
-    const message = `${told.code}: ${told.message}`;
+    const publicError = toPublicError(error, request);
+    const { status, headers } = toHttpResponse(publicError);
+    const message = `${publicError.code}: ${publicError.message}`;
     void reply.headers(headers);
     if (status === 401 && challenge !== undefined)
       void reply.header("www-authenticate", challenge(request));
-    if (told.code === "TRIAD_MALFORMED_JSON") return send(new RpcError(RPC.parse, message, status));
+    if (publicError.code === "TRIAD_MALFORMED_JSON")
+      return send(new RpcError(RPC.parse, message, status));
     if (request.body !== undefined && WRONG_PARAMS.has(status))
-      return send(new RpcError(own[told.code] ?? RPC.params, message));
+      return send(new RpcError(own[publicError.code] ?? RPC.params, message));
     return send(new RpcError(status >= 500 ? RPC.internal : RPC.refused, message, status));
   };
 }

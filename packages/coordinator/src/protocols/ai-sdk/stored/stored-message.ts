@@ -34,7 +34,7 @@ import { findTasksByDigest } from "../../chats/earlier-task.ts";
 import {
   filterSystemMessages,
   findUnheardMessages,
-  wasTold,
+  hasSystemMessages,
   wrapImported,
 } from "../../chats/history.ts";
 import { planRegeneration } from "../../chats/regenerated.ts";
@@ -332,7 +332,7 @@ export class StoredMessage {
     });
     const task = await this.request(earlier, position, otherVersions).submit(
       where,
-      after === undefined || plan ? history : [...this.toldAfter(after), ...history],
+      after === undefined || plan ? history : [...this.listContextAfter(after), ...history],
       goesOn ? after.id : undefined,
     );
     // The conversation may have taken the message as the answer to an `inChat` question of an
@@ -348,11 +348,11 @@ export class StoredMessage {
    * Returns what agents must be told before the new message: the system messages, which a server
    * may send with each request, if they have changed, and earlier messages that no agent has read.
    */
-  private toldAfter(after: TaskRecord): readonly Said[] {
+  private listContextAfter(after: TaskRecord): readonly Said[] {
     const { state } = this.ports;
     const system = filterSystemMessages(this.asked.said);
     return [
-      ...(system.length === 0 || wasTold(state, after, system) ? [] : system),
+      ...(system.length === 0 || hasSystemMessages(state, after, system) ? [] : system),
       ...findUnheardMessages(state, after),
     ];
   }

@@ -4,7 +4,7 @@
  * model that answers the user's next message must know of the booking, or it would book again.
  *
  * So this appends a note with the calls and their results: as tool messages for models, and as text
- * for people. told-calls.ts decides when.
+ * for people. reported-calls.ts decides when.
  */
 import {
   ASK,
@@ -42,7 +42,7 @@ export const reportsAllCalls = (tx: StateReader, task: TaskRecord): boolean =>
   getTaskDefaults(tx, task).reportsAllCalls;
 
 /** Whether the conversation learns of the calls that this agent makes for the task. */
-export const tellsItsCalls = (tx: StateReader, task: TaskRecord, agent: string): boolean =>
+export const reportsItsCalls = (tx: StateReader, task: TaskRecord, agent: string): boolean =>
   tx.agent(agent)?.manifest.instructed !== undefined &&
   (task.strategy.kind === "single" || reportsAllCalls(tx, task));
 
@@ -51,7 +51,7 @@ export const tellsItsCalls = (tx: StateReader, task: TaskRecord, agent: string):
  * that is not being undone. Read-only calls of an ensemble are left out, because there may be very
  * many.
  */
-export const isToldAsCall = (call: FoundCall): boolean =>
+export const isReportedAsCall = (call: FoundCall): boolean =>
   call.callers.length === 0 &&
   (call.input !== undefined || isAgentCall(call)) &&
   !isInUndo(call.state) &&

@@ -1,5 +1,5 @@
 /**
- * Finds the tool calls of one task that a model must be told about (told-calls.ts). It compares the
+ * Finds the tool calls of one task that a model must be told about (reported-calls.ts). It compares the
  * state of each call with `told`, the state that the conversation last heard of. If a booking was
  * told as "done" and is now "undone", it is reported. A call that the model has never heard of, and
  * that has changed nothing, usually is not.
@@ -21,7 +21,7 @@ import {
 } from "../tasks/call-history/call-search.ts";
 import { isInUndo } from "../tasks/call-history/call-states.ts";
 import type { CallChanges } from "./call-changes.ts";
-import { tellsItsCalls } from "./call-notes.ts";
+import { reportsItsCalls } from "./call-notes.ts";
 import { isInHistory } from "./watched-tasks.ts";
 
 export interface Comparison extends CallChanges {
@@ -47,13 +47,14 @@ export function compareCalls(
   const allCalls = search.find(task);
   const changed = allCalls.filter(
     (call) =>
-      getOutermostCall(call).step !== startingStep && toToldState(call) !== before.told[call.id],
+      getOutermostCall(call).step !== startingStep &&
+      toReportedState(call) !== before.told[call.id],
   );
   const toReport = changed.filter((call) => needsReport(tx, before, call));
   // A call that was never reported is not remembered. It is compared again next time, because its
   // caller may be undone later.
   const toRemember = changed.filter((call) => call.id in before.told || toReport.includes(call));
-  const told = Object.fromEntries(toRemember.map((call) => [call.id, toToldState(call)]));
+  const told = Object.fromEntries(toRemember.map((call) => [call.id, toReportedState(call)]));
   return {
     task,
     origin: before.origin,
@@ -66,7 +67,7 @@ export function compareCalls(
 }
 
 /** A model can't tell a running call from a waiting one, but it reads whether the call has begun. */
-export function toToldState({ state, hasBegun }: FoundCall): string {
+export function toReportedState({ state, hasBegun }: FoundCall): string {
   if (state !== "running" && state !== "waiting") return state;
   return hasBegun ? "begun" : "asked";
 }
@@ -82,36 +83,36 @@ function needsReport(
   { origin, told, isStale }: WatchedTask,
   call: FoundCall,
 ): boolean {
-  const wasTold = call.id in told || isStale === true;
+  const wasReported = call.id in told || isStale === true;
   // A repeat has taken this call over, and is reported in its place.
   if (isSuperseded(call)) return false;
-  if (!wasTold && isInUndo(call.state) && isFromBeforeNotes(tx, call)) return false;
+  if (!wasReported && isInUndo(call.state) && isFromBeforeNotes(tx, call)) return false;
   // For a call of a subagent, only an undo is reported. The subagent's own calls are judged one by
   // one.
   if (isAgentCall(call))
     return isInHistory(origin) && call.callers.length === 0 && call.state === "undone";
   if (isInHistory(origin) && isInUndo(call.state)) return true;
-  if (origin === "own") return needsOwnReport(tx, call, wasTold);
-  return wasTold || hasLastingEffect(call);
+  if (origin === "own") return needsOwnReport(tx, call, wasReported);
+  return wasReported || hasLastingEffect(call);
 }
 
 /** Like `needsReport`, for a task of this conversation, whose history may show the call already. */
-function needsOwnReport(tx: StateReader, call: FoundCall, wasTold: boolean): boolean {
+function needsOwnReport(tx: StateReader, call: FoundCall, wasReported: boolean): boolean {
   const outermostCall = getOutermostCall(call);
-  if (!tellsItsCalls(tx, outermostCall.task, findAgent(tx, outermostCall))) return wasTold;
+  if (!reportsItsCalls(tx, outermostCall.task, findAgent(tx, outermostCall))) return wasReported;
   // A committed step has put its calls into the history itself.
   const isCommitted = outermostCall.step <= outermostCall.task.steps;
   if (outermostCall === call) {
     // A call made by custom step code is reported only to correct an earlier note about it.
     const isOfCustomCode = call.input === undefined;
-    return isOfCustomCode ? wasTold : !isCommitted;
+    return isOfCustomCode ? wasReported : !isCommitted;
   }
   // The answer of a subagent comes with a report of its calls.
   const hasAnswered =
     isAgentCall(outermostCall) &&
     (outermostCall.state === "done" || outermostCall.state === "failed");
   const isInAnswer = isCommitted && hasAnswered;
-  return wasTold || (hasLastingEffect(call) && !isInAnswer);
+  return wasReported || (hasLastingEffect(call) && !isInAnswer);
 }
 
 /**

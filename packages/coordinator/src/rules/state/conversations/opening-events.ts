@@ -15,7 +15,7 @@ import type { ConversationRecord, InputRecord, TaskRecord } from "../records/rec
 import type { Application } from "../store/application.ts";
 import { listEarlierTasks } from "./acting-tasks.ts";
 import { appendCopies, inheritFilesAndAuthors, type SeenEvents } from "./copied-events.ts";
-import { tellChanges } from "./told-calls.ts";
+import { reportCallChanges } from "./reported-calls.ts";
 import { announceToOtherBranches, watchTasks } from "./watched-tasks.ts";
 
 export function appendHistory(
@@ -35,12 +35,12 @@ export function appendHistory(
     : appendObservations(app, conversation, task, input);
 
   // A note reports the tool calls that this history lacks: those for a message that was edited, or
-  // those for a subagent's earlier requests (told-calls.ts).
+  // those for a subagent's earlier requests (reported-calls.ts).
   if (task.parent === undefined)
     watchTasks(app, conversation, input.otherVersions ?? [], "otherVersion");
   else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
   announceToOtherBranches(app, conversation, task);
-  return tellChanges(app, conversation, task);
+  return reportCallChanges(app, conversation, task);
 }
 
 /** Appends the earlier messages that came with the request, such as a client's chat history. */

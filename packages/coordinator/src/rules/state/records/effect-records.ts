@@ -340,7 +340,7 @@ export interface ActingTasksRecord {
 }
 
 /**
- * A conversation's model is told about earlier calls by notes in the transcript (told-calls.ts).
+ * A conversation's model is told about earlier calls by notes in the transcript (reported-calls.ts).
  * This lists the tasks whose calls may have changed since the last note. From level 6 on.
  */
 export interface ToldCallsRecord {

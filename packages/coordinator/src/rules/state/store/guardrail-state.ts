@@ -16,8 +16,9 @@ export function hasInputGuardrails(tx: StateReader): boolean {
   const workers = tx.workers();
   if (!workers.some((worker) => worker.checksMessages === true)) return false;
   const up = workers.filter(({ state }) => state === "up");
-  const telling = up.length > 0 ? up : workers.toSorted((a, b) => b.token - a.token).slice(0, 1);
-  return telling.some((worker) => worker.checksMessages === true);
+  const reportingWorkers =
+    up.length > 0 ? up : workers.toSorted((a, b) => b.token - a.token).slice(0, 1);
+  return reportingWorkers.some((worker) => worker.checksMessages === true);
 }
 
 /** Whether the open step runs the guardrails, or undoes their calls. */

@@ -11,7 +11,7 @@
 import { type Assignment, limits, type TaskError } from "@triad/protocol";
 import { waitsForBudget } from "../../accounts/spaces.ts";
 import { pinStart } from "../../conversations/pinned-view.ts";
-import { tellChanges } from "../../conversations/told-calls.ts";
+import { reportCallChanges } from "../../conversations/reported-calls.ts";
 import { pinUserFacts } from "../../features/memory/user-facts.ts";
 import { chooseVariant } from "../../features/scores/draws.ts";
 import { countCall } from "../../learning/work-counts.ts";
@@ -151,7 +151,7 @@ function assignMember(
  */
 function reportChangedCalls(app: Application, task: TaskRecord): void {
   const before = app.tx.conversation(task.conversation);
-  const conversation = before && tellChanges(app, before, task);
+  const conversation = before && reportCallChanges(app, before, task);
   if (conversation !== undefined && conversation !== before) app.putConversation(conversation);
 }
 

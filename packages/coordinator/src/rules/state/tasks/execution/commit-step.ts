@@ -16,7 +16,7 @@ import {
   type TranscriptEvent,
 } from "@triad/protocol";
 import { mergeConcurrentFacts } from "../../conversations/concurrent-facts.ts";
-import { tellOpenStep } from "../../conversations/told-calls.ts";
+import { reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
 import { selectAllowedFacts, setFacts } from "../../features/memory/user-facts.ts";
@@ -172,7 +172,7 @@ function appendStepEvents(
   const isOfToolLoop = round !== undefined || goesOn !== undefined;
   const withRound = isOfToolLoop
     ? app.append(before, roundEvent)
-    : tellOpenStep(app, before, task, "committed");
+    : reportOpenStep(app, before, task, "committed");
   const conversation =
     goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
 

@@ -25,7 +25,7 @@ import { addUnansweredTask } from "../../accounts/usage-sums.ts";
 import { getOpenStatus, isFree, waitsForPeople } from "../../conversations/conversation-order.ts";
 import { readSeenEvents } from "../../conversations/copied-events.ts";
 import { appendHistory, appendMessage } from "../../conversations/opening-events.ts";
-import { tellChanges, tellOpenStep } from "../../conversations/told-calls.ts";
+import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
 import { setFacts } from "../../features/memory/user-facts.ts";
@@ -111,7 +111,7 @@ function occupyConversation(
 ): ConversationRecord {
   const waiting =
     before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
-  const known = waiting?.phase === "open" ? tellOpenStep(app, before, waiting, "waits") : before;
+  const known = waiting?.phase === "open" ? reportOpenStep(app, before, waiting, "waits") : before;
   return { ...known, busy: task };
 }
 
@@ -204,7 +204,7 @@ export function endTask(
   const conversation =
     ending.isUndone === true || isHeldByGuardrail(before)
       ? earlier
-      : tellOpenStep(app, earlier, before, status === "completed" ? "committed" : "stopped");
+      : reportOpenStep(app, earlier, before, status === "completed" ? "committed" : "stopped");
   const undoes = status !== "completed" && ending.keepsWork !== true;
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
     return;
@@ -287,7 +287,7 @@ export function continueUndo(
 }
 
 /** Tells the conversation what has become of the calls of a task that has not completed. */
-function tellEarlyEnd(
+function reportEarlyEnd(
   app: Application,
   conversation: ConversationRecord,
   task: TaskRecord,
@@ -298,7 +298,7 @@ function tellEarlyEnd(
   if (isUndone !== true) watchTasks(app, conversation, [task.id], "own");
   const ended = app.tx.task(task.id) ?? task;
   // Only the stopped step knows which agent has made its calls.
-  return tellChanges(
+  return reportCallChanges(
     app,
     conversation,
     stoppedStep ? { ...ended, failedStep: stoppedStep } : ended,
@@ -322,7 +322,7 @@ function leaveConversation(
   const text = describeEnd(task, ending.error);
   // After a completed task, a note about calls would come between the answer and the `ended` event.
   // So the next step to start reports any remaining changes.
-  const told = task.status === "completed" ? before : tellEarlyEnd(app, before, task, ending);
+  const told = task.status === "completed" ? before : reportEarlyEnd(app, before, task, ending);
   const conversation = app.append(
     { ...told, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },

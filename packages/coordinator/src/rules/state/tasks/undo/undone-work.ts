@@ -3,7 +3,7 @@
  * and set the fact `room`, that fact must go with the booking.
  *
  * This happens when the undo begins, because the undo may wait for a person while the conversation
- * goes on. told-calls.ts tells the model about the calls themselves.
+ * goes on. reported-calls.ts tells the model about the calls themselves.
  *
  * It walks backwards through the log of fact changes, and through the task's notes about its user's
  * facts. A long walk is spread over several commands.

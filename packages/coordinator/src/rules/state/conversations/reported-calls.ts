@@ -17,8 +17,8 @@ import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { CallSearch, type FoundCall, READS_MAX } from "../tasks/call-history/call-search.ts";
 import { appendChanges } from "./call-changes.ts";
-import { appendCalls, isToldAsCall, tellsItsCalls } from "./call-notes.ts";
-import { type Comparison, compareCalls, toToldState } from "./compare-calls.ts";
+import { appendCalls, isReportedAsCall, reportsItsCalls } from "./call-notes.ts";
+import { type Comparison, compareCalls, toReportedState } from "./compare-calls.ts";
 import { readWatched, watchTasks, writeWatched } from "./watched-tasks.ts";
 
 /** The most records to read before one step. Tasks that are left over come first the next time. */
@@ -28,7 +28,7 @@ const ALL_READS_MAX = 4 * READS_MAX;
  * Appends one note with all that differs from what the conversation was told.
  * @param current the task that starts or ends now. Its stored record may be older
  */
-export function tellChanges(
+export function reportCallChanges(
   app: Application,
   before: ConversationRecord,
   current: TaskRecord,
@@ -99,7 +99,7 @@ function updateWatchEntry(
  * has its calls there already. This is for steps that wait or were stopped, for custom step code,
  * and for ensembles.
  */
-export function tellOpenStep(
+export function reportOpenStep(
   app: Application,
   before: ConversationRecord,
   task: TaskRecord,
@@ -116,18 +116,18 @@ export function tellOpenStep(
   const watched = readWatched(app.tx, before.id);
   const told = { ...watched.find((one) => one.task === task.id)?.told };
   const taskAfterStep = isCommitted ? { ...task, steps: step.n } : task;
-  const needsTelling = (call: FoundCall): boolean =>
-    isToldAsCall(call) && (isCommitted || !(call.id in told));
+  const needsReport = (call: FoundCall): boolean =>
+    isReportedAsCall(call) && (isCommitted || !(call.id in told));
 
   let conversation = before;
   for (const { member, agent } of step.members) {
-    if (agent === null || !tellsItsCalls(app.tx, task, agent)) continue;
+    if (agent === null || !reportsItsCalls(app.tx, task, agent)) continue;
     const calls = new CallSearch(app.tx)
       .findInStep(taskAfterStep, step.n, member, isWaiting ? "active" : "stopped")
-      .filter(needsTelling);
+      .filter(needsReport);
     if (calls.length === 0) continue;
     conversation = appendCalls(app, conversation, agent, calls, isWaiting);
-    for (const call of calls) told[call.id] = toToldState(call);
+    for (const call of calls) told[call.id] = toReportedState(call);
   }
 
   const hasAppended = conversation !== before;
