@@ -10,7 +10,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { isAlive } from "../src/processes/process-identity.ts";
 import { BACK_OFF_DEFAULT, deathsInARow, restartDelayMs } from "../src/supervisor/back-off.ts";
 import type { ChildKind, ChildSpec } from "../src/supervisor/child-spec.ts";
-import { lastWords, openLog, rotateLog } from "../src/supervisor/log-file.ts";
+import { readLastError, openLog, rotateLog } from "../src/supervisor/log-file.ts";
 import { type ChildState, readState } from "../src/supervisor/state-file.ts";
 import { Supervisor } from "../src/supervisor/supervisor.ts";
 import { eventually } from "./eventually.ts";
@@ -84,11 +84,11 @@ describe("the log of a child process", () => {
 
   it("provides the last error message", () => {
     const file = join(folder, "a.log");
-    expect(lastWords(file)).toBeUndefined();
+    expect(readLastError(file)).toBeUndefined();
     writeFileSync(file, 'start\n{"level":50,"msg":"TRIAD_STORE_CORRUPT: segment 3"}\nbye\n');
-    expect(lastWords(file)).toBe("TRIAD_STORE_CORRUPT: segment 3");
+    expect(readLastError(file)).toBe("TRIAD_STORE_CORRUPT: segment 3");
     writeFileSync(file, "one\ntwo\n");
-    expect(lastWords(file)).toBe("two");
+    expect(readLastError(file)).toBe("two");
   });
 });
 

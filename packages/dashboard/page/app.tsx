@@ -128,7 +128,7 @@ function Connection() {
       </p>
     );
   }
-  const words =
+  const description =
     state.state === "connecting"
       ? "connecting …"
       : state.dataAt === undefined
@@ -136,7 +136,7 @@ function Connection() {
         : `reconnecting, data from ${clockTime(state.dataAt)}`;
   return (
     <p class="connection is-lost" role="status">
-      <span class="dot" aria-hidden="true" /> {words}
+      <span class="dot" aria-hidden="true" /> {description}
     </p>
   );
 }

@@ -54,8 +54,8 @@ export {
 export { listPageApprovals, type PageApproval } from "./conversation/page-approvals.ts";
 export { hasThoughts } from "./conversation/refused-thoughts.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
-export { listFaults } from "./display/cluster-words.ts";
-export { answererWords } from "./display/effect-words.ts";
+export { listFaults } from "./display/cluster-text.ts";
+export { answererWords } from "./display/effect-text.ts";
 export { isRetriedCall } from "./display/failed-calls.ts";
 export { isCostUnknown, sumUsage } from "./display/figures.ts";
 export { formatPath, listFields, parseObject, summarizeJson } from "./display/json-fields.ts";

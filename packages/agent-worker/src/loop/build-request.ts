@@ -312,7 +312,7 @@ function assembleRequest(
     ...(changes.model ? [changes.model] : []),
   ];
   const schema = isSummary ? undefined : agent.output;
-  const answeredInWords =
+  const answeredInProse =
     flags.isAgain && !/[{[]/.test(joinTextParts(history.entries.at(-1)?.messages ?? []));
   const request: ModelRequest = {
     cache: true,
@@ -321,7 +321,7 @@ function assembleRequest(
     prompt: dispatch.ensemble ? findLastUserText(body.messages) : dispatch.input,
     ...(tools.length > 0 && { tools: tools.map(({ spec }) => spec) }),
     ...(schema && { schema }),
-    ...(schema && answeredInWords && { isAskedAgain: true }),
+    ...(schema && answeredInProse && { isAskedAgain: true }),
   };
 
   const shownSettings = {

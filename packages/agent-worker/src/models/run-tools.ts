@@ -122,11 +122,13 @@ async function runTool(
     // Use the message as the journal stores it, so that a replay tells the model the same.
     const { message } = toStepFailure(error).error;
     // Say if the tool has run. A model that believes that the call has failed would repeat it.
-    const words = hasRun ? `the tool has run, but its result can't be shown: ${message}` : message;
+    const description = hasRun
+      ? `the tool has run, but its result can't be shown: ${message}`
+      : message;
     const note = describeChanges(changes, hasRun ? "returned" : "threw");
     return createErrorResult(
       { ...call, input: changes.changedInput ?? input },
-      note === undefined ? words : `${note} ${words}`,
+      note === undefined ? description : `${note} ${description}`,
     );
   }
 }

@@ -47,11 +47,11 @@ export async function describeTool({
 }: ToolSpec): Promise<Described> {
   const schema = (inputSchema ?? NO_SCHEMA) as object;
   const byWords = described.get(schema) ?? new ExpiringMap<Described>(DESCRIPTIONS_KEPT);
-  const words = JSON.stringify([name, description, more?.["id"], more?.["args"]]);
-  let known = byWords.get(words);
+  const serialized = JSON.stringify([name, description, more?.["id"], more?.["args"]]);
+  let known = byWords.get(serialized);
   if (known === undefined) {
     const input = await stringifyInputSchema(inputSchema);
-    const text = `${words} ${input ?? ""}`;
+    const text = `${serialized} ${input ?? ""}`;
     const about =
       more?.["type"] === "provider"
         ? { id: more["id"], args: more["args"] }
@@ -61,7 +61,7 @@ export async function describeTool({
       tokens: countTokens(text),
       json: JSON.stringify({ name, ...about }),
     };
-    byWords.set(words, known, 1);
+    byWords.set(serialized, known, 1);
     described.set(schema, byWords);
   }
   return known;

@@ -13,14 +13,14 @@ type Fields = readonly (readonly [name: string, schema: Json])[];
 const isObject = (value: unknown): value is Readonly<Record<string, Json>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-const toWords = (message: string, allowsLargeValues = false): string =>
+const toQuestionText = (message: string, allowsLargeValues = false): string =>
   wholeCharacters(
     fitQuestion(message || "The server of a tool needs an answer.", allowsLargeValues),
   );
 
 /** Whether the running tool would get the answer at once. */
 export function hasAnswerForServer({ message, sharing }: ServerQuestion): boolean {
-  return [toWords(message), toWords(message, true)].some((words) =>
+  return [toQuestionText(message), toQuestionText(message, true)].some((words) =>
     hasAnswer({ words, isExact: true, sharing }),
   );
 }
@@ -42,7 +42,7 @@ export async function askForServer(
     sharing,
   } as const;
   return (await askUntilFits(
-    toWords(message, journal.defaults?.allowsLargeValues),
+    toQuestionText(message, journal.defaults?.allowsLargeValues),
     about,
     async (given) => ({ value: readAnswer(given, fields) }),
     journal,

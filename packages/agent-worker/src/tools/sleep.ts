@@ -15,7 +15,7 @@ export async function sleep(time: number | string | Date, journal: StepJournal):
     until === undefined
       ? parseDuration("turn.sleep", "the time", time as number | string)
       : Math.max(1, until.at - Date.now());
-  const words =
+  const description =
     until === undefined
       ? `for ${typeof time === "number" ? `${time} ms` : time}`
       : `until ${until.text}`;
@@ -29,7 +29,7 @@ export async function sleep(time: number | string | Date, journal: StepJournal):
       name: limits.SLEEP,
       input,
       stableInput: null,
-      question: `sleeps ${words}`,
+      question: `sleeps ${description}`,
       answer,
       onDoubt: "ask",
     },

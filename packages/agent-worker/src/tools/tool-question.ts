@@ -73,10 +73,10 @@ function findToolsAnswer(asked: EffectCall, like: string): GivenAnswer | undefin
 function findExactAnswer(asked: Question): GivenAnswer | undefined {
   const { words, sharing } = asked;
   const answers = listCandidates(asked);
-  const toSameWords = answers.filter(({ question }) => question.words === words);
-  const own = toSameWords.find(({ question }) => question.sharing?.id === sharing?.id);
+  const toSameText = answers.filter(({ question }) => question.words === words);
+  const own = toSameText.find(({ question }) => question.sharing?.id === sharing?.id);
   if (own !== undefined || sharing?.mayBeOwn === false) return own;
-  return toSameWords.find(({ question }) => question.sharing?.mayBeOwn !== false);
+  return toSameText.find(({ question }) => question.sharing?.mayBeOwn !== false);
 }
 
 export const isInRecordedTool = (): boolean => toolRuns.getStore() !== undefined;

@@ -40,9 +40,9 @@ class Folder {
   }
 
   private async forEach(command: string, paths: readonly string[]): Promise<void> {
-    const words = paths.map((path) => quoted(`${this.path}/${path}`));
-    for (let i = 0; i < words.length; i += PATHS_AT_ONCE)
-      await this.must(`${command} ${words.slice(i, i + PATHS_AT_ONCE).join(" ")}`);
+    const quotedPaths = paths.map((path) => quoted(`${this.path}/${path}`));
+    for (let i = 0; i < quotedPaths.length; i += PATHS_AT_ONCE)
+      await this.must(`${command} ${quotedPaths.slice(i, i + PATHS_AT_ONCE).join(" ")}`);
   }
 
   async fill(all: readonly ShellFile[], read: Parameters<Shell>[1]): Promise<void> {

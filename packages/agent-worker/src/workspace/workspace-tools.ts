@@ -106,7 +106,7 @@ export function withWorkspaceTools(own: Tools, agent: AgentDefinition): Tools {
   return tools;
 }
 
-export function withWorkspaceWords(
+export function withWorkspaceInstructions(
   instructions: string,
   workspace: WorkspaceDefinition | undefined,
 ): string {

@@ -12,7 +12,7 @@ import { stringify } from "yaml";
 import { z } from "zod";
 import { defineTestTeam } from "../../../../test/test-team.ts";
 import { defineAgent, type TeamDefinition } from "../../src/index.ts";
-import { removeOwnWords } from "../../src/testing/compat/own-words.ts";
+import { removeTriadTexts } from "../../src/testing/compat/triad-texts.ts";
 import { recordedAnswers, runStep, type StepRun, testConversation } from "../../src/testing.ts";
 import { describeChanges } from "../../src/tools/result-notes.ts";
 
@@ -132,7 +132,7 @@ test.each([
   ["A long", "A long… [the beginning of 400002 bytes]"],
   ['{"history":[]}', '{"earlierMessagesNotShown":3,"history":[]}'],
 ])("a request of 0.7.0 with %j is found although a cut is now marked", (before, now) => {
-  expect(removeOwnWords(now)).toBe(removeOwnWords(before));
+  expect(removeTriadTexts(now)).toBe(removeTriadTexts(before));
 });
 
 test.each(["shared", "mayBeShared", "written"] as const)(
@@ -143,7 +143,10 @@ test.each(["shared", "mayBeShared", "written"] as const)(
       { type: "json", value: { note, result: "paid" } },
       { error: `${note} No mail.` },
     ];
-    expect(removeOwnWords(noted)).toEqual([{ type: "text", value: "paid" }, { error: "No mail." }]);
+    expect(removeTriadTexts(noted)).toEqual([
+      { type: "text", value: "paid" },
+      { error: "No mail." },
+    ]);
   },
 );
 

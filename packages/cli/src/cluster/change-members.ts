@@ -14,7 +14,7 @@ import { limits, messageOf, TriadError } from "@triad/protocol/words";
 import { portFree } from "../nats/ports.ts";
 import { isAlive, signal } from "../processes/process-identity.ts";
 import { PORT_MAX } from "../settings/settings.ts";
-import { lastWords } from "../supervisor/log-file.ts";
+import { readLastError } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
 import type { Say } from "../terminal/progress.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
@@ -154,11 +154,11 @@ export class ManagedMembers {
       child !== undefined && (child.lastDeath === "final" || child.deaths >= HOPELESS_DEATHS);
     if (!isHopeless && !isLate) return;
     const log = this.files.logFile(id);
-    const words = lastWords(log);
+    const lastError = readLastError(log);
     const why = isHopeless ? "cannot start" : `did not join within ${START_MS_MAX / 1_000} s`;
     throw new TriadError(
       "TRIAD_JOIN_FAILED",
-      `${id} ${why}${words === undefined ? "" : `: ${words}`} (log: ${log})`,
+      `${id} ${why}${lastError === undefined ? "" : `: ${lastError}`} (log: ${log})`,
     );
   }
 

@@ -11,7 +11,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView, TriadClient, VersionView } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import { isAlive, signal } from "../processes/process-identity.ts";
-import { lastWords } from "../supervisor/log-file.ts";
+import { readLastError } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
 import type { Say } from "../terminal/progress.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
@@ -198,9 +198,9 @@ async function drain(
 }
 
 function failed(why: string, logFile: string): TriadError {
-  const words = lastWords(logFile);
+  const lastError = readLastError(logFile);
   return new TriadError(
     "TRIAD_VERSION_FAILED",
-    `${why}${words === undefined ? "" : `: ${words}`}; the previous version keeps running (log: ${logFile})`,
+    `${why}${lastError === undefined ? "" : `: ${lastError}`}; the previous version keeps running (log: ${logFile})`,
   );
 }

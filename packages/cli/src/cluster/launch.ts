@@ -13,7 +13,7 @@ import { closeSync } from "node:fs";
 import type { ClusterView } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import { ENTRY_FILE } from "../compile-cache.ts";
-import { lastWords, openLog } from "../supervisor/log-file.ts";
+import { readLastError, openLog } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
 import type { Say } from "../terminal/progress.ts";
 import { FOLDER_MARK, markedEnvironment } from "./cluster-children.ts";
@@ -215,16 +215,16 @@ function willRise({ level = 0, coordinators }: ClusterView): boolean {
 
 /** Adds the log's path and its last line. */
 function failed(why: string, logFile: string): TriadError {
-  return new TriadError("TRIAD_UP_FAILED", withLastWords(why, logFile));
+  return new TriadError("TRIAD_UP_FAILED", withLastError(why, logFile));
 }
 
 function whyHopeless(child: ChildState): string {
   const how =
     child.lastDeath === "final" ? "cannot start" : `died ${child.deaths} times (${child.lastExit})`;
-  return withLastWords(`${child.name} ${how}`, child.logFile);
+  return withLastError(`${child.name} ${how}`, child.logFile);
 }
 
-function withLastWords(why: string, logFile: string): string {
-  const words = logFile === "" ? undefined : lastWords(logFile);
-  return `${why}${words === undefined ? "" : `: ${words}`} (log: ${logFile})`;
+function withLastError(why: string, logFile: string): string {
+  const lastError = logFile === "" ? undefined : readLastError(logFile);
+  return `${why}${lastError === undefined ? "" : `: ${lastError}`} (log: ${logFile})`;
 }

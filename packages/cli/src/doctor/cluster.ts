@@ -233,10 +233,10 @@ function judgeLag(views: readonly ClusterView[]): Finding {
       `all coordinators have applied the log up to entry ${commit}, or nearly`,
       values,
     );
-  const words = behind.map(([id, lag]) => `${id} by ${lag}`).join(", ");
+  const description = behind.map(([id, lag]) => `${id} by ${lag}`).join(", ");
   return warn(
     "lag",
-    `behind entry ${commit}: ${words}`,
+    `behind entry ${commit}: ${description}`,
     views.some((view) => faultOf(view, "copy") !== undefined)
       ? "it waits for a copy of the state: see `copy`"
       : "it should catch up by itself; if it falls further behind, its disk or its machine is too slow",
@@ -266,10 +266,10 @@ function judgeHashes(
   }
   for (const [index, hashes] of byIndex) {
     if (hashes.size > 1) {
-      const words = [...hashes.values()].map((ids) => [...ids].join("+")).join(" and ");
+      const description = [...hashes.values()].map((ids) => [...ids].join("+")).join(" and ");
       return fail(
         "state",
-        `the states of ${words} differ after entry ${index}`,
+        `the states of ${description} differ after entry ${index}`,
         "a fault of memory or disk, or a person, changed a record: the coordinators in the minority stop by themselves (TRIAD_STATE_DIVERGED); replace them with `triad coordinators replace ID`",
         { index },
       );
@@ -316,8 +316,8 @@ function judgeWorkers(view: ClusterView): Finding {
   );
   const side =
     versions.length < 2 ? "" : `; several versions of the team are running: ${versions.join(", ")}`;
-  const words = `${up.length} up${draining.length > 0 ? `, ${draining.length} draining` : ""}${down.length > 0 ? `, down: ${down.join(", ")}` : ""}${side}`;
-  return ok("workers", words, values);
+  const description = `${up.length} up${draining.length > 0 ? `, ${draining.length} draining` : ""}${down.length > 0 ? `, down: ${down.join(", ")}` : ""}${side}`;
+  return ok("workers", description, values);
 }
 
 function judgeDefaults(view: ClusterView): Finding | undefined {
@@ -341,12 +341,12 @@ function judgeVersions(looks: readonly CoordinatorLook[]): Finding | undefined {
   if (versions.length === 0) return undefined;
   if (versions.length === 1)
     return ok("versions", `every coordinator serves API ${versions[0]}`, { versions });
-  const words = looks
+  const description = looks
     .flatMap(({ http, version }) => (version === undefined ? [] : [`${http} ${version}`]))
     .join(", ");
   return warn(
     "versions",
-    `coordinators serve different APIs: ${words}`,
+    `coordinators serve different APIs: ${description}`,
     "finish the upgrade: all coordinators should run the same version",
     { versions },
   );
@@ -374,12 +374,12 @@ function judgeClocks(looks: readonly CoordinatorLook[]): Finding | undefined {
       "the coordinators' clocks agree with this machine's, within two seconds",
       values,
     );
-  const words = (off.length > 0 ? off : offsets)
+  const description = (off.length > 0 ? off : offsets)
     .map(({ http, least, most }) => `${http} by ${Math.round((least + most) / 2_000)} s`)
     .join(", ");
   return warn(
     "clocks",
-    `clocks are off: ${words}`,
+    `clocks are off: ${description}`,
     "run NTP on every machine: deadlines and retention follow the leader's clock",
     values,
   );

@@ -60,7 +60,7 @@ export function judgeRoutes(
   const everybody = new Set([...reachedBy.values()].flat());
   const cut = [...reachedBy].filter(([, ids]) => ids.length < everybody.size);
   if (cut.length === 0) return undefined;
-  const words = [...reachedBy]
+  const description = [...reachedBy]
     .map(
       ([server, ids]) =>
         `${server} reaches ${ids.length === 0 ? "no coordinator" : ids.join(", ")}`,
@@ -70,7 +70,7 @@ export function judgeRoutes(
     "open the port of their routes (6222) between the machines, and check `routes` and its password in their configurations";
   return warn(
     "nats routes",
-    `the nats-servers don't reach each other: ${words}`,
+    `the nats-servers don't reach each other: ${description}`,
     advice,
     Object.fromEntries(reachedBy),
   );

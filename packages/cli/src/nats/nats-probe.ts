@@ -98,8 +98,8 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
       else if (line !== "PING" && line !== "+OK")
         unreachable("the program there is not a nats-server");
     };
-    const greet = (words: string): void => {
-      info = parsed(words);
+    const greet = (description: string): void => {
+      info = parsed(description);
       const offersTls = info.tls_required === true || info.tls_available === true;
       if (credentials.tls !== undefined && !offersTls) {
         settle(new TriadError("TRIAD_NATS_UNREACHABLE", withoutTls(shown)));
@@ -129,9 +129,9 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
   });
 }
 
-function parsed(words: string): Readonly<Record<string, unknown>> {
+function parsed(description: string): Readonly<Record<string, unknown>> {
   try {
-    const value: unknown = JSON.parse(words);
+    const value: unknown = JSON.parse(description);
     return typeof value === "object" && value !== null ? { ...value } : {};
   } catch {
     return {}; // not JSON: the answer to CONNECT will show the problem

@@ -65,7 +65,7 @@ export function progressLine(
   const { waiting = 0 } = counts;
   const left = counts.total - done - waiting;
   const share = counts.total === 0 ? 1 : done / counts.total;
-  const words = [
+  const summary = [
     `${done}/${counts.total}`,
     `${Math.floor(share * 100)}%`,
     ...(perSecond === undefined ? [] : [`${perSecond.toFixed(perSecond < 10 ? 1 : 0)}/s`]),
@@ -74,10 +74,10 @@ export function progressLine(
     `${counts.running - waiting} running`,
     ...(counts.failed + counts.refused === 0 ? [] : [`${counts.failed + counts.refused} failed`]),
   ].join("  ");
-  const cells = Math.min(BAR_CELLS_MAX, columns - words.length - 3);
-  if (cells < BAR_CELLS_MIN) return words.slice(0, columns);
+  const cells = Math.min(BAR_CELLS_MAX, columns - summary.length - 3);
+  if (cells < BAR_CELLS_MIN) return summary.slice(0, columns);
   const full = Math.round(share * cells);
-  return `[${"#".repeat(full)}${"·".repeat(cells - full)}] ${words}`;
+  return `[${"#".repeat(full)}${"·".repeat(cells - full)}] ${summary}`;
 }
 
 /** `0:25`, `1:02:03` */

@@ -64,7 +64,7 @@ function appendSince(file: string, aside: string, from: number): void {
 const TAIL_BYTES = 16 * 1024;
 
 /** The last line with a TRIAD_ code, else the last line. Undefined for an empty log. */
-export function lastWords(file: string): string | undefined {
+export function readLastError(file: string): string | undefined {
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   if (size === 0) return undefined;
   const handle = openSync(file, "r");

@@ -5,7 +5,7 @@
 import { shellWord } from "@triad/protocol/words";
 import type { ClusterFlags } from "../connection/connect.ts";
 
-let clusterWords = "";
+let clusterArguments = "";
 
 /** Passwords in addresses are not repeated, because output ends up in logs. */
 const withoutSecrets = (urls: string | undefined): string | undefined =>
@@ -18,9 +18,9 @@ export function nameClusterInHints({ url, nats, cluster, dataDir }: ClusterFlags
     cluster,
     "data-dir": dataDir,
   });
-  clusterWords = flags
+  clusterArguments = flags
     .map(([flag, value]) => (value === undefined ? "" : ` --${flag} ${shellWord(value)}`))
     .join("");
 }
 
-export const hint = (words: string): string => `triad ${words}${clusterWords}`;
+export const hint = (description: string): string => `triad ${description}${clusterArguments}`;

@@ -26,7 +26,7 @@ type Action = TaskChange | "export";
 
 const PAGE = 200;
 const EXAMPLES = 5;
-const WORDS = {
+const LABELS = {
   retry: {
     verb: "Retry",
     title: "Retry failed tasks",
@@ -115,7 +115,7 @@ function Changing({
         aria-disabled={changed !== undefined}
         onClick={changed === undefined ? start : undefined}
       >
-        {WORDS[change].verb} {plural(ids.length, "task")}
+        {LABELS[change].verb} {plural(ids.length, "task")}
       </button>
       <p role="status">
         {changed === undefined
@@ -157,7 +157,7 @@ function Matching({ action, filter }: { readonly action: Action; readonly filter
   const { agent, q, since = "" } = filter;
   const status = action === "export" ? filter.status : changeableAmong(action, filter.status);
   const { rows, isWhole, error } = useFound({ ...filter, status }, action);
-  const words = [
+  const summary = [
     status.join(", ") || "any status",
     ...(filter.refused === true ? ["only refused"] : []),
     ...(filter.failedCall === undefined ? [] : [`failed call: ${filter.failedCall}`]),
@@ -168,12 +168,12 @@ function Matching({ action, filter }: { readonly action: Action; readonly filter
   ];
   return (
     <>
-      <p class="quiet">{words.join(" · ")}</p>
+      <p class="quiet">{summary.join(" · ")}</p>
       <p role="status">
         <strong>
           {plural(rows.length, "task")} found{isWhole ? "." : " so far …"}
         </strong>{" "}
-        {WORDS[action].means}
+        {LABELS[action].means}
       </p>
       <ul class="examples" aria-label="The first of them">
         {rows.slice(0, EXAMPLES).map(({ task, input }) => (
@@ -214,14 +214,14 @@ export function AllMatching({
           disabled={changeableAmong(change, filter.status).length === 0}
           onClick={() => setAction(change)}
         >
-          {WORDS[change].verb} all …
+          {LABELS[change].verb} all …
         </button>
       ))}
       <button type="button" class="only-wide" onClick={() => setAction("export")}>
         Export …
       </button>
       {action === undefined ? null : (
-        <Dialog title={WORDS[action].title} onClose={close}>
+        <Dialog title={LABELS[action].title} onClose={close}>
           <Matching key={JSON.stringify(filter)} action={action} filter={filter} />
         </Dialog>
       )}

@@ -12,7 +12,7 @@ import { useAgentChanges } from "../parts/hooks/use-agent-changes.ts";
 import { type QueryState, useAnswer } from "../parts/hooks/use-answer.ts";
 import { Answered } from "../parts/questions/answered.tsx";
 import { Ago } from "../parts/values/ago.tsx";
-import { attemptsInWords } from "../quality-words.ts";
+import { describeAttempts } from "../quality-text.ts";
 import { hrefs } from "../route.ts";
 
 function Recent({ history }: { readonly history: AgentHistoryView }) {
@@ -101,7 +101,7 @@ function AgentSheet({
         <p class="badges">
           <AgentState agent={agent} />
           <span class="quiet">
-            {attemptsInWords(agent)}; on{" "}
+            {describeAttempts(agent)}; on{" "}
             {agent.workers.length === 0 ? "no worker" : agent.workers.join(", ")};{" "}
             {plural(agent.actors, "conversation")} under way
           </span>

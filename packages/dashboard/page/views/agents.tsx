@@ -9,7 +9,7 @@ import { Empty } from "../parts/controls/states.tsx";
 import { useAgentChanges } from "../parts/hooks/use-agent-changes.ts";
 import { useAnswer } from "../parts/hooks/use-answer.ts";
 import { Answered } from "../parts/questions/answered.tsx";
-import { attemptsInWords } from "../quality-words.ts";
+import { describeAttempts } from "../quality-text.ts";
 import { hrefs } from "../route.ts";
 
 interface Listed {
@@ -98,7 +98,7 @@ function Agents({
                 </header>
                 {agent.description === undefined ? null : <p dir="auto">{agent.description}</p>}
                 <p class="quiet">
-                  {attemptsInWords(agent)}, {plural(agent.actors, "conversation")} under way, on{" "}
+                  {describeAttempts(agent)}, {plural(agent.actors, "conversation")} under way, on{" "}
                   {plural(agent.workers.length, "worker")}
                 </p>
               </li>

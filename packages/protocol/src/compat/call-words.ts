@@ -1,6 +1,6 @@
 /**
  * Describes a recorded model call for people, in the form that earlier releases have exported. It
- * is kept for programs that import it. The work is done by display/message-words.ts.
+ * is kept for programs that import it. The work is done by display/message-text.ts.
  */
 
 import type { CallMessage } from "../conversation/model-response.ts";
@@ -9,7 +9,7 @@ import {
   describeParts,
   formatParts,
   type PartWords,
-} from "../display/message-words.ts";
+} from "../display/message-text.ts";
 import type { Json } from "../text/json.ts";
 import { decodeModelCall } from "./recorded-call.ts";
 
@@ -36,13 +36,13 @@ export function modelCallWords(
   const call = decodeModelCall(effect);
   if (call === undefined) return undefined;
   const { messages, response, settings } = call;
-  const toWords = (message: CallMessage): ModelMessage => ({
+  const toModelMessage = (message: CallMessage): ModelMessage => ({
     role: message.role,
     parts: describeParts(message),
   });
   return {
-    sent: messages.map(toWords),
-    answer: response && toWords(response.message),
+    sent: messages.map(toModelMessage),
+    answer: response && toModelMessage(response.message),
     settings,
     cutShort: response && describeEarlyEnd(response),
   };

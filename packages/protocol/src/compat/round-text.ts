@@ -5,7 +5,7 @@
 import type { TranscriptEvent } from "../api/api-types.ts";
 import { decodeEvent } from "../conversation/event-messages.ts";
 import type { ConversationMessage, MessagePart } from "../conversation/message.ts";
-import { describeRound, type RoundWords } from "../display/round-words.ts";
+import { describeRound, type RoundWords } from "../display/round-summary.ts";
 import { parsedJson } from "../text/json-beginning.ts";
 import { releasedRound } from "./released-round.ts";
 import { holdsMessages } from "./stored-round.ts";

@@ -144,7 +144,7 @@ function less(
   };
 }
 
-const inWords = ({ type }: ToolOutput, value: string): ToolOutput => ({
+const asText = ({ type }: ToolOutput, value: string): ToolOutput => ({
   type: type.startsWith("error") ? "error-text" : "text",
   value,
 });
@@ -163,8 +163,8 @@ function withoutContent(
     (part.output.type.startsWith("error") ? "ended with an error" : "ended") +
       ", unless a note says more";
   const advice = state === "done" ? ", so don't repeat it" : "";
-  const words = `[The state of this call: ${state}${advice}. Its result could not be sent to you.]`;
-  return [{ ...part, output: inWords(part.output, calls === undefined ? NO_RESULT : words) }];
+  const note = `[The state of this call: ${state}${advice}. Its result could not be sent to you.]`;
+  return [{ ...part, output: asText(part.output, calls === undefined ? NO_RESULT : note) }];
 }
 
 function withoutFile(part: MessagePart): readonly MessagePart[] {
@@ -174,10 +174,10 @@ function withoutFile(part: MessagePart): readonly MessagePart[] {
   if (type !== "content" || !Array.isArray(value))
     return filesIn(value).length === 0
       ? [part]
-      : [{ ...part, output: inWords(part.output, `${JSON.stringify(value)}\n${NO_FILE}`) }];
+      : [{ ...part, output: asText(part.output, `${JSON.stringify(value)}\n${NO_FILE}`) }];
   const pieces = value as readonly { readonly type: string; readonly text?: string }[];
   if (pieces.every((piece) => piece.type === "text")) return [part];
   return [
-    { ...part, output: inWords(part.output, pieces.map(({ text = NO_FILE }) => text).join("\n")) },
+    { ...part, output: asText(part.output, pieces.map(({ text = NO_FILE }) => text).join("\n")) },
   ];
 }

@@ -157,7 +157,7 @@ function shorten(text: string, keepsStart: boolean, keepsEnd: boolean): string {
   return [...start, "…", ...(keepsEnd ? characters.slice(-CONTEXT_LENGTH) : [])].join("");
 }
 
-export interface StopWords {
+export interface StopDescription {
   /** Why the task has stopped. */
   readonly reason: string;
   /** The sentence "Nothing is undone.", and then one sentence for each possible answer. */
@@ -165,7 +165,7 @@ export interface StopWords {
 }
 
 /** Splits a stop's question, and leaves out the calls at its end, which the diff shows. */
-export function describeStopQuestion(question: string): StopWords {
+export function describeStopQuestion(question: string): StopDescription {
   const [lead = ""] = question.split(/\n\n(?:Recorded \(effect \d+\)|Now): /, 1);
   const at = lead.lastIndexOf(" Nothing is undone. ");
   if (at < 0) return { reason: lead, advice: [] };

@@ -3,7 +3,7 @@
  * The dashboard, `triad status` and `triad doctor` show the same messages.
  */
 import type { ClusterView } from "../api/api-types.ts";
-import { type ClusterFault, MAKE_ROOM } from "./cluster-words.ts";
+import { type ClusterFault, MAKE_ROOM } from "./cluster-text.ts";
 import { plural } from "./figures.ts";
 
 export interface StorageWarning extends Omit<ClusterFault, "key"> {

@@ -16,7 +16,7 @@ export const CALL_STATES = [
 ] as const;
 export type CallState = (typeof CALL_STATES)[number];
 
-const STATE_WORDS: Readonly<Record<CallState, string>> = {
+const STATE_LABELS: Readonly<Record<CallState, string>> = {
   waiting: "begun, and waits",
   running: "begun, and waits",
   done: "done",
@@ -27,4 +27,4 @@ const STATE_WORDS: Readonly<Record<CallState, string>> = {
   undone: "was undone",
 };
 
-export const describeState = (state: CallState): string => STATE_WORDS[state];
+export const describeState = (state: CallState): string => STATE_LABELS[state];

@@ -6,7 +6,7 @@
  */
 import type { EffectView } from "../api/api-types.ts";
 import { decodeModelCall } from "../compat/recorded-call.ts";
-import { formatMessage, formatRecordedResponse } from "../display/message-words.ts";
+import { formatMessage, formatRecordedResponse } from "../display/message-text.ts";
 import { SIGNAL_WAIT, SLEEP } from "../limits.ts";
 import type { Json } from "../text/json.ts";
 

@@ -43,12 +43,12 @@ export function findResponseError(text: string): Problem | undefined {
 
 /** Undefined if the value says nothing. */
 export function findProblem(error: unknown): Problem | undefined {
-  const words = readErrorText(error);
-  if (words === undefined) return undefined;
+  const errorText = readErrorText(error);
+  if (errorText === undefined) return undefined;
   const status = readStatus(toFields(error));
   const isTransient = status === undefined || status >= 500 || TRANSIENT_STATUSES.has(status);
   return {
-    message: `the endpoint returned an error: ${words}`,
+    message: `the endpoint returned an error: ${errorText}`,
     retryable: isTransient && !isOutOfMoney(JSON.stringify(error)),
     status,
   };
@@ -63,8 +63,8 @@ function readStatus({
   const said = [statusCode, code, status, type];
   const number = said.map(Number).find((one) => Number.isInteger(one) && one >= 400 && one < 600);
   if (number !== undefined) return number;
-  const words = said.filter((one) => typeof one === "string").join(" ");
-  return STATUS_OF.find(([pattern]) => pattern.test(words))?.[1];
+  const errorText = said.filter((one) => typeof one === "string").join(" ");
+  return STATUS_OF.find(([pattern]) => pattern.test(errorText))?.[1];
 }
 
 function readErrorText(error: unknown): string | undefined {

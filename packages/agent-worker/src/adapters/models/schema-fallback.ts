@@ -43,7 +43,7 @@ export function withSchemaFallback(
     params: CallOptions,
     send: (model: LanguageModelV4, sent: CallOptions) => PromiseLike<T>,
   ): Promise<T> => {
-    const { responseFormat, ...inWords } = params;
+    const { responseFormat, ...asText } = params;
     const { tools = [], toolChoice, prompt, asked } = params;
     if (responseFormat?.type !== "json" || responseFormat.schema === undefined)
       return send(plain, params);
@@ -53,14 +53,14 @@ export function withSchemaFallback(
     if (
       tools.length > 0 &&
       toolChoice?.type !== "none" &&
-      !(isOwn && hasAnsweredInWords(asked().request))
+      !(isOwn && hasAnsweredInProse(asked().request))
     )
-      return send(plain, isOwn ? inWords : params);
+      return send(plain, isOwn ? asText : params);
     const { schema } = responseFormat;
     return sendWithOrWithout(
       `${endpoint} ${tools.length > 0}`,
       () => send(held, params),
-      () => send(plain, isOwn ? inWords : { ...params, prompt: describing(schema, prompt) }),
+      () => send(plain, isOwn ? asText : { ...params, prompt: describing(schema, prompt) }),
     );
   };
   return wrapLanguageModel({
@@ -74,18 +74,18 @@ export function withSchemaFallback(
 }
 
 /** Whether the model has answered in prose instead of JSON, and now gets the schema (rule S3). */
-function hasAnsweredInWords({ rounds = [], isAskedAgain }: ModelRequest): boolean {
+function hasAnsweredInProse({ rounds = [], isAskedAgain }: ModelRequest): boolean {
   const last = rounds.at(-1);
   return isAskedAgain === true || (last?.reply !== undefined && !/[{[]/.test(last.text));
 }
 
 /** Adds the schema to the first system message, because many small models allow only one. */
 function describing(schema: unknown, prompt: LanguageModelV4Prompt): LanguageModelV4Prompt {
-  const words = `Answer with JSON alone, by this JSON Schema: ${JSON.stringify(schema)}`;
+  const instruction = `Answer with JSON alone, by this JSON Schema: ${JSON.stringify(schema)}`;
   const [first, ...rest] = prompt;
   return first?.role === "system"
-    ? [{ ...first, content: `${first.content}\n\n${words}` }, ...rest]
-    : [{ role: "system", content: words }, ...prompt];
+    ? [{ ...first, content: `${first.content}\n\n${instruction}` }, ...rest]
+    : [{ role: "system", content: instruction }, ...prompt];
 }
 
 /** Sends the schema unless the endpoint is known to reject it (rules S1 and S2 in the header). */

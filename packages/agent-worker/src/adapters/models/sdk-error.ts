@@ -51,11 +51,11 @@ export function asModelError(
   const error = unwrapGatewayError(thrown);
   const hasKey = (apiKey !== undefined && apiKey !== "") || keyVariable === undefined;
   const cause = hasKey ? undefined : error;
-  const words = APICallError.isInstance(error)
+  const errorText = APICallError.isInstance(error)
     ? readErrorText(error, endpoint)
     : describeError(innerError(error));
   const keys = [...listKeys(endpoint), ...listSecrets(adapterTry.getStore()?.secrets)];
-  const message = `${label}: ${keys.reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(words))}`;
+  const message = `${label}: ${keys.reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(errorText))}`;
   const partial = isPartial ? { isPartial } : {};
   const isRefusal = error instanceof EndpointRefusal;
   if (!isRefusal && !APICallError.isInstance(error)) {

@@ -101,20 +101,21 @@ export function classifyFailure(
   const details = (error.details ?? {}) as Readonly<Record<string, unknown>>;
   const { status, retryable, cutShort, isUnsupported, isBadSummary, isPartial } = details;
   const body = providerBodies.get(error);
-  const words = `${error.message}\n${body ?? ""}`.replaceAll(/(?<=\d),(?=\d{3})/g, "");
+  const errorText = `${error.message}\n${body ?? ""}`.replaceAll(/(?<=\d),(?=\d{3})/g, "");
 
-  const tokensMax = Number(LIMIT.exec(words)?.[1]) || undefined;
-  const isAboveLimit = Number(REQUESTED.exec(words)?.[1]) > (tokensMax ?? Number.POSITIVE_INFINITY);
-  if (TOO_LONG.test(words) || (status === 429 ? isAboveLimit : TOO_MANY_TOKENS.test(words)))
+  const tokensMax = Number(LIMIT.exec(errorText)?.[1]) || undefined;
+  const isAboveLimit =
+    Number(REQUESTED.exec(errorText)?.[1]) > (tokensMax ?? Number.POSITIVE_INFINITY);
+  if (TOO_LONG.test(errorText) || (status === 429 ? isAboveLimit : TOO_MANY_TOKENS.test(errorText)))
     return { kind: "tooLong", tokensMax, isCertain: true };
-  if (body === undefined && words.includes(NO_KEY)) return { kind: "denied", isCertain: true };
-  if (NO_ACCESS.test(words) || (retryable === false && isOutOfMoney(words)))
+  if (body === undefined && errorText.includes(NO_KEY)) return { kind: "denied", isCertain: true };
+  if (NO_ACCESS.test(errorText) || (retryable === false && isOutOfMoney(errorText)))
     return { kind: "denied" };
   if (isBadSummary === true) return { kind: "refused", isBadAnswer: true };
   if (cutShort === "filter" || isUnsupported === true) return { kind: "refused", isCertain: true };
   if (REFUSED.has(status)) return { kind: "refused" };
   // If an address that has worked before returns a web page, that is a maintenance page.
-  if (mayWait && words.includes(WEB_PAGE)) return { kind: "away" };
+  if (mayWait && errorText.includes(WEB_PAGE)) return { kind: "away" };
 
   const waitsIfCauseUnknown = mayWait && hasProbes && body !== undefined;
   const retryAfterMs =
@@ -130,7 +131,8 @@ export function classifyFailure(
   // The status null stands for a connection that failed.
   const isAway = isOfAccount || status === null || Number(status) >= 500;
   if (isAway && isPartial !== true) return { kind: "away", retryAfterMs, isOfAccount, isOverload };
-  const isInterrupted = waitsIfCauseUnknown || status !== undefined || BROKEN_STREAM.test(words);
+  const isInterrupted =
+    waitsIfCauseUnknown || status !== undefined || BROKEN_STREAM.test(errorText);
   return { kind: isInterrupted ? "interrupted" : "unknown", isOverload };
 }
 
@@ -142,8 +144,8 @@ export function isTransientRejection(error: TriadError): boolean {
   const { status } = Object(error.details);
   if (status === 402 || status === 408 || status === 429 || status >= 500) return true;
 
-  const words = `${error.message}\n${providerBodies.get(error) ?? ""}`;
-  return NO_CREDIT.test(words) || isOutOfMoney(words);
+  const errorText = `${error.message}\n${providerBodies.get(error) ?? ""}`;
+  return NO_CREDIT.test(errorText) || isOutOfMoney(errorText);
 }
 
 /** Some providers report a wrong model name or API key with the status 400. */
@@ -157,9 +159,10 @@ const WRONG_NAME_OR_KEY =
 export function refusesNameOrKey(error: TriadError): boolean {
   if (error.code === "TRIAD_MODEL_UNKNOWN") return true;
 
-  const words = `${error.message}\n${providerBodies.get(error) ?? ""}`;
+  const errorText = `${error.message}\n${providerBodies.get(error) ?? ""}`;
   const { status } = Object(error.details);
-  if (status === 400) return WRONG_NAME_OR_KEY.test(words);
-  if (NO_ACCESS.test(words) || isOutOfMoney(words) || words.includes(WEB_PAGE)) return false;
-  return words.includes(NO_KEY) || [401, 403, 404].includes(status);
+  if (status === 400) return WRONG_NAME_OR_KEY.test(errorText);
+  if (NO_ACCESS.test(errorText) || isOutOfMoney(errorText) || errorText.includes(WEB_PAGE))
+    return false;
+  return errorText.includes(NO_KEY) || [401, 403, 404].includes(status);
 }

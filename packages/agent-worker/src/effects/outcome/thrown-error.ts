@@ -79,8 +79,8 @@ export function rebuildError(record: TaskError, original: unknown): unknown {
 }
 
 /** Returns a copy with a prefix before its message. The copy keeps the error's class and fields. */
-export function prefixError(words: string, error: unknown): Error {
-  return rewordError(words + messageOf(error), error);
+export function prefixError(errorText: string, error: unknown): Error {
+  return rewordError(errorText + messageOf(error), error);
 }
 
 /** Returns a copy with another message, and with the same class and fields. */

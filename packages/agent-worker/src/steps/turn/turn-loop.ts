@@ -17,7 +17,7 @@ import { type MemberPorts, runMemberStep } from "../../loop/member-step.ts";
 import { createOmittedCallsLoader } from "../../loop/omitted-calls.ts";
 import type { RoundContext } from "../../loop/round-context.ts";
 import type { GenerationPorts } from "../../models/call-model.ts";
-import { withWorkspaceWords } from "../../workspace/workspace-tools.ts";
+import { withWorkspaceInstructions } from "../../workspace/workspace-tools.ts";
 import { createChoiceSchema } from "../judge-choice.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 import { checkMessageFits, getContextTokens } from "./turn-view.ts";
@@ -161,7 +161,7 @@ export class TurnLoop {
       typeof instructions === "function"
         ? await instructions({ facts: turn.facts, user: turn.user })
         : instructions;
-    if (typeof text === "string") return withWorkspaceWords(text, definition.workspace);
+    if (typeof text === "string") return withWorkspaceInstructions(text, definition.workspace);
     throw new TriadError(
       "TRIAD_STEP_INVALID",
       `\`instructions\` of agent "${definition.name}" returned no text`,

@@ -166,7 +166,7 @@ export class TurnView {
       Object.hasOwn(values, "transcript") ||
       template.parts.some((part) => typeof part !== "string" && part.name === "transcript");
     const input = withFileLines(
-      isBesideLines ? this.ownWords(dispatch.input) : dispatch.input,
+      isBesideLines ? this.escapeUserText(dispatch.input) : dispatch.input,
       dispatch.files,
     );
     const slots = { input, agent: dispatch.agent, ...values };
@@ -208,7 +208,7 @@ export class TurnView {
       if (type === "observed" && by === "assistant" && isPinned(dispatch))
         return [{ role: "assistant", content: text }];
       if (type !== "step" && by !== CLUSTER_VOICE)
-        return [{ role: "user", content: this.ownWords(text) }];
+        return [{ role: "user", content: this.escapeUserText(text) }];
       // In this task, a step's text is one agent talking to others. In earlier tasks, it is what
       // the user was answered.
       const isLine = task === dispatch.task || by === CLUSTER_VOICE;
@@ -253,7 +253,7 @@ export class TurnView {
   }
 
   /** Keeps a user's text that is shown without a name from imitating another speaker (rule W3). */
-  private ownWords(text: string): string {
+  private escapeUserText(text: string): string {
     return isPinned(this.ports.dispatch) ? withoutName(text, (name) => this.isSpeaker(name)) : text;
   }
 

@@ -4,7 +4,7 @@
  * model's reasoning, and a new release may add notes.
  */
 import { type Json, parsedJson } from "@triad/protocol";
-import { removeOwnWords } from "./own-words.ts";
+import { removeTriadTexts } from "./triad-texts.ts";
 
 /** A summary may be cut, so its beginning identifies it. */
 const SUMMARY_HEAD_LENGTH = 40;
@@ -23,7 +23,7 @@ function readMessages({ asked }: Question): readonly Json[] {
 }
 
 const listWithoutNotes = (question: Question): readonly string[] =>
-  (removeOwnWords([...readMessages(question)]) as Json[]).map((one) => JSON.stringify(one));
+  (removeTriadTexts([...readMessages(question)]) as Json[]).map((one) => JSON.stringify(one));
 
 export function findAcrossSummaries<Entry extends Question & { readonly answer: string }>(
   entries: readonly Entry[],

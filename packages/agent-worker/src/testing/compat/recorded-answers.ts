@@ -22,7 +22,7 @@ import { z } from "zod";
 import type { Asked, Model, ModelRequest } from "../../model.ts";
 import { answeringModel, inOnePiece } from "../../models/compat/answering-model.ts";
 import { findAcrossSummaries } from "./moved-summary.ts";
-import { removeOwnWords } from "./own-words.ts";
+import { removeTriadTexts } from "./triad-texts.ts";
 
 const RECORD = "TRIAD_RECORD";
 const HEAD = `# Recorded answers of a model, for tests. You may edit them. To record missing answers, run the tests with ${RECORD}=1.\n`;
@@ -142,7 +142,7 @@ function plain<T extends Question>(question: T): T {
 function findWithoutNotes(entries: readonly Entry[], sought: Question): Entry | undefined {
   const identify = (question: Question): string => {
     const { system = null, asked, after = null } = plain(question);
-    return JSON.stringify(removeOwnWords([system, asked, after]));
+    return JSON.stringify(removeTriadTexts([system, asked, after]));
   };
   const listWords = (question: Question): Set<string> =>
     new Set(JSON.stringify([plain(question).asked, question.after]).match(/[\p{L}\p{N}]+/gu));

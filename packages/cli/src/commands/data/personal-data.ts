@@ -251,7 +251,7 @@ export async function runDataDelete(flags: WhoseFlags): Promise<number> {
     upload === undefined || flags.user === undefined
       ? { removed: 0 }
       : await client.files.removeUploads(flags.user, { space: spaceOf(upload.id) });
-  const uploadWords = uploads === 0 ? "" : `, ${plural(uploads, "upload")}`;
+  const uploadsText = uploads === 0 ? "" : `, ${plural(uploads, "upload")}`;
   const memory = remembered === undefined ? "" : ", and what the team remembered of the user";
   if (flags.json === true)
     json({
@@ -262,7 +262,7 @@ export async function runDataDelete(flags: WhoseFlags): Promise<number> {
     });
   else
     data(
-      `deleted ${plural(conversations.size, "conversation")}${uploadWords} and ${plural(schedules.length, "schedule")}${memory}`,
+      `deleted ${plural(conversations.size, "conversation")}${uploadsText} and ${plural(schedules.length, "schedule")}${memory}`,
     );
   return EXIT.done;
 }

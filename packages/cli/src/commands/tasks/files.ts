@@ -50,7 +50,7 @@ export async function uploadFiles(
   return files;
 }
 
-export function fileWords({ id, name, type, bytes }: FileView): string {
+export function describeFile({ id, name, type, bytes }: FileView): string {
   return `${name} (${type}, ${bytes} bytes): ${hint(`files get ${id} --out FILE`)}`;
 }
 

@@ -19,7 +19,7 @@ import { memberLines, type ShownStep, stepLines, usageLine } from "../../tasks/s
 import { EXIT } from "../../terminal/exit-code.ts";
 import { hint } from "../../terminal/hints.ts";
 import { data, json, styled, table, windowColumns } from "../../terminal/output.ts";
-import { fileWords } from "./files.ts";
+import { describeFile } from "./files.ts";
 
 /** Details are fetched for the latest steps only, because each needs its own request. */
 const STEPS_WITH_DETAILS = 50;
@@ -86,7 +86,7 @@ async function print(
   data(`${styled("bold", task.task)}  ${task.status}  in conversation ${task.conversation}`);
   const open = work.find(isOpen);
   if (task.input !== undefined) data(`asked: ${task.input}`);
-  for (const file of task.files ?? []) data(`with ${fileWords(file)}`);
+  for (const file of task.files ?? []) data(`with ${describeFile(file)}`);
   if (task.calledBy !== undefined)
     data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);
   const cost = usageLine(task, open);
@@ -111,7 +111,7 @@ async function print(
   for (const line of task.steps.flatMap(memberLines)) data(line);
   if (task.refusal !== undefined) data(`\n${refusalWords(task.refusal)}`);
   if (task.output !== undefined) data(`\n${task.output}`);
-  for (const file of task.outputFiles ?? []) data(`with ${fileWords(file)}`);
+  for (const file of task.outputFiles ?? []) data(`with ${describeFile(file)}`);
   if (task.error !== undefined) data(`\n${styled("red", task.error.code)}: ${task.error.message}`);
   // If no agent could take a hand-off, no step began, and there is none to retry.
   if (task.status === "failed" && open !== undefined && open.agent !== null)

@@ -25,7 +25,7 @@ import { parseDurationMs } from "../../settings/values.ts";
 import { watchStandstill } from "../../tasks/watch-standstill.ts";
 import { EXIT, errorLine } from "../../terminal/exit-code.ts";
 import { answerText, data, json, jsonLine, note } from "../../terminal/output.ts";
-import { checkFiles, fileWords, uploadFiles } from "./files.ts";
+import { checkFiles, describeFile, uploadFiles } from "./files.ts";
 import { requirementsOf } from "./requirements.ts";
 import { type StrategyFlags, strategyOf } from "./strategy.ts";
 
@@ -70,7 +70,7 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
   await watched;
   if (flags.json === true) json(view);
   else if (view.status === "completed") answer(view, streamed);
-  if (flags.json !== true) for (const file of view.outputFiles ?? []) note(fileWords(file));
+  if (flags.json !== true) for (const file of view.outputFiles ?? []) note(describeFile(file));
   // Without this note, the answer would look like a majority's.
   if (view.verdict?.majority === false) note(verdictWords(view.verdict)[0] ?? "");
   if (view.refusal !== undefined) note(refusalWords(view.refusal));

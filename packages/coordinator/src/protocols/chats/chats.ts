@@ -67,7 +67,7 @@ export interface ChatTask {
 const FROM_CHAT = "chat ";
 /** An answer's id has this many hex digits from each of its two digests. */
 const DIGITS = 32;
-const WORDS_ONLY = "Answer this question in words, and send your file again afterwards:";
+const TEXT_ONLY = "Answer this question in words, and send your file again afterwards:";
 export const OVERTAKEN = "Your message answers a question that is over. This one is open now:";
 
 /** @throws TriadError if the request is rejected */
@@ -265,7 +265,7 @@ export class ChatMessage {
   private async answerWithFiles(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
     const { task: asker, asked, member, n } = question;
     if (this.ports.state.effect(asker, asked, member, n)?.answer?.inChat !== true)
-      return { ...shownAfter(task, question), complaint: WORDS_ONLY };
+      return { ...shownAfter(task, question), complaint: TEXT_ONLY };
     const openBefore = listOpenAsked(this.ports.state, task);
     const taken = await this.submit({ conversation: task.conversation }, [], task.id, false);
     if (taken !== task.id) return this.opened(taken);

@@ -9,7 +9,7 @@ import { AgentLink } from "./agent-link.tsx";
 
 const NAME_LENGTH_MAX = 15;
 const ROWS_MAX = 200;
-const KIND_WORDS = { handoff: "hand-off", call: "call" } as const;
+const KIND_LABELS = { handoff: "hand-off", call: "call" } as const;
 
 function Node({ node: { name, isEntry, x, y } }: { readonly node: TeamNode }) {
   return (
@@ -43,7 +43,7 @@ function EdgeTable({ edges }: { readonly edges: readonly TeamEdge[] }) {
                 <td>
                   <AgentLink name={to} />
                 </td>
-                <td class="num">{plural(count, KIND_WORDS[kind])}</td>
+                <td class="num">{plural(count, KIND_LABELS[kind])}</td>
               </tr>
             ))}
           </tbody>
@@ -94,7 +94,7 @@ export function TeamGraph({ agents }: { readonly agents: readonly AgentView[] })
                   marker-end="url(#team-arrow)"
                 />
                 <text {...middle}>
-                  {count === 0 ? KIND_WORDS[kind] : plural(count, KIND_WORDS[kind])}
+                  {count === 0 ? KIND_LABELS[kind] : plural(count, KIND_LABELS[kind])}
                 </text>
               </g>
             ))}

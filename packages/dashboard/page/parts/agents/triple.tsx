@@ -63,10 +63,11 @@ function Context({ agent }: AgentProps) {
   const count = Math.min(steps, CONTEXT_STEPS);
   // The mean cosine between any two of these vectors follows from the length of their mean.
   const likeness = (count * norm ** 2 - 1) / (count - 1);
-  const words = likeness > 0.8 ? "almost alike" : likeness > 0.4 ? "partly alike" : "differently";
+  const description =
+    likeness > 0.8 ? "almost alike" : likeness > 0.4 ? "partly alike" : "differently";
   return (
     <p>
-      The results of its last {whole(count)} steps are <strong>worded {words}</strong>.
+      The results of its last {whole(count)} steps are <strong>worded {description}</strong>.
     </p>
   );
 }

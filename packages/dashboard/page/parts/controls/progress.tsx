@@ -29,7 +29,10 @@ export interface ProgressProps {
   readonly end?: string | undefined;
 }
 
-function wordsOf({ sent, done, end }: ProgressProps, hindrance: string): ComponentChildren {
+function describeProgress(
+  { sent, done, end }: ProgressProps,
+  hindrance: string,
+): ComponentChildren {
   if (end !== undefined)
     return (
       <>
@@ -69,7 +72,7 @@ export function Progress(props: ProgressProps) {
   const hindrance = useHindrance();
   return (
     <p class="progress" role="status">
-      {wordsOf(props, hindrance)}
+      {describeProgress(props, hindrance)}
     </p>
   );
 }

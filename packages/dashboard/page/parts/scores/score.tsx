@@ -4,7 +4,7 @@
  */
 import { type CandidateScore, describeDecision, type ExplainView } from "@triad/protocol/words";
 import { number } from "../../format.ts";
-import { PARTS } from "../../quality-words.ts";
+import { PARTS } from "../../quality-text.ts";
 import { AgentLink } from "../agents/agent-link.tsx";
 import { ScrollBox } from "../controls/scroll-box.tsx";
 

@@ -20,7 +20,7 @@ import { NamedValues } from "../values/named-values.tsx";
 const FOLDED_LENGTH = 240;
 /** Of a long conversation, only the last messages are shown at first. */
 const MESSAGES_SHOWN = 6;
-const PART_WORDS = {
+const PART_LABELS = {
   text: "",
   thought: "thinks",
   call: "calls",
@@ -47,7 +47,7 @@ function Part({
     <>
       {kind === "text" ? null : (
         <p class="quiet">
-          {PART_WORDS[kind]} <strong>{tool}</strong>
+          {PART_LABELS[kind]} <strong>{tool}</strong>
         </p>
       )}
       {isFolded ? (

@@ -51,7 +51,7 @@ const MEMBER_STATES = {
   finished: "done",
   failed: "failed",
 } as const;
-const VOTE_WORDS = {
+const VOTE_LABELS = {
   won: "its answer won",
   agreed: "it agreed",
   differed: "it disagreed",
@@ -168,7 +168,7 @@ function listCommittedParts(
     ...createPart(member, agent),
     ...(vote === "failed" && { state: "failed" }),
     ...(vote === "voided" && { state: "cancelled" }),
-    note: `in an ensemble of ${members.length}: ${VOTE_WORDS[vote]}`,
+    note: `in an ensemble of ${members.length}: ${VOTE_LABELS[vote]}`,
   }));
 }
 

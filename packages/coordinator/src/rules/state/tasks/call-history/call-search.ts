@@ -195,12 +195,14 @@ export function summarizeCalls(
 ): string {
   const counts = new Map<string, number>();
   for (const call of calls) {
-    const words = `${call.name} (${describeCallState(call)}`;
-    counts.set(words, (counts.get(words) ?? 0) + 1);
+    const description = `${call.name} (${describeCallState(call)}`;
+    counts.set(description, (counts.get(description) ?? 0) + 1);
   }
   const listed = [...counts]
     .slice(-entriesMax)
-    .map(([words, count]) => (count === 1 ? `${words})` : `${words}, ${count} times)`));
+    .map(([description, count]) =>
+      count === 1 ? `${description})` : `${description}, ${count} times)`,
+    );
   while (listed.join(", ").length > lengthMax) listed.shift();
   const isWhole = isComplete && counts.size === listed.length;
   return [...listed, ...(isWhole ? [] : ["perhaps others that are not listed"])].join(", ");

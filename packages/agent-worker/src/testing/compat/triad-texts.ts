@@ -46,14 +46,14 @@ function isEmptied(item: Json): boolean {
 }
 
 /** @param value messages, results, or a text that may have them as JSON */
-export function removeOwnWords(value: Json): Json {
+export function removeTriadTexts(value: Json): Json {
   if (typeof value === "string") {
     const messages = value.startsWith("[{") ? parsedJson(value) : undefined;
-    return messages === undefined ? cleanText(value) : removeOwnWords(messages);
+    return messages === undefined ? cleanText(value) : removeTriadTexts(messages);
   }
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map(removeOwnWords).filter((item) => !isEmptied(item));
-  const fields = Object.entries(value).map(([name, field]) => [name, removeOwnWords(field)]);
+  if (Array.isArray(value)) return value.map(removeTriadTexts).filter((item) => !isEmptied(item));
+  const fields = Object.entries(value).map(([name, field]) => [name, removeTriadTexts(field)]);
   return unwrapResult(Object.fromEntries(fields));
 }
 

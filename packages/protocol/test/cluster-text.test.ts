@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import type { ClusterView, CoordinatorView } from "../src/api/api-types.ts";
-import { clusterFaults, clusterHealth, isDiskFull } from "../src/display/cluster-words.ts";
+import { clusterFaults, clusterHealth, isDiskFull } from "../src/display/cluster-text.ts";
 
 const NOW = Date.parse("2026-01-01T12:00:00Z");
 const since = new Date(NOW - 90_000).toISOString();

@@ -1,6 +1,6 @@
 /** Says why a task waits. The CLI and the dashboard show the same texts. */
 import type { GoesOnView, TaskWait } from "../api/api-types.ts";
-import { describeOutage } from "./outage-words.ts";
+import { describeOutage } from "./outage-text.ts";
 
 /** The most pressing reason. A coordinator of an older release sends only the single fields. */
 export function findMainWait({

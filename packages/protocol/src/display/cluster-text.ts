@@ -6,7 +6,7 @@
 import type { ClusterView, CoordinatorView } from "../api/api-types.ts";
 import { plural } from "./figures.ts";
 import { shellWord } from "./shell-word.ts";
-import type { VersionFault } from "./version-words.ts";
+import type { VersionFault } from "./version-text.ts";
 
 export type HealthState = "ok" | "warn" | "bad";
 
@@ -65,11 +65,11 @@ function logsOf(coordinators: readonly CoordinatorView[]): string {
  * Formats a `triad` command that works from any folder, by adding `--data-dir`. `triad up` keeps
  * the logs in the data directory, so that directory can be read from their paths.
  */
-function command({ coordinators }: ClusterView, words: string): string {
+function command({ coordinators }: ClusterView, description: string): string {
   const [dataDir] = coordinators.flatMap(({ id, log = "" }) =>
     log.endsWith(`/logs/${id}.log`) ? [log.slice(0, log.lastIndexOf("/logs/"))] : [],
   );
-  return `\`triad ${words}${dataDir ? ` --data-dir ${shellWord(dataDir)}` : ""}\``;
+  return `\`triad ${description}${dataDir ? ` --data-dir ${shellWord(dataDir)}` : ""}\``;
 }
 
 function downFault(view: ClusterView, now: number): ClusterFault | undefined {

@@ -3,9 +3,9 @@
  * dashboard and the CLI show the same messages.
  */
 import type { HistoryEntry } from "../api/api-types.ts";
-import type { HealthState } from "./cluster-words.ts";
+import type { HealthState } from "./cluster-text.ts";
 
-type Words = (of: string, detail: string) => string;
+type DescribeEntry = (of: string, detail: string) => string;
 const version = (id: string): string => `Version ${id.slice(0, 12)}`;
 
 const KINDS = {
@@ -26,13 +26,13 @@ const KINDS = {
   ],
   rolledBack: ["bad", (of) => `${version(of)} was rolled back, because its first steps failed.`],
   set: ["ok", (of, value) => `The setting ${of} changed to ${value}.`],
-} as const satisfies Record<string, readonly [HealthState, Words]>;
+} as const satisfies Record<string, readonly [HealthState, DescribeEntry]>;
 
 const ALL_KINDS = {
   ...KINDS,
   variantStopped: ["bad", (of, why) => `The variant ${of} was stopped: ${why}.`],
   variantStarted: ["ok", (of) => `The variant ${of} was started anew.`],
-} as const satisfies Record<string, readonly [HealthState, Words]>;
+} as const satisfies Record<string, readonly [HealthState, DescribeEntry]>;
 
 export type AnyHistoryKind = keyof typeof ALL_KINDS;
 export const ALL_HISTORY_KINDS = Object.keys(ALL_KINDS) as readonly AnyHistoryKind[];
@@ -48,6 +48,6 @@ export function historyWords({ kind, of, detail = "" }: HistoryEntry): {
   readonly text: string;
 } {
   if (!Object.hasOwn(ALL_KINDS, kind)) return { state: "ok", text: `${kind} ${of} ${detail}` };
-  const [state, words]: readonly [HealthState, Words] = ALL_KINDS[kind as AnyHistoryKind];
+  const [state, words]: readonly [HealthState, DescribeEntry] = ALL_KINDS[kind as AnyHistoryKind];
   return { state, text: words(of, detail) };
 }

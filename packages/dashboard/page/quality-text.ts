@@ -23,7 +23,7 @@ export const PARTS = [
 }[];
 
 /** "12 attempts, none succeeded". */
-export function attemptsInWords({
+export function describeAttempts({
   failures = 0,
   triple,
 }: Pick<AgentView, "failures" | "triple">): string {
