@@ -140,9 +140,9 @@ export async function runGuardrails<Check>(
   for (let rest = checks; rest.length > 0; ) {
     const started: unknown[] = [];
     for (const check of rest) {
-      const said = attempt(() => run(check, text));
-      started.push(said);
-      if (isRewrite(said) && said.text !== text) break;
+      const returned = attempt(() => run(check, text));
+      started.push(returned);
+      if (isRewrite(returned) && returned.text !== text) break;
     }
     const verdicts = (await Promise.all(started)).map(validateVerdict);
     const first = verdicts.findIndex(
@@ -166,14 +166,15 @@ function attempt(run: () => unknown): unknown {
   }
 }
 
-const isRewrite = (said: unknown): said is Rewrite =>
-  typeof (said as Partial<Rewrite> | null | undefined)?.text === "string";
+const isRewrite = (returned: unknown): returned is Rewrite =>
+  typeof (returned as Partial<Rewrite> | null | undefined)?.text === "string";
 
-function validateVerdict(said: unknown): Verdict {
-  if (said === undefined || said === null) return undefined;
-  if (isRewrite(said) && Object.keys(said).length === 1) return { text: said.text.toWellFormed() };
-  if (typeof said === "string" && said !== "") return said;
-  const what = said === "" ? "an empty text" : `a value of type ${typeof said}`;
+function validateVerdict(returned: unknown): Verdict {
+  if (returned === undefined || returned === null) return undefined;
+  if (isRewrite(returned) && Object.keys(returned).length === 1)
+    return { text: returned.text.toWellFormed() };
+  if (typeof returned === "string" && returned !== "") return returned;
+  const what = returned === "" ? "an empty text" : `a value of type ${typeof returned}`;
   throw new TriadError(
     "TRIAD_STEP_INVALID",
     `a guardrail returned ${what}; return undefined to let it pass, the text for the user to refuse it, or { text } to rewrite it`,

@@ -205,8 +205,10 @@ function appendCauses(message: string, thrown: unknown): string {
   ) {
     const within = error instanceof AggregateError ? error.errors : [error.cause];
     for (const one of within.slice(0, CAUSES_MAX)) {
-      const said = one instanceof Error || typeof one === "string" ? readErrorMessage(one) : "";
-      if (said !== "" && !parts.some((part) => part.includes(said))) parts.push(said);
+      const errorText =
+        one instanceof Error || typeof one === "string" ? readErrorMessage(one) : "";
+      if (errorText !== "" && !parts.some((part) => part.includes(errorText)))
+        parts.push(errorText);
     }
   }
   return parts.join(": ").slice(0, MESSAGE_LENGTH_MAX);

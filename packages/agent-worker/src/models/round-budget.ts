@@ -62,7 +62,7 @@ export interface ShownRound {
   /** The same objects where a result is shown in full. */
   readonly results: readonly OutputContent[];
   /** Set if the model's answer is too long. See `truncateParts`. */
-  readonly saidMax?: number;
+  readonly responseLengthMax?: number;
   readonly tokens: number;
 }
 
@@ -104,8 +104,8 @@ function cut(
     staysWhole &&= tokens + before.tokens <= room * WHOLE_SHARE;
     const after = staysWhole
       ? before
-      : memoize(round, `brief ${before.saidMax}`, () =>
-          measureRound(round, truncateToMinimum(round.results), before.saidMax),
+      : memoize(round, `brief ${before.responseLengthMax}`, () =>
+          measureRound(round, truncateToMinimum(round.results), before.responseLengthMax),
         );
     if (tokens + after.tokens > keptMax) {
       shown.fill(undefined, 0, i + 1);
@@ -120,23 +120,26 @@ function cut(
 function fitNewestRound(round: SizedRound, room: number, resultTokens: number): ShownRound {
   const usual = measureRound(round, truncateResults(round.results, resultTokens));
   if (usual.tokens <= room) return usual;
-  const saidMax = round.said > room / 2 ? Math.floor(room / 2) : undefined; // B4
+  const responseLengthMax = round.said > room / 2 ? Math.floor(room / 2) : undefined; // B4
   // Reserve room for the beginning of each result, which is shown even if the budget is used up.
-  const least = measureRound(round, truncateToMinimum(round.results), saidMax).tokens;
+  const least = measureRound(round, truncateToMinimum(round.results), responseLengthMax).tokens;
   return measureRound(
     round,
     truncateResults(round.results, Math.max(0, Math.min(resultTokens, room - least))),
-    saidMax,
+    responseLengthMax,
   );
 }
 
 function measureRound(
   { said }: SizedRound,
   results: readonly OutputContent[],
-  saidMax?: number,
+  responseLengthMax?: number,
 ): ShownRound {
-  const tokens = results.reduce((sum, result) => sum + countResultTokens(result), saidMax ?? said);
-  return { results, tokens, ...(saidMax === undefined ? {} : { saidMax }) };
+  const tokens = results.reduce(
+    (sum, result) => sum + countResultTokens(result),
+    responseLengthMax ?? said,
+  );
+  return { results, tokens, ...(responseLengthMax === undefined ? {} : { responseLengthMax }) };
 }
 
 /**

@@ -242,8 +242,11 @@ function truncateRound(
   let at = 0;
   const truncated = messages.map((known) => {
     const { copy } = known;
-    if (copy.role === "assistant" && shown.saidMax !== undefined)
-      return new KnownMessage({ ...copy, content: truncateParts(copy.content, shown.saidMax) });
+    if (copy.role === "assistant" && shown.responseLengthMax !== undefined)
+      return new KnownMessage({
+        ...copy,
+        content: truncateParts(copy.content, shown.responseLengthMax),
+      });
     if (copy.role !== "tool") return known;
     const content = copy.content.map((part) => {
       if (part.type !== "tool-result") return part;

@@ -45,9 +45,9 @@ export function modelsOf(
       inOnePiece(async (asked) => {
         const request = getScriptRequest(asked);
         const n = ++calls;
-        const said =
+        const scripted =
           typeof script === "function" ? await script(request, { agent }) : script[n - 1];
-        if (said === undefined) {
+        if (scripted === undefined) {
           const message = `the test's \`model\` has no answer for call ${n}, of the agent "${agent}"`;
           throw new TriadError("TRIAD_REPLAY_MISS", message, { retryable: false });
         }
@@ -55,7 +55,7 @@ export function modelsOf(
           text = "",
           calls: wanted,
           ...rest
-        } = typeof said === "string" ? { text: said } : said;
+        } = typeof scripted === "string" ? { text: scripted } : scripted;
         const tools = wanted?.map((call, i) => ({ id: `call-${n}-${i + 1}`, input: {}, ...call }));
         return {
           tokensIn: countTokens(request.prompt),

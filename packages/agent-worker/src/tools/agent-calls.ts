@@ -31,7 +31,7 @@ import { parseOutput } from "./typed-answer.ts";
 
 const AT_ONCE_DEFAULT = 16;
 /** How much of an unusable answer its error quotes. */
-const SAID_LENGTH_MAX = 500;
+const QUOTE_LENGTH_MAX = 500;
 
 type AnyCall = CallOptions & Typed<unknown>;
 
@@ -156,7 +156,7 @@ async function parseCalledOutput(
   throw new TriadError("TRIAD_OUTPUT_INVALID", message, {
     agent,
     task,
-    output: output.slice(0, SAID_LENGTH_MAX),
+    output: output.slice(0, QUOTE_LENGTH_MAX),
   });
 }
 

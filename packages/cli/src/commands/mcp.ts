@@ -90,7 +90,7 @@ function fail(id: unknown, code: number, error: unknown): void {
 
 /** Over HTTP, MCP repeats these parts of a message in headers. */
 function headersOf({ method, params }: Message): Readonly<Record<string, string>> {
-  const said = {
+  const mcpHeaders = {
     "mcp-method": method,
     "mcp-name": params?.name,
     "mcp-protocol-version": params?._meta?.[VERSION],
@@ -98,7 +98,7 @@ function headersOf({ method, params }: Message): Readonly<Record<string, string>
   const encoded = (text: string): string =>
     /^[\w./-]+$/.test(text) ? text : `=?base64?${Buffer.from(text).toString("base64")}?=`;
   return Object.fromEntries(
-    Object.entries(said).flatMap(([name, value]) =>
+    Object.entries(mcpHeaders).flatMap(([name, value]) =>
       typeof value === "string" ? [[name, encoded(value)]] : [],
     ),
   );

@@ -48,16 +48,16 @@ export const forgetUploads = z.object({
 /** Removes those of a user's uploads that no task has used. */
 export interface ForgetUploads extends Shape<typeof forgetUploads> {}
 
-const said = text(limits.REMEMBERED_LENGTH_MAX);
+const rememberedText = text(limits.REMEMBERED_LENGTH_MAX);
 /** `n` counts from 1 for each user. */
 const exchange = z.object({
   n: whole,
   conversation: id,
   task: id,
   at: whole,
-  input: said,
+  input: rememberedText,
   agent: name,
-  output: said,
+  output: rememberedText,
 });
 /** A user's message and the answer to it. */
 export interface Exchange extends Shape<typeof exchange> {}

@@ -131,11 +131,11 @@ export function isShared(entries: readonly DecodedEvent[]): boolean {
  * earlier answer.
  */
 function reasonsInText({ messages }: DecodedEvent, { model }: Reader): boolean {
-  const spokenMessage = messages.find(({ role }) => role === "assistant");
+  const promptMessage = messages.find(({ role }) => role === "assistant");
   return (
-    spokenMessage?.model !== undefined &&
-    spokenMessage.model === model &&
-    spokenMessage.parts.some(
+    promptMessage?.model !== undefined &&
+    promptMessage.model === model &&
+    promptMessage.parts.some(
       (part) => part.type === "reasoning" && part.providerOptions === undefined,
     )
   );
@@ -270,7 +270,7 @@ function renderPlainEvent(
   const text = cut(joinTextParts(messages));
   if (message.role === "user") {
     const files = findParts(messages, "file").flatMap(({ file }) => file ?? []);
-    const spokenMessage: PromptMessage = {
+    const promptMessage: PromptMessage = {
       role: "user",
       content:
         createLinkLines(findParts(messages, "file")) + withFileLines(escapeNoteTags(text), files),
@@ -278,13 +278,13 @@ function renderPlainEvent(
     if (type === "opened" && task === reader.called)
       return [
         createNote("Another agent gives you the next message, and gets your answer."),
-        spokenMessage,
+        promptMessage,
       ];
     const speaker =
       message.user === undefined ? "a user without a name" : JSON.stringify(message.user);
     return hasSpeakers
-      ? [createNote(`The next message is from ${speaker}.`), spokenMessage]
-      : [spokenMessage];
+      ? [createNote(`The next message is from ${speaker}.`), promptMessage]
+      : [promptMessage];
   }
   const isAnswer = type === "step" && getEnding(next) === "completed";
   const isInRound =

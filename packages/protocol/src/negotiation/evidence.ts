@@ -25,8 +25,8 @@ export function evidenceOf(output: string, facts: FactsDelta): Float32Array {
   let text = "";
   for (const [name, value] of Object.entries(canonicalFacts(facts))) {
     if (value === null) continue;
-    const said = typeof value === "string" ? value : JSON.stringify(value);
-    text += `${name} ${said.slice(0, EVIDENCE_LENGTH_MAX)} `;
+    const answerText = typeof value === "string" ? value : JSON.stringify(value);
+    text += `${name} ${answerText.slice(0, EVIDENCE_LENGTH_MAX)} `;
     if (text.length >= EVIDENCE_LENGTH_MAX) break;
   }
   return embedText((text === "" ? output : text).slice(0, EVIDENCE_LENGTH_MAX), CONTEXT_DIM);

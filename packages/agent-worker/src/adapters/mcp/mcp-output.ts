@@ -65,7 +65,7 @@ const joined = (parts: readonly Part[]): string =>
 function partsOf({ content = [], structuredContent: data, _meta }: Called): readonly Part[] {
   const isNamed = _meta?.[NAMED_FILES] === true;
   const parts = content.map(isNamed ? toNamedPart : partOf);
-  if (data === undefined || data === null || isSaid(data, parts)) return parts;
+  if (data === undefined || data === null || isRepeatedInText(data, parts)) return parts;
   const files = new Set<unknown>(
     parts.flatMap((part) => (isNamed && part.type === "file" ? part.data.data : [])),
   );
@@ -95,13 +95,13 @@ function partOf(part: Content): Part {
  * Most servers repeat their data as text. Those made with FastMCP repeat only the value of its
  * single field, a list as one text for each element.
  */
-function isSaid(data: unknown, parts: readonly Part[]): boolean {
-  const said = parts.flatMap((part) =>
+function isRepeatedInText(data: unknown, parts: readonly Part[]): boolean {
+  const texts = parts.flatMap((part) =>
     part.type === "text" ? [part.text, readJson(part.text)] : [],
   );
   const fields = typeof data === "object" && data !== null ? Object.values(data) : [];
   const forms = [data, ...(fields.length === 1 ? fields : [])];
-  const isIn = (value: unknown): boolean => said.some((one) => isDeepStrictEqual(one, value));
+  const isIn = (value: unknown): boolean => texts.some((one) => isDeepStrictEqual(one, value));
   return forms.some(
     (form) => isIn(form) || (Array.isArray(form) && form.length > 0 && form.every(isIn)),
   );

@@ -20,7 +20,7 @@ import { OWN_PROVIDER } from "../../models/compat/answering-model.ts";
 import { findRoundingProblem } from "../../tools/rounded-numbers.ts";
 import { asModelError } from "./sdk-error.ts";
 import { toSdkOptions } from "./sdk-options.ts";
-import { extractSpokenText } from "./spoken-text.ts";
+import { extractAnswerText } from "./answer-text.ts";
 
 /** @throws TriadError TRIAD_MODEL_FAILED, and what the model throws */
 export async function askModel(
@@ -183,7 +183,7 @@ function toModelResponse(
   const parts = [...(Array.isArray(written) ? written : []), ...sources];
   return {
     message: { role: "assistant", parts: JSON.parse(JSON.stringify(parts)) as MessagePart[] },
-    text: extractSpokenText(content),
+    text: extractAnswerText(content),
     toolCalls,
     finishReason: toFinishReason(finishReason, toolCalls.length > 0),
     usage: toUsage(usage),

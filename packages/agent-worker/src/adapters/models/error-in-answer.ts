@@ -60,10 +60,10 @@ function readStatus({
   statusCode,
   type,
 }: Readonly<Record<string, unknown>>): number | undefined {
-  const said = [statusCode, code, status, type];
-  const number = said.map(Number).find((one) => Number.isInteger(one) && one >= 400 && one < 600);
+  const codes = [statusCode, code, status, type];
+  const number = codes.map(Number).find((one) => Number.isInteger(one) && one >= 400 && one < 600);
   if (number !== undefined) return number;
-  const errorText = said.filter((one) => typeof one === "string").join(" ");
+  const errorText = codes.filter((one) => typeof one === "string").join(" ");
   return STATUS_OF.find(([pattern]) => pattern.test(errorText))?.[1];
 }
 

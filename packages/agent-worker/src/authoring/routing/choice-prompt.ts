@@ -47,12 +47,12 @@ export function buildChoicePrompt(
   agents: readonly Described[],
   earlier: readonly Pick<TranscriptEvent, "by" | "text">[],
 ): string {
-  const said = earlier
+  const earlierLines = earlier
     .slice(-EARLIER_SHOWN)
     .map((event) => `${event.by}: ${JSON.stringify(event.text.slice(0, EARLIER_LENGTH_MAX))}`);
   return [
     `These agents answer the messages of users:\n${agents.map(formatAgent).join("\n")}`,
-    ...(said.length === 0 ? [] : [`The conversation so far:\n${said.join("\n")}`]),
+    ...(earlierLines.length === 0 ? [] : [`The conversation so far:\n${earlierLines.join("\n")}`]),
     `New message: ${JSON.stringify(gistOf(text))}`,
     `Which agent should get this message? Write only its name. Write ${NONE} if no agent fits.`,
   ].join("\n\n");

@@ -39,10 +39,10 @@ export class ThoughtFilter {
     if (this.state === "answers") return piece;
     this.held += piece;
     if (this.state === "begins") {
-      const said = this.held.trimStart();
-      if (BEGINS.some((begin) => begin.startsWith(said))) return "";
-      if (this.isJson && !BEGIN.test(said) && !/^[{[]/.test(said)) return "";
-      this.state = BEGIN.test(said) ? "thinks" : "answers";
+      const trimmed = this.held.trimStart();
+      if (BEGINS.some((begin) => begin.startsWith(trimmed))) return "";
+      if (this.isJson && !BEGIN.test(trimmed) && !/^[{[]/.test(trimmed)) return "";
+      this.state = BEGIN.test(trimmed) ? "thinks" : "answers";
     }
     if (this.state === "thinks") {
       const end = ENDS.map((tag) => [this.held.indexOf(tag), tag.length] as const).find(

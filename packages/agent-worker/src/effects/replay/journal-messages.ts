@@ -57,8 +57,8 @@ export function describeCompensatedFailure(n: number, undo: string): string {
 
 /** Appended to the error message of an attempt that could only repeat the previous one. */
 export function describeCaughtFailure(failure: unknown): string {
-  const said = failure instanceof Error ? failure.message : String(failure);
-  return ` (the call that failed with "${said.slice(0, SHOWN_SHORT)}" is not repeated, because the step continued after it; to repeat it, throw that error or set it as \`cause\`)`;
+  const errorText = failure instanceof Error ? failure.message : String(failure);
+  return ` (the call that failed with "${errorText.slice(0, SHOWN_SHORT)}" is not repeated, because the step continued after it; to repeat it, throw that error or set it as \`cause\`)`;
 }
 
 /** Appended instead if the attempt only replayed the same responses of models. */

@@ -13,9 +13,13 @@ export function readRetryAfter(
   body = "",
 ): number | undefined {
   const exact = headers["retry-after-ms"];
-  const said = headers["retry-after"] ?? RETRY_DELAY.exec(body)?.[1];
+  const delayText = headers["retry-after"] ?? RETRY_DELAY.exec(body)?.[1];
   const ms =
-    exact !== undefined ? Number(exact) : said === undefined ? Number.NaN : Number(said) * 1_000;
-  const waitMs = Number.isNaN(ms) && said !== undefined ? Date.parse(said) - nowMs : ms;
+    exact !== undefined
+      ? Number(exact)
+      : delayText === undefined
+        ? Number.NaN
+        : Number(delayText) * 1_000;
+  const waitMs = Number.isNaN(ms) && delayText !== undefined ? Date.parse(delayText) - nowMs : ms;
   return Number.isFinite(waitMs) && waitMs >= 0 ? Math.ceil(waitMs) : undefined;
 }

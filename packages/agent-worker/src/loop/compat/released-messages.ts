@@ -37,15 +37,15 @@ const converted = new WeakMap<NewEntry, readonly Entry[]>();
  * was kept only as text.
  */
 function asReleased(entry: NewEntry): readonly Entry[] {
-  const { messages: said, ...rest } = entry;
+  const { messages: rendered, ...rest } = entry;
   if (entry.type !== "round") return [rest];
   const known = converted.get(entry);
   if (known !== undefined) return known;
-  const stored = releasedRound(said);
+  const stored = releasedRound(rendered);
   const isKept =
     "calls" in stored &&
     (stored.reply !== undefined ||
-      said.some(({ parts }) => parts.some(({ type }) => type === "tool-call")));
+      rendered.some(({ parts }) => parts.some(({ type }) => type === "tool-call")));
   const round = isKept ? { ...stored, text: withoutThoughts(stored.text) } : undefined;
   const messages = round && toLoopMessages(round);
   const made =
@@ -137,10 +137,10 @@ function renderEntries({ entries: all }: History, reader: Reader): readonly Part
     const cut = (text: string): string =>
       entry.tokens > tokensMax ? within(text, tokensMax) : text;
     const before = entries[i - 1];
-    const said = renderEntry(entry, before, entries[i + 1], reader, cut);
-    if (said.length === 0) return [];
+    const rendered = renderEntry(entry, before, entries[i + 1], reader, cut);
+    if (rendered.length === 0) return [];
     const goesOn = before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE;
-    const messages = goesOn ? [note(GOES_ON), ...said] : said;
+    const messages = goesOn ? [note(GOES_ON), ...rendered] : rendered;
     return [{ seq: entry.seq, messages, tokens: Math.min(entry.tokens, tokensMax) }];
   });
   // A retried task comes after the answer to a later message. If a history ends with an answer,
@@ -175,14 +175,14 @@ function renderEntry(
   }
   if (by === CLUSTER_VOICE) return [note(cut(text))];
   if (by === "user" && type !== "step") {
-    const said: ModelMessage = {
+    const rendered: ModelMessage = {
       role: "user",
       content: withFileLines(plain(cut(text)), entry.files),
     };
     const isCall = type === "opened" && entry.task === reader.called;
     return isCall
-      ? [note("Another agent gives you the next message, and gets your answer."), said]
-      : [said];
+      ? [note("Another agent gives you the next message, and gets your answer."), rendered]
+      : [rendered];
   }
   const isAnswer = type === "step" && next?.type === "ended" && next.text === "completed";
   if (isAnswer && before?.task === entry.task && before.step === step && isOwn(before, reader))

@@ -74,7 +74,7 @@ function toModelRequest(options: LanguageModelV4CallOptions): ModelRequest {
   const system = [...prompt.filter(({ role }) => role === "system").map(getMessageText), schema]
     .filter((text) => text !== "")
     .join("\n\n");
-  const said = prompt.slice(0, last + 1).filter(({ role }) => role !== "system");
+  const conversation = prompt.slice(0, last + 1).filter(({ role }) => role !== "system");
   const specs = tools.flatMap((tool) =>
     tool.type === "function"
       ? [
@@ -90,8 +90,8 @@ function toModelRequest(options: LanguageModelV4CallOptions): ModelRequest {
   return {
     prompt: text,
     key: text,
-    ...(said.length > 1
-      ? { messages: JSON.parse(stringifyWithBytes(said)) as readonly Json[] }
+    ...(conversation.length > 1
+      ? { messages: JSON.parse(stringifyWithBytes(conversation)) as readonly Json[] }
       : {}),
     ...(system === "" ? {} : { system }),
     ...(specs.length === 0 ? {} : { tools: specs, rounds: toToolRounds(prompt.slice(last + 1)) }),
@@ -180,10 +180,10 @@ function toSdkContent(
         : [],
     ),
     ...(text === "" ? [] : [{ type: "text", text } as const]),
-    ...calls.map(({ id, name, input, sent = input, problem: said }) => {
+    ...calls.map(({ id, name, input, sent = input, problem: conversation }) => {
       // Files of recorded answers contain this exact message.
       const problem =
-        said ??
+        conversation ??
         (tools.some((tool) => tool.name === name) ? undefined : `there is no tool "${name}"`);
       const more =
         problem === undefined || asked === undefined

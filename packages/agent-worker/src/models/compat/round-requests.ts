@@ -247,19 +247,19 @@ function plainParts({ text, calls }: ToolRound): readonly ResponsePart[] {
 const getResponseParts = (round: ToolRound): readonly ResponsePart[] =>
   (round.parts as readonly ResponsePart[] | undefined) ?? plainParts(round);
 
-function truncateRound(round: ToolRound, { results, saidMax }: ShownRound): ToolRound {
+function truncateRound(round: ToolRound, { results, responseLengthMax }: ShownRound): ToolRound {
   const truncated = withResults(round, results);
-  if (saidMax === undefined) return truncated;
-  const [said, ...called] = truncateParts(plainParts(round), saidMax);
+  if (responseLengthMax === undefined) return truncated;
+  const [responseTokens, ...called] = truncateParts(plainParts(round), responseLengthMax);
   return {
     ...truncated,
-    text: said?.text ?? "",
+    text: responseTokens?.text ?? "",
     calls: round.calls.map(({ sent: _, ...call }, i) => ({
       ...call,
       input: called[i]?.input as Json,
     })),
     ...(round.parts === undefined
       ? {}
-      : { parts: truncateParts(getResponseParts(round), saidMax) as unknown as Json }),
+      : { parts: truncateParts(getResponseParts(round), responseLengthMax) as unknown as Json }),
   };
 }

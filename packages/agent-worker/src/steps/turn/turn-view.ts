@@ -197,7 +197,7 @@ export class TurnView {
       this.eventsMax,
     );
     const roles = new Map(events.map((event) => [event.seq, event]));
-    const said = shown.flatMap(({ event: { seq, by }, text }): ModelMessage[] => {
+    const conversation = shown.flatMap(({ event: { seq, by }, text }): ModelMessage[] => {
       const { type, task, step = 0 } = roles.get(seq) ?? {};
       if (text === "") return [];
       // An agent's question in the chat.
@@ -222,7 +222,7 @@ export class TurnView {
       const textTokens = shown.reduce((sum, { text }) => sum + countTokens(text), 0);
       this.report = { ...report, textTokens, eventsShown: shown.length, eventsLeftOut: leftOut };
     }
-    return mergeMessages([...first, ...said, { role: "user", content: prompt }]);
+    return mergeMessages([...first, ...conversation, { role: "user", content: prompt }]);
   }
 
   private view(options: PromptOptions, budget: Budget): View {

@@ -47,7 +47,7 @@ export async function runTasksResolve(
     throw createUsageError("give a task id and the number of its effect, or --all");
   const n = wholeOf("N", place, 1);
   const member = flags.member === undefined ? undefined : wholeOf("--member", flags.member, 0);
-  const word = done === undefined ? decision : { done: saidValue(done) };
+  const word = done === undefined ? decision : { done: parseValue(done) };
   const client = await connectCluster(flags);
   const about = {
     ...(flags.question === undefined ? {} : { questionId: flags.question }),
@@ -82,7 +82,7 @@ function wholeOf(what: string, word: string, min: number): number {
  * Parsed as JSON if possible, else used as text: `--done 7`, `--done '{"paid": true}'`,
  * `--done "the blue one"`.
  */
-function saidValue(word: string): unknown {
+function parseValue(word: string): unknown {
   const value = parsedJson(word);
   if (value === undefined) return word;
   const long = longNumberIn(word);

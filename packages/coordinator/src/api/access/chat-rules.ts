@@ -35,9 +35,14 @@ export function checkContext({ user, subject }: Caller, context: unknown): void 
 }
 
 /** An end user's history may only have messages with the roles `user` and `assistant`. */
-export function checkSpeakers({ user }: Caller, said: readonly { readonly by: string }[]): void {
+export function checkSpeakers(
+  { user }: Caller,
+  chatMessages: readonly { readonly by: string }[],
+): void {
   const other =
-    user === undefined ? undefined : said.find(({ by }) => by !== "user" && by !== "assistant");
+    user === undefined
+      ? undefined
+      : chatMessages.find(({ by }) => by !== "user" && by !== "assistant");
   if (other !== undefined) throw notForUsers(`messages with the role "${other.by}"`);
 }
 

@@ -18,11 +18,11 @@ export function* createNoticeParts(notice: string | undefined): Generator<AnyPar
   yield { type: "stepEnd", step: 0, outcome: "handoff", usage: NO_USAGE };
 }
 
-/** @param said the chat as the client shows it */
+/** @param chatMessages the chat as the client shows it */
 export async function* followChatParts(
   ports: PartPorts,
   taken: ChatTask,
-  said: readonly Said[],
+  chatMessages: readonly Said[],
   signal: AbortSignal,
   page?: PageDetail,
 ): AsyncGenerator<AnyPart, void> {
@@ -31,5 +31,9 @@ export async function* followChatParts(
   const parts = hideReviewerQuestions(followTaskParts(task, ports, signal, page));
   yield* answered === undefined
     ? parts
-    : withoutRepetition(parts, answered, listSeenTexts(said, ports.state.input(task)?.input));
+    : withoutRepetition(
+        parts,
+        answered,
+        listSeenTexts(chatMessages, ports.state.input(task)?.input),
+      );
 }

@@ -381,8 +381,8 @@ export class ChatMessage {
 /**
  * A task needs a text as its input. For a message without text, the names of its files are used.
  */
-export function getTaskInput(said: readonly Said[]): string {
-  const { text = "", files = [] } = said.at(-1) ?? {};
+export function getTaskInput(chatMessages: readonly Said[]): string {
+  const { text = "", files = [] } = chatMessages.at(-1) ?? {};
   return text.trim() === "" ? files.map(({ name }) => name).join(", ") : text;
 }
 

@@ -40,13 +40,13 @@ export async function readHistory(
     if (bytes > limits.VALUE_BYTES_MAX) break;
     const { input = "", observations = [] } = state.input(task.id) ?? {};
     const output = task.output ?? "";
-    const said = [
+    const chatMessages = [
       ...observations.map(toChatEntry),
       { by: "user", text: input },
       { by: "assistant", text: typeof output === "string" ? output : await readBody(output) },
     ];
-    newestFirst.push(said);
-    bytes += countTextBytes(said);
+    newestFirst.push(chatMessages);
+    bytes += countTextBytes(chatMessages);
   }
   return newestFirst.reverse().flat();
 }
@@ -70,16 +70,16 @@ export function wrapImported(imported: ImportedMessage): Said & { readonly id: s
   return { id, by: role, text: "", imported };
 }
 
-export const filterSystemMessages = (said: readonly Said[]): readonly Said[] =>
-  said.filter(({ by, text }) => by === "system" && text.trim() !== "");
+export const filterSystemMessages = (chatMessages: readonly Said[]): readonly Said[] =>
+  chatMessages.filter(({ by, text }) => by === "system" && text.trim() !== "");
 
 /** Whether this chat's system messages are the latest ones that the task's conversation has got. */
 export function hasSystemMessages(
   state: StateReader,
   task: TaskRecord,
-  said: readonly Said[],
+  chatMessages: readonly Said[],
 ): boolean {
-  const wanted = filterSystemMessages(said);
+  const wanted = filterSystemMessages(chatMessages);
   const systemMessages = filterSystemMessages(
     listHeardTasks(state, task).flatMap(({ id }) =>
       (state.input(id)?.observations ?? []).map(toChatEntry),
@@ -153,15 +153,15 @@ export function locateUserMessages(
   observations: readonly Observation[],
   attached: readonly ChatFile[],
 ): readonly EarlierMessage[] {
-  const said = history.filter(({ text, files = [] }) => text !== "" || files.length > 0);
+  const chatMessages = history.filter(({ text, files = [] }) => text !== "" || files.length > 0);
   return observations.flatMap(({ by, text }, observation) => {
     const isJoined = by === "history" && /^user: /m.test(text);
     if (by !== "user" && !isJoined) return [];
     const position = isJoined
       ? observations.findLastIndex((one) => one.by === "history")
       : observation;
-    const end = said.length - observations.length + position + 1;
-    const own = said.slice(isJoined ? 0 : end - 1, end).flatMap(({ files = [] }) => files);
+    const end = chatMessages.length - observations.length + position + 1;
+    const own = chatMessages.slice(isJoined ? 0 : end - 1, end).flatMap(({ files = [] }) => files);
     return [{ observation, files: attached.flatMap((file, n) => (own.includes(file) ? [n] : [])) }];
   });
 }

@@ -9,11 +9,14 @@ import { ShownStep } from "../parts/shown-text.ts";
 import type { Said } from "./chat-request.ts";
 
 /** The assistant's paragraphs that the chat shows for the task with this input. */
-export function listSeenTexts(said: readonly Said[], input: string | undefined): readonly string[] {
-  const opening = said
+export function listSeenTexts(
+  chatMessages: readonly Said[],
+  input: string | undefined,
+): readonly string[] {
+  const opening = chatMessages
     .slice(0, -1)
     .findLastIndex(({ by, text }) => by === "user" && text === input);
-  const own = opening < 0 ? [] : said.slice(opening).filter(({ by }) => by === "assistant");
+  const own = opening < 0 ? [] : chatMessages.slice(opening).filter(({ by }) => by === "assistant");
   return own
     .flatMap(({ text }) => text.split("\n\n"))
     .filter((paragraph) => paragraph.trim() !== "");

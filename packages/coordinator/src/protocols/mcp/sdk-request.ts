@@ -37,14 +37,14 @@ export function sdkRequest(
     PASSED.flatMap((name) => (given[name] === undefined ? [] : [[name, String(given[name])]])),
   );
   const { _meta: meta, ...params } = readParams(common, rpc.params);
-  const said = {
+  const mcpHeaders = {
     "mcp-protocol-version": meta[VERSION],
     "mcp-method": rpc.method,
     "mcp-name": params.name,
   };
   // A proxy may allow a request by these headers, so the body must say the same. The SDK checks
   // that only in the newest version.
-  for (const [name, value] of Object.entries(said))
+  for (const [name, value] of Object.entries(mcpHeaders))
     if (value !== undefined && decoded(headers[name] ?? value) !== value)
       throw new RpcError(HEADERS_DIFFER, `The header ${name} differs from the body.`, 400);
   return isStrict

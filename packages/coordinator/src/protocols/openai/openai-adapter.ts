@@ -72,8 +72,8 @@ class OpenAiAdapter {
     const body = readBody(call.request.body);
     const { messages, stream_options: options } = body;
     if (!Array.isArray(messages)) throw unfit("messages", "a list of messages is missing");
-    const said = messages.map((message, at) => readMessage(message, `messages.${at}`));
-    const asked = readRequestOptions(body, said, "messages");
+    const chatMessages = messages.map((message, at) => readMessage(message, `messages.${at}`));
+    const asked = readRequestOptions(body, chatMessages, "messages");
     const withUsage = isFields(options) && options["include_usage"] === true;
     return this.answer(call, asked, undefined, (parts, { task, notice }) => {
       const about = this.about(`chatcmpl-${task}`, asked);
@@ -85,11 +85,11 @@ class OpenAiAdapter {
   async respond(call: AdapterCall): Promise<unknown> {
     const body = readBody(call.request.body);
     const { input, instructions, previous_response_id: previous } = body;
-    const said = [
+    const chatMessages = [
       ...(typeof instructions === "string" ? [{ by: "system", text: instructions }] : []),
       ...readMessages(input),
     ];
-    const asked = readRequestOptions(body, said, "input");
+    const asked = readRequestOptions(body, chatMessages, "input");
     return this.answer(
       call,
       asked,
@@ -171,11 +171,11 @@ class OpenAiAdapter {
   /** If the user's answer was rejected, the reason is put before the repeated question. */
   private async *partsOf(
     task: ChatTask,
-    said: readonly Said[],
+    chatMessages: readonly Said[],
     signal: AbortSignal,
   ): AsyncGenerator<AnyPart, void> {
     const { complaint } = task;
-    for await (const part of followChatParts(this.ports, task, said, signal)) {
+    for await (const part of followChatParts(this.ports, task, chatMessages, signal)) {
       if (complaint !== undefined && part.type === "question")
         yield { ...part, text: `${complaint}\n\n${part.text}` };
       else yield part;

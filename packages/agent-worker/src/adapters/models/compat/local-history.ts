@@ -35,9 +35,9 @@ export function historyOf(
     items.push({ type: "model", response: saidBefore(open, functions) });
     open = [];
   };
-  const said = (messages ?? [{ role: "user", content: prompt }]) as readonly Message[];
-  for (const [i, message] of said.entries()) {
-    if (message.role === "assistant") open.push(roundOf(message, said[i + 1]));
+  const history = (messages ?? [{ role: "user", content: prompt }]) as readonly Message[];
+  for (const [i, message] of history.entries()) {
+    if (message.role === "assistant") open.push(roundOf(message, history[i + 1]));
     else if (message.role !== "tool") {
       if (open.length > 0) close();
       items.push({ type: message.role === "system" ? "system" : "user", text: textOf(message) });

@@ -129,9 +129,9 @@ async function generateResponse(
   // The chat template renders tools and rounds in its own way, about as long as their JSON.
   const beside =
     tools.length === 0 && rounds.length === 0 ? "" : JSON.stringify([functions, rounds]);
-  const said = messages === undefined ? request.prompt : JSON.stringify(messages);
+  const promptText = messages === undefined ? request.prompt : JSON.stringify(messages);
   const promptTokens =
-    [said, request.system ?? "", beside].reduce(
+    [promptText, request.system ?? "", beside].reduce(
       (sum, text) => sum + model.tokenize(text).length,
       0,
     ) + TEMPLATE_TOKENS;

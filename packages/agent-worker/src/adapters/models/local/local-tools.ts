@@ -95,7 +95,7 @@ export async function toToolCalls(
       const tool = tools.find((one) => one.name === name);
       if (tool === undefined)
         return { id, name, input: (params ?? {}) as Json, problem: `there is no tool "${name}"` };
-      const input = withoutUnsaid(params ?? {}, await readJsonSchema(tool));
+      const input = withoutNullOptionals(params ?? {}, await readJsonSchema(tool));
       const checked = await toSdkToolSchema(tool).validate?.(input);
       if (checked === undefined || checked.success) return { id, name, input: input as Json };
       return { id, name, input: input as Json, problem: checked.error.message };
@@ -104,10 +104,10 @@ export async function toToolCalls(
 }
 
 /** Removes the optional properties that the grammar has made the model write as null (rule T2). */
-function withoutUnsaid(value: unknown, schema: JsonSchema | boolean | undefined): unknown {
+function withoutNullOptionals(value: unknown, schema: JsonSchema | boolean | undefined): unknown {
   if (typeof schema !== "object" || typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((one) => withoutUnsaid(one, schema.items));
-  const said = Object.entries(value).filter(([name, part]) => {
+  if (Array.isArray(value)) return value.map((one) => withoutNullOptionals(one, schema.items));
+  const entries = Object.entries(value).filter(([name, part]) => {
     const property = schema.properties?.[name];
     return (
       part !== null ||
@@ -117,7 +117,7 @@ function withoutUnsaid(value: unknown, schema: JsonSchema | boolean | undefined)
     );
   });
   return Object.fromEntries(
-    said.map(([name, part]) => [name, withoutUnsaid(part, schema.properties?.[name])]),
+    entries.map(([name, part]) => [name, withoutNullOptionals(part, schema.properties?.[name])]),
   );
 }
 

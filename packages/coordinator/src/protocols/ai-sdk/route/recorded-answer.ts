@@ -107,7 +107,7 @@ export function isSameAnswer(
     (part) => isCall(part) && (calls.has(getCallId(part)) || !isUnmade(part)),
   );
   if (!sent.every((call) => isSameCall(call, calls.get(getCallId(call))))) return false;
-  const said = readText(parts);
+  const answerText = readText(parts);
   const isAtWork = status === "running" || status === "queued";
   // The user has written again before the route saved the answer.
   if (isAtWork && parts.length === 0) return true;
@@ -120,8 +120,11 @@ export function isSameAnswer(
   const hasFirstThoughts =
     (isEarly || status !== "completed") && thoughts.join("").startsWith(readThoughts(parts));
   if (!hasFirstThoughts && !hasAllThoughts(parts, thoughts)) return false;
-  if (isEarly) return text.startsWith(said);
-  return said === text || (status !== "completed" && parts.length > 0 && text.startsWith(said));
+  if (isEarly) return text.startsWith(answerText);
+  return (
+    answerText === text ||
+    (status !== "completed" && parts.length > 0 && text.startsWith(answerText))
+  );
 }
 
 /**

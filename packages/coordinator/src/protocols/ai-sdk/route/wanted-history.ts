@@ -185,12 +185,12 @@ export class WantedHistory {
       if (!isSameAnswer(parts, recorded, task)) return undefined;
       // If the agent stopped at a tool call, the task's output only repeats that call's result, and
       // the chat UI has not shown it as text.
-      const isUnsaid = (event: EventRecord): boolean =>
+      const isHiddenStep = (event: EventRecord): boolean =>
         event.type === "step" &&
         event.step === task.steps &&
         task.status === "completed" &&
         !recorded.text.includes(condense(event.text));
-      const unsaid = events.flatMap((event, at) => (isUnsaid(event) ? at : []));
+      const unsaid = events.flatMap((event, at) => (isHiddenStep(event) ? at : []));
       return { calls: [...recorded.calls.keys()], unsaid };
     });
     if (same === undefined) return false;

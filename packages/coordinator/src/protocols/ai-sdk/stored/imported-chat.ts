@@ -199,14 +199,14 @@ function importCall(part: Part, text: string, bytesMax: number): ImportedEvent {
   const result = hasFailed ? (part.errorText ?? "The call was not approved.") : part.output;
   const input = fitValue(part["input"] ?? {}, bytesMax);
   const output = createToolOutput(fitValue(result ?? null, bytesMax), hasFailed);
-  const said = text === "" ? [] : [{ type: "text", text } as const];
+  const textParts = text === "" ? [] : [{ type: "text", text } as const];
   const messages: readonly ConversationMessage[] = [
     {
       role: "assistant",
       by: "assistant",
       // Providers want an object as the input.
       parts: [
-        ...said,
+        ...textParts,
         { type: "tool-call", ...call, input: typeof input === "object" ? input : { input } },
       ],
     },

@@ -33,7 +33,7 @@ interface Form {
 }
 
 /** A message of the history that was sent with a chat's first task. */
-export interface EarlierSaid extends Said {
+export interface EarlierChatMessage extends Said {
   readonly id: string;
 }
 
@@ -41,7 +41,7 @@ export interface EarlierSaid extends Said {
 export function encodeMessageForm(
   { parts, metadata }: Form,
   { files = [] }: Said,
-  history: readonly EarlierSaid[],
+  history: readonly EarlierChatMessage[],
   open?: readonly string[],
 ): string {
   const addresses = files
@@ -114,7 +114,10 @@ export function readUserMessage(state: StateReader, task: string): UIMessage {
 }
 
 /** The history that came with the task, as its agent has got it. */
-export function readImportedMessages(state: StateReader, task: string): readonly EarlierSaid[] {
+export function readImportedMessages(
+  state: StateReader,
+  task: string,
+): readonly EarlierChatMessage[] {
   const { observations = [], imported = [] } = state.input(task) ?? {};
   if (observations.length + imported.length === 0) return [];
   const { earlier = [] } = JSON.parse(readChatMessage(state, task).form ?? "{}") as Partial<Form>;

@@ -53,7 +53,7 @@ import {
 import { findBranchPoint } from "./branch-point.ts";
 import { importMessages, noteReplacedCalls } from "./imported-chat.ts";
 import {
-  type EarlierSaid,
+  type EarlierChatMessage,
   encodeMessageForm,
   readImportedMessages,
   readUserMessage,
@@ -67,7 +67,7 @@ export type Taken = ChatTask & PageMessage & { readonly warnings?: readonly stri
 export interface Position {
   readonly after: TaskRecord | undefined;
   /** The earlier messages that the task's conversation lacks. */
-  readonly history: readonly EarlierSaid[];
+  readonly history: readonly EarlierChatMessage[];
   /** Set if a new branch is not an edit, so that it cancels no tasks of other branches. */
   readonly keepsOthers?: boolean;
   /** Set if a route's messages are the history. */
@@ -208,7 +208,7 @@ export class StoredMessage {
   }
 
   /** Returns the history to import (rule S5). The server's `oldMessages` win over the browser's. */
-  private readFirstHistory(): readonly EarlierSaid[] {
+  private readFirstHistory(): readonly EarlierChatMessage[] {
     const { messages, oldMessages, messageId, parentId } = this.asked;
     const sent = messages.slice(0, -1).map((one) => ({ ...readUiMessage(one), id: one.id }));
     if (oldMessages === undefined) return sent;

@@ -26,7 +26,11 @@ import { readTaskParts } from "../../../parts/task-parts.ts";
 import { createPortableId, createPortablePrefix, removeMark } from "../../chunks/page-ids.ts";
 import { digestMessage, isSameMessage } from "../../message-digest.ts";
 import { importMessages } from "../../stored/imported-chat.ts";
-import { decodeMessageForm, type EarlierSaid, readUserMessage } from "../../stored/message-form.ts";
+import {
+  decodeMessageForm,
+  type EarlierChatMessage,
+  readUserMessage,
+} from "../../stored/message-form.ts";
 import type { StoredChat } from "../../stored/stored-chat.ts";
 import type { SentMessage } from "../../ui-messages.ts";
 import { explainDenial } from "../pieces.ts";
@@ -120,7 +124,7 @@ export async function importLacking(
   ports: AdapterPorts,
   chat: StoredChat,
   lacking: readonly SentMessage[],
-): Promise<readonly EarlierSaid[]> {
+): Promise<readonly EarlierChatMessage[]> {
   if (lacking.length === 0) return [];
   const recorded = await readRecordedCalls(ports, chat, lacking);
   const hasGuardrails = hasInputGuardrails(ports.state);

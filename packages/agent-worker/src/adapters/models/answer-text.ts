@@ -13,7 +13,7 @@ import { isCompaction } from "@triad/protocol";
 const isAside = (data: SharedV4ProviderMetadata | undefined): boolean =>
   isCompaction(data) || Object.values(data ?? {}).some((own) => own["phase"] === "commentary");
 
-export class SpokenText {
+export class AnswerText {
   private readonly asides = new Set<string>();
   private last = "";
   /**
@@ -45,7 +45,7 @@ export class SpokenText {
   }
 }
 
-export function extractSpokenText(content: readonly LanguageModelV4Content[]): string {
-  const spoken = new SpokenText();
+export function extractAnswerText(content: readonly LanguageModelV4Content[]): string {
+  const spoken = new AnswerText();
   return content.map((part) => spoken.next(part)).join("");
 }
