@@ -6,7 +6,7 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { pageFolder } from "@triad/dashboard";
+import { dashboardFolder } from "@triad/dashboard";
 import { eventually, strike, type TestCluster } from "@triad/testkit";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -79,10 +79,10 @@ const open = (hash: string, at = url, look = WIDE) => openPage(browser, `${at}/$
 
 describe("the page", () => {
   it("has at most 150 KiB, and is drawn before the cluster has answered", async () => {
-    const zipped = readdirSync(pageFolder).filter((name) => name.endsWith(".gz"));
+    const zipped = readdirSync(dashboardFolder).filter((name) => name.endsWith(".gz"));
     expect(zipped.length).toBeGreaterThanOrEqual(3);
     expect(
-      zipped.reduce((sum, name) => sum + statSync(join(pageFolder, name)).size, 0),
+      zipped.reduce((sum, name) => sum + statSync(join(dashboardFolder, name)).size, 0),
     ).toBeLessThanOrEqual(PAGE_BYTES_MAX);
     await using one = await open("#/experiments");
     const { page } = one;
@@ -274,7 +274,7 @@ describe("the page of a cluster that requires a token", () => {
   it("asks for the token, rejects a wrong one, and keeps the right one for the tab only", async () => {
     await using h = harness({
       token: "a-long-secret",
-      page: { folder: pageFolder, experimentsFolder: pageFolder, origins: [] },
+      page: { folder: dashboardFolder, experimentsFolder: dashboardFolder, origins: [] },
       level: "silent",
     });
     const address = await h.open();

@@ -11,7 +11,7 @@ const folder = (path: string): string => fileURLToPath(new URL(path, import.meta
  * The built files. In a checkout, scripts/bootstrap builds them; the published package contains
  * them.
  */
-export const pageFolder: string = folder("../dist/page");
+export const dashboardFolder: string = folder("../dist/page");
 
 const inCheckout = folder("../../../research/results");
 

@@ -51,7 +51,7 @@ export {
   type OmittedCalls,
   type OmittedCallsQuery,
 } from "./conversation/omitted-calls.ts";
-export { listPageApprovals, type PageApproval } from "./conversation/page-approvals.ts";
+export { listUiApprovals, type UiApproval } from "./conversation/ui-approvals.ts";
 export { hasThoughts } from "./conversation/refused-thoughts.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-text.ts";

@@ -2,13 +2,13 @@
  * A fake coordinator that serves the real page. The test decides what it answers, so each situation
  * takes one process and no waiting.
  */
-import { pageFolder } from "@triad/dashboard";
+import { dashboardFolder } from "@triad/dashboard";
 import type { ClusterView, LiveEventView, TaskRow } from "@triad/protocol";
 import { type Harness, harness } from "../../../packages/coordinator/test/http/harness.ts";
 
 export function played(): Harness {
   return harness({
-    page: { folder: pageFolder, experimentsFolder: pageFolder, origins: [] },
+    page: { folder: dashboardFolder, experimentsFolder: dashboardFolder, origins: [] },
     level: "silent",
   });
 }

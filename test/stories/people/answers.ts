@@ -18,12 +18,12 @@ export async function answerThroughApi(
   const [, toUndo] = /\(effect (\d+)\) could not be undone/.exec(text) ?? [];
   if (question.approval) await decideApproval(play, question, options);
   else if (question.choices) await send(play, question, { answer: "yes" });
-  else if (isPageCall(question)) await send(play, question, { done: { output: "yes" } });
+  else if (isBrowserCall(question)) await send(play, question, { done: { output: "yes" } });
   else if (toUndo !== undefined) await undoByHand(play, question, Number(toUndo));
   else await resolveDoubt(play, question);
 }
 
-const isPageCall = ({ question = "" }: Question): boolean =>
+const isBrowserCall = ({ question = "" }: Question): boolean =>
   question.startsWith("The page must run");
 
 /**
@@ -36,7 +36,7 @@ export async function answerLedgerQuestionsFirst(play: Play): Promise<boolean> {
   if (play.defaults.staffRepairsCalls || play.story.channel === "tasks") return false;
   await play.tasks.refresh();
   const questions = play.tasks.questions.filter(
-    (question) => !question.approval && !question.choices && !isPageCall(question),
+    (question) => !question.approval && !question.choices && !isBrowserCall(question),
   );
   for (const question of questions) await answerThroughApi(play, question, {});
   return questions.length > 0;

@@ -49,7 +49,7 @@ const TOOL_OPTIONS: ReadonlySet<string> = new Set([
 export const isProviderTool = (tool: Tool): boolean => tool.type === "provider" && "args" in tool;
 
 /** Whether the browser runs the tool. As in the AI SDK, such a tool has no `execute`. */
-export const isPageTool = (tool: Tool): boolean =>
+export const isBrowserTool = (tool: Tool): boolean =>
   tool.execute === undefined && tool.inputSchema !== undefined && !isProviderTool(tool);
 
 const isSchema = (value: unknown): boolean => "~standard" in Object(value);
@@ -69,7 +69,7 @@ export function findToolProblem(name: string, tool: Tool, isLoop: boolean): stri
   if (isBareShape(tool.inputSchema)) {
     return `the \`inputSchema\` of the tool "${name}" is no schema; wrap its fields in z.object({ … })`;
   }
-  if (isLoop && isPageTool(tool)) {
+  if (isLoop && isBrowserTool(tool)) {
     const option = (
       ["needsApproval", "undo", "limits", "once", "timeoutMs", "retry"] as const
     ).find((field) => tool[field] !== undefined && tool[field] !== false);

@@ -13,7 +13,7 @@ import {
   withExtras,
 } from "../authoring/results/step-result.ts";
 import type { StepResult } from "../authoring/turn.ts";
-import { loadOwnTools, omitPageTools } from "./agent-tools.ts";
+import { loadOwnTools, omitBrowserTools } from "./agent-tools.ts";
 import { runInputGuardrails } from "./input-guardrails.ts";
 import { type RoundResult, runRound } from "./round.ts";
 import type { RoundContext } from "./round-context.ts";
@@ -46,7 +46,7 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
   const lostSessions = describeLostMcpSessions(context.getServers());
   if (lostSessions !== undefined) return commitNote({ type: "note", text: lostSessions });
 
-  const usable = dispatch.hasPage === true ? tools : omitPageTools(tools);
+  const usable = dispatch.hasPage === true ? tools : omitBrowserTools(tools);
   return commit(await runRound({ ...context, agent: addTransfers(context, tools) }, usable));
 }
 

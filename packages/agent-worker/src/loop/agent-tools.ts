@@ -16,7 +16,7 @@ import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import type { NamedSkills } from "../authoring/routing/skill-names.ts";
-import { findToolProblem, isPageTool, omitAbsentTools } from "../authoring/tool-fields.ts";
+import { findToolProblem, isBrowserTool, omitAbsentTools } from "../authoring/tool-fields.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import { markPrivate } from "../effects/journal/call-marks.ts";
 import { skillTools } from "../effects/journal/enclosing-tool.ts";
@@ -137,8 +137,8 @@ export function copyMessagesForTool(
   return structuredClone(messages) as ModelMessage[];
 }
 
-export function omitPageTools(tools: ToolSet): ToolSet {
-  return Object.fromEntries(Object.entries(tools).filter(([, tool]) => !isPageTool(tool)));
+export function omitBrowserTools(tools: ToolSet): ToolSet {
+  return Object.fromEntries(Object.entries(tools).filter(([, tool]) => !isBrowserTool(tool)));
 }
 
 interface SplitCalls {

@@ -18,7 +18,7 @@ import { createRefusalResult } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { StepResult, Turn } from "../authoring/turn.ts";
 import type { EffectJournal } from "../effects/journal/effect-journal.ts";
-import { loadOwnTools, omitPageTools } from "./agent-tools.ts";
+import { loadOwnTools, omitBrowserTools } from "./agent-tools.ts";
 import { isReleasedMemberStep, runReleasedMemberStep } from "./compat/released-member.ts";
 import { countOverflow, EVENT_SHARE } from "./fit.ts";
 import { createEntry, type History } from "./history.ts";
@@ -72,7 +72,7 @@ export async function runMemberStep(
       generation: { ...generation, holdsText: true },
       loadHistory: async () => history,
     };
-    const { messages, next } = await runRound(roundContext, omitPageTools(tools));
+    const { messages, next } = await runRound(roundContext, omitBrowserTools(tools));
     if (next.kind === "finish") return turn.finish({ output: next.output });
     if (next.kind === "round") rounds++;
     history = appendRound(history, messages, dispatch);

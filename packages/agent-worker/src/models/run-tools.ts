@@ -5,7 +5,7 @@
 
 import type { Json, ToolCall } from "@triad/protocol";
 import type { ModelMessage } from "ai";
-import { isPageTool } from "../authoring/tool-fields.ts";
+import { isBrowserTool } from "../authoring/tool-fields.ts";
 import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
 import { CallOrder } from "../effects/journal/call-order.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
@@ -58,7 +58,7 @@ export function runTools(
   const order = ports.toolFacts.order && new CallOrder();
   const run = (call: ToolCall): Promise<ToolResult> => {
     const tool = options.tools[call.name];
-    if (order === undefined || tool === undefined || isPageTool(tool))
+    if (order === undefined || tool === undefined || isBrowserTool(tool))
       return runTool(call, options, ports);
     const ordered = addToOrder(order, tool);
     return runTool(call, { ...options, ordered }, ports).finally(() => ordered.end());
@@ -80,7 +80,8 @@ async function runTool(
 ): Promise<ToolResult> {
   const { id: toolCallId, name, input, sent = input, problem } = call;
   const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
-  const isCallable = tool !== undefined && (typeof tool.execute === "function" || isPageTool(tool));
+  const isCallable =
+    tool !== undefined && (typeof tool.execute === "function" || isBrowserTool(tool));
   if (!isCallable || problem !== undefined)
     return createErrorResult(call, problem ?? `there is no tool "${name}"`);
 
@@ -100,7 +101,7 @@ async function runTool(
       ...collectChanges(changes),
       ...(getEffectId && { id: getEffectId(toolCallId) }),
     };
-    const running = isPageTool(tool) ? callInBrowser(use, ports) : callTool(use, ports);
+    const running = isBrowserTool(tool) ? callInBrowser(use, ports) : callTool(use, ports);
     const result = (await running) ?? null;
     hasRun = true;
     const { changedInput } = changes;

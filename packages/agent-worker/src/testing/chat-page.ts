@@ -20,7 +20,7 @@ const OPTIONS: readonly string[] = [
   "messages",
 ];
 
-export class ChatPage {
+export class TestChatUi {
   private readonly cluster: MemoryCluster;
   private readonly conversation: string;
   private readonly run: (request: TaskRequest) => Promise<Reply>;
@@ -29,7 +29,7 @@ export class ChatPage {
   private options: MessageOptions = {};
   private reply: Reply | undefined;
 
-  constructor(cluster: MemoryCluster, conversation: string, run: ChatPage["run"]) {
+  constructor(cluster: MemoryCluster, conversation: string, run: TestChatUi["run"]) {
     this.cluster = cluster;
     this.conversation = conversation;
     this.run = run;

@@ -4,11 +4,11 @@
  */
 import { FILE_URL_PREFIX } from "@triad/protocol/words";
 
-interface PagePart {
+interface UiPart {
   readonly type?: unknown;
   url?: unknown;
 }
-interface PageMessage {
+interface UiMessageFields {
   readonly role?: unknown;
   readonly parts?: unknown;
 }
@@ -29,12 +29,12 @@ export async function withFileIds(
   const messages = [
     request?.messages ?? [],
     request?.["message"] ?? [],
-  ].flat() as readonly (PageMessage | null)[];
+  ].flat() as readonly (UiMessageFields | null)[];
   if (messages.length === 0) return body;
   for (const [at, message] of messages.entries()) {
     for (const part of (Array.isArray(message?.parts)
       ? message.parts
-      : []) as readonly (PagePart | null)[]) {
+      : []) as readonly (UiPart | null)[]) {
       const bytes = part?.type === "file" ? await bytesOf(part.url) : undefined;
       if (part === null || bytes === undefined) continue;
       const answer =

@@ -1,18 +1,18 @@
-import { experimentsFolder, pageFolder } from "@triad/dashboard";
+import { experimentsFolder, dashboardFolder } from "@triad/dashboard";
 import { originsOf } from "../api/http/cluster-origins.ts";
-import type { PageOptions } from "../api/http/routes/page-routes.ts";
+import type { DashboardOptions } from "../api/http/routes/dashboard-routes.ts";
 import type { MemberDirectory } from "../leader/members/member-directory.ts";
 
 /**
  * Configures how a coordinator serves the dashboard: the folder of its files, and the origins of
  * all coordinators, to which the dashboard may switch.
  */
-export function createPage(directory: MemberDirectory): PageOptions {
+export function createDashboard(directory: MemberDirectory): DashboardOptions {
   let known:
     | { readonly members: MemberDirectory["members"]; readonly origins: readonly string[] }
     | undefined;
   return {
-    folder: pageFolder,
+    folder: dashboardFolder,
     experimentsFolder,
     get origins() {
       const { members } = directory;

@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { originsOf } from "../../src/api/http/cluster-origins.ts";
-import type { PageOptions } from "../../src/api/http/routes/page-routes.ts";
+import type { DashboardOptions } from "../../src/api/http/routes/dashboard-routes.ts";
 import { expectError, harness } from "./harness.ts";
 
 let folder: string;
-let page: PageOptions;
+let page: DashboardOptions;
 const OTHER = "http://127.0.0.1:7072";
 
 beforeAll(() => {

@@ -7,7 +7,7 @@ import { TriadError } from "@triad/protocol";
 import {
   CHAT_APPROVALS_MAX,
   type ChatAgentRequest,
-  listPageApprovals,
+  listUiApprovals,
   nameApproval,
 } from "@triad/protocol/internal";
 import { isUnusedApproval } from "../../rules/state/features/chats/chat-approvals.ts";
@@ -43,7 +43,7 @@ export function buildChatAgentOrder(state: StateReader, request: RouteRequest): 
   const to = request.agent ?? findOnlyChatAgent(state);
 
   const [kept, denied] = [new Set<string>(), new Set<string>()];
-  for (const approval of listPageApprovals(messages)) {
+  for (const approval of listUiApprovals(messages)) {
     const key = hash("sha256", nameApproval(space, user, approval.approvalId, approval.toolCallId));
     if (isUnusedApproval(state, key)) {
       (approval.state === "denied" ? denied : kept).add(key);

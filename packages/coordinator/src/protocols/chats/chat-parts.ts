@@ -4,7 +4,7 @@
  */
 import type { AnyPart } from "@triad/protocol";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
-import type { PageDetail } from "../parts/page-parts.ts";
+import type { UiDetail } from "../parts/ui-parts.ts";
 import { hideReviewerQuestions } from "../parts/reviewer-questions.ts";
 import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
 import type { Said } from "./chat-request.ts";
@@ -24,7 +24,7 @@ export async function* followChatParts(
   taken: ChatTask,
   chatMessages: readonly Said[],
   signal: AbortSignal,
-  page?: PageDetail,
+  page?: UiDetail,
 ): AsyncGenerator<AnyPart, void> {
   const { task, answered, notice } = taken;
   yield* createNoticeParts(notice);

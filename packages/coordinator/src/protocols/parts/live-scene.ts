@@ -3,13 +3,7 @@
  * reasoning and other parts in order (shown-text.ts). The code is pure.
  */
 import type { Emitted } from "./live-text.ts";
-import {
-  INPUT_DATA,
-  isLikeSdk,
-  type PageDetail,
-  showProviderPart,
-  USAGE_DATA,
-} from "./page-parts.ts";
+import { INPUT_DATA, isLikeSdk, type UiDetail, showProviderPart, USAGE_DATA } from "./ui-parts.ts";
 import type { Recorded } from "./recorded-step.ts";
 import { type Happening, type Scene, withLive } from "./shown-text.ts";
 
@@ -17,7 +11,7 @@ export function buildLiveScene(
   { scene: recorded, callIds }: Recorded,
   step: number,
   live: Emitted | undefined,
-  page?: PageDetail,
+  page?: UiDetail,
 ): Scene {
   if (live === undefined) return recorded;
   const scene = withLive(recorded, live.text);

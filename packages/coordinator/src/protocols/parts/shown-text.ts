@@ -7,10 +7,10 @@
  * first difference on.
  */
 import type { AnyPart } from "@triad/protocol";
-import type { PagePart } from "./page-parts.ts";
+import type { UiPart } from "./ui-parts.ts";
 
 /** A part of a step other than its text, such as a tool call or a question. */
-export type Happening = Extract<PagePart, { readonly id: string }>;
+export type Happening = Extract<UiPart, { readonly id: string }>;
 /**
  * The model's reasoning, from its beginning. With `isWhole`, it is complete, so any further
  * reasoning that the reader has is retracted.

@@ -13,13 +13,13 @@
  */
 
 import type { AnyPart, QuestionPart } from "@triad/protocol";
-import type { PageCall, PagePart } from "../../parts/page-parts.ts";
-import { INPUT_DATA, USAGE_DATA } from "../../parts/page-parts.ts";
+import type { UiCall, UiPart } from "../../parts/ui-parts.ts";
+import { INPUT_DATA, USAGE_DATA } from "../../parts/ui-parts.ts";
 
 /** `nextStep` begins a step. `isLast` means that the stream ends with this empty step. */
-export type LaidOutPart = PagePart | { readonly type: "nextStep"; readonly isLast: boolean };
+export type LaidOutPart = UiPart | { readonly type: "nextStep"; readonly isLast: boolean };
 
-type Held = PageCall | (QuestionPart & Pick<PageCall, "place">);
+type Held = UiCall | (QuestionPart & Pick<UiCall, "place">);
 
 export class StepLayout {
   private readonly mayAnswer: (question: QuestionPart) => boolean;
@@ -36,7 +36,7 @@ export class StepLayout {
   private endsBefore: "words" | "anything" | undefined;
   private isEmpty = true;
   /** Usage parts are held until their round ends, because its step may not have begun yet. */
-  private readonly usage: PagePart[] = [];
+  private readonly usage: UiPart[] = [];
 
   constructor(mayAnswer: (question: QuestionPart) => boolean) {
     this.mayAnswer = mayAnswer;
@@ -47,7 +47,7 @@ export class StepLayout {
     return this.asked.size > 0 || this.listOwn().length > 0;
   }
 
-  *next(part: PagePart): Generator<LaidOutPart> {
+  *next(part: UiPart): Generator<LaidOutPart> {
     switch (part.type) {
       case "call":
       case "question":

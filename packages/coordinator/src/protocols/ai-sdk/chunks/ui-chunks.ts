@@ -20,8 +20,8 @@ import {
   type SourcePart,
 } from "@triad/protocol";
 import type { ProviderMetadata, UIMessageChunk } from "ai";
-import type { PageCall, PageResult } from "../../parts/page-parts.ts";
-import { describeThrown } from "../../parts/page-parts.ts";
+import type { UiCall, UiResult } from "../../parts/ui-parts.ts";
+import { describeThrown } from "../../parts/ui-parts.ts";
 import type { LaidOutPart } from "./step-layout.ts";
 
 /** The name of the tool that stands for a question. */
@@ -137,7 +137,7 @@ export class UiChunks {
     }
   }
 
-  private *showCall(call: PageCall): Generator<UIMessageChunk> {
+  private *showCall(call: UiCall): Generator<UIMessageChunk> {
     const { id, tool, input, dynamic, isRefused } = call;
     const about = {
       toolCallId: id,
@@ -151,7 +151,7 @@ export class UiChunks {
     }
   }
 
-  private *showVerdict({ id: toolCallId, verdict }: PageCall): Generator<UIMessageChunk> {
+  private *showVerdict({ id: toolCallId, verdict }: UiCall): Generator<UIMessageChunk> {
     const { type, reason } = verdict ?? {};
     if (type === "user-approval") this.reasons.set(toolCallId, reason);
     if (type !== "approved" && type !== "denied") return;
@@ -165,7 +165,7 @@ export class UiChunks {
     });
   }
 
-  private describeRunner({ provider }: PageCall | PageResult): {
+  private describeRunner({ provider }: UiCall | UiResult): {
     providerExecuted?: true;
     providerMetadata?: ProviderMetadata;
   } {
@@ -177,7 +177,7 @@ export class UiChunks {
     };
   }
 
-  private toResultChunk(result: PageResult): UIMessageChunk {
+  private toResultChunk(result: UiResult): UIMessageChunk {
     const { id: toolCallId, refused, error, output = null } = result;
     if (refused === true) return { type: "tool-output-denied", toolCallId };
     const about = { toolCallId, ...this.describeRunner(result) };
@@ -207,7 +207,7 @@ export class UiChunks {
             toolCallId: part.id,
             output: part.answer ?? null,
           } as const)
-        : toPageResultChunk(part);
+        : toBrowserResultChunk(part);
     // Rule U2: `useChat` overlooks an open approval whose call has `providerExecuted`, and would
     // keep resending this answer. So the answer gets the flag too while an approval is open.
     const isBesideApproval = [...this.questions.values()].some(({ call }) => call !== undefined);
@@ -372,7 +372,7 @@ function toSourceChunk({
   };
 }
 
-function toPageResultChunk({ id: toolCallId, answer }: AnswerPart): UIMessageChunk {
+function toBrowserResultChunk({ id: toolCallId, answer }: AnswerPart): UIMessageChunk {
   const given = typeof answer === "object" && answer !== null ? answer : {};
   if ("output" in given)
     return { type: "tool-output-available", toolCallId, output: given["output"] };

@@ -14,7 +14,7 @@ import type { ChatRequest } from "../../chats/chat-request.ts";
 import { findTasksByDigest } from "../../chats/earlier-task.ts";
 import { hasWorked } from "../../chats/regenerated.ts";
 import { Session } from "../../session/session.ts";
-import { isAboutCall, PageAnswers } from "../page-answer.ts";
+import { isAboutCall, UiAnswers } from "../ui-answers.ts";
 import type { StoredChat } from "../stored/stored-chat.ts";
 import { type Position, StoredMessage, type Taken } from "../stored/stored-message.ts";
 import type { RouteRequest, UiRequest } from "../ui-messages.ts";
@@ -84,7 +84,7 @@ export class RouteMessage extends StoredMessage {
    * @returns whether the task has ended
    */
   async endDroppedWaits(): Promise<boolean> {
-    return this.head !== undefined && this.createPageAnswers(this.head).endDroppedWaits();
+    return this.head !== undefined && this.createUiAnswers(this.head).endDroppedWaits();
   }
 
   /** Shows the answer of an earlier task again. An edit cancels the open tasks that it replaces. */
@@ -116,7 +116,7 @@ export class RouteMessage extends StoredMessage {
   async declineOpenCalls({ after }: HistoryMatch): Promise<void> {
     const { head } = this;
     if (head !== undefined && after?.id === head.id)
-      await this.createPageAnswers(head).declineCalls();
+      await this.createUiAnswers(head).declineCalls();
   }
 
   /** Opens a new task. Only an edit or a repeated message cancels the tasks that it replaces. */
@@ -129,7 +129,7 @@ export class RouteMessage extends StoredMessage {
     return this.open({ after, ...history, keepsOthers }, this.call.request, notice);
   }
 
-  private createPageAnswers(task: TaskRecord): PageAnswers {
-    return new PageAnswers(this.session, this.chat.user, [task], this.asked);
+  private createUiAnswers(task: TaskRecord): UiAnswers {
+    return new UiAnswers(this.session, this.chat.user, [task], this.asked);
   }
 }

@@ -15,13 +15,13 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 import { createNoticeParts } from "../../chats/chat-parts.ts";
 import { hideReviewerQuestions } from "../../parts/reviewer-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
-import { createAnswerId } from "../chunks/page-ids.ts";
+import { createAnswerId } from "../chunks/ui-ids.ts";
 import {
-  choosePageDetail,
-  type PageMessage,
-  type PageReader,
+  chooseUiDetail,
+  type AnswerMessage,
+  type UiReader,
   streamMessageChunks,
-} from "../chunks/page-message.ts";
+} from "../chunks/answer-message.ts";
 import { withAddress } from "./file-address.ts";
 import {
   decodeMessageForm,
@@ -30,7 +30,7 @@ import {
   readImportedMessages,
   readUserMessage,
 } from "./message-form.ts";
-import { getPageMessage, type StoredChat } from "./stored-chat.ts";
+import { getAnswerMessage, type StoredChat } from "./stored-chat.ts";
 
 export interface MessagePage {
   /** The oldest first. */
@@ -56,7 +56,7 @@ export interface PageQuery {
   readonly before?: string | undefined;
   /** The most tasks on one page of results. Each task has a user's message and an answer. */
   readonly limit: number;
-  readonly reader: PageReader;
+  readonly reader: UiReader;
 }
 
 /** A page of results ends early once its messages have this much JSON. */
@@ -130,14 +130,14 @@ function readImportedHistory(
 async function readExchange(
   ports: AdapterPorts,
   { id }: TaskRecord,
-  reader: PageReader,
+  reader: UiReader,
 ): Promise<Joined> {
   const { notice, replies = [] } = readChatMessage(ports.state, id);
   const parts = [
     ...createNoticeParts(notice),
     ...(
       await collectItems(
-        hideReviewerQuestions(readTaskParts(id, ports, choosePageDetail(ports.state, id))),
+        hideReviewerQuestions(readTaskParts(id, ports, chooseUiDetail(ports.state, id))),
       )
     ).map(asAsked),
   ];
@@ -159,7 +159,7 @@ async function readExchange(
     const answer = await joinChunks(
       streamMessageChunks(
         endAtQuestions(own),
-        repeatOpenQuestion(getPageMessage(ports, id, reply), own),
+        repeatOpenQuestion(getAnswerMessage(ports, id, reply), own),
         reader,
       ),
     );
@@ -208,7 +208,7 @@ function endAtQuestions(parts: readonly AnyPart[]): readonly AnyPart[] {
 /**
  * If a typed answer has not reached its question, the next assistant message repeats the question.
  */
-function repeatOpenQuestion(message: PageMessage, parts: readonly AnyPart[]): PageMessage {
+function repeatOpenQuestion(message: AnswerMessage, parts: readonly AnyPart[]): AnswerMessage {
   const isOpen =
     message.answered !== undefined &&
     !parts.some((part) => part.type === "answer" && part.id === message.answered);

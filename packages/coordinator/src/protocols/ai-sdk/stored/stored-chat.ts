@@ -24,8 +24,8 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { identifyOwner } from "../../chats/chat-request.ts";
-import { createAnswerId, createMark, parseAnswerId } from "../chunks/page-ids.ts";
-import type { PageMessage } from "../chunks/page-message.ts";
+import { createAnswerId, createMark, parseAnswerId } from "../chunks/ui-ids.ts";
+import type { AnswerMessage } from "../chunks/answer-message.ts";
 import { isSentAgain } from "../message-digest.ts";
 import type { SentMessage } from "../ui-messages.ts";
 import {
@@ -66,11 +66,11 @@ export function hashChatOwner(
 /**
  * Describes the assistant message after a typed answer or, without `reply`, the task's first one.
  */
-export function getPageMessage(
+export function getAnswerMessage(
   { sha256 }: Ports,
   task: string,
   reply: ChatReply | undefined,
-): PageMessage {
+): AnswerMessage {
   if (reply === undefined) return { task, mark: "" };
   return {
     task,
@@ -261,7 +261,7 @@ export class StoredChat {
       return { task };
     const reply = replies.find(
       (one) =>
-        id === one.message || id === createAnswerId(getPageMessage(this.ports, task.id, one)),
+        id === one.message || id === createAnswerId(getAnswerMessage(this.ports, task.id, one)),
     );
     if (reply !== undefined) return { task, reply };
     const earlier =

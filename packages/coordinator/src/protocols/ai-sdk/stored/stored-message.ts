@@ -41,7 +41,7 @@ import { planRegeneration } from "../../chats/regenerated.ts";
 import { isInstructed } from "../../chats/unfinished-task.ts";
 import { listOpenQuestions } from "../../parts/questions.ts";
 import { Session } from "../../session/session.ts";
-import type { PageMessage } from "../chunks/page-message.ts";
+import type { AnswerMessage } from "../chunks/answer-message.ts";
 import type { RoutePosition } from "../route/known-messages.ts";
 import { planShape } from "../route/plan-shape.ts";
 import {
@@ -59,9 +59,10 @@ import {
   readUserMessage,
 } from "./message-form.ts";
 import { chooseOtherVersions } from "./other-versions.ts";
-import { type FoundMessage, getPageMessage, type StoredChat } from "./stored-chat.ts";
+import { type FoundMessage, getAnswerMessage, type StoredChat } from "./stored-chat.ts";
 
-export type Taken = ChatTask & PageMessage & { readonly warnings?: readonly string[] | undefined };
+export type Taken = ChatTask &
+  AnswerMessage & { readonly warnings?: readonly string[] | undefined };
 
 /** Where a new task goes in the chat's tree. */
 export interface Position {
@@ -408,7 +409,7 @@ export class StoredMessage {
       [...listQuestions(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ??
       [];
     if (question !== undefined && reply.complaint === undefined) return this.reply(task, question);
-    return { ...getPageMessage(this.ports, task.id, reply), left: nothingLeft };
+    return { ...getAnswerMessage(this.ports, task.id, reply), left: nothingLeft };
   }
 
   private async noteReply(task: string, reply: ChatReply): Promise<Taken> {
@@ -417,6 +418,6 @@ export class StoredMessage {
       chat: this.chat.key,
       reply: { task, ...reply },
     });
-    return { ...getPageMessage(this.ports, task, reply), left: nothingLeft };
+    return { ...getAnswerMessage(this.ports, task, reply), left: nothingLeft };
   }
 }

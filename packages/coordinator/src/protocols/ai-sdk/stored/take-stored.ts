@@ -5,8 +5,8 @@
 import { checkSpeakers } from "../../../api/access/chat-rules.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import type { ChatRequest } from "../../chats/chat-request.ts";
-import { parseAnswerId } from "../chunks/page-ids.ts";
-import { PageChat } from "../page-kept/page-chat.ts";
+import { parseAnswerId } from "../chunks/ui-ids.ts";
+import { BrowserChat } from "../in-browser/browser-chat.ts";
 import { takeWithTriadHistory } from "../route/compat/take-message.ts";
 import { RouteMessage } from "../route/route-message.ts";
 import { takeWithRouteHistory } from "../route/take-message.ts";
@@ -26,7 +26,7 @@ export async function takeStored(
   if (route !== undefined)
     return retryOnConflict(ports, () => takeFromRoute(ports, caller, chat, { ...asked, route }));
 
-  if (chat.record() === undefined) await adoptPageChat(ports, caller, chat, asked);
+  if (chat.record() === undefined) await adoptBrowserChat(ports, caller, chat, asked);
   return retryOnConflict(ports, () => new StoredMessage(ports, caller, chat, asked).take());
 }
 
@@ -47,14 +47,14 @@ async function takeFromRoute(
  * Triad already has for it (S5 in stored-message.ts). If the browser's last answer is from another
  * conversation, nothing is stored.
  */
-async function adoptPageChat(
+async function adoptBrowserChat(
   ports: AdapterPorts,
   caller: ChatRequest["caller"],
   chat: StoredChat,
   { messages }: UiRequest,
 ): Promise<void> {
   const { state } = ports;
-  const last = new PageChat(ports, caller, chat.id)
+  const last = new BrowserChat(ports, caller, chat.id)
     .tasks(chat.user)
     .findLast(({ user }) => user === chat.user);
   const shown = messages.findLast(({ role }) => role === "assistant");

@@ -23,7 +23,7 @@ import {
 import type { AdapterPorts } from "../../../adapter-ports.ts";
 import { wrapImported } from "../../../chats/history.ts";
 import { readTaskParts } from "../../../parts/task-parts.ts";
-import { createPortableId, createPortablePrefix, removeMark } from "../../chunks/page-ids.ts";
+import { createPortableId, createPortablePrefix, removeMark } from "../../chunks/ui-ids.ts";
 import { digestMessage, isSameMessage } from "../../message-digest.ts";
 import { importMessages } from "../../stored/imported-chat.ts";
 import {

@@ -10,7 +10,7 @@ import type { FastifyInstance, FastifyReply } from "fastify";
 import { errorAnswers, textAnswer } from "../error-schema.ts";
 import { StaticFiles } from "../static-files.ts";
 
-export interface PageOptions {
+export interface DashboardOptions {
   /** The folder of the built page. */
   readonly folder: string;
   /** The folder with results of experiments (index.json and pictures). It may be missing. */
@@ -58,9 +58,9 @@ const EXPERIMENT_FILES = /^(?:index\.json|[\w.-]+\.svg)$/;
 /** An opened picture may load and run nothing. */
 const PICTURE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
-export function registerPageRoutes(
+export function registerDashboardRoutes(
   server: FastifyInstance,
-  options: PageOptions | undefined,
+  options: DashboardOptions | undefined,
   signIn: { readonly origins: readonly string[] } | undefined,
 ): void {
   const page = options === undefined ? undefined : StaticFiles.read(options.folder);

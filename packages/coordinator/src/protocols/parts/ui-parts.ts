@@ -10,9 +10,9 @@ import { type AnyPart, type Json, type MessagePart, textOf } from "@triad/protoc
  * runs, as `streamText` does. `route`, for `client.streamChat`, also adds usage, streamed tool
  * inputs, and the fields of errors.
  */
-export type PageDetail = "basic" | "sdk" | "route";
+export type UiDetail = "basic" | "sdk" | "route";
 
-export const isLikeSdk = (page: PageDetail | undefined): boolean =>
+export const isLikeSdk = (page: UiDetail | undefined): boolean =>
   page === "sdk" || page === "route";
 
 interface FromProvider {
@@ -28,7 +28,7 @@ export interface SharedId {
   readonly sharedId?: string;
 }
 
-export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvider, SharedId {
+export interface UiCall extends Extract<AnyPart, { type: "call" }>, FromProvider, SharedId {
   readonly needsApproval?: true;
   /** Triad has rejected the call, so the browser must not run it. */
   readonly isRefused?: true;
@@ -39,18 +39,15 @@ export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvid
   readonly verdict?: { readonly type: string; readonly reason?: string };
 }
 
-export interface PageResult extends Extract<AnyPart, { type: "result" }>, FromProvider {
+export interface UiResult extends Extract<AnyPart, { type: "result" }>, FromProvider {
   /** For the route: the name and the fields of what the tool has thrown. */
   readonly thrown?: object;
 }
 
-export type PagePart = Exclude<AnyPart, { type: "call" | "result" }> | PageCall | PageResult;
+export type UiPart = Exclude<AnyPart, { type: "call" | "result" }> | UiCall | UiResult;
 
 /** Converts a call or result of a provider-executed tool. Returns nothing for any other part. */
-export function showProviderPart(
-  part: MessagePart,
-  step: number,
-): readonly (PageCall | PageResult)[] {
+export function showProviderPart(part: MessagePart, step: number): readonly (UiCall | UiResult)[] {
   if (part.type !== "tool-call" && part.type !== "tool-result") return [];
   const about = { step, id: part.toolCallId, provider: part.providerOptions ?? {} };
   if (part.type === "tool-call")
@@ -72,8 +69,8 @@ export function withProviderCalls(
   text: string,
   parts: readonly MessagePart[],
   step: number,
-): readonly (string | PageCall | PageResult)[] {
-  const items: (string | PageCall | PageResult)[] = [];
+): readonly (string | UiCall | UiResult)[] {
+  const items: (string | UiCall | UiResult)[] = [];
   let [from, to] = [0, 0];
   for (const part of parts) {
     if (part.type === "text") to = Math.max(to, text.indexOf(part.text, to) + part.text.length);

@@ -15,8 +15,8 @@ import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { listQuestions } from "../chats/asked-before.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
 import type { Session } from "../session/session.ts";
-import { createPortableId, readMark, removeMark } from "./chunks/page-ids.ts";
-import type { PageMessage } from "./chunks/page-message.ts";
+import { createPortableId, readMark, removeMark } from "./chunks/ui-ids.ts";
+import type { AnswerMessage } from "./chunks/answer-message.ts";
 import { type GivenAnswer, readAnswers, type SentMessage, type UiRequest } from "./ui-messages.ts";
 
 interface Match {
@@ -25,7 +25,7 @@ interface Match {
   readonly given: GivenAnswer;
 }
 
-export class PageAnswers {
+export class UiAnswers {
   private readonly session: Session;
   private readonly user: string | undefined;
   private readonly tasks: readonly TaskRecord[];
@@ -48,7 +48,7 @@ export class PageAnswers {
    * Handles a request that has no new message, and only answers questions of `continued`.
    * @throws TriadError if one of these answers is rejected
    */
-  async continueMessage(continued: SentMessage): Promise<PageMessage> {
+  async continueMessage(continued: SentMessage): Promise<AnswerMessage> {
     const { state } = this.session.ports;
     const own = this.match([continued], (task) => listOpenQuestions(state, task));
     for (const match of own) {
@@ -86,7 +86,7 @@ export class PageAnswers {
     const { state } = session.ports;
     let hasAnswered = false;
     for (const match of this.match(this.asked.messages, (task) => listOpenQuestions(state, task))) {
-      const isUsable = match.given.kind !== "error" || isPageCall(state, match.question);
+      const isUsable = match.given.kind !== "error" || isBrowserCall(state, match.question);
       if (
         isUsable &&
         session.mayAnswer(match.question, user) &&
@@ -106,7 +106,7 @@ export class PageAnswers {
     const { state } = session.ports;
     for (const question of this.tasks.flatMap((task) => listOpenQuestions(state, task))) {
       if (!isAboutCall(state, question) || !session.mayAnswer(question, user)) continue;
-      const value = isPageCall(state, question)
+      const value = isBrowserCall(state, question)
         ? { error: "The page has not answered this call." }
         : "no";
       await session.answer(question, value, session.digest(question.id), user, true);
@@ -142,7 +142,7 @@ export class PageAnswers {
     const { session, user, asked } = this;
     const { state } = session.ports;
     const open = listOpenQuestions(state, task);
-    if (!open.some((question) => isPageCall(state, question)) || !waitsForPeople(state, task)) {
+    if (!open.some((question) => isBrowserCall(state, question)) || !waitsForPeople(state, task)) {
       return false;
     }
     const shown = new Set(
@@ -152,7 +152,7 @@ export class PageAnswers {
       (question) =>
         isAboutCall(state, question) &&
         session.mayAnswer(question, user) &&
-        !listPageIds(state, task, question).some((id) => shown.has(id)),
+        !listUiIds(state, task, question).some((id) => shown.has(id)),
     );
   }
 
@@ -164,7 +164,7 @@ export class PageAnswers {
     if (answers.size === 0) return [];
     return this.tasks.flatMap((task) =>
       list(task).flatMap((question) => {
-        const [given] = listPageIds(this.session.ports.state, task, question).flatMap(
+        const [given] = listUiIds(this.session.ports.state, task, question).flatMap(
           (id) => answers.get(id) ?? [],
         );
         return given === undefined ? [] : [{ task: task.id, question, given }];
@@ -185,15 +185,11 @@ export class PageAnswers {
 export function isAboutCall(state: StateReader, question: Question): boolean {
   const { task, asked, member, n } = question;
   const { toolCall } = state.effect(task, asked, member, n) ?? {};
-  return toolCall !== undefined && (isApproval(state, question) || isPageCall(state, question));
+  return toolCall !== undefined && (isApproval(state, question) || isBrowserCall(state, question));
 }
 
 /** The ids by which the chat UI may know a question. */
-const listPageIds = (
-  state: StateReader,
-  task: TaskRecord,
-  question: Question,
-): readonly string[] => [
+const listUiIds = (state: StateReader, task: TaskRecord, question: Question): readonly string[] => [
   question.id,
   createPortableId(task.id, question.id),
   findSharedId(state, task, question),
@@ -210,7 +206,7 @@ function findSharedId(state: StateReader, task: TaskRecord, question: Question):
     : question.id;
 }
 
-const isPageCall = (state: StateReader, { task, asked, member, n }: Question): boolean =>
+const isBrowserCall = (state: StateReader, { task, asked, member, n }: Question): boolean =>
   state.effect(task, asked, member, n)?.kind === "browser";
 
 /**
@@ -224,7 +220,7 @@ function toAnswerValue(state: StateReader, question: Question, given: GivenAnswe
     if (given.isApproved) return "yes";
     return reason !== "" && takesReason(state, question) ? { no: reason } : "no";
   }
-  if (isPageCall(state, question))
+  if (isBrowserCall(state, question))
     return given.kind === "error" ? { error: given.error } : { output: given.output };
   if (given.kind === "error")
     throw new TriadError(

@@ -5,25 +5,25 @@
  */
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
-import { parseAnswerId } from "../chunks/page-ids.ts";
+import { parseAnswerId } from "../chunks/ui-ids.ts";
 import { digestMessage, isSameMessage } from "../message-digest.ts";
 import { chooseOtherVersions } from "../stored/other-versions.ts";
 import type { SentMessage, UiRequest } from "../ui-messages.ts";
-import type { PageChat } from "./page-chat.ts";
+import type { BrowserChat } from "./browser-chat.ts";
 
 /**
  * How many of the user's newest messages are compared. A task has room to record a hash of each.
  */
 const COMPARED_MAX = 16;
 
-export class PageEdits {
+export class BrowserChatEdits {
   private readonly ports: AdapterPorts;
   private readonly asked: UiRequest;
   private readonly toKey: (message: SentMessage) => string;
   /** The known messages that have changed, each with the task of its earlier version. */
   private readonly edited: ReadonlyMap<SentMessage, string>;
 
-  constructor(ports: AdapterPorts, chat: PageChat, user: string | undefined, asked: UiRequest) {
+  constructor(ports: AdapterPorts, chat: BrowserChat, user: string | undefined, asked: UiRequest) {
     const { state } = ports;
     this.ports = ports;
     this.asked = asked;

@@ -14,15 +14,15 @@ import type { QuestionPart } from "@triad/protocol";
 import type { UIMessageChunk } from "ai";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
-import type { PageDetail, PagePart, SharedId } from "../../parts/page-parts.ts";
-import { INPUT_DATA } from "../../parts/page-parts.ts";
+import type { UiDetail, UiPart, SharedId } from "../../parts/ui-parts.ts";
+import { INPUT_DATA } from "../../parts/ui-parts.ts";
 import { type FileAddress, withAddress } from "../stored/file-address.ts";
 import type { RouteRequest, SentMessage } from "../ui-messages.ts";
-import { createAnswerId, createPortableId } from "./page-ids.ts";
+import { createAnswerId, createPortableId } from "./ui-ids.ts";
 import { type LaidOutPart, StepLayout } from "./step-layout.ts";
 import { UiChunks } from "./ui-chunks.ts";
 
-export interface PageMessage {
+export interface AnswerMessage {
   readonly task: string;
   readonly mark: string;
   /** The id of the question that was answered. The stream begins after that answer. */
@@ -35,7 +35,7 @@ export interface PageMessage {
   readonly continued?: SentMessage | undefined;
 }
 
-export interface PageReader {
+export interface UiReader {
   mayAnswer(question: QuestionPart): boolean;
   /** Set in a stored chat: returns the URL from which the browser loads a file. */
   readonly files?: FileAddress | undefined;
@@ -43,19 +43,19 @@ export interface PageReader {
   readonly route?: Pick<RouteRequest, "answerId" | "wantsDetails"> | undefined;
 }
 
-export const choosePageDetail = (state: StateReader, task: string, isRoute = false): PageDetail =>
+export const chooseUiDetail = (state: StateReader, task: string, isRoute = false): UiDetail =>
   isRoute || getTaskDefaults(state, state.task(task)).showsSdkParts ? "sdk" : "basic";
 
 export async function* streamMessageChunks(
-  parts: AsyncIterable<PagePart> | Iterable<PagePart>,
-  message: PageMessage,
-  reader: PageReader,
+  parts: AsyncIterable<UiPart> | Iterable<UiPart>,
+  message: AnswerMessage,
+  reader: UiReader,
 ): AsyncGenerator<UIMessageChunk> {
   const { answered, complaint, continued, laterAnswers = [answered] } = message;
   const writer = new MessageWriter(message, reader);
   // Some chat UIs keep resending an approval until its call has a result, whichever step it is in.
   const isRepeating = continued?.parts.at(-1)?.type === "step-start";
-  let earlier: PagePart[] | undefined = answered === undefined ? undefined : [];
+  let earlier: UiPart[] | undefined = answered === undefined ? undefined : [];
   if (earlier === undefined) yield* writer.begin([]);
   for await (const part of parts) {
     const isLast = part.type === "waits" || part.type === "end";
@@ -77,14 +77,14 @@ export async function* streamMessageChunks(
   }
 }
 
-type ToolPart = Extract<PagePart, { type: "call" | "result" | "question" | "answer" }>;
+type ToolPart = Extract<UiPart, { type: "call" | "result" | "question" | "answer" }>;
 
-const isToolPart = (part: PagePart): part is ToolPart =>
+const isToolPart = (part: UiPart): part is ToolPart =>
   ["call", "result", "question", "answer"].includes(part.type);
 
 class MessageWriter {
-  private readonly message: PageMessage;
-  private readonly reader: PageReader;
+  private readonly message: AnswerMessage;
+  private readonly reader: UiReader;
   private readonly layout: StepLayout;
   private readonly chunks: UiChunks;
   /** The calls that the UI already has, by call id and by approval id. */
@@ -92,7 +92,7 @@ class MessageWriter {
   private readonly providerCalls = new Set<string>();
   private readonly sharedIds = new Map<string, string>();
 
-  constructor(message: PageMessage, reader: PageReader) {
+  constructor(message: AnswerMessage, reader: UiReader) {
     const { route, files } = reader;
     this.message = message;
     this.reader = reader;
@@ -116,7 +116,7 @@ class MessageWriter {
    * Starts the message, by rules P1 and P2 above.
    * @param earlier the task's parts before the answer
    */
-  *begin(earlier: readonly PagePart[]): Generator<UIMessageChunk> {
+  *begin(earlier: readonly UiPart[]): Generator<UIMessageChunk> {
     const { continued, complaint, answered, mark } = this.message;
     for (const part of earlier) this.noteId(part);
     yield this.chunks.start;
@@ -134,7 +134,7 @@ class MessageWriter {
     for (const part of missed) if (mark === "" || !over.has(part.id)) yield* this.write(part);
   }
 
-  *write(part: PagePart): Generator<UIMessageChunk> {
+  *write(part: UiPart): Generator<UIMessageChunk> {
     this.noteId(part);
     // Skips the streamed input of calls in a further message, where the calls have other ids.
     if (part.type === "data" && part.name === INPUT_DATA && this.message.mark !== "") return;
@@ -143,7 +143,7 @@ class MessageWriter {
   }
 
   /** Replays the parts that the UI already has, and sends only decisions and missing results. */
-  private *catchUp(parts: readonly PagePart[]): Generator<UIMessageChunk> {
+  private *catchUp(parts: readonly UiPart[]): Generator<UIMessageChunk> {
     const laidOut = [
       ...parts.flatMap((part) => [...this.layout.next(part)]),
       ...this.layout.showQuestions(),
@@ -162,8 +162,8 @@ class MessageWriter {
       for (const own of this.chunks.next(part)) {
         const chunk = {
           ...withAddress(own, this.reader.files),
-          ...("toolCallId" in own && { toolCallId: this.toPageId(own.toolCallId) }),
-          ...("approvalId" in own && { approvalId: this.toPageId(own.approvalId) }),
+          ...("toolCallId" in own && { toolCallId: this.toUiId(own.toolCallId) }),
+          ...("approvalId" in own && { approvalId: this.toUiId(own.approvalId) }),
         };
         const isKnown =
           chunk.type === "tool-approval-response" &&
@@ -178,17 +178,17 @@ class MessageWriter {
       }
   }
 
-  private noteId(part: PagePart): void {
+  private noteId(part: UiPart): void {
     if (part.type === "call" && part.provider !== undefined) this.providerCalls.add(part.id);
     const { sharedId } = part as SharedId;
     if (sharedId !== undefined && isToolPart(part)) this.sharedIds.set(part.id, sharedId);
   }
 
   private isShown({ id }: ToolPart): boolean {
-    return this.shown.has(this.toPageId(id));
+    return this.shown.has(this.toUiId(id));
   }
 
-  private toPageId(id: string): string {
+  private toUiId(id: string): string {
     const { task, mark } = this.message;
     if (this.providerCalls.has(id)) return id;
     if (this.reader.route === undefined) return id + mark;
@@ -200,7 +200,7 @@ class MessageWriter {
 }
 
 /** Returns the text of the agent's last step in these parts. */
-function readStepText(parts: readonly PagePart[]): string {
+function readStepText(parts: readonly UiPart[]): string {
   let text = "";
   for (const part of parts) {
     if (part.type === "step") text = "";

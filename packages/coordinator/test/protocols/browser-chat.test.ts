@@ -6,7 +6,7 @@ import { encodeCanonical, limits } from "@triad/protocol";
 import { beforeEach, expect, it } from "vitest";
 import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
-import { PageChat } from "../../src/protocols/ai-sdk/page-kept/page-chat.ts";
+import { BrowserChat } from "../../src/protocols/ai-sdk/in-browser/browser-chat.ts";
 import { isOwnTask, noteOpener } from "../../src/protocols/chats/own-task.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
 import { type MemoryState, openTask, ready, sha256 } from "../state/memory-state.ts";
@@ -15,12 +15,12 @@ const KEY: Caller = { who: "web", space: "", can: ["submit"] };
 const OF_LEVEL_3 = sha256(encodeCanonical(["useChat", [""], "support"]));
 
 let state: MemoryState;
-let chat: PageChat;
+let chat: BrowserChat;
 let at: number;
 
 beforeEach(() => {
   [state, at] = [ready(), 2_000];
-  chat = new PageChat({ state: state as never, sha256 }, KEY, "support");
+  chat = new BrowserChat({ state: state as never, sha256 }, KEY, "support");
 });
 
 function write(task: string, user: string | undefined, digests = chat.digestsFor(user)): void {

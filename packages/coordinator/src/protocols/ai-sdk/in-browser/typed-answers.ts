@@ -8,8 +8,8 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { listOpenAsked, listQuestions } from "../../chats/asked-before.ts";
 import type { ChatTask } from "../../chats/chats.ts";
-import { createMark } from "../chunks/page-ids.ts";
-import type { PageMessage } from "../chunks/page-message.ts";
+import { createMark } from "../chunks/ui-ids.ts";
+import type { AnswerMessage } from "../chunks/answer-message.ts";
 
 /** These two limits keep the record within its size limit, even if JSON escapes every character. */
 const COMPLAINT_LENGTH_MAX = 800;
@@ -22,7 +22,7 @@ const hashLatestMessage = ({ sha256 }: AdapterPorts, task: string): string =>
   sha256(encodeCanonical(["useChat latest", task]));
 
 /**
- * Records the assistant message that answers this request, and returns its mark (page-ids.ts).
+ * Records the assistant message that answers this request, and returns its mark (ui-ids.ts).
  * @param position the typed message's position in the chat, which tells apart several rejected answers
  *   to one question
  */
@@ -36,7 +36,7 @@ export async function noteTypedAnswer(
   const digest = hashAnswer(ports, fits ? answered : `${answered} ${position}`);
   const record = fits ? undefined : ports.state.task(task);
   const open = record === undefined ? [] : listOpenAsked(ports.state, record);
-  const message: PageMessage = {
+  const message: AnswerMessage = {
     task,
     answered,
     mark: createMark(digest),
@@ -53,10 +53,10 @@ export async function noteTypedAnswer(
   return message.mark;
 }
 
-export function findLatestMessage(ports: AdapterPorts, task: TaskRecord): PageMessage {
+export function findLatestMessage(ports: AdapterPorts, task: TaskRecord): AnswerMessage {
   const { state } = ports;
   const shown = state.request(hashLatestMessage(ports, task.id))?.tasks.at(-1)?.shown;
-  if (shown !== undefined) return JSON.parse(shown) as PageMessage;
+  if (shown !== undefined) return JSON.parse(shown) as AnswerMessage;
   // Releases up to 0.7.0 stored a note for each answered question instead.
   for (const [{ id }] of listQuestions(state, task)) {
     const digest = hashAnswer(ports, id);

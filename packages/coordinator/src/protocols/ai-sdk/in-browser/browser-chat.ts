@@ -19,7 +19,7 @@ import { findTasksByDigest } from "../../chats/earlier-task.ts";
 
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
-export class PageChat {
+export class BrowserChat {
   private readonly ports: Ports;
   private readonly caller: Caller;
   private readonly id: string;
