@@ -107,7 +107,7 @@ export {
   hasUnclearRequest,
   isRefusal,
   isUnclear,
-  judgeTry,
+  classifyTry,
   type KeyNote,
   type KeyUse,
   WRITE_LENGTH_MAX,

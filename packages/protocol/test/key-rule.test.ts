@@ -1,6 +1,6 @@
 /** Plays all sequences of four tries against a simulated provider that stores its answers. */
 import { expect, test } from "vitest";
-import { addTry, judgeTry, type KeyUse, type WritingRequest } from "../src/tasks/key-rule.ts";
+import { addTry, classifyTry, type KeyUse, type WritingRequest } from "../src/tasks/key-rule.ts";
 
 type Answer = WritingRequest["answer"];
 /** Where a request has its key. One without a key moves no money. */
@@ -60,7 +60,7 @@ function playTry(
     if (requests.at(-1)?.answer !== 200) break;
   }
   const failed = { requests, error: undefined, certain: certain(requests.at(-1)?.answer) };
-  const use = addTry(world.use, judgeTry(failed));
+  const use = addTry(world.use, classifyTry(failed));
   return use === "refused" ? { stored: [], payments, use: undefined } : { stored, payments, use };
 }
 

@@ -8,7 +8,7 @@
  * - Under every policy, a failed step retries on the same agent after the product's backoff.
  */
 import {
-  type TryResult,
+  type PlacementResult,
   WaitingQueue,
 } from "../../../packages/coordinator/src/leader/live/waiting-queue.ts";
 import { EventQueue } from "./event-queue.ts";
@@ -119,7 +119,7 @@ class Simulation {
     );
   }
 
-  #tryOne(running: Running): TryResult {
+  #tryOne(running: Running): PlacementResult {
     const step = this.#world.tasks[running.number]!.steps[running.step]!;
     const { agent, group, bound } =
       running.agent === undefined

@@ -19,7 +19,7 @@ import { assertHasText } from "../models/early-end.ts";
 import { addFileReader, type ReadableFileList } from "../models/file-reader.ts";
 import { checkOptions, toToolSpecs } from "../models/generate-options.ts";
 import { rotateModels } from "../models/model-list.ts";
-import type { ModelTry } from "../models/model-tries.ts";
+import type { ModelTry } from "../models/model-retries.ts";
 import { runTools } from "../models/run-tools.ts";
 import { hashSetup } from "../models/tool-size.ts";
 import { shortenToolNames } from "../tools/tool-names.ts";

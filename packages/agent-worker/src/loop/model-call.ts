@@ -19,7 +19,7 @@ import { callModel, type GenerationPorts, isEmpty, type ModelOrder } from "../mo
 import { createFilterError } from "../models/early-end.ts";
 import type { ReadableFileList } from "../models/file-reader.ts";
 import { rotateModels } from "../models/model-list.ts";
-import type { ListedModel, ModelTry } from "../models/model-tries.ts";
+import type { ListedModel, ModelTry } from "../models/model-retries.ts";
 import { isToolSearch } from "../tools/tool-search.ts";
 import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts";
 import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";

@@ -30,7 +30,7 @@ import {
 import { toToolSpecs } from "./generate-options.ts";
 import { askModels } from "./model-list.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
-import type { Candidate, ListCall, ListedModel, ModelTry } from "./model-tries.ts";
+import type { Candidate, ListCall, ListedModel, ModelTry } from "./model-retries.ts";
 import { createTextRoute } from "./probe-route.ts";
 import type { ShownFiles } from "./shown-files.ts";
 

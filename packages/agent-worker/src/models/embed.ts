@@ -13,7 +13,7 @@ import type { Embed, Model } from "../model.ts";
 import { type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
 import { askModels } from "./model-list.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
-import type { Candidate, ModelTry } from "./model-tries.ts";
+import type { Candidate, ModelTry } from "./model-retries.ts";
 
 export function requireEmbedder({ label, embed: ask }: Model): Embed {
   if (ask !== undefined) return ask;

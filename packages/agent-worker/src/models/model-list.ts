@@ -11,7 +11,7 @@ import { markOutage } from "../effects/retry/outages.ts";
 import { pauseStep } from "../effects/timeouts/pause-step.ts";
 import { isCustomersFailure } from "./model-keys.ts";
 import type { ModelPorts } from "./model-ports.ts";
-import { type ListCall, ModelTries } from "./model-tries.ts";
+import { type ListCall, ModelRetries } from "./model-retries.ts";
 
 /**
  * Jitter: a backoff grows by up to this share, so that calls that failed together don't collide.
@@ -32,13 +32,13 @@ export async function askModels<T, Cut = never>(
   ports: ModelPorts,
 ): Promise<T> {
   const { isProbe = false, brokenModel } = ports.outages.past ?? {};
-  const models = call.models.map((model) => new ModelTries(model, call, ports));
+  const models = call.models.map((model) => new ModelRetries(model, call, ports));
   const first = models.findIndex(({ service }) => service === brokenModel) + 1;
   const last = models.at(first - 1);
   const beganAtMs = ports.nowMs();
   let pauses = 0;
   let waitedMs = 0;
-  let previous: ModelTries<T, Cut> | undefined;
+  let previous: ModelRetries<T, Cut> | undefined;
   try {
     for (;;) {
       const state = { first, pauses, waitedMs, isProbe, elapsedMs: ports.nowMs() - beganAtMs };
@@ -89,11 +89,11 @@ export async function askModels<T, Cut = never>(
   }
 }
 
-const isCustomersFault = <T, Cut>(tries: ModelTries<T, Cut>): boolean =>
+const isCustomersFault = <T, Cut>(tries: ModelRetries<T, Cut>): boolean =>
   isCustomersFailure(tries.model.key, getLastFailure(tries));
 
 /** Notes whose error this is, because the call's record names only the agent's first model. */
-function attributeError<T, Cut>(error: TriadError, tries: ModelTries<T, Cut>): TriadError {
+function attributeError<T, Cut>(error: TriadError, tries: ModelRetries<T, Cut>): TriadError {
   if (isCustomersFault(tries)) {
     Object.assign(error, { details: { ...Object(error.details), isCustomersFault: true } });
   }
@@ -106,7 +106,7 @@ function attributeError<T, Cut>(error: TriadError, tries: ModelTries<T, Cut>): T
 }
 
 /** Records the models that have failed, so that a fallback does not hide them from the operator. */
-function markFailedModels<T, Cut>(others: readonly ModelTries<T, Cut>[]): void {
+function markFailedModels<T, Cut>(others: readonly ModelRetries<T, Cut>[]): void {
   const failed = others.flatMap(({ service, error, isBilled }) =>
     error === undefined
       ? []
@@ -122,9 +122,9 @@ function markFailedModels<T, Cut>(others: readonly ModelTries<T, Cut>[]): void {
 }
 
 function createOutageError<T, Cut>(
-  model: ModelTries<T, Cut>,
-  awaited: readonly ModelTries<T, Cut>[],
-  all: readonly ModelTries<T, Cut>[],
+  model: ModelRetries<T, Cut>,
+  awaited: readonly ModelRetries<T, Cut>[],
+  all: readonly ModelRetries<T, Cut>[],
 ): TriadError {
   const reached = awaited.filter(
     (one) => getLastFailure(one)?.isOverload === true || one.strikes > 0,

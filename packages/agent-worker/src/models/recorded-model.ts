@@ -23,7 +23,7 @@ import { type Billable, type MeteredRequest, sendMeteredRequest } from "./ask-mo
 import { withinBudget } from "./compat/prompt-results.ts";
 import { askModels } from "./model-list.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
-import type { Candidate, ListedModel, ModelTry } from "./model-tries.ts";
+import type { Candidate, ListedModel, ModelTry } from "./model-retries.ts";
 import { createTextRoute } from "./probe-route.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
 import { AnswerStream, collect, toStreamParts } from "./stream-answer.ts";

@@ -2,7 +2,7 @@
  * Keeps the versions of a request that one model call can fall back on when the provider rejects
  * it. Without them, one oversized history or one unreadable file would fail every later message of
  * a conversation. This file only prepares the versions. core/failures/policy.ts decides which one
- * to send, and model-tries.ts sends it.
+ * to send, and model-retries.ts sends it.
  *
  * - The *whole* request is the one that the call sends first.
  * - A *shorter* request has fewer tokens. For example, it asks for a summary of the history. It

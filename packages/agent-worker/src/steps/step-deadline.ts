@@ -51,7 +51,7 @@ export class StepDeadline {
    * Call this at the deadline. Cuts off the calls that are late, and returns whether the step goes
    * on.
    */
-  tryToGoOn(): boolean {
+  tryToContinue(): boolean {
     const { callTimeoutsSoFar: calls, modelsSoFar: models } = this.turn;
     if (models?.clock.cutSilentRequests(this.timeoutMs) === true) return true;
     // A late model must not end a tool that runs beside it.

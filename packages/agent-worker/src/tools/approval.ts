@@ -134,7 +134,7 @@ export async function applyApprovalRule(
  * idempotency key, so nobody can change its arguments.
  * @throws ToolRefused
  */
-export async function requestAnotherTry(
+export async function requestRetryApproval(
   { onChanged: _, ...use }: WantedCall,
   id: string,
   ports: QuestionPorts,

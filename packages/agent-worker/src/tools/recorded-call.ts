@@ -99,7 +99,7 @@ function reportsUnknownOutcome(tool: Tool, { defaults }: ToolPorts): boolean {
 function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input"> {
   const { name, tool, toolCallId } = use;
   const chosenPolicy = tool.onDoubt ?? use.onDoubt;
-  const isSingleTry = reportsUnknownOutcome(tool, ports) && chosenPolicy === undefined;
+  const isNeverRepeated = reportsUnknownOutcome(tool, ports) && chosenPolicy === undefined;
   return {
     kind: "tool",
     name: `${TOOL_PREFIX}${name}`,
@@ -108,7 +108,7 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     certain: (error) => tool.certain?.(error),
     prefixUnknownOutcome: (error) =>
       tool.onError === "fail" || endsStep(error, ports) ? error : prefixUnknownOutcome(error),
-    isSingleTry,
+    isNeverRepeated,
     retry: tool.retry,
     retryForMs: tool.retryForMs,
     approval: describeApproval(use),

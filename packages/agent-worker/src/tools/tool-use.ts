@@ -8,7 +8,7 @@ import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import type { CallOrder, OrderedCall } from "../effects/journal/call-order.ts";
 import type { CallTimeouts } from "../effects/timeouts/call-timeouts.ts";
-import { requestAnotherTry, ToolRefused, type WantedCall } from "./approval.ts";
+import { requestRetryApproval, ToolRefused, type WantedCall } from "./approval.ts";
 import type { LinePorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";
 import type { ModelOutput } from "./model-output.ts";
@@ -65,7 +65,7 @@ export type SecondApproval = Pick<EffectCall, "approveAgain" | "repeatsAfterCras
 export function createSecondApproval(use: ToolUse, ports: ToolPorts): SecondApproval | undefined {
   if (describeApproval(use) !== "oneTry") return undefined;
   return {
-    approveAgain: (id) => requestAnotherTry(use, id, ports),
+    approveAgain: (id) => requestRetryApproval(use, id, ports),
     repeatsAfterCrash: ports.defaults.repeatsApprovedCall,
   };
 }

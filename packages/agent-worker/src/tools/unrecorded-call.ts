@@ -54,7 +54,7 @@ export async function runUnrecorded(
         return { ...call, edit, isUnwatched: tool.readOnly === true };
       const consent =
         secondApproval && !hasPolicy
-          ? { ...secondApproval, isSingleTry: !secondApproval.repeatsAfterCrash }
+          ? { ...secondApproval, isNeverRepeated: !secondApproval.repeatsAfterCrash }
           : {};
       return {
         ...call,

@@ -57,7 +57,7 @@ export interface RepeatedRequest<T> {
 
 export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> {
   const { clock, whom, ask, withinMs: limit = Number.POSITIVE_INFINITY, late, signal } = request;
-  const tries = request.silence && new OpenTries<T>(request.silence);
+  const tries = request.silence && new PendingRequests<T>(request.silence);
   const withinMs = typeof limit === "number" ? (): number => limit : limit;
   const startMs = clock.monotonicMs();
   let mayHaveActed = false;
@@ -92,13 +92,13 @@ const AGAIN = { kind: "again" } as const;
 type Reply<T> = Extract<Attempt<T>, { kind: "answer" }>;
 
 /** The tries that are still waiting for an answer. The first answer to any of them counts (A5). */
-class OpenTries<T> {
+class PendingRequests<T> {
   /** The first answer or error of any try, once there is one. */
   first: Promise<Reply<T>> | undefined;
   private readonly silence: NonNullable<RepeatedRequest<T>["silence"]>;
   private wake: (() => void) | undefined;
 
-  constructor(silence: OpenTries<T>["silence"]) {
+  constructor(silence: PendingRequests<T>["silence"]) {
     this.silence = silence;
   }
 

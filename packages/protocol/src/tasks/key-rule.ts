@@ -70,7 +70,7 @@ export function hasUnclearRequest({ requests, certain }: FailedTry): boolean {
 }
 
 /** What one try has done with its key. */
-export function judgeTry(failed: FailedTry): KeyUse {
+export function classifyTry(failed: FailedTry): KeyUse {
   const { requests, error, certain } = failed;
   if (certain === false || (certain === undefined && error === "unanswered")) return "used";
 

@@ -106,7 +106,7 @@ export class CallMaker {
     if (phase.isOver) return never();
 
     const progress = this.createProgress(pending, record, mayAsk);
-    const last = await this.makeTries(pending, progress, record?.retryAt);
+    const last = await this.runWithRetries(pending, progress, record?.retryAt);
     const { ref } = progress;
     if (last === undefined || ref === undefined) return never();
     const ended = attachKeyNotes(call, last, progress);
@@ -165,7 +165,7 @@ export class CallMaker {
    * undefined if the start has ended before it.
    * @param retryAt the end of a backoff that an earlier start has begun
    */
-  private async makeTries(
+  private async runWithRetries(
     pending: PendingCall,
     progress: CallProgress,
     retryAt: number | undefined,

@@ -7,7 +7,7 @@ import {
   addTry,
   type FailedTry,
   hasUnclearRequest,
-  judgeTry,
+  classifyTry,
   type KeyNote,
   type KeyUse,
 } from "@triad/protocol/internal";
@@ -180,7 +180,7 @@ function classifyFailure(
       needsPrefix && call.prefixUnknownOutcome !== undefined
         ? call.prefixUnknownOutcome(error)
         : error,
-    keyReport: seen === undefined ? {} : createKeyReport(judgeTry(failed), seen.successes),
+    keyReport: seen === undefined ? {} : createKeyReport(classifyTry(failed), seen.successes),
   };
 }
 
@@ -202,7 +202,7 @@ function isRepeatedAtOnce(call: EffectCall, failure: CallFailure): boolean {
   const { error } = failure;
   if (isNonRetryable(error) || isAtMostOnce(call)) return false;
   if (call.endsAtTimeout && error instanceof OutcomeUnknown) return false;
-  const mayRepeat = call.onDoubt === "sameKey" && call.isSingleTry !== true;
+  const mayRepeat = call.onDoubt === "sameKey" && call.isNeverRepeated !== true;
   return isUnknownByError(failure) && mayRepeat && getCallKind(call).work !== "model";
 }
 

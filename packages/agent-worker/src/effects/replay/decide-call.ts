@@ -47,8 +47,8 @@ export function decideCall(
   }
 
   const { outcome } = match;
-  const isBetweenTries = match.retryAt !== undefined;
-  if (outcome === undefined || isBetweenTries) return { kind: "callAgain", record: match };
+  const isInBackoff = match.retryAt !== undefined;
+  if (outcome === undefined || isInBackoff) return { kind: "callAgain", record: match };
   if (isUndoing) return { kind: "replay", record: match, outcome };
   const hasEndedAttempt = match.again === true || isUnmarkedFailure(match, attempt);
   if (hasEndedAttempt) return { kind: "callAgain", record: match };

@@ -96,9 +96,9 @@ export class UndoWork {
       // With `ask`, a person says whether the call was made, and what it returned.
       const asksPerson =
         call.undo !== undefined && (call.onDoubt === "ask" || found.question !== undefined);
-      const isBetweenTries = found.retryAt !== undefined;
-      if (!isBetweenTries && found.outcome !== undefined) return false;
-      if (!isBetweenTries && asksPerson) {
+      const isInBackoff = found.retryAt !== undefined;
+      if (!isInBackoff && found.outcome !== undefined) return false;
+      if (!isInBackoff && asksPerson) {
         if (this.dispatch.asksLater !== true) return false;
         this.unasked.add(found.n);
       }
@@ -206,7 +206,7 @@ export class UndoWork {
     const isUnanswered =
       needsApprovalAfterCrash(call) ||
       record.isWatchDoubt === true ||
-      (call.isSingleTry === true && record.outcome !== undefined);
+      (call.isNeverRepeated === true && record.outcome !== undefined);
     if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
       return "it may have happened, and has no result";
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);

@@ -13,7 +13,7 @@ import { FREE, isFree, type Price } from "../../authoring/models/price.ts";
 import type { AnyModel, Turn } from "../../authoring/turn.ts";
 import type { Model } from "../../model.ts";
 import { identifyKey } from "../../models/model-keys.ts";
-import type { ListedModel } from "../../models/model-tries.ts";
+import type { ListedModel } from "../../models/model-retries.ts";
 
 interface PickerPorts {
   readonly dispatch: Dispatch;

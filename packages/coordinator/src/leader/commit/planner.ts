@@ -35,7 +35,7 @@ import { isSuspect } from "../../rules/state/tasks/failures/suspects.ts";
 import { addFirstSlot } from "../duties/slots.ts";
 import { getQueueKey } from "../live/fair-queue.ts";
 import type { OutageLines } from "../live/outage-lines.ts";
-import type { Blocker, TryResult, WaitingQueue } from "../live/waiting-queue.ts";
+import type { Blocker, PlacementResult, WaitingQueue } from "../live/waiting-queue.ts";
 import { attachChatAnswer } from "../questions/chat-answer.ts";
 import type { Router } from "../router/router.ts";
 import { readRetryAfterMs } from "./retry-after.ts";
@@ -212,7 +212,7 @@ export class Planner {
     outages: OutageLines,
     at: number,
     batch: PickBatch,
-  ): TryResult {
+  ): PlacementResult {
     const tx = this.state;
     const task = tx.task(id);
     if (task === undefined || isBeingCancelled(tx, task)) return { kind: "asleep" };

@@ -14,7 +14,7 @@ import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { Session } from "../session/session.ts";
 
 /** How long the next try of a request may take to arrive. */
-const NEXT_TRY_MS = 3_000;
+const RETRY_WAIT_MS = 3_000;
 /** A process counts as frozen if its event loop was blocked for this long. */
 const FREEZE_MS = 3_000;
 /**
@@ -123,7 +123,7 @@ export async function answerTry(
   if (tried?.isRepeat) {
     await tried.note(task);
   }
-  const mayTryAgain = call.hasLeft();
+  const mayRetry = call.hasLeft();
   if (await send()) {
     return false;
   }
@@ -131,8 +131,8 @@ export async function answerTry(
   const session = new Session(ports, call.request.caller);
   const { cancelOnDisconnect = [] } = session.team(ports.state.task(task));
   if (tried !== undefined && call.hasLeft() && cancelOnDisconnect.includes("ai-sdk")) {
-    if (mayTryAgain) {
-      await pause(ports.clock, NEXT_TRY_MS);
+    if (mayRetry) {
+      await pause(ports.clock, RETRY_WAIT_MS);
     }
     await ports.reads.current();
     if (tried.isOvertaken) {

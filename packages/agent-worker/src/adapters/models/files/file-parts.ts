@@ -26,7 +26,7 @@ import { type ShownFiles, shownFiles } from "../../../models/shown-files.ts";
 import { chooseFileForms, type FileForms, type SentFile } from "./file-forms.ts";
 import { locateFiles, type PromptFiles } from "./file-mentions.ts";
 import { FileRejections } from "./file-rejections.ts";
-import { listFileReductions, shortenDocuments } from "./file-tries.ts";
+import { listFileReductions, shortenDocuments } from "./file-retries.ts";
 
 type CallOptions = LanguageModelV4CallOptions;
 

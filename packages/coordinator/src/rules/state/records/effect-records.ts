@@ -174,7 +174,7 @@ export interface EffectRecord {
   >;
   /** The number of the effect in this step that has taken over the key (repeated-effects.ts). */
   readonly keyHeir?: number;
-  /** How many tries have failed so far, while the call is still being retried (call-tries.ts). */
+  /** How many tries have failed so far, while the call is still being retried (retry-records.ts). */
   readonly failedTries?: number;
   /**
    * The call is in backoff until this time. Meanwhile `outcome` is that of its last try, and is not

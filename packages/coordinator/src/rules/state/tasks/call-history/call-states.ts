@@ -197,8 +197,8 @@ function getStateFromInnerEffects(
 /** The state of one call of a tool, a service or an agent, without its approval. */
 export function getEffectState(step: StepState, effect: EffectRecord): CallState {
   const { outcome, doubt, state } = effect;
-  const isBetweenTries = effect.retryAt !== undefined && step.unfinished !== "unknown";
-  if (isBetweenTries && !effect.undone) return step.unfinished;
+  const isInBackoff = effect.retryAt !== undefined && step.unfinished !== "unknown";
+  if (isInBackoff && !effect.undone) return step.unfinished;
   if (outcome?.kind === "threw" && (doubt !== true || effect.readOnly)) return "failed";
   const undoState = getUndoState(step, effect);
   if (undoState !== undefined) return undoState;

@@ -41,7 +41,7 @@ import { clearDeaths } from "../failures/suspects.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { checkEqualCalls } from "../repeats/equal-calls.ts";
 import { addToKeyHistory } from "../repeats/idempotency-keys.ts";
-import { isKnownTry, noteEndOfTry } from "./call-tries.ts";
+import { isKnownTry, noteEndOfTry } from "./retry-records.ts";
 import { countOutcomeBytes } from "./results.ts";
 
 export function applyEffectDone(app: Application, command: EffectDone): CommandResult {
@@ -115,8 +115,8 @@ function isInDoubt(before: EffectRecord, command: EffectDone): boolean {
   // A repeat that has only asked a person says nothing about the call whose key it took over.
   const hasResult =
     outcome.kind === "returned" && !(before.key !== undefined && isQuestionOutcome(outcome));
-  const coversAllTries = hasResult && before.onDoubt !== "repeat";
-  return before.doubt === true && !coversAllTries;
+  const coversRetries = hasResult && before.onDoubt !== "repeat";
+  return before.doubt === true && !coversRetries;
 }
 
 /**

@@ -33,7 +33,7 @@ import { continueCall, openCall } from "../subagents/calls.ts";
 import { cancelMarkedCall } from "../subagents/cancel-calls.ts";
 import { parkStep } from "../waits/park-step.ts";
 import { addEffect, beginEffect, markIntended, waitForAnswer } from "./begin-effect.ts";
-import { isNextTry } from "./call-tries.ts";
+import { isNextTry } from "./retry-records.ts";
 import { clearFailure, subtractOutcome } from "./repeat-call.ts";
 
 export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {

@@ -1,6 +1,6 @@
 /**
  * Sends the requests of one model call to one model of its list, and keeps their results. There is
- * one `ModelTries` for each model. core/failures/policy.ts reads it to decide what comes next, and
+ * one `ModelRetries` for each model. core/failures/policy.ts reads it to decide what comes next, and
  * core/failures/fault.ts explains the probes, strikes and blame that appear here.
  */
 
@@ -84,7 +84,7 @@ const WHY_LENGTH_MAX = 300;
 /** A request of up to this size fits into any token rate limit from time to time. */
 const SMALL_TOKENS_MAX = 2_048;
 
-export class ModelTries<T, Cut> implements ModelState {
+export class ModelRetries<T, Cut> implements ModelState {
   tries: Try[] = [];
   readonly service: string;
   readonly waiting: ModelState["waiting"];
