@@ -6,7 +6,7 @@
  */
 import type { Transport } from "./transport.ts";
 
-const PROBE_PAUSE_MS = 2_000;
+const PROBE_INTERVAL_MS = 2_000;
 const PROBE_LIMIT_MS = 5_000;
 /** One address may be a load balancer, so it gets as many tries as a cluster of three would. */
 export const TRIES_MIN = 3;
@@ -46,7 +46,7 @@ export class AddressTurns {
 
   noteFailure(address: string): void {
     if (this.#transport.addresses.length > 1) {
-      this.#away.set(address, performance.now() + PROBE_PAUSE_MS);
+      this.#away.set(address, performance.now() + PROBE_INTERVAL_MS);
     }
   }
 

@@ -129,7 +129,7 @@ function createOutageError<T, Cut>(
   const reached = awaited.filter(
     (one) => getLastFailure(one)?.isOverload === true || one.strikes > 0,
   );
-  const askedPausesMs = awaited.map((one) => getLastFailure(one)?.retryAfterMs ?? 0);
+  const requestedBackoffsMs = awaited.map((one) => getLastFailure(one)?.retryAfterMs ?? 0);
   const suspicions = all
     .map(({ suspect }) => suspect.suspicion)
     .filter(({ strikes, paidUsd }) => strikes + paidUsd > 0);
@@ -140,7 +140,7 @@ function createOutageError<T, Cut>(
     ...(awaited.every(isCustomersFault) && { isCustomersFault: true }),
     services: awaited.map(({ awaitedService }) => awaitedService),
     reached: reached.map(({ service }) => service),
-    retryAfterMs: Math.ceil(Math.min(...askedPausesMs)),
+    retryAfterMs: Math.ceil(Math.min(...requestedBackoffsMs)),
     ...(model.tries.at(-1)?.isShown === true && { brokenModel: model.service }),
   });
 }

@@ -19,8 +19,8 @@ import { identityOf, isAlive, type ProcessIdentity } from "./process-identity.ts
 const TRIES_MAX = 3;
 const HOLDER = "holder.json";
 /** Another process that checks the lock (L2) moves it away for microseconds only. */
-const AWAY_TRIES_MAX = 20;
-const AWAY_PAUSE_MS = 1;
+const MOVED_TRIES_MAX = 20;
+const MOVED_BACKOFF_MS = 1;
 
 /**
  * Takes the lock; disposing the returned value releases it. `busy` creates the error for a lock
@@ -64,12 +64,12 @@ const remove = (path: string): void => rmSync(path, { recursive: true, force: tr
 /** Renames the lock before it deletes it, so that no contender sees it without its holder. */
 function letGo(path: string, nonce: string): void {
   const away = besides(path);
-  for (let tries = 0; tries < AWAY_TRIES_MAX; tries++) {
+  for (let tries = 0; tries < MOVED_TRIES_MAX; tries++) {
     if (nonceOf(path) === nonce && moved(path, away)) {
       remove(away);
       return;
     }
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, AWAY_PAUSE_MS);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, MOVED_BACKOFF_MS);
   }
 }
 

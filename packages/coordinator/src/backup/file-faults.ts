@@ -12,7 +12,7 @@ import type { ObjectStore } from "../log/files/object-store.ts";
 import { copyFiles, type FileSource, type NamedFile } from "./backup-files.ts";
 
 const AT_ONCE = 8;
-const RETRY_PAUSES_MS = [50, 500];
+const RETRY_BACKOFFS_MS = [50, 500];
 /** If so many files in a row can't even be opened, the source itself is down. */
 const UNREADABLE_IN_A_ROW_MAX = 100;
 
@@ -35,7 +35,7 @@ export function backUpFiles(
   let unreadableInARow = 0;
   return collectFaults(files, async (file) => {
     let found = await tryCopy(file, source, target);
-    for (const pauseMs of RETRY_PAUSES_MS) {
+    for (const pauseMs of RETRY_BACKOFFS_MS) {
       if (found === undefined || found.problem === "missing") {
         break;
       }

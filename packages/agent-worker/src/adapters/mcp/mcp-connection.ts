@@ -28,7 +28,7 @@ import type { RunningCalls } from "./running-calls.ts";
 import type { ServerToken } from "./server-token.ts";
 
 /** The backoffs between attempts to reach a server that has worked before. */
-const PAUSES_MS = [250, 500, 1_000, 2_000, 4_000] as const;
+const BACKOFFS_MS = [250, 500, 1_000, 2_000, 4_000] as const;
 
 /**
  * The statuses that reject the request itself. Any other status may come after the server has begun
@@ -164,7 +164,7 @@ export class McpConnection {
         if (this.open === open) this.open = undefined;
         this.all.delete(open);
         nameStatus(error);
-        const afterMs = sleep && neverArrived(error) ? PAUSES_MS[i] : undefined;
+        const afterMs = sleep && neverArrived(error) ? BACKOFFS_MS[i] : undefined;
         // Nothing was asked yet, whatever has become of the connection.
         if (afterMs === undefined || signal.aborted)
           throw this.problem("there is no connection", error, "ECONNREFUSED");

@@ -84,11 +84,11 @@ export type Decision<M> =
   | { readonly action: "fail"; readonly model: M; readonly retryable?: boolean };
 
 /** The backoffs before the second, third and fourth request, to outlast a burst of rejections. */
-const REFUSAL_PAUSES_MS = [250, 750, 2_000];
+const REJECTION_BACKOFFS_MS = [250, 750, 2_000];
 /** The backoff before the retry of a rejected request whose probe has succeeded. */
 const STRIKE_BACKOFF_MS = 250;
 /** A step that may be suspended keeps its worker only for this many backoffs, within this time. */
-const QUICK_PAUSES_MAX = 2;
+const QUICK_BACKOFFS_MAX = 2;
 const QUICK_MS_MAX = 3_000;
 /**
  * A step that can't be suspended backs off for this long in total. The first limit applies if the
@@ -231,7 +231,7 @@ function findMoveAfterRefusal<M extends ModelState>(model: M): Decision<M> | und
   if (isAnswered(smallest)) return ask(model, best);
 
   const mayBeChance = refusals[0]?.failure?.isCertain !== true;
-  const afterMs = mayBeChance ? REFUSAL_PAUSES_MS[refusals.length - 1] : undefined;
+  const afterMs = mayBeChance ? REJECTION_BACKOFFS_MS[refusals.length - 1] : undefined;
   const hasReduction = reductionCount > 0 && !isRefused(smallest); // F5
   const mustRepeat = afterMs !== undefined && (refusals.length === 1 || !hasReduction); // F3
   if (mustRepeat) return ask(model, "whole", afterMs);
@@ -279,7 +279,7 @@ function isWorthBackoff(model: ModelState, call: CallState): boolean {
       call.waitedMs <
       (retryAfterMs >= RETRY_AFTER_MS_MIN ? RETRY_AFTER_WAIT_MS_MAX : DEFAULT_WAIT_MS_MAX)
     );
-  const isQuick = call.pauses < QUICK_PAUSES_MAX && call.elapsedMs + retryAfterMs <= QUICK_MS_MAX;
+  const isQuick = call.pauses < QUICK_BACKOFFS_MAX && call.elapsedMs + retryAfterMs <= QUICK_MS_MAX;
   return model.waiting === "allowed" && !call.isProbe && isQuick;
 }
 

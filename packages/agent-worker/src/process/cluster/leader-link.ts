@@ -28,7 +28,7 @@ import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 /** A batch that has no answer after this time is logged. */
 const WARN_MS = 5_000;
-const WARN_PAUSE_MS = 60_000;
+const WARN_INTERVAL_MS = 60_000;
 /** The backoff before a command is sent again after a transient rejection. */
 const AGAIN_MS = 75;
 /** Part of a frame that is reserved for the envelope. */
@@ -188,7 +188,7 @@ export class LeaderLink implements Proposer {
 
   private warn(commands: number): void {
     const { clock, log } = this.options;
-    if (this.closed || clock.monotonicMs() - this.warnedAtMs < WARN_PAUSE_MS) return;
+    if (this.closed || clock.monotonicMs() - this.warnedAtMs < WARN_INTERVAL_MS) return;
     this.warnedAtMs = clock.monotonicMs();
     log.warn(
       { commands },

@@ -28,7 +28,7 @@ import { failOverAtOnce, findReplacement, rotateUnavailableAgents } from "./fail
  * The backoffs between retries. The last one repeats, and bounds how long a task still waits after
  * the service is back.
  */
-const PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 15_000, 20_000] as const;
+const BACKOFFS_MS = [1_000, 2_000, 4_000, 8_000, 15_000, 20_000] as const;
 /**
  * A strike is a failure of this request while the service answers a probe. After enough strikes the
  * request itself is blamed, so a longer backoff would only delay that.
@@ -78,7 +78,7 @@ export function waitForService(
         awaitedServices.includes(service) && strikes > 0 && strikes < STRIKES_TO_BLAME,
     );
     if (suspicion !== undefined) app.emit({ kind: "reached", service: suspicion.service });
-    const backoffMs = PAUSES_MS[Math.min(tries, PAUSES_MS.length - 1)] ?? 0;
+    const backoffMs = BACKOFFS_MS[Math.min(tries, BACKOFFS_MS.length - 1)] ?? 0;
     const pauseMs = Math.max(retryAfterMs, suspicion === undefined ? backoffMs : STRIKE_BACKOFF_MS);
     const wait: OutageWait = {
       kind,
