@@ -13,7 +13,7 @@ test("a wait for a model is shown everywhere, and outlasts a restart", async () 
   });
   const get = (path: string) => cluster.ask("GET", path);
   await cluster.outcome((await cluster.submit({ input: "Hello." })).task);
-  model.isAway = true;
+  model.isUnavailable = true;
   const { task, conversation } = await cluster.submit({ input: "My bags." });
   const outage = { kind: "model", services: [expect.stringContaining("#simulated")] };
   await expect
@@ -30,7 +30,7 @@ test("a wait for a model is shown everywhere, and outlasts a restart", async () 
   const { stdout } = await cluster.cli(["status", "--data-dir", cluster.dataDir]);
   expect(stdout).toMatch(/SERVICE AWAY.*\n.*#simulated +1 .*status 502/);
 
-  model.awayStatus = 401;
+  model.unavailableStatus = 401;
   await expect
     .poll(async () => (await get("/metrics")).text)
     .toContain('triad_tasks_waiting{for="operator"} 1');
@@ -47,7 +47,7 @@ test("a wait for a model is shown everywhere, and outlasts a restart", async () 
   let shown = "";
   for await (const bytes of page.body ?? []) {
     shown += Buffer.from(bytes).toString();
-    model.isAway = !shown.includes("data-triad-outage");
+    model.isUnavailable = !shown.includes("data-triad-outage");
   }
   expect(shown).toMatch(/outage","data":\{"kind":"model".*outage","data":null.*Done\./s);
   expect(shown).not.toContain("simulated");

@@ -34,7 +34,7 @@ async function played(
   const moveOf = (body: Body, isFirstOfList: boolean): Move | Promise<Move> => {
     calls++;
     if (happens("crash", 0.05)) return new Promise(() => clusterOf(chat).lose());
-    if (isFirstOfList && happens("other model", 0.25)) return { isAway: true };
+    if (isFirstOfList && happens("other model", 0.25)) return { isUnavailable: true };
     if (JSON.stringify(body.messages.at(-1)).includes("Sum up the conversation"))
       return { text: `Summary ${seen.add("summary").size}.` };
     if (happens("steering", 0.06))

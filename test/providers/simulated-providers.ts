@@ -40,7 +40,7 @@ export interface Move {
   readonly search?: "whole" | "open";
   readonly isPaused?: boolean;
   /** The provider is down. */
-  readonly isAway?: boolean;
+  readonly isUnavailable?: boolean;
 }
 
 export interface Provider {
@@ -69,7 +69,7 @@ function served(
     if (problem !== undefined) provider.refused(problem);
     if (problem !== undefined) return failure(400, problem);
     const move = await provider.move(body);
-    return move.isAway === true ? failure(404, "the model is away") : answer(move, body);
+    return move.isUnavailable === true ? failure(404, "the model is away") : answer(move, body);
   };
 }
 

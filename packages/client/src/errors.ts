@@ -59,8 +59,8 @@ export function retryAfterOf(headers: Headers): { retryAfterMs?: number } {
 export function refusalOf(status: number, headers: Headers, text: string, url: string): Refusal {
   // The chat routes send a plain text, with the error's code in a header.
   const code = headers.get("triad-error-code");
-  const isPassing = status === 503 || code === "TRIAD_OVERLOADED";
-  const plain = code === null ? undefined : { code, message: text, retryable: isPassing };
+  const isTransient = status === 503 || code === "TRIAD_OVERLOADED";
+  const plain = code === null ? undefined : { code, message: text, retryable: isTransient };
   const body = readErrorPart(text) ?? plain;
   const byStatus = status === 429 || (status >= 500 && status !== 501);
   if (body === undefined) {

@@ -382,15 +382,17 @@ export class TestCluster implements AsyncDisposable {
    * `down` has left behind.
    */
   async #end(): Promise<readonly string[]> {
-    const strays = this.#isDown ? this.processes().map((pid) => `${pid} ${commandOf(pid)}`) : [];
+    const leftoverProcesses = this.#isDown
+      ? this.processes().map((pid) => `${pid} ${commandOf(pid)}`)
+      : [];
     await killMarked(this.#mark);
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
-    return strays;
+    return leftoverProcesses;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const strays = await this.#end();
-    if (strays.length > 0)
-      throw new Error(`triad down left processes behind: ${strays.join("; ")}`);
+    const leftoverProcesses = await this.#end();
+    if (leftoverProcesses.length > 0)
+      throw new Error(`triad down left processes behind: ${leftoverProcesses.join("; ")}`);
   }
 }

@@ -36,9 +36,9 @@ export class ModelServer implements AsyncDisposable {
    */
   takesAtOnce: number = Number.POSITIVE_INFINITY;
   answerMs: number;
-  /** A gateway answers in its place, with `awayStatus`. */
-  isAway = false;
-  awayStatus = 502;
+  /** A gateway answers in its place, with `unavailableStatus`. */
+  isUnavailable = false;
+  unavailableStatus = 502;
   /** The highest number of concurrent answers so far. */
   busiest = 0;
   #busy = 0;
@@ -57,7 +57,7 @@ export class ModelServer implements AsyncDisposable {
       for await (const chunk of request) body += String(chunk);
       const asked = JSON.parse(body) as ModelQuestion;
       this.requests.push(asked);
-      if (this.isAway) return response.writeHead(this.awayStatus).end();
+      if (this.isUnavailable) return response.writeHead(this.unavailableStatus).end();
       const refusal = refusalOf(asked);
       if (refusal !== undefined) return refuse(response, refusal);
       if (request.url?.endsWith("/responses") === true)

@@ -148,14 +148,14 @@ const SHARED_LOCK_NOTE =
 export const BLOCKED_TOO_LONG = "it was blocked for longer than the step's timeout";
 
 /**
- * @param awaited the model that the step was waiting for. `isHopeless` says that the wait took
+ * @param awaited the model that the step was waiting for. `isPermanent` says that the wait took
  *   nearly the whole time, so another attempt would only pay for the same wait
  * @param call the name of the effect that had not ended
  * @param mayLackLock a suspended step of this thread may hold a lock that this step needs
  */
 export function createTimeoutFailure(
   timeoutMs: number,
-  awaited?: { readonly label: string; readonly isHopeless: boolean },
+  awaited?: { readonly label: string; readonly isPermanent: boolean },
   call?: string,
   mayLackLock = false,
 ): StepFailure {
@@ -166,7 +166,7 @@ export function createTimeoutFailure(
   const details = { timeoutMs, ...(awaited === undefined ? {} : { model: awaited.label }) };
   return {
     cause: "timeout",
-    terminal: awaited?.isHopeless === true,
+    terminal: awaited?.isPermanent === true,
     error: { code: "TRIAD_STEP_TIMEOUT", message, details },
   };
 }

@@ -86,9 +86,14 @@ export class ModelClock {
   /**
    * The model that the step has waited for longest, and whether another attempt would be hopeless.
    */
-  awaited(timeoutMs: number): { readonly label: string; readonly isHopeless: boolean } | undefined {
+  awaited(
+    timeoutMs: number,
+  ): { readonly label: string; readonly isPermanent: boolean } | undefined {
     const [first] = [...this.open.values()].sort((a, b) => a.sinceMs - b.sinceMs);
     if (first === undefined) return undefined;
-    return { label: first.label, isHopeless: this.ownMs - first.sinceMs >= timeoutMs * NEARLY_ALL };
+    return {
+      label: first.label,
+      isPermanent: this.ownMs - first.sinceMs >= timeoutMs * NEARLY_ALL,
+    };
   }
 }

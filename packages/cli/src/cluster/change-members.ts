@@ -25,7 +25,7 @@ const POLL_MS = 200;
 /** Time to start, connect and be accepted as a learner. Catching up has no limit. */
 const START_MS_MAX = 60_000;
 /** A process that died this often in a row will not recover by waiting. */
-const HOPELESS_DEATHS = 5;
+const CRASH_LOOP_DEATHS = 5;
 /** Time for the supervisor to end the process of a removed coordinator, or to note a new one. */
 const END_MS_MAX = 20_000;
 
@@ -127,7 +127,7 @@ export class ManagedMembers {
             : `${id} votes now; ${replaces} is leaving`,
         );
       } else {
-        this.assertHopeful(
+        this.assertNoCrashLoop(
           id,
           member === undefined && performance.now() - startedAt > START_MS_MAX,
         );
@@ -148,14 +148,14 @@ export class ManagedMembers {
     }
   }
 
-  private assertHopeful(id: string, isLate: boolean): void {
+  private assertNoCrashLoop(id: string, isLate: boolean): void {
     const child = this.child(id);
-    const isHopeless =
-      child !== undefined && (child.lastDeath === "final" || child.deaths >= HOPELESS_DEATHS);
-    if (!isHopeless && !isLate) return;
+    const isPermanent =
+      child !== undefined && (child.lastDeath === "final" || child.deaths >= CRASH_LOOP_DEATHS);
+    if (!isPermanent && !isLate) return;
     const log = this.files.logFile(id);
     const lastError = readLastError(log);
-    const why = isHopeless ? "cannot start" : `did not join within ${START_MS_MAX / 1_000} s`;
+    const why = isPermanent ? "cannot start" : `did not join within ${START_MS_MAX / 1_000} s`;
     throw new TriadError(
       "TRIAD_JOIN_FAILED",
       `${id} ${why}${lastError === undefined ? "" : `: ${lastError}`} (log: ${log})`,

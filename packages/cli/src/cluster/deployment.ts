@@ -21,7 +21,7 @@ const POLL_MS = 100;
 /** A start takes seconds, and longer for a large team on a busy machine. */
 const START_MS_MAX = 90_000;
 /** A process that died this often in a row will not recover by waiting. */
-const HOPELESS_DEATHS = 3;
+const CRASH_LOOP_DEATHS = 3;
 /** A new version that gets no step for this long is accepted without proof. */
 const IDLE_MS = 2_000;
 /** Steps that run longer are not waited for. Later failures show up in the metrics. */
@@ -107,7 +107,7 @@ async function started({ files, client, say }: Deploying, next: NextVersion): Pr
       ({ kind, group }) => kind === "worker" && group === next.version,
     );
     const broken = children.find(
-      ({ deaths, lastDeath }) => deaths >= HOPELESS_DEATHS || lastDeath === "final",
+      ({ deaths, lastDeath }) => deaths >= CRASH_LOOP_DEATHS || lastDeath === "final",
     );
     if (broken !== undefined)
       throw failed(`${broken.name} can't start (${broken.lastExit ?? "it ended"})`, broken.logFile);

@@ -32,7 +32,7 @@ const POLL_MS = 100;
  * A process that died this often in a row (about three seconds) will not recover by waiting. A
  * death that the process itself reports as final counts at once.
  */
-const HOPELESS_DEATHS = 5;
+const CRASH_LOOP_DEATHS = 5;
 
 export interface LaunchOptions {
   readonly token: string | undefined;
@@ -81,13 +81,13 @@ export async function launch(
     const state = readState(files.stateFile);
     if (state !== undefined && state.supervisor.pid === supervisor.pid) {
       const hopeless = state.children.filter(
-        ({ deaths, lastDeath }) => deaths >= HOPELESS_DEATHS || lastDeath === "final",
+        ({ deaths, lastDeath }) => deaths >= CRASH_LOOP_DEATHS || lastDeath === "final",
       );
       const fatal =
         hopeless.length > absentMax
           ? hopeless[0]
           : hopeless.find(({ kind }) => kind !== "coordinator");
-      if (fatal !== undefined) throw new TriadError("TRIAD_UP_FAILED", whyHopeless(fatal));
+      if (fatal !== undefined) throw new TriadError("TRIAD_UP_FAILED", describeCrashLoop(fatal));
       const missing = await whatIsMissing(
         plan,
         files,
@@ -95,7 +95,7 @@ export async function launch(
         new Set(hopeless.map(({ name }) => name)),
         options.token,
       );
-      if (missing.length === 0) return { state, absent: hopeless.map(whyHopeless) };
+      if (missing.length === 0) return { state, absent: hopeless.map(describeCrashLoop) };
       options.say(missing.map(({ what }) => what).join(", "));
       if (performance.now() > until && !isSendingSnapshot(files, plan.identity.coordinators))
         throw failed(
@@ -218,7 +218,7 @@ function failed(why: string, logFile: string): TriadError {
   return new TriadError("TRIAD_UP_FAILED", withLastError(why, logFile));
 }
 
-function whyHopeless(child: ChildState): string {
+function describeCrashLoop(child: ChildState): string {
   const how =
     child.lastDeath === "final" ? "cannot start" : `died ${child.deaths} times (${child.lastExit})`;
   return withLastError(`${child.name} ${how}`, child.logFile);

@@ -62,8 +62,9 @@ export async function reopen(open: Open, signal: AbortSignal): Promise<Opened> {
     try {
       return await open(signal);
     } catch (error) {
-      const isAway = error instanceof TriadError && error.code === "TRIAD_CLUSTER_UNREACHABLE";
-      if (!isAway || performance.now() > endMs) throw error;
+      const isUnavailable =
+        error instanceof TriadError && error.code === "TRIAD_CLUSTER_UNREACHABLE";
+      if (!isUnavailable || performance.now() > endMs) throw error;
     }
     await pause(backOffMs(tries, 1, Math.random()), signal);
   }

@@ -48,7 +48,7 @@ export interface MemberUpkeep {
  * no further commits. Clients retry a broken connection at the next coordinator immediately. This
  * coordinator keeps voting until the leader says that it may stop.
  */
-function turnAway(server: Server, replica: Replica): void {
+function closeClientConnections(server: Server, replica: Replica): void {
   replica.stop();
   server.closeAllConnections();
   server.on("connection", (socket) => socket.destroy());
@@ -117,7 +117,7 @@ export function createMemberUpkeep(parts: MemberUpkeepParts): MemberUpkeep {
     membership,
     api,
     start: (server) => {
-      directory.whenLeft(() => turnAway(server, replica));
+      directory.whenLeft(() => closeClientConnections(server, replica));
       changes.start();
       membership.start();
     },

@@ -199,7 +199,7 @@ export class McpConnection {
       new Error(`MCP server ${this.label}: ${what}: ${withoutLogins(reasonOf(error))}`),
       { code, isDenied: isDenied(error), isOverload: isOverloadStatus(readStatus(error)) },
     );
-    this.markIfAway(problem, error);
+    this.markIfUnavailable(problem, error);
     return problem;
   }
 
@@ -208,9 +208,9 @@ export class McpConnection {
     return "url" in this.server ? nameService(new URL(this.server.url).origin) : undefined;
   }
 
-  private markIfAway(error: Error, cause: unknown): void {
+  private markIfUnavailable(error: Error, cause: unknown): void {
     const { service } = this;
-    if (service !== undefined && isAway(cause))
+    if (service !== undefined && isUnavailable(cause))
       markOutage(error, { kind: "mcp", services: [service] });
   }
 }
@@ -230,7 +230,7 @@ export async function sendProbe({ client }: Session, signal: AbortSignal): Promi
   } catch (error) {
     if (signal.aborted) throw new NotAsked("the call was given up before it was sent");
     nameStatus(error);
-    if (isAway(error)) throw new NotTaken(reasonOf(error));
+    if (isUnavailable(error)) throw new NotTaken(reasonOf(error));
     return false;
   }
 }
@@ -241,7 +241,7 @@ export function isDenied(error: unknown): boolean {
   return Object(error).isDenied === true || readStatus(error) === 401 || readStatus(error) === 403;
 }
 
-function isAway(error: unknown): boolean {
+function isUnavailable(error: unknown): boolean {
   const status = readStatus(error) ?? 0;
   if (status >= 400) return !REFUSALS.has(status);
   if (error instanceof SessionOver) return false;

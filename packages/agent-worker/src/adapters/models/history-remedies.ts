@@ -137,7 +137,7 @@ export function historyRemedies(label: string): LanguageModelMiddleware {
   const ask = async <T>(params: Options, call: (params: Options) => PromiseLike<T>): Promise<T> => {
     const known = needed.get(label) ?? [];
     const used = [...known];
-    for (let sent = known.reduce((mended, { mend }) => mend(mended), params); ; ) {
+    for (let sent = known.reduce((repaired, { mend }) => mend(repaired), params); ; ) {
       try {
         const answer = await call(sent);
         if (used.length > known.length)

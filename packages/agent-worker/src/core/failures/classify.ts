@@ -129,8 +129,9 @@ export function classifyFailure(
   const isOfAccount = status === 429 || retryAfterMs !== undefined;
   const isOverload = isOverloadStatus(status);
   // The status null stands for a connection that failed.
-  const isAway = isOfAccount || status === null || Number(status) >= 500;
-  if (isAway && isPartial !== true) return { kind: "away", retryAfterMs, isOfAccount, isOverload };
+  const isUnavailable = isOfAccount || status === null || Number(status) >= 500;
+  if (isUnavailable && isPartial !== true)
+    return { kind: "away", retryAfterMs, isOfAccount, isOverload };
   const isInterrupted =
     waitsIfCauseUnknown || status !== undefined || BROKEN_STREAM.test(errorText);
   return { kind: isInterrupted ? "interrupted" : "unknown", isOverload };

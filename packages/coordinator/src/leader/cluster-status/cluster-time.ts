@@ -14,7 +14,7 @@ const TOLERANCE_MS = 2_000;
  * A difference is reported when it has lasted so long. A process that stood still first reads old
  * statuses, which look like clocks that are behind.
  */
-const LASTING_MS = 1_000;
+const REPORT_AFTER_MS = 1_000;
 
 export class ClusterTime {
   readonly #clock: Clock;
@@ -62,7 +62,7 @@ export class ClusterTime {
     const [ownMs, nowMs] = [this.#clock.wallMs(), this.#clock.monotonicMs()];
     const offsetMs = ownMs - this.#chooseTime(ownMs);
     this.#offSinceMs = offsetMs === 0 ? undefined : (this.#offSinceMs ?? nowMs);
-    const isOff = this.#offSinceMs !== undefined && nowMs - this.#offSinceMs >= LASTING_MS;
+    const isOff = this.#offSinceMs !== undefined && nowMs - this.#offSinceMs >= REPORT_AFTER_MS;
     if (isOff === this.#isReported) return;
     this.#isReported = isOff;
     this.#changed(offsetMs);

@@ -45,7 +45,7 @@ export function awaitedTasks(
 }
 
 /** The time for which a step slept or waited for a called task. Undefined for other effects. */
-export function awayOf(
+export function readSuspension(
   state: StateReader,
   step: number,
   member: number,

@@ -48,7 +48,7 @@ import { describeStop, noteStopInTrial } from "../waits/stops.ts";
  * - `keyUse`, `writes`, `isWatchDoubt`, `sharesKey` and `keyOrigins`: what was done with that key.
  * - `failedTries`, `tries` and `retryUntil`: its retries.
  */
-type LastingFields = Pick<
+type FieldsAcrossRetries = Pick<
   EffectRecord,
   | "round"
   | "doubt"
@@ -100,7 +100,7 @@ export function beginEffect(
   app: Application,
   owner: OwnedStep,
   command: EffectIntended,
-  lasting: LastingFields,
+  lasting: FieldsAcrossRetries,
 ): CommandResult {
   const { task, member } = owner;
   const { question, call: subagentCall } = command;
@@ -188,7 +188,7 @@ function createEffectRecord(
   app: Application,
   { fence, attempt }: Member,
   command: EffectIntended,
-  lasting: LastingFields,
+  lasting: FieldsAcrossRetries,
 ): EffectRecord {
   const { round, doubt, undoes, key, equality } = lasting;
   const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
