@@ -69,7 +69,7 @@ function start(loop: ToolLoop, worker: Worker): Promise<StepOutcome> {
     };
     const model = async (...of: Parameters<typeof given.model>): Promise<never> =>
       oldPort(await given.model(...of)) as never;
-    const surroundings = {
+    const dependencies = {
       nowMs: () => 0,
       emit: () => undefined,
       modelCalled: () => undefined,
@@ -84,7 +84,7 @@ function start(loop: ToolLoop, worker: Worker): Promise<StepOutcome> {
     new OldRunner(
       old.defineTeam({ name: "t", agents: [old.defineAgent(agent)] }),
       new ManualClock(),
-      surroundings,
+      dependencies,
       events,
     ).run(dispatch);
     return { outcome: promise, abort: () => undefined, leave: () => undefined };

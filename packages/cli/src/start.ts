@@ -129,7 +129,7 @@ export class Triad implements AsyncDisposable {
  *   TRIAD_TEAM_INVALID, TRIAD_NOT_AVAILABLE on an old Node
  */
 export async function startTriad(options: StartOptions): Promise<Triad> {
-  refuseSurroundings();
+  checkRuntime();
   const { team, folder, port, origins, threads, log } = checked(options);
   const kept = {
     retentionMs: ageOf("retention", options.retention),
@@ -179,7 +179,7 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
  * Throws inside a bundle or on an old Node. The client works in both, so this is checked only when
  * a team is started.
  */
-function refuseSurroundings(): void {
+function checkRuntime(): void {
   const isBundled = (import.meta.dirname as string | undefined) === undefined;
   if (isBundled)
     throw new TriadError(

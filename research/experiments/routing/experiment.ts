@@ -215,12 +215,12 @@ class RoutingRunner implements CellRunner {
   }
 
   async #model(name: string): Promise<{ readonly model: Model; readonly vectors: TeamVectors }> {
-    const surroundings = {
+    const dependencies = {
       teamUrl: pathToFileURL(join(process.cwd(), "team.ts")).href,
       env: process.env,
     };
     const known = this.#models.get(name) ?? {
-      model: await createModel(name === RECORDED ? RECORDINGS : name, surroundings),
+      model: await createModel(name === RECORDED ? RECORDINGS : name, dependencies),
       vectors: new TeamVectors(),
     };
     this.#models.set(name, known);

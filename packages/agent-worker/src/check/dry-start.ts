@@ -23,8 +23,8 @@ import type { EffectCommand, StepOutcome, TranscriptReader } from "../ports.ts";
 import { sealed, unsealed } from "../replay/seal.ts";
 import { sha256 } from "../sha256.ts";
 import { ConversationMemory } from "../steps/conversation-memory.ts";
-import type { TurnSurroundings } from "../steps/turn/turn-surroundings.ts";
-import { type StartSurroundings, startStep } from "../testing/step-start.ts";
+import type { TurnDependencies } from "../steps/turn/turn-dependencies.ts";
+import { type StartDependencies, startStep } from "../testing/step-start.ts";
 import { OperatorTrialJournal } from "../tools/operator-trial-journal.ts";
 import type { SampleAnswer } from "./sample-answers.ts";
 
@@ -34,7 +34,7 @@ const BRANCHES_MS = 50;
 const SILENCE_MS = 10_000;
 const SILENT_LOG = pino({ level: "silent" });
 
-export interface DryStartPorts extends Pick<TurnSurroundings, "model" | "sdk"> {
+export interface DryStartPorts extends Pick<TurnDependencies, "model" | "sdk"> {
   readonly team: TeamDefinition;
   readonly version: string;
   readonly reader: TranscriptReader;
@@ -83,7 +83,7 @@ export class DryStart {
       nowMs: () => unsealed(() => Date.now()),
     };
     const start = sealed(seal, () =>
-      startStep(this.ports.team, this.dispatch, this.createSurroundings()),
+      startStep(this.ports.team, this.dispatch, this.createDependencies()),
     );
     void start.outcome.then((outcome) => this.end.resolve({ kind: "outcome", outcome }));
 
@@ -101,7 +101,7 @@ export class DryStart {
     this.end.resolve({ kind: "obstacle", obstacle: { kind, detail } });
   }
 
-  private createSurroundings(): StartSurroundings {
+  private createDependencies(): StartDependencies {
     const { reader, model, sdk, version } = this.ports;
     const guardedReader: TranscriptReader = {
       read: (...range) => this.guard("read", () => reader.read(...range)),

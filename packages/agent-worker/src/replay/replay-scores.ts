@@ -114,7 +114,7 @@ async function scoreOf(
   const dispatch = dispatchOf(past, scorer.name, score.name);
   const start = walls.seal(() =>
     startStep({ ...team, scorer }, dispatch, {
-      ...walls.surroundings(dispatch),
+      ...walls.dependencies(dispatch),
       memory: new ConversationMemory({ read: never, readBody: never, ask: never }, sha256),
       effects: { record: async () => ({ outcome: "ok" }) },
       log: pino({ level: "silent" }, { write: () => undefined }),

@@ -13,7 +13,7 @@ import { never } from "../effects/effect-call.ts";
 import {
   type ClusterOwner,
   MemoryCluster,
-  type OwnSurroundings,
+  type OwnDependencies,
 } from "../testing/memory-cluster.ts";
 import type { ReplaySetup } from "./allowance.ts";
 import type { TaskRecord } from "./record.ts";
@@ -86,7 +86,7 @@ export class Walls implements JournalOwner {
    */
   cluster(team: TeamDefinition, hooks: Partial<ClusterOwner>): MemoryCluster {
     const owner: ClusterOwner = {
-      surroundings: (dispatch) => this.surroundings(dispatch),
+      dependencies: (dispatch) => this.dependencies(dispatch),
       warn: () => undefined,
       ask: (request) => this.answer(request, cluster),
       ...hooks,
@@ -116,7 +116,7 @@ export class Walls implements JournalOwner {
     });
   }
 
-  surroundings(dispatch: Parameters<ClusterOwner["surroundings"]>[0]): OwnSurroundings {
+  dependencies(dispatch: Parameters<ClusterOwner["surroundings"]>[0]): OwnDependencies {
     const { models, sdk, allowance } = this.setup;
     return {
       sdk: {

@@ -11,7 +11,7 @@ import type { Logger } from "pino";
 import { StepAborted } from "../effects/step-aborted.ts";
 import type { Clock, EffectRecorder } from "../ports.ts";
 import { readTaskState } from "./task-end.ts";
-import type { TurnSurroundings } from "./turn/turn-surroundings.ts";
+import type { TurnDependencies } from "./turn/turn-dependencies.ts";
 
 /** Long enough for an election. The model keeps writing meanwhile. */
 const REPLY_TIMEOUT_MS = 5_000;
@@ -22,17 +22,17 @@ export class ChatAbort {
    */
   readonly recorder: EffectRecorder;
   private readonly task: string;
-  private readonly surroundings: TurnSurroundings;
+  private readonly dependencies: TurnDependencies;
   private readonly clock: Clock;
   private aborting: Promise<void> | undefined;
 
-  constructor({ task }: Dispatch, surroundings: TurnSurroundings, clock: Clock) {
+  constructor({ task }: Dispatch, dependencies: TurnDependencies, clock: Clock) {
     this.task = task;
-    this.surroundings = surroundings;
+    this.dependencies = dependencies;
     this.clock = clock;
     this.recorder = {
       record: (...command) =>
-        surroundings.effects
+        dependencies.effects
           .record(...command)
           .then((reply) => this.aborting?.then(() => reply) ?? reply),
     };
@@ -51,13 +51,13 @@ export class ChatAbort {
   }
 
   private async willRestart(): Promise<boolean> {
-    const { task, surroundings, clock } = this;
+    const { task, dependencies, clock } = this;
     const timeout = Promise.withResolvers<never>();
     const cancelTimeout = clock.schedule(REPLY_TIMEOUT_MS, () =>
       timeout.reject(new Error("no coordinator has said whether its task has ended")),
     );
     try {
-      const reading = readTaskState(surroundings.memory.reader, task);
+      const reading = readTaskState(dependencies.memory.reader, task);
       return (await Promise.race([reading, timeout.promise])) === "running";
     } finally {
       cancelTimeout();

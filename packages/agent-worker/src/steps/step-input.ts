@@ -29,7 +29,7 @@ import type { InputNotes } from "../effects/journal/input-notes.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
 import { findIgnoredField, HANDOFF_ADVICE, needsHandoffInput } from "./handoff-output.ts";
 import { describeInputChange } from "./input-change.ts";
-import type { TurnInTeam } from "./turn/turn-surroundings.ts";
+import type { TurnInTeam } from "./turn/turn-dependencies.ts";
 
 /** The value of a PARSED_INPUT_NOTE, as JSON. */
 interface InputRecord {
@@ -47,7 +47,7 @@ interface StepInputParts {
   readonly dispatch: Dispatch;
   readonly schema: AnswerSchema<unknown>;
   readonly notes: InputNotes;
-  readonly surroundings: Pick<TurnInTeam, "memory" | "version" | "warned" | "findPastInput">;
+  readonly dependencies: Pick<TurnInTeam, "memory" | "version" | "warned" | "findPastInput">;
   warn(message: string): void;
 }
 
@@ -100,7 +100,7 @@ export class StepInput implements OpenInput {
   }
 
   private async readFirst(): Promise<unknown> {
-    const { dispatch, schema, surroundings } = this.parts;
+    const { dispatch, schema, dependencies } = this.parts;
     const parsed = await parseInput(dispatch.input, schema);
     if ("problem" in parsed) {
       // A task that began on release 0.9.0 has no record, even if the agent has accepted its input.
@@ -112,17 +112,17 @@ export class StepInput implements OpenInput {
 
     // `triad replay` tries the new schema's transforms, but keeps the default values that the
     // original task got.
-    const past = JSON.parse(surroundings.findPastInput?.() ?? "null") as InputRecord | null;
+    const past = JSON.parse(dependencies.findPastInput?.() ?? "null") as InputRecord | null;
     const isReplay = past?.source === this.source;
     return this.record(isReplay ? this.merge(past, parsed.value).changed : parsed.value);
   }
 
   private async readChanged(last: InputRecord): Promise<unknown> {
-    const { dispatch, schema, notes, surroundings } = this.parts;
+    const { dispatch, schema, notes, dependencies } = this.parts;
     // Decide whether the schema has really changed. Within one version it has not, although a
     // schema that reads the clock looks different in each process. And without a JSON Schema, no
     // change can be seen.
-    const isSameCode = last.version !== undefined && last.version === surroundings.version;
+    const isSameCode = last.version !== undefined && last.version === dependencies.version;
     const isChangeShown = !isSameCode && (last.schema ?? this.digest) !== undefined;
     const mayStop = dispatch.undoes !== true;
 
@@ -168,10 +168,10 @@ export class StepInput implements OpenInput {
   }
 
   private async save(diff: ValueDiff): Promise<void> {
-    const { notes, surroundings } = this.parts;
+    const { notes, dependencies } = this.parts;
     const { source, digest: schema } = this;
     const names = describeInputSchema(this.parts.schema).nameDigests;
-    const record: InputRecord = { source, schema, names, version: surroundings.version, diff };
+    const record: InputRecord = { source, schema, names, version: dependencies.version, diff };
     notes.deferParsed(JSON.stringify(record));
     // The schema may have generated a value, such as a new id. Record it first, because code
     // outside of effects may use it too, for example in a log or in live text.
@@ -203,10 +203,10 @@ export class StepInput implements OpenInput {
 
   /** @param isNew the step has no record of its input yet */
   private async checkHandoffOutput(isNew: boolean, readValue: () => unknown): Promise<void> {
-    const { dispatch, schema, notes, surroundings } = this.parts;
+    const { dispatch, schema, notes, dependencies } = this.parts;
     if (!isNew || notes.hasRecordedCalls || !needsHandoffInput(dispatch)) return;
 
-    const field = await findIgnoredField(dispatch, surroundings.memory, schema, readValue);
+    const field = await findIgnoredField(dispatch, dependencies.memory, schema, readValue);
     if (field === undefined) return;
     const message = `the hand-off to agent "${dispatch.agent}" has another "${field}" in its \`output\` than the agent would get as its input. ${HANDOFF_ADVICE}`;
     throw new TriadError("TRIAD_INPUT_INVALID", message, {
@@ -216,13 +216,13 @@ export class StepInput implements OpenInput {
   }
 
   private warnOfUnstorable(paths: readonly (readonly string[])[]): void {
-    const { dispatch, surroundings, warn } = this.parts;
+    const { dispatch, dependencies, warn } = this.parts;
     const names = paths.map((path) => ["input", ...path].join(".").replace(/\.\d+\b/g, "[]"));
     const fields = [...new Set(names)].slice(0, FIELDS_NAMED_MAX).join(", ");
     const key = `${dispatch.agent} unstorable input`;
-    if (surroundings.warned.has(key)) return;
+    if (dependencies.warned.has(key)) return;
 
-    surroundings.warned.add(key);
+    dependencies.warned.add(key);
     warn(
       `the parsed value of ${fields} can't be stored, so it is parsed again at each start of the step, and may change. Let the schema return plain data, dates, maps or sets, and create instances of classes in the step`,
     );
@@ -231,7 +231,7 @@ export class StepInput implements OpenInput {
   private async loadRecords(
     outcomes: readonly Dispatch["parsedInput"][],
   ): Promise<readonly InputRecord[]> {
-    const { memory } = this.parts.surroundings;
+    const { memory } = this.parts.dependencies;
     const records: InputRecord[] = [];
     for (const outcome of outcomes) {
       if (outcome?.kind !== "returned") continue;
@@ -248,7 +248,7 @@ export class StepInput implements OpenInput {
   private isOfThisSchema({ schema, version }: InputRecord): boolean {
     const { digest } = this;
     return (
-      schema === digest && (digest !== undefined || version === this.parts.surroundings.version)
+      schema === digest && (digest !== undefined || version === this.parts.dependencies.version)
     );
   }
 

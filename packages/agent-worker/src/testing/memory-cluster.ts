@@ -32,14 +32,14 @@ import { createStepSettler } from "../process/pool/step-settler.ts";
 import { sha256 } from "../sha256.ts";
 import { ConversationMemory } from "../steps/conversation-memory.ts";
 import { KeptSteps } from "../steps/kept-steps.ts";
-import { type StartSurroundings, type StepStart, startStep } from "./step-start.ts";
+import { type StartDependencies, type StepStart, startStep } from "./step-start.ts";
 
 /** What a start gets from the owner of the cluster. */
-export type OwnSurroundings = Omit<StartSurroundings, "memory" | "effects" | "log">;
+export type OwnDependencies = Omit<StartDependencies, "memory" | "effects" | "log">;
 
 export interface ClusterOwner {
   /** Called for each start. */
-  surroundings(dispatch: Dispatch): OwnSurroundings & { readonly team?: TeamDefinition };
+  dependencies(dispatch: Dispatch): OwnDependencies & { readonly team?: TeamDefinition };
   /** Gets each warning that a step logs. */
   warn(message: string): void;
   /** Changes a dispatch, or holds its step back with undefined. */
@@ -172,15 +172,15 @@ export class MemoryCluster {
     warn: ClusterOwner["warn"] = () => undefined,
     kept?: KeptSteps,
   ): StepStart {
-    const { team = this.team, ...own } = this.owner.surroundings(dispatch);
-    const surroundings = {
+    const { team = this.team, ...own } = this.owner.dependencies(dispatch);
+    const dependencies = {
       ...own,
       memory: this.memory,
       effects,
       log: this.logger(warn),
       overdueCalls: this.overdueCalls,
     };
-    return startStep(team, dispatch, surroundings, kept);
+    return startStep(team, dispatch, dependencies, kept);
   }
 
   events(

@@ -6,10 +6,10 @@ import { watchVolatileValues } from "../effects/replay/changed-input/volatile-va
 import type { Clock, StepOutcome } from "../ports.ts";
 import type { KeptSteps } from "../steps/kept-steps.ts";
 import { StepRunner } from "../steps/step-runner.ts";
-import type { TurnSurroundings } from "../steps/turn/turn-surroundings.ts";
+import type { TurnDependencies } from "../steps/turn/turn-dependencies.ts";
 
 type Needed = "memory" | "effects" | "log" | "model" | "sdk";
-export type StartSurroundings = Pick<TurnSurroundings, Needed> & Partial<TurnSurroundings>;
+export type StartDependencies = Pick<TurnDependencies, Needed> & Partial<TurnDependencies>;
 
 export interface StepStart {
   readonly outcome: Promise<StepOutcome>;
@@ -24,7 +24,7 @@ export interface StepStart {
 export function startStep(
   team: TeamDefinition,
   dispatch: Dispatch,
-  given: StartSurroundings,
+  given: StartDependencies,
   kept?: KeptSteps,
 ): StepStart {
   watchVolatileValues();

@@ -191,13 +191,13 @@ describe.each(FORMS)("%s", (form) => {
       Promise.withResolvers<StepOutcome>(),
     ];
     starts.starter = (team, dispatch, given) => {
-      const surroundings = {
+      const dependencies = {
         nowMs: () => clock.monotonicMs(),
         emit: () => undefined,
         modelCalled: () => undefined,
         ...given,
       };
-      new StepRunner(team, clock, surroundings, {
+      new StepRunner(team, clock, dependencies, {
         started: () => undefined,
         ended: (_, outcome) => ended.resolve(outcome),
       }).run(dispatch);

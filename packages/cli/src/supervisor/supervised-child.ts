@@ -40,7 +40,7 @@ type Phase =
   | { readonly kind: "gaveUp" }
   | { readonly kind: "ended" };
 
-export interface ChildSurroundings {
+export interface ChildDependencies {
   /** Called when the child's state has changed. */
   readonly changed: () => void;
   /** Called when the child has finished its work, and is not started again (C3). */
@@ -65,7 +65,7 @@ export class SupervisedChild {
   #lastDeath: Death | undefined;
   readonly #ended = Promise.withResolvers<void>();
 
-  constructor(spec: ChildSpec, timing: BackOffTiming, around: ChildSurroundings) {
+  constructor(spec: ChildSpec, timing: BackOffTiming, around: ChildDependencies) {
     this.spec = spec;
     this.#timing = timing;
     this.#changed = around.changed;

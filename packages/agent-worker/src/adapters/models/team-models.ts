@@ -10,13 +10,13 @@ import type { ModelSurroundings } from "./declared-model.ts";
 const NAMES_KEPT = 1_024;
 
 export class TeamModels {
-  private readonly surroundings: ModelSurroundings;
+  private readonly dependencies: ModelSurroundings;
   private readonly loaded = new BoundedMap<Promise<Model>>(NAMES_KEPT);
   /** A step may create a new object for each call. */
   private readonly objects = new WeakMap<object, Promise<Model>>();
 
-  constructor(surroundings: ModelSurroundings) {
-    this.surroundings = surroundings;
+  constructor(dependencies: ModelSurroundings) {
+    this.dependencies = dependencies;
   }
 
   /** @param other a model to use instead of the agent's own @throws TriadError */
@@ -29,11 +29,11 @@ export class TeamModels {
       );
     }
     if (typeof wanted !== "string") {
-      const wrapped = this.objects.get(wanted) ?? load(wanted, this.surroundings, agent);
+      const wrapped = this.objects.get(wanted) ?? load(wanted, this.dependencies, agent);
       this.objects.set(wanted, wrapped);
       return wrapped;
     }
-    const known = this.loaded.get(wanted) ?? load(wanted, this.surroundings, agent);
+    const known = this.loaded.get(wanted) ?? load(wanted, this.dependencies, agent);
     this.loaded.set(wanted, known, 1);
     // Not cached if loading failed: by the next step, the problem may be solved.
     known.catch(() => this.loaded.delete(wanted));
@@ -43,10 +43,10 @@ export class TeamModels {
 
 async function load(
   model: AnyModel | AnyEmbeddingModel,
-  surroundings: ModelSurroundings,
+  dependencies: ModelSurroundings,
   agent: AgentDefinition,
 ): Promise<Model> {
   if (typeof model === "string")
-    return createModel(model, surroundings, getDefaults(agent).bypassesFetch);
+    return createModel(model, dependencies, getDefaults(agent).bypassesFetch);
   return (await import("./ai-sdk-model.ts")).wrapModelObject(getModelLabel(model), model);
 }

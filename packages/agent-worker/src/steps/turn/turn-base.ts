@@ -52,7 +52,7 @@ import { StepTraps } from "../step-traps.ts";
 import { findMisspeltOptions } from "./misspelt-options.ts";
 import { freezeFacts } from "./plain-facts.ts";
 import { getContextVector } from "./turn-context.ts";
-import type { TurnInTeam } from "./turn-surroundings.ts";
+import type { TurnInTeam } from "./turn-dependencies.ts";
 
 export abstract class TurnBase {
   readonly task: string;
@@ -65,7 +65,7 @@ export abstract class TurnBase {
   protected readonly dispatch: Dispatch;
   protected readonly definition: AgentDefinition;
   protected readonly triple: AgentTriple;
-  protected readonly surroundings: TurnInTeam;
+  protected readonly dependencies: TurnInTeam;
   private controller: AbortController | undefined;
   protected abortReason: unknown;
   private plainFacts: Readonly<Record<string, Json>> | undefined;
@@ -92,7 +92,7 @@ export abstract class TurnBase {
     dispatch: Dispatch,
     definition: AgentDefinition,
     triple: AgentTriple,
-    surroundings: TurnInTeam,
+    dependencies: TurnInTeam,
     halt: JournalPorts["halt"],
   ) {
     this.halt = halt;
@@ -104,12 +104,12 @@ export abstract class TurnBase {
     this.dispatch = dispatch;
     this.definition = definition;
     this.triple = triple;
-    this.surroundings = surroundings;
+    this.dependencies = dependencies;
     this.begin = {
       atMs: Date.now(),
       drawn: drawnSoFar(),
       prompts: this.prompts,
-      version: surroundings.version,
+      version: dependencies.version,
     };
   }
 
@@ -124,10 +124,10 @@ export abstract class TurnBase {
   }
 
   openInput(schema: AnswerSchema<unknown>): StepInput {
-    const { dispatch, surroundings } = this;
+    const { dispatch, dependencies } = this;
     const warn = (message: string): void => this.log.warn(message);
     this.traps.read("message");
-    return new StepInput({ dispatch, schema, surroundings, warn, notes: this.effects.inputNotes });
+    return new StepInput({ dispatch, schema, dependencies, warn, notes: this.effects.inputNotes });
   }
 
   get isCalled(): boolean {
@@ -160,7 +160,7 @@ export abstract class TurnBase {
       onDoubt: "sameKey",
     } as const;
     const facts = await this.callEffects("latestFacts").run(call, () =>
-      this.surroundings.memory.latestFacts(this.dispatch),
+      this.dependencies.memory.latestFacts(this.dispatch),
     );
     return freezeFacts(facts as Readonly<Record<string, Json>>);
   }
@@ -218,7 +218,7 @@ export abstract class TurnBase {
   }
 
   get log(): Logger {
-    this.logger ??= this.surroundings.log.child({
+    this.logger ??= this.dependencies.log.child({
       agent: this.agent,
       task: this.task,
       step: this.step,
@@ -238,13 +238,13 @@ export abstract class TurnBase {
   abstract get pausedMs(): number;
 
   protected get callTimeouts(): CallTimeouts {
-    const { definition, surroundings } = this;
+    const { definition, dependencies } = this;
     const Timeouts = getDefaults(definition).timesEachCall ? CallTimeouts : WholeStepTimeout;
     this.callTimeoutsSoFar ??= new Timeouts({
       agentTimeoutMs: definition.timeoutMs,
-      overdue: surroundings.overdueCalls,
-      deadlines: surroundings.deadlines,
-      ownMs: () => surroundings.nowMs() - this.pausedMs,
+      overdue: dependencies.overdueCalls,
+      deadlines: dependencies.deadlines,
+      ownMs: () => dependencies.nowMs() - this.pausedMs,
     });
     return this.callTimeoutsSoFar;
   }
@@ -272,10 +272,10 @@ export abstract class TurnBase {
   }
 
   protected get outages(): OutageWaits {
-    const { dispatch, definition, surroundings } = this;
+    const { dispatch, definition, dependencies } = this;
     const { outageWaitMs = getDefaults(definition).outageWaitMs } = definition;
     // The routing agent never waits, because it can still choose an agent without its model.
-    const mayWait = definition.routing === undefined && surroundings.waitsForServices !== false;
+    const mayWait = definition.routing === undefined && dependencies.waitsForServices !== false;
     return new OutageWaits(dispatch, mayWait ? outageWaitMs : 0);
   }
 
@@ -287,7 +287,7 @@ export abstract class TurnBase {
     const { runtimeContext: sealed } = this.dispatch;
     if (sealed === undefined || !getDefaults(this.definition).waitsForContextKey) return undefined;
     try {
-      this.surroundings.openContext?.(sealed);
+      this.dependencies.openContext?.(sealed);
       return undefined;
     } catch (error) {
       // Released clients know only three kinds of services. "files" fits best, because the key is
@@ -309,12 +309,12 @@ export abstract class TurnBase {
   }
 
   private newJournal(): EffectJournal {
-    const { dispatch, surroundings, halt, begin } = this;
+    const { dispatch, dependencies, halt, begin } = this;
     const Journal = dispatch.staffTry === undefined ? EffectJournal : OperatorTrialJournal;
-    const { journalOf = (ports: JournalPorts) => new Journal(dispatch, ports) } = surroundings;
+    const { journalOf = (ports: JournalPorts) => new Journal(dispatch, ports) } = dependencies;
     const defaults = getDefaults(this.definition);
     return journalOf({
-      recorder: surroundings.effects,
+      recorder: dependencies.effects,
       begin,
       halt,
       outages: this.outages,
@@ -327,10 +327,10 @@ export abstract class TurnBase {
       pauses: {
         signal: () => this.stepSignal,
         pause: () => this.linePorts.pause(),
-        sleep: surroundings.sleep,
+        sleep: dependencies.sleep,
       },
-      nowMs: () => surroundings.nowMs(),
-      readBody: (body) => surroundings.memory.readBody(body),
+      nowMs: () => dependencies.nowMs(),
+      readBody: (body) => dependencies.memory.readBody(body),
       warn: (message) => this.log.warn(message),
     });
   }

@@ -19,14 +19,14 @@ import type { RoundContext } from "../../loop/round-context.ts";
 import type { GenerationPorts } from "../../models/call-model.ts";
 import { withWorkspaceInstructions } from "../../workspace/workspace-tools.ts";
 import { createChoiceSchema } from "../judge-choice.ts";
-import type { TurnInTeam } from "./turn-surroundings.ts";
+import type { TurnInTeam } from "./turn-dependencies.ts";
 import { checkMessageFits, getContextTokens } from "./turn-view.ts";
 
 export interface TurnLoopPorts {
   readonly turn: Turn;
   readonly dispatch: Dispatch;
   readonly definition: AgentDefinition;
-  readonly surroundings: TurnInTeam;
+  readonly dependencies: TurnInTeam;
   generation(): GenerationPorts;
   readonly servers: RoundContext["getServers"];
   member(): MemberPorts;
@@ -56,11 +56,11 @@ export class TurnLoop {
 
   /** Returns undefined if nothing has to be loaded. */
   gather(): Promise<void> | undefined {
-    const { definition, dispatch, surroundings } = this.ports;
+    const { definition, dispatch, dependencies } = this.ports;
     if (definition.instructed === "rounds" && !dispatch.ensemble) return undefined;
     const loading = Promise.all([
       this.readInstructions(),
-      surroundings.memory.histories.load(dispatch, getContextTokens(definition)),
+      dependencies.memory.histories.load(dispatch, getContextTokens(definition)),
     ]);
     return loading.then(([instructions, history]) => {
       this.gathered = { instructions, history };
@@ -121,21 +121,21 @@ export class TurnLoop {
   }
 
   async round(): Promise<StepResult> {
-    const { turn, dispatch, definition, surroundings, generation } = this.ports;
+    const { turn, dispatch, definition, dependencies, generation } = this.ports;
     const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * getContextTokens(definition));
     let history: Promise<History> | undefined;
     const context: RoundContext = {
       turn,
       dispatch,
       agent: definition,
-      team: surroundings.team,
+      team: dependencies.team,
       generation: generation(),
       getServers: this.ports.servers,
       loadInstructions: () => this.readInstructions(),
-      loadOmittedCalls: createOmittedCallsLoader(dispatch, surroundings.memory.reader),
+      loadOmittedCalls: createOmittedCallsLoader(dispatch, dependencies.memory.reader),
       async loadHistory() {
         if (history === undefined) checkMessageFits(dispatch, definition);
-        history ??= surroundings.memory.histories.load(dispatch, tokensMax);
+        history ??= dependencies.memory.histories.load(dispatch, tokensMax);
         return history;
       },
     };

@@ -12,12 +12,12 @@ import type { McpLink } from "../../ports.ts";
 import { createCallLimiter, type LinePorts } from "../../tools/call-limits.ts";
 import { askForServer } from "../../tools/server-question.ts";
 import { readTaskState } from "../task-end.ts";
-import type { TurnInTeam } from "./turn-surroundings.ts";
+import type { TurnInTeam } from "./turn-dependencies.ts";
 
 interface Ports {
   readonly dispatch: Dispatch;
   readonly definition: AgentDefinition;
-  readonly surroundings: TurnInTeam;
+  readonly dependencies: TurnInTeam;
   effects(): EffectJournal;
   lines(): LinePorts;
   warn(message: string): void;
@@ -44,15 +44,15 @@ export class TurnServers {
   }
 
   async tools(server: McpServer): Promise<Readonly<Record<string, Tool>>> {
-    const { dispatch, definition, surroundings, effects, lines, warn } = this.ports;
-    const { sdk, memory } = surroundings;
+    const { dispatch, definition, dependencies, effects, lines, warn } = this.ports;
+    const { sdk, memory } = dependencies;
     const isLoop =
       definition.instructed === "rounds" && !dispatch.ensemble && dispatch.check === undefined;
     const link = await sdk.mcp(server, {
       defaultScope: getDefaults(definition).mcpScope,
       cluster: memory,
       dispatch,
-      sleep: surroundings.sleep,
+      sleep: dependencies.sleep,
       reportsLostSession: isLoop,
       warn,
       note: (session) => effects().log.sessions.set(session.key, session),
@@ -75,9 +75,9 @@ export class TurnServers {
   }
 
   private async hasTaskEnded(): Promise<boolean> {
-    const { dispatch, surroundings, warn } = this.ports;
+    const { dispatch, dependencies, warn } = this.ports;
     try {
-      return (await readTaskState(surroundings.memory.reader, dispatch.task)) === "ended";
+      return (await readTaskState(dependencies.memory.reader, dispatch.task)) === "ended";
     } catch (error) {
       warn(`a call of an MCP server stays open, as its task can't be read: ${String(error)}`);
       return false;

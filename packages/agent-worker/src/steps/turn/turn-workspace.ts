@@ -4,7 +4,7 @@ import type { AgentDefinition } from "../../authoring/define.ts";
 import { sentIn } from "../../workspace/sent-files.ts";
 import { StepWorkspace, type StepWorkspacePorts } from "../../workspace/step-workspace.ts";
 import type { StepFiles } from "../step-files.ts";
-import type { TurnSurroundings } from "./turn-surroundings.ts";
+import type { TurnDependencies } from "./turn-dependencies.ts";
 
 interface OfTurn extends Pick<StepWorkspacePorts, "turn" | "readable" | "effects"> {
   readonly files: StepFiles;
@@ -15,7 +15,7 @@ interface OfTurn extends Pick<StepWorkspacePorts, "turn" | "readable" | "effects
 export function createStepWorkspace(
   dispatch: Dispatch,
   definition: AgentDefinition,
-  { memory, sdk }: TurnSurroundings,
+  { memory, sdk }: TurnDependencies,
   { files, ...own }: OfTurn,
 ): StepWorkspace {
   const { workspace } = definition;

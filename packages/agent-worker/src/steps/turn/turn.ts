@@ -110,14 +110,14 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   constructor(...given: ConstructorParameters<typeof TurnBase>) {
     super(...given);
-    const { dispatch, definition, surroundings } = this;
+    const { dispatch, definition, dependencies } = this;
     if (definition.instructed === undefined) return;
     const generation = () => this.models.generationPorts;
     this.loop = new TurnLoop({
       turn: this,
       dispatch,
       definition,
-      surroundings,
+      dependencies,
       generation,
       servers: () => this.servers.used,
       member: () => ({ journal: this.effects, applyFacts: (changes) => this.applyFacts(changes) }),
@@ -157,7 +157,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   /** Decrypted at each use, so that a turn that is logged does not contain the plain values. */
   get runtimeContext(): RuntimeContext {
     const { runtimeContext: sealed } = this.dispatch;
-    return sealed === undefined ? {} : (this.surroundings.openContext ?? JSON.parse)(sealed);
+    return sealed === undefined ? {} : (this.dependencies.openContext ?? JSON.parse)(sealed);
   }
 
   round(): Promise<StepResult> {
@@ -165,28 +165,28 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   runChat(chat: ChatAgentOptions["chat"]): Promise<StepResult> {
-    const { dispatch, definition, surroundings } = this;
+    const { dispatch, definition, dependencies } = this;
     const calls = this.models.generationPorts;
     const transient = new EmittedParts();
     return runChat(chat, {
       turn: this,
       dispatch,
       journal: this.effects,
-      recorder: surroundings.effects,
+      recorder: dependencies.effects,
       calls,
       defaults: this.defaults,
       listModels: calls.listModels,
       findMock: async (model) =>
-        surroundings.hasModelScript ? (await surroundings.model(definition, model)).sdk : undefined,
+        dependencies.hasModelScript ? (await dependencies.model(definition, model)).sdk : undefined,
       runInBranch: (name, code) => this.randomness.runInBranch(name, code),
       async readOpenCalls(openCalls) {
         const request = { kind: "readMemory", task: dispatch.task, before: 0, most: 0 } as const;
-        const reply = await surroundings.memory.reader.ask({ ...request, openCalls });
+        const reply = await dependencies.memory.reader.ask({ ...request, openCalls });
         return (reply.kind === "memory" && reply.openCalls) || [];
       },
       readBody: (body) => this.readBody(body),
-      sendLine: (line, mayJoin) => surroundings.emit(dispatch.fence, line, "chunks", mayJoin),
-      paceParts: surroundings.paceParts,
+      sendLine: (line, mayJoin) => dependencies.emit(dispatch.fence, line, "chunks", mayJoin),
+      paceParts: dependencies.paceParts,
       hasRoomFor: (line) => transient.take(line, () => this.log) !== "",
     });
   }
@@ -208,7 +208,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
         `agent "${agent}" has no \`step\`, so it reads the conversation, and not the \`input\` of a hand-off; pass that as \`output\``,
       );
     }
-    const loading = loadRequest(this.dispatch, this.surroundings.memory);
+    const loading = loadRequest(this.dispatch, this.dependencies.memory);
     return loading === undefined ? this.gatherHistory() : loading.then(() => this.gatherHistory());
   }
 
@@ -218,14 +218,14 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private get view(): TurnView {
-    const { dispatch, definition, surroundings } = this;
+    const { dispatch, definition, dependencies } = this;
     this.viewMade ??= new TurnView({
       dispatch,
       definition,
       template: this.triple.prompt,
-      memory: surroundings.memory,
+      memory: dependencies.memory,
       answered: () => this.answered,
-      isAgent: (name) => surroundings.team.has(name),
+      isAgent: (name) => dependencies.team.has(name),
       warn: (message) => this.log.warn(message),
     });
     return this.viewMade;
@@ -246,7 +246,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   /** The files as the author's code reads and writes them. */
   private get storedFiles(): StepFiles {
-    const { memory } = this.surroundings;
+    const { memory } = this.dependencies;
     const { waitMs } = this.outages;
     if (waitMs === 0) return memory.files;
     return new StepFiles(memory.reader, (access) =>
@@ -255,26 +255,26 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private get readableFiles(): ReadableFiles {
-    const { dispatch, definition, surroundings } = this;
+    const { dispatch, definition, dependencies } = this;
     const ports = {
-      convert: surroundings.sdk.convert,
+      convert: dependencies.sdk.convert,
       warn: (message: string) => this.log.warn(message),
     };
-    return surroundings.memory.files.readable(dispatch, getContextTokens(definition), ports);
+    return dependencies.memory.files.readable(dispatch, getContextTokens(definition), ports);
   }
 
   private get models(): TurnModels {
-    const { dispatch, definition, surroundings } = this;
+    const { dispatch, definition, dependencies } = this;
     this.modelsMade ??= new TurnModels({
-      ...surroundings,
+      ...dependencies,
       dispatch,
       definition,
       stepTurn: this,
       outages: this.outages,
-      reader: surroundings.memory.reader,
+      reader: dependencies.memory.reader,
       callTimeouts: this.callTimeouts,
-      recorder: surroundings.effects,
-      wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
+      recorder: dependencies.effects,
+      wholeFile: (id, bytesMax) => dependencies.memory.files.whole(dispatch, id, bytesMax),
       files: this.readableFiles,
       storeResultFile: (content, name) => this.storeResultFile(content, name),
       effects: () => this.effects,
@@ -291,11 +291,11 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private get servers(): TurnServers {
-    const { dispatch, definition, surroundings } = this;
+    const { dispatch, definition, dependencies } = this;
     this.serversMade ??= new TurnServers({
       dispatch,
       definition,
-      surroundings,
+      dependencies,
       effects: () => this.effects,
       lines: () => this.linePorts,
       // An idle session keeps this function, which therefore must not refer to the turn.
@@ -339,7 +339,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private get live(): LiveOutput {
-    const { dispatch, definition, surroundings } = this;
+    const { dispatch, definition, dependencies } = this;
     this.liveMade ??= new LiveOutput({
       dispatch,
       definition,
@@ -347,7 +347,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       effects: () => this.effects,
       log: () => this.log,
       send: (...piece) => {
-        const emit = (): void => surroundings.emit(dispatch.fence, ...piece);
+        const emit = (): void => dependencies.emit(dispatch.fence, ...piece);
         const journal = this.effectsOfPast;
         if (journal === undefined) emit();
         else journal.whenConfirmed(emit);
@@ -383,12 +383,12 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   async recall(query: string, options: number | RecallOptions = {}): Promise<readonly Recalled[]> {
-    const { dispatch, surroundings } = this;
+    const { dispatch, dependencies } = this;
     this.traps.read("history");
     const byVectors: RoutingTurn["byVectors"] = (...given) => this.byVectors(...given);
     return recall(query, options, {
       dispatch,
-      memory: surroundings.memory,
+      memory: dependencies.memory,
       byVectors,
       effects: () => this.callEffects("recall"),
     });
@@ -420,7 +420,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       effects: () => this.callEffects("workspace"),
       answered: () => this.answered,
     };
-    this.workspaceMade ??= createStepWorkspace(this.dispatch, this.definition, this.surroundings, {
+    this.workspaceMade ??= createStepWorkspace(this.dispatch, this.definition, this.dependencies, {
       ...own,
       readable: this.readableFiles,
       files: this.storedFiles,
@@ -445,8 +445,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   get findLessons(): RoutingTurn["findLessons"] {
-    const { dispatch, surroundings } = this;
-    return (query) => fetchFeedback(surroundings.memory.reader, dispatch, query);
+    const { dispatch, dependencies } = this;
+    return (query) => fetchFeedback(dependencies.memory.reader, dispatch, query);
   }
 
   get scoring(): ScoringTurn["scoring"] {
@@ -454,19 +454,19 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   latestEvents(count: number): Promise<readonly TranscriptEvent[]> {
-    return this.surroundings.memory.load(this.dispatch, count);
+    return this.dependencies.memory.load(this.dispatch, count);
   }
 
   readBody(body: StoredBody): Promise<string> {
-    return this.surroundings.memory.readBody(body);
+    return this.dependencies.memory.readBody(body);
   }
 
   async answers(): Promise<readonly Answer[]> {
-    return loadMemberAnswers(this.dispatch, this.surroundings.memory);
+    return loadMemberAnswers(this.dispatch, this.dependencies.memory);
   }
 
   async read(what: TranscriptEvent | FileView | string): Promise<never> {
-    const { memory } = this.surroundings;
+    const { memory } = this.dependencies;
     // The type follows from the argument.
     if (typeof what !== "string" && "text" in what) return (await memory.textOf(what)) as never;
     return (await this.storedFiles.stream(
@@ -531,7 +531,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   /** @param handsOff whether the step has returned a hand-off */
   warnOfTraps(handsOff: boolean): void {
     this.modelsMade?.warnOfSkippedCalls();
-    const { warned } = this.surroundings;
+    const { warned } = this.dependencies;
     const askedModel =
       this.modelsMade?.hasAsked === true &&
       this.loop === undefined &&
@@ -605,7 +605,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       countOtherEffects: () => this.effects.otherEffects,
       journal: this.callEffects(what),
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
-      remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.stepSignal),
+      remote: (address, headers) => this.dependencies.sdk.a2a(address, headers, this.stepSignal),
       signal: () => this.stepSignal,
       pauseClock: () => this.models.clock.pause(),
     };

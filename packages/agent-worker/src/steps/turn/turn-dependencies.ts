@@ -19,7 +19,7 @@ import type {
 } from "../../ports.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";
 
-export interface TurnSurroundings {
+export interface TurnDependencies {
   readonly memory: ConversationMemory;
   readonly effects: EffectRecorder;
   readonly log: Logger;
@@ -60,7 +60,7 @@ export interface TurnSurroundings {
   readonly version?: string;
 }
 
-export interface TurnInTeam extends TurnSurroundings {
+export interface TurnInTeam extends TurnDependencies {
   /** The agents by name. */
   readonly team: ReadonlyMap<string, AgentDefinition>;
   /** Warnings that this thread has given, with their agents. Each is given once. */
