@@ -344,11 +344,11 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
   async record(
     command: EffectCommand,
     bytes: number,
-    isApart?: boolean,
+    isLarge?: boolean,
   ): Promise<Awaited<ReturnType<EffectRecorder["record"]>>> {
     return this.pool === undefined
       ? { outcome: "fenced" }
-      : this.pool.record(command, bytes, isApart);
+      : this.pool.record(command, bytes, isLarge);
   }
 
   get events(): ThreadEvents {

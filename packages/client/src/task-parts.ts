@@ -29,7 +29,11 @@ export async function* taskParts(
 ): AsyncGenerator<AnyPart, void, undefined> {
   const known = new KnownParts();
   let cause: unknown;
-  for (let fruitless = 0; fruitless <= EMPTY_STREAMS_MAX; fruitless++) {
+  for (
+    let triesWithoutProgress = 0;
+    triesWithoutProgress <= EMPTY_STREAMS_MAX;
+    triesWithoutProgress++
+  ) {
     const { response, leave } = await requests.open(path, {
       headers: { accept: "text/event-stream" },
       ...options,
@@ -40,7 +44,7 @@ export async function* taskParts(
         for (const part of typeof event === "string"
           ? []
           : known.news(JSON.parse(event.data) as AnyPart)) {
-          fruitless = 0;
+          triesWithoutProgress = 0;
           yield part;
           if (part.type === "end") return;
         }
@@ -49,9 +53,9 @@ export async function* taskParts(
       cause = error;
     }
     // Silence is no error: a person may take days to answer.
-    if (performance.now() - openedAt >= idleMs / 2) fruitless = 0;
+    if (performance.now() - openedAt >= idleMs / 2) triesWithoutProgress = 0;
     leave();
-    await pause(backOffMs(fruitless, 1, Math.random()), options.signal);
+    await pause(backOffMs(triesWithoutProgress, 1, Math.random()), options.signal);
   }
   throw new TriadError(
     "TRIAD_CLUSTER_UNREACHABLE",

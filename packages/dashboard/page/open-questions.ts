@@ -16,7 +16,7 @@ export const urgent: Store<QuestionList & { readonly error?: unknown }> = new St
   agents: [],
 });
 /** A counter that rises whenever questions may have been opened or closed. */
-export const questionNews: Store<number> = new Store(0);
+export const questionChanges: Store<number> = new Store(0);
 
 export function followQuestions(): void {
   let waiting = 0;
@@ -43,7 +43,7 @@ export function followQuestions(): void {
     waiting = overview.value?.sample.waiting ?? ownSpace.value?.waiting ?? 0;
     if (!isStale && waiting === before) return;
     isStale = false;
-    questionNews.set(questionNews.value + 1);
+    questionChanges.set(questionChanges.value + 1);
     reread.want();
   };
   overview.follow(look);

@@ -97,7 +97,7 @@ function isBelow(row: TaskRow, { shown, isWhole }: Rows): boolean {
  * Adds news to the rows. A row that no longer fits the filter stays visible until the list is read
  * again.
  */
-export function withNews(rows: Rows, news: readonly TaskRow[], filter: Filter): Rows {
+export function withUpdates(rows: Rows, news: readonly TaskRow[], filter: Filter): Rows {
   const byId = new Map(news.map((row) => [row.task, row]));
   const shown = rows.shown.map((row) => {
     const newer = byId.get(row.task);
@@ -139,7 +139,7 @@ export function withPage(
 ): Rows {
   const known = new Set([...rows.shown, ...rows.waiting].map(({ task }) => task));
   const shown = [...rows.shown, ...page.filter(({ task }) => !known.has(task))];
-  return withNews(
+  return withUpdates(
     {
       ...rows,
       shown: filter.order ? rankRows(shown, filter.order) : shown,

@@ -11,7 +11,7 @@ import {
   letIn,
   NO_ROWS,
   type Rows,
-  withNews,
+  withUpdates,
   withPage,
 } from "../page/task-rows.ts";
 import { windowOf } from "../page/virtual-rows.ts";
@@ -39,7 +39,7 @@ describe("the rows of the task list", () => {
     fc.assert(
       fc.property(some, some, (shown, news) => {
         const before = listOf(shown.map((n) => rowOf(n)));
-        const after = withNews(
+        const after = withUpdates(
           before,
           news.map((n) => rowOf(n, "completed")),
           ALL,
@@ -63,7 +63,7 @@ describe("the rows of the task list", () => {
   });
 
   it("contain no task twice after another page was loaded", () => {
-    const rows = withNews(listOf([rowOf(1)]), [rowOf(3)], ALL);
+    const rows = withUpdates(listOf([rowOf(1)]), [rowOf(3)], ALL);
     expect(ids(withPage(rows, [rowOf(1), rowOf(2), rowOf(3)], true, [], ALL).shown)).toEqual([
       "t-1",
       "t-2",
@@ -80,7 +80,7 @@ describe("the rows of the task list", () => {
   it("don't count a task as new that belongs to a page which is not loaded yet", () => {
     const first = withPage(NO_ROWS, [rowOf(9), rowOf(8)], false, [], ALL);
     const ended = { ...rowOf(3, "failed"), endedAt: new Date(50_000).toISOString() };
-    expect(ids(withNews(first, [rowOf(2), rowOf(10), ended], ALL).waiting)).toEqual(["t-10"]);
+    expect(ids(withUpdates(first, [rowOf(2), rowOf(10), ended], ALL).waiting)).toEqual(["t-10"]);
     const among = withPage(
       first,
       [{ ...ended, task: "t-0", endedAt: new Date(40_000).toISOString() }],
@@ -90,7 +90,7 @@ describe("the rows of the task list", () => {
     );
     expect(
       ids(
-        withNews(
+        withUpdates(
           among,
           [ended, { ...ended, task: "t-4", endedAt: new Date(30_000).toISOString() }],
           ALL,
@@ -101,11 +101,11 @@ describe("the rows of the task list", () => {
 
   it("are marked as incomplete if there are more than the list can hold", () => {
     const many = Array.from({ length: 501 }, (_, n) => rowOf(n));
-    expect(withNews(listOf([]), many.slice(1), ALL)).toMatchObject({
+    expect(withUpdates(listOf([]), many.slice(1), ALL)).toMatchObject({
       isBehind: false,
       waiting: { length: 500 },
     });
-    expect(letIn(withNews(listOf([]), many, ALL))).toMatchObject({
+    expect(letIn(withUpdates(listOf([]), many, ALL))).toMatchObject({
       isBehind: true,
       shown: { length: 500 },
     });

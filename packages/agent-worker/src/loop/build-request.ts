@@ -27,7 +27,7 @@ import { describeOutputSchema } from "../tools/typed-answer.ts";
 import { omitCutNote } from "./compat/cut-note.ts";
 import { buildReleasedMemberFields } from "./compat/released-member.ts";
 import { buildReleasedMessages, createReader } from "./compat/released-messages.ts";
-import { MISFITS_MAX } from "./decide.ts";
+import { INVALID_ANSWERS_MAX } from "./decide.ts";
 import { type FittedHistory, fitHistory, type Omissions } from "./fit.ts";
 import { listFoundTools } from "./found-tools.ts";
 import type { History } from "./history.ts";
@@ -120,7 +120,7 @@ function computeFlags({ dispatch, agent, history }: RequestInput): Flags {
     isStuck: hasNoProgress,
     isStopped,
     isAgain: misfits > 0,
-    mustFit: isLast || misfits >= MISFITS_MAX,
+    mustFit: isLast || misfits >= INVALID_ANSWERS_MAX,
   };
 }
 

@@ -42,7 +42,7 @@ export interface Policy {
 }
 
 /** How often in a row a model is asked again after an answer that can't be used. */
-export const MISFITS_MAX = 2;
+export const INVALID_ANSWERS_MAX = 2;
 const QUOTE_LENGTH_MAX = 500;
 
 /**

@@ -25,7 +25,7 @@ import { hashSetup } from "../models/tool-size.ts";
 import { shortenToolNames } from "../tools/tool-names.ts";
 import { bindToolSearch } from "../tools/tool-search.ts";
 import { describeOutputSchema } from "../tools/typed-answer.ts";
-import { decide, MISFITS_MAX } from "./decide.ts";
+import { decide, INVALID_ANSWERS_MAX } from "./decide.ts";
 
 const ROUNDS_DEFAULT = 8;
 export const MORE_ROUNDS: string =
@@ -81,7 +81,7 @@ export async function generate(
       {
         model: ports.declared,
         isLast: isLast || !wantsTools,
-        mustFit: misfits >= MISFITS_MAX,
+        mustFit: misfits >= INVALID_ANSWERS_MAX,
         onSilence: "accept",
         schema,
         check: (output) => runCheck(createResult(output), options),

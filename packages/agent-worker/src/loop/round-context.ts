@@ -6,12 +6,12 @@ import type { Situation } from "../authoring/instructed-agent.ts";
 import type { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
-import type { ServerNews } from "../ports.ts";
+import type { SessionInfo } from "../ports.ts";
 import type { History } from "./history.ts";
 import type { LoadOmittedCalls } from "./omitted-calls.ts";
 
 /** An MCP server. A model knows it only by the names of its tools. */
-export interface UsedServer extends ServerNews {
+export interface UsedServer extends SessionInfo {
   readonly tools: readonly string[];
 }
 

@@ -17,7 +17,7 @@ export class StepDeadline {
   private readonly timesEachCall: boolean;
   /** Excludes the pauses of the step's clock, like all times that the turn reports. */
   private countsFromMs: number;
-  private excusedMs = 0;
+  private extensionMs = 0;
 
   constructor(turn: StepTurn, agent: AgentDefinition, nowMs: number, isUndo: boolean) {
     this.turn = turn;
@@ -31,7 +31,7 @@ export class StepDeadline {
     const fromMs = this.timesEachCall
       ? Math.max(this.countsFromMs, this.progressAtMs)
       : this.countsFromMs;
-    return fromMs + this.timeoutMs + this.excusedMs + this.turn.pausedMs;
+    return fromMs + this.timeoutMs + this.extensionMs + this.turn.pausedMs;
   }
 
   private get progressAtMs(): number {
@@ -44,7 +44,8 @@ export class StepDeadline {
    * Adds the time for which another step has blocked the thread. At most it doubles the timeout.
    */
   excuse(blockedMs: number): void {
-    if (this.timesEachCall) this.excusedMs = Math.min(this.timeoutMs, this.excusedMs + blockedMs);
+    if (this.timesEachCall)
+      this.extensionMs = Math.min(this.timeoutMs, this.extensionMs + blockedMs);
   }
 
   /**

@@ -166,7 +166,7 @@ export class MemoryCluster {
   }
 
   /** Starts a step that the leader knows nothing of. */
-  startApart(
+  startUntracked(
     dispatch: Dispatch,
     effects: EffectRecorder,
     warn: ClusterOwner["warn"] = () => undefined,
@@ -242,7 +242,7 @@ export class MemoryCluster {
     const resumed =
       changes && owner.isStillKept?.() ? this.kept.get(key)?.resume?.(changes) : undefined;
     const start =
-      resumed ?? this.startApart(dispatch, this.sink, (text) => owner.warn(text), cache);
+      resumed ?? this.startUntracked(dispatch, this.sink, (text) => owner.warn(text), cache);
     if (cache !== undefined) this.kept.set(key, start);
     return start;
   }

@@ -44,7 +44,7 @@ export async function replayed(
       return { outcome: "ok", effect: { round: 0, parked: true } };
     },
   };
-  const start = cluster.startApart(
+  const start = cluster.startUntracked(
     { ...dispatch, start: dispatch.start + 1, effects: effects.map(withoutRepeatMark) },
     closed,
   );

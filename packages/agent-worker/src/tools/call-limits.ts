@@ -12,7 +12,11 @@ export interface LinePorts {
   pause(): () => void;
   /** Undefined without a cluster. Then no call waits. */
   readonly turn:
-    | ((line: string, signal: AbortSignal, wish: SlotRequest) => Promise<(end: CallEnd) => void>)
+    | ((
+        line: string,
+        signal: AbortSignal,
+        slotRequest: SlotRequest,
+      ) => Promise<(end: CallEnd) => void>)
     | undefined;
 }
 

@@ -904,8 +904,8 @@ describe("the result of an effect", () => {
       return turn.finish({ output: lengths });
     });
     starts.recorder = {
-      record: async (command, _bytes, isApart = false) => {
-        if (command.type !== "EffectDone" || command.outcome.kind !== "returned" || !isApart)
+      record: async (command, _bytes, isLarge = false) => {
+        if (command.type !== "EffectDone" || command.outcome.kind !== "returned" || !isLarge)
           return starts.journal.record(command);
         const body = {
           ref: `body ${command.n}`,

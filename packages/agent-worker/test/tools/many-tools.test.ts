@@ -95,7 +95,7 @@ test("tools that are not active take no room from the history", async () => {
 test("a list that each round repeats is stored by its hash, although it would fit into the log", () => {
   const outcome = { kind: "returned", value: "x".repeat(10_000) } as const;
   const room = new JournalRoom([]);
-  expect([room.take(outcome).isApart, room.take(outcome, true).isApart]).toEqual([false, true]);
+  expect([room.take(outcome).isLarge, room.take(outcome, true).isLarge]).toEqual([false, true]);
 });
 
 test.each([

@@ -28,21 +28,21 @@ export interface ClusterFlags {
  * How long an unattended command tolerates an unreachable cluster. The first connection still uses
  * the short timeout.
  */
-export interface Patience {
+export interface ReconnectOptions {
   readonly unreachableMs: number;
   readonly retryMs: number;
 }
 
 export async function connectCluster(
   flags: ClusterFlags,
-  patience?: Patience,
+  reconnect?: ReconnectOptions,
 ): Promise<TriadClient> {
   const options =
     flags.nats === undefined ? await overHttp(flags) : await overNats(flags.nats, flags);
   const client = await TriadClient.connect({ ...options, unreachableMs: UNREACHABLE_MS });
-  if (patience === undefined) return client;
+  if (reconnect === undefined) return client;
   await client.close();
-  return TriadClient.connect({ ...options, ...patience });
+  return TriadClient.connect({ ...options, ...reconnect });
 }
 
 /**

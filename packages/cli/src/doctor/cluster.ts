@@ -107,8 +107,8 @@ export function judgeCluster(looks: readonly CoordinatorLook[]): Finding[] {
     judgeLeader(views),
     judgeLag(views),
     judgeHashes(views, new Set(silent.map(({ http }) => http))),
-    judgeMishap(first, "copy"),
-    judgeMishap(first, "crashed"),
+    checkIncident(first, "copy"),
+    checkIncident(first, "crashed"),
     ...judgeStorage(first),
     judgeWorkers(first),
     judgeDefaults(first),
@@ -150,7 +150,7 @@ function faultOf(view: ClusterView, key: ClusterFault["key"]): ClusterFault | un
   return clusterFaults(view, Date.now()).find((fault) => fault.key === key);
 }
 
-function judgeMishap(view: ClusterView, key: "copy" | "crashed"): Finding | undefined {
+function checkIncident(view: ClusterView, key: "copy" | "crashed"): Finding | undefined {
   const fault = faultOf(view, key);
   return fault === undefined
     ? undefined

@@ -13,7 +13,7 @@ import { hint } from "../terminal/hints.ts";
 import { answerShape } from "./answer-shape.ts";
 
 /** Undefined if nothing is known to hold the task up. Questions are shown by `questionLines`. */
-export function standstillOf(
+export function describeStall(
   view: TaskView,
   { workers, leader, pools, loadError }: ClusterView,
 ): string | undefined {

@@ -34,7 +34,7 @@ export interface Look {
   readonly running: readonly RunningTask[] | undefined;
 }
 
-export class Lookout {
+export class ClusterPoller {
   readonly #token: string | undefined;
   /** The first addresses, and those of every coordinator seen since. */
   readonly #urls: Set<string>;

@@ -70,15 +70,15 @@ export class ChatForwarder {
       const address = addresses[(first + tries - 1) % addresses.length] ?? "";
       isLast = tries >= this.#turns.countTriesNeeded(beganAtMs);
       // The last try has no timeout, so a request that is slow everywhere can still succeed.
-      const isLastHope = isLast && answer === undefined;
+      const isLastChance = isLast && answer === undefined;
       const late = new AbortController();
-      const timer = isLastHope ? undefined : setTimeout(() => late.abort(), limitMs);
+      const timer = isLastChance ? undefined : setTimeout(() => late.abort(), limitMs);
       try {
         answer = await explainProxyAnswer(
           await this.#fetch(`${address}${target}`, {
             ...init,
             headers: new Headers([...new Headers(init.headers), ...Object.entries(tryHeader())]),
-            signal: isLastHope ? init.signal : AbortSignal.any([init.signal, late.signal]),
+            signal: isLastChance ? init.signal : AbortSignal.any([init.signal, late.signal]),
           }),
         );
         if (!ANOTHER_CAN.has(answer.status)) {

@@ -182,12 +182,12 @@ async function* readBatches(
   decoder: AnswerDecoder,
 ): AsyncGenerator<readonly UiChunk[], undefined> {
   try {
-    for (let opened = first, fruitless = 0; ; opened = await open()) {
+    for (let opened = first, triesWithoutProgress = 0; ; opened = await open()) {
       const openedAtMs = performance.now();
       for await (const { event, data } of readUntilBreak(opened.response)) {
         const chunks = decoder.read(event, data);
         if (chunks.length > 0) {
-          fruitless = 0;
+          triesWithoutProgress = 0;
           yield chunks;
         }
       }
@@ -196,13 +196,14 @@ async function* readBatches(
       }
 
       signal.throwIfAborted();
-      fruitless = performance.now() - openedAtMs > HEALTHY_MS ? 1 : fruitless + 1;
-      if (fruitless > EMPTY_STREAMS_MAX) {
+      triesWithoutProgress =
+        performance.now() - openedAtMs > HEALTHY_MS ? 1 : triesWithoutProgress + 1;
+      if (triesWithoutProgress > EMPTY_STREAMS_MAX) {
         const message = "The stream of the answer keeps breaking.";
         throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", message);
       }
       opened.leave();
-      await pause(backOffMs(fruitless, 1, Math.random()), signal);
+      await pause(backOffMs(triesWithoutProgress, 1, Math.random()), signal);
     }
   } catch (error) {
     if (!signal.aborted) {

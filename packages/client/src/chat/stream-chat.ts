@@ -260,22 +260,22 @@ async function* followAnswer(
 ): AsyncGenerator<Chunk, void> {
   const joiner = new ChunkJoiner();
   try {
-    for (let opened = first, fruitless = 0; ; opened = await reopen(open, signal)) {
+    for (let opened = first, triesWithoutProgress = 0; ; opened = await reopen(open, signal)) {
       for await (const { data } of readUntilBreak(opened.response)) {
         if (data === "[DONE]") return;
         for (const chunk of joiner.next(JSON.parse(data))) {
-          if (chunk["transient"] !== true) fruitless = 0;
+          if (chunk["transient"] !== true) triesWithoutProgress = 0;
           yield chunk;
         }
       }
-      if (++fruitless > EMPTY_STREAMS_MAX)
+      if (++triesWithoutProgress > EMPTY_STREAMS_MAX)
         throw new TriadError(
           "TRIAD_CLUSTER_UNREACHABLE",
           "The stream of the answer keeps breaking.",
         );
       opened.leave();
       joiner.restart();
-      await pause(backOffMs(fruitless, 1, Math.random()), signal);
+      await pause(backOffMs(triesWithoutProgress, 1, Math.random()), signal);
     }
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -18,7 +18,7 @@ import type { NatsMessenger } from "../nats/messenger.ts";
 import { schedulePass } from "../passes.ts";
 import { NONE } from "../raft/types.ts";
 import { countTripleBytes } from "../rules/state/learning/triple-bytes.ts";
-import { noteLog } from "./log-upkeep.ts";
+import { noteLog } from "./log-maintenance.ts";
 import type { Parts } from "./parts.ts";
 
 /**

@@ -3,7 +3,7 @@ import type { Sample, TaskRow } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { Observer } from "../../src/api/reads/observer.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
-import type { AppliedNotice } from "../../src/leader/replica.ts";
+import type { AppliedEntry } from "../../src/leader/replica.ts";
 import {
   fenceOf,
   finished,
@@ -34,7 +34,7 @@ function observed({ startedAt = 0, state = new ObservedState() } = {}) {
     nowMs += 1_000;
     for (const run of timers.splice(0)) run();
   };
-  let tell: (notice: AppliedNotice) => void = unasked;
+  let tell: (notice: AppliedEntry) => void = unasked;
   const observer = new Observer({
     self: "c1",
     history: state,

@@ -25,14 +25,14 @@ describe("an unreferenced chunk", () => {
   it("U1: gets a new grace period after an election or a reconnect", () => {
     const chunks = new Unreferred(GRACE_MS);
     chunks.stored("a", 0);
-    chunks.startAnew(900);
+    chunks.startOver(900);
     expect([chunks.isDue("a", 1_899), chunks.isDue("a", 1_900)]).toEqual([false, true]);
   });
 
   it("U1: becomes due although the leader changes more often than once per grace period", () => {
     const chunks = new Unreferred(720_000);
     chunks.stored("a", 0);
-    for (let nowMs = 0; nowMs <= 720_000; nowMs += 100_000) chunks.startAnew(nowMs);
+    for (let nowMs = 0; nowMs <= 720_000; nowMs += 100_000) chunks.startOver(nowMs);
     expect([
       chunks.isDue("a", 719_999),
       chunks.isDue("a", 759_999),

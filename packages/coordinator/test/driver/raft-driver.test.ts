@@ -9,7 +9,7 @@ import {
 } from "@triad/testkit";
 import { describe, expect, it, vi } from "vitest";
 import { WriteAheadLog } from "../../src/log/disk/wal/wal.ts";
-import { COMMIT_NEWS_MS } from "../../src/log/driver/commit-news.ts";
+import { COMMIT_NOTIFY_MS } from "../../src/log/driver/commit-notifier.ts";
 import type { ReadIndexError, SoftStateReport } from "../../src/log/driver/ports.ts";
 import { RaftDriver } from "../../src/log/driver/raft-driver.ts";
 
@@ -401,7 +401,7 @@ describe("the commit index", () => {
       const before = target.network.sent;
       for (let count = 0; count < 10; count++) commit(target, `${count}`);
       const own = target.network.sent - before;
-      target.run(COMMIT_NEWS_MS + 5);
+      target.run(COMMIT_NOTIFY_MS + 5);
       expect(committedBy(target)).toEqual([11, 11]);
       return own;
     });
@@ -416,7 +416,7 @@ describe("the commit index", () => {
     const target = cluster(3, {}, true);
     target.run(1000);
     commit(target, "a");
-    target.run(COMMIT_NEWS_MS + 2);
+    target.run(COMMIT_NOTIFY_MS + 2);
     expect(committedBy(target)).toEqual([1, 1]);
   });
 
@@ -426,7 +426,7 @@ describe("the commit index", () => {
     commit(target, "a");
     const follower = followersOf(target)[0]!;
     const read = follower.driver.readIndex();
-    target.run(COMMIT_NEWS_MS / 2);
+    target.run(COMMIT_NOTIFY_MS / 2);
     expect(await Promise.race([read, Promise.resolve(0)])).toBeGreaterThan(0);
     expect(follower.committed).toEqual(["a"]);
   });

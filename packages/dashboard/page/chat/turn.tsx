@@ -13,7 +13,7 @@ import {
 } from "@triad/protocol/words";
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { costWords, duration, whole } from "../format.ts";
-import { questionNews } from "../open-questions.ts";
+import { questionChanges } from "../open-questions.ts";
 import { Progress } from "../parts/controls/progress.tsx";
 import { Failed } from "../parts/controls/states.tsx";
 import { useAnswer } from "../parts/hooks/use-answer.ts";
@@ -89,7 +89,7 @@ export function OpenQuestions({
 }) {
   const { value, error } = useAnswer<QuestionList>(
     withQuery("/v1/questions", { task }),
-    `${version} ${useStore(questionNews)}`,
+    `${version} ${useStore(questionChanges)}`,
   );
   return (
     <>

@@ -7,7 +7,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { onTasks } from "../live.ts";
 import { hrefs, parseRoute } from "../route.ts";
-import { type Filter, heardMore, NO_ROWS, type Rows, withNews, withPage } from "../task-rows.ts";
+import { type Filter, heardMore, NO_ROWS, type Rows, withUpdates, withPage } from "../task-rows.ts";
 import { formatMinimum } from "./ranking.ts";
 import { pathOf } from "./task-query.ts";
 
@@ -49,7 +49,10 @@ interface List {
 let left: List | undefined;
 onTasks((news, more) => {
   if (left === undefined) return;
-  const rows = { ...withNews(left.rows, news, left.filter), ...(more ? { isBehind: true } : {}) };
+  const rows = {
+    ...withUpdates(left.rows, news, left.filter),
+    ...(more ? { isBehind: true } : {}),
+  };
   left = parseRoute(location.hash).view === "conversation" ? { ...left, rows } : undefined;
 });
 
@@ -117,7 +120,7 @@ export function useRows(filter: Filter) {
       },
     );
   };
-  const readAnew = (): void => setVersion((before) => before + 1);
+  const reload = (): void => setVersion((before) => before + 1);
   useLayoutEffect(() => {
     if (!isKept.current) read(undefined);
     isKept.current = false;
@@ -128,10 +131,10 @@ export function useRows(filter: Filter) {
       onTasks((news, more) => {
         const own = reading.current;
         if (own !== undefined) own.heard = heardMore(own.heard, news);
-        if (news.length > 0) setRows((before) => withNews(before, news, filter));
+        if (news.length > 0) setRows((before) => withUpdates(before, news, filter));
         if (!more) return;
         // The stream and the list have both just begun, so nobody has the mouse on a row yet.
-        if (news.length === 0 && performance.now() - begunAt.current < FRESH_MS) return readAnew();
+        if (news.length === 0 && performance.now() - begunAt.current < FRESH_MS) return reload();
         if (own !== undefined) own.more = true;
         setRows((before) => ({ ...before, isBehind: true }));
       }),
@@ -139,5 +142,5 @@ export function useRows(filter: Filter) {
   );
   // While a page is read, `paging` may still be that of the previous filter.
   const readOn = (): void => (reading.current === undefined ? read(paging.next) : undefined);
-  return { rows, setRows, paging, position, readOn, readAnew };
+  return { rows, setRows, paging, position, readOn, reload };
 }

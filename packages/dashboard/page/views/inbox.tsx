@@ -11,7 +11,7 @@ import { limits, type OpenQuestion, type QuestionList } from "@triad/protocol/wo
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { plural, whole } from "../format.ts";
-import { questionNews, urgent } from "../open-questions.ts";
+import { questionChanges, urgent } from "../open-questions.ts";
 import { Empty } from "../parts/controls/states.tsx";
 import { NoticeSwitch } from "../parts/frame/notices.tsx";
 import { useAnswer } from "../parts/hooks/use-answer.ts";
@@ -247,7 +247,7 @@ function QuestionsOf({ agent }: { readonly agent: string }) {
   const [limit, setLimit] = useState(PAGE);
   const answer = useAnswer<QuestionList>(
     withQuery("/v1/questions", { agent, limit }),
-    useStore(questionNews),
+    useStore(questionChanges),
   );
   // The shorter list stays while the longer one is read.
   const known = useRef<QuestionList | undefined>(undefined);

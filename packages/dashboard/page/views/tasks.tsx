@@ -445,7 +445,7 @@ function NamedTask({ id }: { readonly id: string }) {
 }
 
 export function TasksView(filter: Filter) {
-  const { rows, setRows, paging, position, readOn, readAnew } = useRows(filter);
+  const { rows, setRows, paging, position, readOn, reload } = useRows(filter);
   const { shown, waiting, isBehind } = rows;
   const maySubmit = useMay("submit");
   const isFirst = (paging.state === "loading" || paging.state === "more") && shown.length === 0;
@@ -458,7 +458,7 @@ export function TasksView(filter: Filter) {
     <div class="stack is-tight">
       <div class="filters">
         <h1>Tasks</h1>
-        {filter.order === undefined ? <AllMatching filter={filter} onChanged={readAnew} /> : null}
+        {filter.order === undefined ? <AllMatching filter={filter} onChanged={reload} /> : null}
       </div>
       <Filters filter={filter} />
       <NamedTask id={filter.q} />
@@ -468,13 +468,13 @@ export function TasksView(filter: Filter) {
             ↑ {plural(waiting.length, "new task")}
           </button>
         ) : isBehind ? (
-          <button type="button" class="pill" onClick={readAnew}>
+          <button type="button" class="pill" onClick={reload}>
             ↻ This list is out of date; reload it
           </button>
         ) : null}
       </div>
       {paging.state === "failed" && shown.length === 0 ? (
-        <Failed error={paging.error} onRetry={readAnew} />
+        <Failed error={paging.error} onRetry={reload} />
       ) : null}
       {isFirst ? <Loading what={paging.examined === 0 ? "tasks" : `tasks, ${searched}`} /> : null}
       {shown.length === 0 && paging.state === "end" ? (

@@ -81,7 +81,7 @@ const NO_MESSAGES: readonly ConversationMessage[] = [
 ];
 
 /** A cache, so that a reduced entry stays the same object while the same parts are left out. */
-const lessened = new WeakMap<
+const reducedEntries = new WeakMap<
   DecodedEvent,
   { readonly level: number; readonly calls: OmittedCalls | undefined; readonly entry: DecodedEvent }
 >();
@@ -95,10 +95,10 @@ export function applyOmissions(
   let isHiding = false;
   return entries.flatMap((entry) => {
     const level = marks.reduce((most, mark) => Math.max(most, levelOf(entry, mark, task)), 0);
-    let known = lessened.get(entry);
+    let known = reducedEntries.get(entry);
     if (known?.level !== level || known.calls !== calls) {
       known = { level, calls, entry: level === 0 ? entry : less(entry, LEVELS[level], calls) };
-      lessened.set(entry, known);
+      reducedEntries.set(entry, known);
     }
     const wasHiding = isHiding;
     isHiding = known.entry.messages === NO_MESSAGES;

@@ -16,7 +16,7 @@ type PickServer = NonNullable<ConnectionOptions["reconnectToServer"]>;
 type Server = Parameters<PickServer>[0][number];
 
 /** Longer than an election, so that a change of leader makes no process switch servers. */
-const PATIENCE_MS = 1_500;
+const WAIT_MS_MAX = 1_500;
 const LOOPBACK: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "localhost"]);
 
 /** Chooses the server for all connections of one process. */
@@ -79,7 +79,7 @@ export class ServerSearch {
     const servers = connection.getServers();
     const { length } = meetingOrder(servers);
     const isAtFirst = this.#visit !== undefined && this.#visit % length === 0;
-    if (length < 2 || nowMs - this.#missedMs < PATIENCE_MS * (isAtFirst ? length : 1))
+    if (length < 2 || nowMs - this.#missedMs < WAIT_MS_MAX * (isAtFirst ? length : 1))
       return undefined;
     this.#missedMs = nowMs;
     const begins = this.#visit === undefined;

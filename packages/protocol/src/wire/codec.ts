@@ -80,12 +80,13 @@ class Unencoded {
  * can then read the result, and the sender must not change the message any more.
  */
 export function frameFor(connection: object, message: Message): Uint8Array {
-  const isPassed = "isInProcess" in connection && (NEWS.has(message.kind) || isHotMessage(message));
+  const isPassed =
+    "isInProcess" in connection && (BROADCASTS.has(message.kind) || isHotMessage(message));
   return isPassed ? (new Unencoded(message) as unknown as Uint8Array) : encodeMessage(message);
 }
 
 /** Broadcasts. They are safe to pass unencoded: most have no listener, and none reaches the log. */
-const NEWS: ReadonlySet<Message["kind"]> = new Set(["live", "decisions", "commit"]);
+const BROADCASTS: ReadonlySet<Message["kind"]> = new Set(["live", "decisions", "commit"]);
 
 function unpackChecked(bytes: Uint8Array, bytesMax: number): unknown {
   if (bytes.length > bytesMax)

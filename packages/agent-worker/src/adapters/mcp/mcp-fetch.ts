@@ -30,7 +30,7 @@ const REDIRECTS_MAX = 5;
 const RESUMPTIONS_MAX = 5;
 const RESUME_AFTER_MS = 500;
 /** For the request that ends a session. Nobody waits for it. */
-const FAREWELL_MS = 2_000;
+const CLOSE_TIMEOUT_MS = 2_000;
 /**
  * The longest wait for the session's stream (rule M9). A proxy may hold back the headers of a
  * stream until its first event.
@@ -108,7 +108,7 @@ export function mcpFetch(
     const headers = new Headers(init.headers);
     if (init.method === "DELETE") {
       await cancellations;
-      return send(url, { ...init, signal: AbortSignal.timeout(FAREWELL_MS) });
+      return send(url, { ...init, signal: AbortSignal.timeout(CLOSE_TIMEOUT_MS) });
     }
     if (init.method !== "POST" || typeof init.body !== "string") {
       const opening = send(url, init);

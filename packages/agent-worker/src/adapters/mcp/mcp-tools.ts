@@ -10,7 +10,7 @@ import { z } from "zod";
 import type { McpServer, Tool, ToolCallOptions } from "../../authoring/turn.ts";
 import { markServerCall } from "../../effects/retry/outages.ts";
 import { sleepOnTimer } from "../../effects/timeouts/pause-step.ts";
-import type { McpLink, McpUser, ServerNews } from "../../ports.ts";
+import type { McpLink, McpUser, SessionInfo } from "../../ports.ts";
 import { assertNotRounded } from "../../tools/rounded-numbers.ts";
 import { hasAnswerForServer } from "../../tools/server-question.ts";
 import { followsServerQuestion, repeatsCall, resumesCall } from "../../tools/tool-question.ts";
@@ -41,10 +41,10 @@ const PAGES_MAX = 100;
 const INSTRUCTIONS_LENGTH_MAX = 16_000;
 const IDLE_MS_MAX = 7 * 24 * 3_600_000;
 /**
- * The field of the first tool's `_meta` that holds the ServerNews. Storing them there keeps the
+ * The field of the first tool's `_meta` that holds the SessionInfo. Storing them there keeps the
  * recorded list readable for the previous release.
  */
-const NEWS = "triad/news";
+const SESSION_INFO_KEY = "triad/news";
 
 interface Link {
   readonly connection: McpConnection;
@@ -94,7 +94,7 @@ export function mcpLink(given: McpServer, user?: McpUser): McpLink {
       Object.fromEntries(
         listed(definitions).map((definition) => [definition.name, toolOf(definition, link)]),
       ),
-    news: (definitions) => listed(definitions)[0]?._meta?.[NEWS] ?? {},
+    news: (definitions) => listed(definitions)[0]?._meta?.[SESSION_INFO_KEY] ?? {},
     async close() {
       token?.end();
       await held.end(idleMs);
@@ -135,10 +135,10 @@ async function definitionsOf(link: Link): Promise<readonly Definition[]> {
     user?.reportsLostSession === true &&
     sessionId !== undefined &&
     lasting?.detectLoss(lasting.recorded, sessionId) === true;
-  const news: ServerNews = { ...(instructions && { instructions }), ...(isLost && { isLost }) };
+  const news: SessionInfo = { ...(instructions && { instructions }), ...(isLost && { isLost }) };
   // A server can't write this field itself.
-  if (Object.keys(news).length === 0 && first._meta?.[NEWS] === undefined) return tools;
-  return [{ ...first, _meta: { ...first._meta, [NEWS]: news } }, ...others];
+  if (Object.keys(news).length === 0 && first._meta?.[SESSION_INFO_KEY] === undefined) return tools;
+  return [{ ...first, _meta: { ...first._meta, [SESSION_INFO_KEY]: news } }, ...others];
 }
 
 function labelOf(server: Exclude<McpServer, string>): string {

@@ -20,11 +20,11 @@ export class AnswerText {
    * A provider has run a tool since the last text. Other texts are parts of one sentence, such as
    * those around a citation.
    */
-  private isApart = false;
+  private needsSeparator = false;
 
   /** Returns what this part adds to the text. */
   next(part: LanguageModelV4StreamPart | LanguageModelV4Content): string {
-    if (part.type === "tool-result") this.isApart = true;
+    if (part.type === "tool-result") this.needsSeparator = true;
     if (part.type === "text-start") {
       if (isAside(part.providerMetadata)) this.asides.add(part.id);
       else this.asides.delete(part.id);
@@ -38,8 +38,8 @@ export class AnswerText {
 
   private appendText(piece: string): string {
     if (piece === "") return "";
-    const gap = this.isApart && /^\S\S$/.test(this.last + piece.charAt(0)) ? "\n\n" : "";
-    this.isApart = false;
+    const gap = this.needsSeparator && /^\S\S$/.test(this.last + piece.charAt(0)) ? "\n\n" : "";
+    this.needsSeparator = false;
     this.last = piece.slice(-1);
     return gap + piece;
   }

@@ -154,7 +154,7 @@ export class EffectLog {
   ): EffectOutcome {
     const { task, step, member, fence } = this.dispatch;
     const modelOutput = call?.modelOutput?.record;
-    const { kept, bytes, isApart } =
+    const { kept, bytes, isLarge } =
       more.retry === undefined && more.staysOpen !== true
         ? this.room.take(this.room.addModelOutput(outcome, modelOutput), call?.kind === "listing")
         : this.room.takeTemporarily(outcome);
@@ -174,7 +174,7 @@ export class EffectLog {
           (sent?.bytes ?? 0) +
           JSON.stringify(sessions).length +
           utf8Length(more.stack ?? ""),
-        isApart,
+        isLarge,
       )
       .then((result) => {
         if (result.outcome === "refused") this.broken ??= toRefusalError(result);

@@ -153,7 +153,7 @@ export class JournalRoom {
   }
 
   /**
-   * Fits the outcome into the room that is left. If `isApart` is set in the result, the value is
+   * Fits the outcome into the room that is left. If `isLarge` is set in the result, the value is
    * too large and must be stored in chunks.
    * @param isRepeated many steps have the same value, so chunks are cheaper: they are stored only
    *   once
@@ -164,22 +164,22 @@ export class JournalRoom {
   ): {
     readonly kept: EffectOutcome;
     readonly bytes: number;
-    readonly isApart: boolean;
+    readonly isLarge: boolean;
   } {
     const bytes = countOutcomeBytes(outcome);
     const room = this.findRoom(outcome, isRepeated);
     if (bytes <= Math.max(countReferenceBytes(0), room)) {
       this.add(bytes);
-      return { kept: outcome, bytes, isApart: false };
+      return { kept: outcome, bytes, isLarge: false };
     }
     this.add(
       countReferenceBytes(bytes) + (outcome.kind === "returned" ? countExtraBytes(outcome) : 0),
     );
-    if (outcome.kind === "returned") return { kept: outcome, bytes, isApart: true };
+    if (outcome.kind === "returned") return { kept: outcome, bytes, isLarge: true };
     return {
       kept: { ...outcome, error: shortenError(outcome.error) },
       bytes: countReferenceBytes(0),
-      isApart: false,
+      isLarge: false,
     };
   }
 

@@ -36,7 +36,7 @@ const WRITE_MS = 1_500;
  * Extra time for coordinators beyond the majority. They can fetch missing chunks from the others
  * later.
  */
-const LAGGARDS_MS = 150;
+const STRAGGLER_WAIT_MS = 150;
 /** Maximum number of uploads at the same time, because each output is held in memory. */
 const UPLOADS_AT_ONCE = 4;
 /**
@@ -128,7 +128,7 @@ export class NatsBodyUploader implements BodyUploader {
           return { kind: "again" };
         }
         const awaited = missing.flatMap((id, i) => (directory.silent.has(id) ? [] : [answers[i]]));
-        await Promise.race([Promise.all(awaited), pause(clock, LAGGARDS_MS)]);
+        await Promise.race([Promise.all(awaited), pause(clock, STRAGGLER_WAIT_MS)]);
         return { kind: "answer", value: undefined };
       },
     });

@@ -166,10 +166,10 @@ export class CoordinatorDirectory {
   /** Each message names the leader of its term. A higher term wins. */
   heard(leader: string, term: number): void {
     if (leader === "" || term < this.known.term) return;
-    const isNews = term > this.known.term;
+    const isNew = term > this.known.term;
     this.known = { leader, term };
     if (!this.ids.includes(leader)) this.ids.push(leader);
-    if (isNews) for (const elected of this.open) elected(leader);
+    if (isNew) for (const elected of this.open) elected(leader);
   }
 
   hint(leader: string): void {

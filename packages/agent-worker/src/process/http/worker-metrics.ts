@@ -45,8 +45,8 @@ export class PrometheusMetrics implements WorkerMetrics {
       ),
   );
   /** Each step changes these several times, so their gauges are set only for a scrape. */
-  private mailed = 0;
-  private flying = 0;
+  private queuedMessages = 0;
+  private stepsInFlight = 0;
   private readonly fenced = this.renamed(
     "triad_worker_fenced_writes_total",
     "triad_fenced_writes_total",
@@ -125,9 +125,9 @@ export class PrometheusMetrics implements WorkerMetrics {
     read(
       "triad_mailbox_depth",
       "Steps that wait in the mailboxes of this worker's actors.",
-      () => this.mailed,
+      () => this.queuedMessages,
     );
-    read("triad_worker_in_flight", "Steps that run in this worker.", () => this.flying);
+    read("triad_worker_in_flight", "Steps that run in this worker.", () => this.stepsInFlight);
     read("triad_worker_threads", "Threads that run steps.", readings.threads);
     read(
       "triad_worker_busy_ratio",
@@ -156,11 +156,11 @@ export class PrometheusMetrics implements WorkerMetrics {
   }
 
   mailboxDepth(depth: number): void {
-    this.mailed = depth;
+    this.queuedMessages = depth;
   }
 
   inFlight(count: number): void {
-    this.flying = count;
+    this.stepsInFlight = count;
   }
 
   fencedWrites(count: number): void {

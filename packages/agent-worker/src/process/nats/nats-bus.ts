@@ -181,10 +181,10 @@ export class NatsBus implements Bus {
       if (this.refusal.note(status))
         this.options.log.error({ code: "TRIAD_NATS_UNAUTHORIZED" }, REFUSAL_MESSAGE);
       // Each rejected connection attempt ends with another disconnect, so only changes are logged.
-      const isNews = status.type !== lastChange;
+      const isNew = status.type !== lastChange;
       if (status.type === "disconnect" || status.type === "staleConnection") this.up = false;
       else if (status.type === "reconnect") this.up = true;
-      if (isNews && (status.type === "disconnect" || status.type === "reconnect")) {
+      if (isNew && (status.type === "disconnect" || status.type === "reconnect")) {
         lastChange = status.type;
         this.options.log.warn({ server: status.server }, `NATS: ${status.type}`);
       }

@@ -18,7 +18,7 @@ export class Actors {
   private readonly byKey = new Map<string, Actor>();
   /** Called with the number of steps in all mailboxes. */
   private readonly mailboxDepth: (steps: number) => void;
-  private mailed = 0;
+  private queuedMessages = 0;
 
   constructor(mailboxDepth: (steps: number) => void) {
     this.mailboxDepth = mailboxDepth;
@@ -35,8 +35,8 @@ export class Actors {
     const { state, outputs } = stepActor(actor.state, input);
     actor.state = state;
     this.byKey.set(key, actor);
-    this.mailed += mailboxOf(state) - before;
-    this.mailboxDepth(this.mailed);
+    this.queuedMessages += mailboxOf(state) - before;
+    this.mailboxDepth(this.queuedMessages);
     return outputs;
   }
 

@@ -81,7 +81,7 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
   async function record(
     command: EffectCommand,
     bytes: number,
-    isApart = false,
+    isLarge = false,
   ): Promise<CommandResult> {
     const { fence } = command;
     const open: Unrecorded = unrecorded.get(fence) ?? {
@@ -94,7 +94,7 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
       listLargeValues(command).length > 0
         ? open.window.run(() => recordLarge(command), COMMANDS_AT_ONCE)
         : open.window.run(() =>
-            isApart ? recordApart(command, bytes) : link.propose(command, bytes),
+            isLarge ? recordLargeResult(command, bytes) : link.propose(command, bytes),
           );
     open.answers.add(answer);
     const result = await answer;
@@ -108,7 +108,7 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
    * Stores a result that is too large for the log. The log gets a reference, and the beginning of
    * the text for people.
    */
-  async function recordApart(command: EffectCommand, bytes: number): Promise<CommandResult> {
+  async function recordLargeResult(command: EffectCommand, bytes: number): Promise<CommandResult> {
     if (command.type !== "EffectDone" || command.outcome.kind !== "returned")
       return link.propose(command, bytes);
     let { outcome } = command;

@@ -7,7 +7,7 @@
 import { writeSync } from "node:fs";
 
 /** How long all writes together wait for a reader that takes nothing. */
-const PATIENCE_MS = 500;
+const WAIT_MS_MAX = 500;
 const PAUSE_MS = 10;
 
 export interface StderrPorts {
@@ -24,7 +24,7 @@ const REAL: StderrPorts = {
 
 export class SlowStderr {
   private readonly ports: StderrPorts;
-  private leftMs = PATIENCE_MS;
+  private leftMs = WAIT_MS_MAX;
   private dropped = 0;
   /** The last line was written only in part. */
   private isCut = false;
@@ -56,7 +56,7 @@ export class SlowStderr {
       const taken = this.take(bytes.subarray(at));
       if (taken === undefined) return at;
       at += taken;
-      if (taken > 0) this.leftMs = PATIENCE_MS;
+      if (taken > 0) this.leftMs = WAIT_MS_MAX;
       else if (this.leftMs <= 0) return at;
       else {
         this.leftMs -= PAUSE_MS;

@@ -62,15 +62,19 @@ export class ModelPicker {
   private describePicked(picked: PickedModel): ListedModel {
     const { definition, dispatch, team, stepTurn, model: load } = this.ports;
     const label = getModelLabel(picked.model);
-    const namesakes = declaredModels({ agents: [definition, ...team.values()] }).filter(
+    const withSameName = declaredModels({ agents: [definition, ...team.values()] }).filter(
       ({ model }) => model !== undefined && getModelLabel(model) === label,
     );
-    const listed = namesakes.find(
+    const listed = withSameName.find(
       (one) => one.modelObject === picked.model || one.model === picked.model,
     );
     // If an agent lists no model, its price and limits apply to the models that its code chooses.
     const listsNone = definition.model === undefined || definition.pickModel !== undefined;
-    const sources = [...(listed ? [listed] : []), ...namesakes, ...(listsNone ? [definition] : [])];
+    const sources = [
+      ...(listed ? [listed] : []),
+      ...withSameName,
+      ...(listsNone ? [definition] : []),
+    ];
     const limits = picked.limits ?? sources.find((one) => one.limits !== undefined)?.limits;
     const queueKey = [spaceOf(dispatch.task), stepTurn.user ?? dispatch.conversation] as const;
     const isOperators = listed !== undefined && picked.keyOwner === undefined;

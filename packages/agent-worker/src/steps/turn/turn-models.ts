@@ -342,8 +342,11 @@ export class TurnModels {
       pause: () => clock.pause(),
       turn:
         turnAtModel &&
-        ((line, signal, wish) =>
-          turnAtModel(line, signal, { ...wish, queueKey: hashQueueKey(dispatch, ports.stepTurn) })),
+        ((line, signal, slotRequest) =>
+          turnAtModel(line, signal, {
+            ...slotRequest,
+            queueKey: hashQueueKey(dispatch, ports.stepTurn),
+          })),
       reportUnrecordedCost: (model, usage, kind) =>
         recordPaid(dispatch, ports.recorder, { model, usage, ...(kind && { kind }) }),
       sleep: ports.sleep,

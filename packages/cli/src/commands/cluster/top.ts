@@ -9,7 +9,7 @@ import { parseDurationMs } from "../../settings/values.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json, shown, styled, windowColumns } from "../../terminal/output.ts";
 import { afterKey, type Key, keysOf } from "../../top/keys.ts";
-import { type Look, Lookout } from "../../top/look.ts";
+import { type Look, ClusterPoller } from "../../top/look.ts";
 import { type TopModel, topModel } from "../../top/model.ts";
 import { type ScreenState, START, screenLines, textLines } from "../../top/screen.ts";
 import { topTables } from "../../top/tables.ts";
@@ -32,10 +32,10 @@ export async function runTop(flags: TopFlags): Promise<number> {
     ...(flags.url === undefined ? [] : [flags.url.replace(/\/+$/, "")]),
     ...view.coordinators.map(({ http }) => http),
   ];
-  const lookout = new Lookout(urls, apiToken());
+  const poller = new ClusterPoller(urls, apiToken());
   if (flags.once === true || flags.json === true || !process.stdout.isTTY)
-    return once(lookout, intervalMs, flags.json === true);
-  return new LiveTop(lookout, intervalMs).run();
+    return once(poller, intervalMs, flags.json === true);
+  return new LiveTop(poller, intervalMs).run();
 }
 
 function intervalOf(word: string | undefined): number {
@@ -48,10 +48,10 @@ function intervalOf(word: string | undefined): number {
 }
 
 /** Reads the cluster twice, because rates need two samples. */
-async function once(lookout: Lookout, intervalMs: number, asJson: boolean): Promise<number> {
-  const before = await lookout.look();
+async function once(poller: ClusterPoller, intervalMs: number, asJson: boolean): Promise<number> {
+  const before = await poller.look();
   await new Promise((resolve) => setTimeout(resolve, intervalMs));
-  const model = topModel(before, await lookout.look());
+  const model = topModel(before, await poller.look());
   if (model === undefined)
     throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "no coordinator answers any more");
   if (asJson) json(model);
@@ -65,7 +65,7 @@ async function once(lookout: Lookout, intervalMs: number, asJson: boolean): Prom
 }
 
 class LiveTop {
-  readonly #lookout: Lookout;
+  readonly #lookout: ClusterPoller;
   readonly #intervalMs: number;
   #state: ScreenState = START;
   #model: TopModel | undefined;
@@ -74,8 +74,8 @@ class LiveTop {
   #screen: FullScreen | undefined;
   readonly #ended = new AbortController();
 
-  constructor(lookout: Lookout, intervalMs: number) {
-    this.#lookout = lookout;
+  constructor(poller: ClusterPoller, intervalMs: number) {
+    this.#lookout = poller;
     this.#intervalMs = intervalMs;
   }
 

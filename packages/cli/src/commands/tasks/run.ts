@@ -25,7 +25,7 @@ import { json, note, shown } from "../../terminal/output.ts";
 const CONCURRENCY_MAX = 1_024;
 const CONCURRENCY_DEFAULT = 32;
 /** A batch may run unattended for hours, so it must survive a restart of the whole cluster. */
-const PATIENCE = { unreachableMs: 60_000, retryMs: 60_000 } as const;
+const RECONNECT_OPTIONS = { unreachableMs: 60_000, retryMs: 60_000 } as const;
 
 export interface RunFlags extends ClusterFlags {
   readonly concurrency?: string;
@@ -61,7 +61,7 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
     note(shown(`warning: ${warning}; it runs as a task`));
   if (read.warnings.length > PROBLEMS_SHOWN_MAX)
     note(`warning: ${read.warnings.length} rows in all may be no tasks`);
-  const client = await connectCluster(flags, PATIENCE);
+  const client = await connectCluster(flags, RECONNECT_OPTIONS);
   await checkTeamLimits(client);
   const results =
     out === undefined

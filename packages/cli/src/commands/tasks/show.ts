@@ -14,7 +14,7 @@ import {
   TriadError,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
-import { questionLines, questionsOf, standstillOf } from "../../tasks/standstill.ts";
+import { questionLines, questionsOf, describeStall } from "../../tasks/standstill.ts";
 import { memberLines, type ShownStep, stepLines, usageLine } from "../../tasks/step-lines.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { hint } from "../../terminal/hints.ts";
@@ -105,7 +105,7 @@ async function print(
     data(questionLines(by, waiting, isOnly).join("\n"));
   const standstill =
     task.endedAt === undefined && asked.length === 0
-      ? standstillOf(task, await client.cluster())
+      ? describeStall(task, await client.cluster())
       : undefined;
   if (standstill !== undefined) data(`\n${standstill}`);
   for (const line of task.steps.flatMap(memberLines)) data(line);

@@ -22,7 +22,7 @@ import {
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
 import { parseDurationMs } from "../../settings/values.ts";
-import { watchStandstill } from "../../tasks/watch-standstill.ts";
+import { watchForStall } from "../../tasks/watch-stall.ts";
 import { EXIT, errorLine } from "../../terminal/exit-code.ts";
 import { answerText, data, json, jsonLine, note } from "../../terminal/output.ts";
 import { checkFiles, describeFile, uploadFiles } from "./files.ts";
@@ -63,7 +63,7 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
     streaming?.breakLine();
     note(text);
   };
-  const watched = watchStandstill(client, task, say, ended.signal);
+  const watched = watchForStall(client, task, say, ended.signal);
   const streamed = await streaming?.follow(task);
   const view = await task.ended();
   ended.abort();

@@ -6,7 +6,7 @@
  * live events arrive, so they still count until then.
  */
 import { type LiveEvent, limits } from "@triad/protocol";
-import type { AppliedNotice } from "../../leader/replica.ts";
+import type { AppliedEntry } from "../../leader/replica.ts";
 import type { Clock, Messenger } from "../../ports.ts";
 import type { TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -20,7 +20,7 @@ export interface TaskStreamPorts {
   readonly clock: Clock;
   readonly messenger: Messenger;
   readonly early: EarlyEvents;
-  readonly onApplied: (listener: (notice: AppliedNotice) => void) => () => void;
+  readonly onApplied: (listener: (notice: AppliedEntry) => void) => () => void;
 }
 
 interface Held {
@@ -130,7 +130,7 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
     return this.ports.state.taskEvent(this.task, n);
   }
 
-  private onApplied(notice: AppliedNotice): void {
+  private onApplied(notice: AppliedEntry): void {
     if (!notice.restored && !tasksOf(notice).has(this.task)) return;
     this.release();
     this.wakeUp();

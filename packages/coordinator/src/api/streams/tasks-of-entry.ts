@@ -2,11 +2,11 @@
  * The tasks that an applied entry is about. They are collected once, because thousands of open
  * streams ask after each entry.
  */
-import type { AppliedNotice } from "../../leader/replica.ts";
+import type { AppliedEntry } from "../../leader/replica.ts";
 
-const collected = new WeakMap<AppliedNotice, ReadonlySet<string>>();
+const collected = new WeakMap<AppliedEntry, ReadonlySet<string>>();
 
-export function tasksOf(notice: AppliedNotice): ReadonlySet<string> {
+export function tasksOf(notice: AppliedEntry): ReadonlySet<string> {
   let tasks = collected.get(notice);
   if (tasks === undefined) {
     tasks = new Set(

@@ -41,7 +41,7 @@ export interface MembersApi {
  * A leader that is to leave transfers its leadership first. That takes as long as an election at
  * worst.
  */
-const PATIENCE_MS = 5_000;
+const WAIT_MS_MAX = 5_000;
 /** A change is answered after it is committed on a majority and applied. */
 const TRY_MS = 2_000;
 
@@ -68,7 +68,7 @@ export class MembersClient implements MembersApi {
     let tries = 0;
     const reply = await untilAnswered<MembersReply | "removed">({
       clock,
-      withinMs: PATIENCE_MS,
+      withinMs: WAIT_MS_MAX,
       whom: leader,
       ask: async (coordinator) => {
         tries++;

@@ -40,7 +40,7 @@ export class Outbox {
     this.#put(message);
   }
 
-  get holdsNews(): boolean {
+  get holdsNotification(): boolean {
     return this.#news.size > 0;
   }
 

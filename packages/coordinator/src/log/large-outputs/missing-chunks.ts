@@ -1,7 +1,7 @@
 /**
  * Fetches every chunk that the state refers to onto this disk. A coordinator must have them before
  * it becomes a voter, because voters count as holders of chunks.
- * A chunk that no coordinator has is retried VAIN_MAX times and then given up. It must not keep
+ * A chunk that no coordinator has is retried EMPTY_FETCHES_MAX times and then given up. It must not keep
  * this coordinator from voting forever.
  */
 
@@ -21,7 +21,7 @@ const PAGE = 1_024;
 /** Most fetches per call, so that the caller can report progress in between. */
 const FETCHES_MAX = 64;
 /** Give up after this many calls in a row that fetched nothing. */
-const VAIN_MAX = 20;
+const EMPTY_FETCHES_MAX = 20;
 
 export class MissingChunks {
   private readonly ports: MissingChunksPorts;
@@ -38,7 +38,7 @@ export class MissingChunks {
     for (const hash of missing.slice(0, FETCHES_MAX)) if (await this.ports.fetch(hash)) fetched++;
     this.vain = fetched > 0 ? 0 : this.vain + 1;
     const left = missing.length - fetched;
-    if (left === 0 || this.vain < VAIN_MAX) return left;
+    if (left === 0 || this.vain < EMPTY_FETCHES_MAX) return left;
     this.ports.warn("some chunks are missing at all coordinators and are no longer searched for", {
       chunks: left,
     });

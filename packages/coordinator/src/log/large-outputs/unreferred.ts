@@ -46,7 +46,7 @@ export class Unreferred {
   }
 
   /** Restarts the settling time of U1. */
-  startAnew(nowMs: number): void {
+  startOver(nowMs: number): void {
     this.settledFromMs = nowMs;
   }
 

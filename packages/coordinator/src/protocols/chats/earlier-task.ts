@@ -59,8 +59,8 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
       before,
     );
   const own = findTasksByDigest(state, digests.chat(before));
-  const isNamedAnew = inHeaders.chat !== undefined || inHeaders.user !== undefined;
-  if (isNamedAnew && own.length > 0) return choose(own, resolveChatNames(request));
+  const hasOwnName = inHeaders.chat !== undefined || inHeaders.user !== undefined;
+  if (hasOwnName && own.length > 0) return choose(own, resolveChatNames(request));
   // The older digests (`chatByKey`) include neither system messages nor headers, so the system
   // messages are compared here.
   const needsSameSystem = inBody.chat === undefined && !isPersonal(caller, inBody);

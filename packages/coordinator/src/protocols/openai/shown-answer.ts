@@ -83,11 +83,11 @@ export const toCitations = ({ url, title = "" }: SourcePart, at: number): readon
 /** Joins texts for clients that can only append. Paragraphs are kept apart. */
 export class Appended {
   private text = "";
-  private isApart = false;
+  private needsSeparator = false;
 
   /** The next text is a paragraph of its own. */
   breakHere(): void {
-    this.isApart = this.text !== "";
+    this.needsSeparator = this.text !== "";
   }
 
   get length(): number {
@@ -96,8 +96,8 @@ export class Appended {
 
   /** Returns what to append. */
   add(text: string): string {
-    const gap = this.isApart && !this.text.endsWith("\n") ? "\n\n" : "";
-    this.isApart = false;
+    const gap = this.needsSeparator && !this.text.endsWith("\n") ? "\n\n" : "";
+    this.needsSeparator = false;
     this.text += gap + text;
     return gap + text;
   }

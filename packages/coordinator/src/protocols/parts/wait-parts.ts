@@ -6,7 +6,7 @@
 import type { AnyPart, Json } from "@triad/protocol";
 import { hideServices } from "../../api/views/tasks/outage-view.ts";
 import { listWaits, pickOutageAndSignals } from "../../api/views/tasks/task-waits.ts";
-import type { AppliedNotice } from "../../leader/replica.ts";
+import type { AppliedEntry } from "../../leader/replica.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateEvent } from "../../rules/state/store/application.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -49,7 +49,7 @@ export class WaitParts {
     this.kind = kind;
   }
 
-  noteApplied({ restored, events }: AppliedNotice): void {
+  noteApplied({ restored, events }: AppliedEntry): void {
     this.mayHaveBegun ||= restored === true || events.some(({ kind }) => kind === this.kind.event);
   }
 

@@ -41,7 +41,7 @@ const ROUNDS = 4;
  * Scales the uncertainty of each belief in a draw. With 1, this would be Thompson sampling, which
  * explores more than pays off.
  */
-const BOLDNESS = 0.45;
+const EXPLORATION_SCALE = 0.45;
 /**
  * One conversation in twenty gets the prompt as written, and another one the variant with the
  * fewest scores.
@@ -114,7 +114,7 @@ const QUANTILES = [
 /** For each variant, a number that is proportional to its chance of being the best. */
 function chancesOf(beliefs: readonly Belief[]): readonly number[] {
   const widths = beliefs.map(
-    (belief) => BOLDNESS * rootOf(VARIANCE / (belief.evidence.count + ALONE)),
+    (belief) => EXPLORATION_SCALE * rootOf(VARIANCE / (belief.evidence.count + ALONE)),
   );
   return beliefs.map(({ gain }, k) => {
     let chance = 0;

@@ -11,7 +11,7 @@ import type { Sent } from "../hooks/use-sending.ts";
 import { Shape } from "../values/status.tsx";
 
 /** Why a decision is not stored yet. */
-function useHindrance(): string {
+function useBlocker(): string {
   const isCurrent = useStore(freshness, (fresh) => fresh === "current");
   const hasLeader = useStore(overview, (view) => view?.cluster.leader !== null);
   return !isCurrent
@@ -29,10 +29,7 @@ export interface ProgressProps {
   readonly end?: string | undefined;
 }
 
-function describeProgress(
-  { sent, done, end }: ProgressProps,
-  hindrance: string,
-): ComponentChildren {
+function describeProgress({ sent, done, end }: ProgressProps, blocker: string): ComponentChildren {
   if (end !== undefined)
     return (
       <>
@@ -50,7 +47,7 @@ function describeProgress(
     case "sending":
       return sent.isSlow ? (
         <>
-          <Shape tone="warn" /> Not stored yet: {hindrance}. The page keeps trying.
+          <Shape tone="warn" /> Not stored yet: {blocker}. The page keeps trying.
         </>
       ) : (
         <>
@@ -69,10 +66,10 @@ function describeProgress(
 }
 
 export function Progress(props: ProgressProps) {
-  const hindrance = useHindrance();
+  const blocker = useBlocker();
   return (
     <p class="progress" role="status">
-      {describeProgress(props, hindrance)}
+      {describeProgress(props, blocker)}
     </p>
   );
 }

@@ -8,8 +8,8 @@ import { useStore } from "../../store.ts";
 import { useHealth } from "../hooks/use-health.ts";
 
 /** The icon's colour in index.html, and those for trouble. */
-const CALM = "%234f46e5";
-const COLOURS = { ok: CALM, warn: "%23d97706", bad: "%23dc2626" } as const;
+const DEFAULT_COLOR = "%234f46e5";
+const COLOURS = { ok: DEFAULT_COLOR, warn: "%23d97706", bad: "%23dc2626" } as const;
 
 const icon = document.querySelector<HTMLLinkElement>("link[rel=icon]");
 const picture = icon?.href ?? "";
@@ -21,7 +21,7 @@ export function TabTitle({ title }: { readonly title: string }) {
     document.title = `${asked === 0 ? "" : `(${asked}) `}${state === "ok" ? "" : `${word} · `}${title} · Triad`;
   }, [title, state, word, asked]);
   useEffect(() => {
-    if (icon !== null) icon.href = picture.replaceAll(CALM, COLOURS[state]);
+    if (icon !== null) icon.href = picture.replaceAll(DEFAULT_COLOR, COLOURS[state]);
   }, [state]);
   return null;
 }

@@ -148,8 +148,8 @@ export class ReplayProgress {
         continue;
       }
       // For example, a reworded question takes the place of the recorded one.
-      const hasNamesake = this.newNames.has(record.name) || record.name === next?.name;
-      const isReplaced = hasNamesake && (!isWrite(record) || isReverted(record));
+      const hasSameName = this.newNames.has(record.name) || record.name === next?.name;
+      const isReplaced = hasSameName && (!isWrite(record) || isReverted(record));
       if (!isReplaced && fits(record)) return record;
     }
     return undefined;

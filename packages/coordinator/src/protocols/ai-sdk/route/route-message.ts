@@ -94,7 +94,7 @@ export class RouteMessage extends StoredMessage {
     notice: string | undefined,
   ): Promise<Taken> {
     const { callDigest, chat, session } = this;
-    for (const id of isEdit ? chat.openElsewhere(repeated) : []) await session.cancel(id);
+    for (const id of isEdit ? chat.listOpenOnOtherBranches(repeated) : []) await session.cancel(id);
     const taken = await this.showAgain(task, notice);
     await session.note(callDigest, task);
     return taken;

@@ -187,7 +187,7 @@ export class StoredChat {
   }
 
   /** The ids of the tasks that are not on the path to `last` and have not ended. */
-  openElsewhere(last: TaskRecord | undefined): readonly string[] {
+  listOpenOnOtherBranches(last: TaskRecord | undefined): readonly string[] {
     if (this.record()?.open === 0) return [];
     return [...this.otherVersions(last)]
       .filter(({ phase }) => phase !== "ended")

@@ -254,7 +254,7 @@ export class StoredMessage {
     if (isEdit && this.chat.defaults().editReplacesTasks) {
       if (task.status === "cancelled" || task.undoing !== undefined)
         return this.open(this.position(), known.map(({ id }) => id).join());
-      for (const id of this.chat.openElsewhere(task))
+      for (const id of this.chat.listOpenOnOtherBranches(task))
         await this.ports.commands.cancel(id, this.caller.who);
     }
     return isEdit

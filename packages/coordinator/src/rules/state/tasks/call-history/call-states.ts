@@ -218,12 +218,16 @@ function getUndoState(step: StepState, effect: EffectRecord): "undoing" | "undon
   if (undone) return "undone";
   // Another task has reused the result, and its record (the heir) has the duty to undo the call.
   if (undoneBy !== undefined) {
-    const [heirTaskId, heirStep, member, heirEffect] = undoneBy;
-    const [task, heir] = [
-      step.tx.task(heirTaskId),
-      step.tx.effect(heirTaskId, heirStep, member, heirEffect),
+    const [successorTaskId, successorStep, member, successorEffect] = undoneBy;
+    const [task, successor] = [
+      step.tx.task(successorTaskId),
+      step.tx.effect(successorTaskId, successorStep, member, successorEffect),
     ];
-    return task && heir && getUndoState(readStepState(step.tx, task, heirStep, member), heir);
+    return (
+      task &&
+      successor &&
+      getUndoState(readStepState(step.tx, task, successorStep, member), successor)
+    );
   }
   if (!hasUndo || step.work !== "undoing") return undefined;
   // The step's other undos may wait for a person long after this one has ended.

@@ -55,7 +55,7 @@ export function noteLookup(app: Application, lookup: PlacedEffect, digest: strin
 }
 
 /** `undoneBy` names the heir, which would undo the call. `undone` says that this has happened. */
-const isLeftToHeir = ({ undoneBy, undone }: EffectRecord): boolean =>
+const isLeftToSuccessor = ({ undoneBy, undone }: EffectRecord): boolean =>
   undoneBy !== undefined && undone !== true;
 
 /** The other records that rely on the owner's call. */
@@ -67,7 +67,7 @@ function listSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffec
   if (hasAsked(owner.effect)) return [];
   const root = findRootTask(tx, owner.task);
   const formerOwners = readList(tx, root, equality.digest).filter(({ effect }) =>
-    isLeftToHeir(effect),
+    isLeftToSuccessor(effect),
   );
   const reuses = listDigests(owner.effect).flatMap((digest) => listReuses(tx, root, digest));
   // The lists cover a whole conversation, but a result is shared only under one outermost task.
@@ -92,14 +92,15 @@ export function passOnSharedUndos(app: Application, task: TaskRecord, step: Open
   for (const effect of tx.effects(place.task, place.step, place.member)) {
     const owner = { task, place, effect };
     const sharers = effect.undone ? [] : listSharers(tx, owner);
-    const heir = sharers.find((one) => needsItsWork(tx, one.task));
-    if (heir === undefined) continue;
+    const successor = sharers.find((one) => needsItsWork(tx, one.task));
+    if (successor === undefined) continue;
     for (const one of [owner, ...sharers]) {
       const { undo: _undo, undoneBy: _undoneBy, ...rest } = one.effect;
-      const duty = one === heir ? { undo: true as const } : { undoneBy: getAddress(heir) };
+      const duty =
+        one === successor ? { undo: true as const } : { undoneBy: getAddress(successor) };
       putEffect(app, { ...one, effect: { ...rest, ...duty } });
     }
-    markUndoable(tx, heir.place.task, heir.place.step);
+    markUndoable(tx, successor.place.task, successor.place.step);
   }
 }
 

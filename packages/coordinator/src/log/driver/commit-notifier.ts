@@ -9,9 +9,9 @@ import type { Clock } from "../../ports.ts";
 import type { Outbox } from "./outbox.ts";
 
 /** A few hops of a conversation, and a fifth of a heartbeat interval. */
-export const COMMIT_NEWS_MS = 10;
+export const COMMIT_NOTIFY_MS = 10;
 
-export class CommitNews {
+export class CommitNotifier {
   readonly #clock: Clock;
   readonly #outbox: Outbox;
   #soon = false;
@@ -28,13 +28,13 @@ export class CommitNews {
    * the entries committed in this iteration; undefined if there were none.
    */
   arrange(mayWait: boolean | undefined): void {
-    if (!this.#outbox.holdsNews) {
+    if (!this.#outbox.holdsNotification) {
       this.#cancelTimer();
       return;
     }
     if (this.#soon) return;
     if (mayWait ?? this.#cancel !== undefined) {
-      this.#cancel ??= this.#clock.schedule(COMMIT_NEWS_MS, () => this.#leave());
+      this.#cancel ??= this.#clock.schedule(COMMIT_NOTIFY_MS, () => this.#leave());
       return;
     }
     this.#soon = true;

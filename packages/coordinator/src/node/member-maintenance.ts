@@ -19,7 +19,7 @@ import type { SnapshotService } from "../log/snapshot/snapshot-service.ts";
 import type { NatsMessenger } from "../nats/messenger.ts";
 import type { NodeClock } from "./node-clock.ts";
 
-export interface MemberUpkeepParts {
+export interface MemberMaintenanceParts {
   readonly options: CoordinatorOptions;
   readonly log: Logger;
   readonly clock: NodeClock;
@@ -35,7 +35,7 @@ export interface MemberUpkeepParts {
   readonly onRemoved: () => void;
 }
 
-export interface MemberUpkeep {
+export interface MemberMaintenance {
   readonly changes: MemberChanges;
   readonly membership: OwnMembership;
   readonly api: MembersClient;
@@ -54,7 +54,7 @@ function closeClientConnections(server: Server, replica: Replica): void {
   server.on("connection", (socket) => socket.destroy());
 }
 
-export function createMemberUpkeep(parts: MemberUpkeepParts): MemberUpkeep {
+export function createMemberMaintenance(parts: MemberMaintenanceParts): MemberMaintenance {
   const {
     options,
     log,

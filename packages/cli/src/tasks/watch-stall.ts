@@ -1,13 +1,13 @@
 /** Tells a user who waits for a task why it does not continue. Each reason is shown once. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Task, TriadClient } from "@triad/client";
-import { questionLines, questionsOf, standstillOf } from "./standstill.ts";
+import { questionLines, questionsOf, describeStall } from "./standstill.ts";
 
 /** Most tasks have moved on by then. */
 const FIRST_LOOK_MS = 1_000;
 const LOOK_EVERY_MS = 2_000;
 
-export async function watchStandstill(
+export async function watchForStall(
   client: TriadClient,
   task: Task,
   say: (text: string) => void,
@@ -31,7 +31,7 @@ export async function watchStandstill(
         );
       }
       const standstill =
-        asked.length > 0 ? undefined : standstillOf(view, await client.cluster({ signal }));
+        asked.length > 0 ? undefined : describeStall(view, await client.cluster({ signal }));
       if (standstill !== undefined) once(standstill, standstill);
     }
   } catch {

@@ -32,7 +32,7 @@ import { keys } from "../rules/state/records/keys.ts";
 import { toConfState } from "../rules/state/records/members.ts";
 import type { NodeClock } from "./node-clock.ts";
 
-export interface LogUpkeepParts {
+export interface LogMaintenanceParts {
   readonly options: CoordinatorOptions;
   readonly log: Logger;
   readonly onFatal: (error: Error) => void;
@@ -54,7 +54,7 @@ export interface LogUpkeepParts {
   readonly restored: () => void;
 }
 
-export interface LogUpkeep {
+export interface LogMaintenance {
   readonly carrier: SnapshotService;
   /** Why this coordinator can't copy its state for another one, if it has tried lately. */
   readonly copyProblem: string | undefined;
@@ -69,7 +69,7 @@ export interface LogUpkeep {
 const HEARD_MS = 1_000;
 const NEAR = 1_000;
 
-export function createLogUpkeep(parts: LogUpkeepParts): LogUpkeep {
+export function createLogMaintenance(parts: LogMaintenanceParts): LogMaintenance {
   const { options, log, onFatal, clock, metrics, wal, store } = parts;
   const { dataDir } = options;
   let driver: RaftDriver | undefined;
@@ -164,7 +164,7 @@ export function createLogUpkeep(parts: LogUpkeepParts): LogUpkeep {
 }
 
 function createEraser(
-  { options, clock, log, store, wal, disk }: LogUpkeepParts,
+  { options, clock, log, store, wal, disk }: LogMaintenanceParts,
   keeper: LogKeeper,
 ): Eraser {
   const { dataDir } = options;
@@ -204,7 +204,7 @@ function createEraser(
  * that is up to date may have the disk space for the copy, so leadership is transferred.
  */
 function copyFailed(
-  { metrics, log, wal, directory }: LogUpkeepParts,
+  { metrics, log, wal, directory }: LogMaintenanceParts,
   driver: RaftDriver,
   error: Error,
 ): void {
@@ -222,7 +222,7 @@ function copyFailed(
 }
 
 async function install(
-  { options, log, metrics, store, restored }: LogUpkeepParts,
+  { options, log, metrics, store, restored }: LogMaintenanceParts,
   { index, term }: Snapshot,
 ): Promise<void> {
   const folder = nextStateFolder(options.dataDir);
