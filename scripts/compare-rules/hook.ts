@@ -51,21 +51,21 @@ export function compareEntries(applyEntry: Rules["applyEntry"]): Rules["applyEnt
   };
 }
 
-export function compareRehearsals(rehearse: Rules["rehearse"]): Rules["rehearse"] {
+export function compareDryRuns(rehearse: Rules["rehearse"]): Rules["rehearse"] {
   const other = loadOtherRules();
   return (state, command, ...rest) => {
     const source = cacheReads(state);
-    const rehearsal = rehearse(source, command, ...rest);
+    const dryRun = rehearse(source, command, ...rest);
     const theirs = other.rehearse(source, command, ...rest);
-    compare(`a rehearsed ${command.type}`, toApplyResult(rehearsal), toApplyResult(theirs));
-    return rehearsal;
+    compare(`a rehearsed ${command.type}`, toApplyResult(dryRun), toApplyResult(theirs));
+    return dryRun;
   };
 }
 
 const STATE = new URL("../../packages/coordinator/src/rules/state/", import.meta.url).href;
 const ADDED_LINES: ReadonlyMap<string, string> = new Map([
   [`${STATE}apply.ts`, "applyEntry = hook.compareEntries(applyEntry);"],
-  [`${STATE}rules.ts`, "rules.rehearse = hook.compareRehearsals(rules.rehearse);"],
+  [`${STATE}rules.ts`, "rules.rehearse = hook.compareDryRuns(rules.rehearse);"],
 ]);
 
 registerHooks({

@@ -33,12 +33,12 @@ export function countCall(app: Application, { parent, isStaffTry }: TaskRecord, 
 }
 
 function countReceiver(
-  { tx, rehearsal }: Application,
+  { tx, isDryRun }: Application,
   from: string | null,
   field: "handedTo" | "called",
   to: string,
 ): void {
-  const agent = rehearsal || from === null ? undefined : tx.agent(from);
+  const agent = isDryRun || from === null ? undefined : tx.agent(from);
   if (agent === undefined) return;
   const receivers = agent[field] ?? [];
   const count = receivers.find(([name]) => name === to)?.[1] ?? 0;

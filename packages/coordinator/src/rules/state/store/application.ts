@@ -124,7 +124,7 @@ export class Application {
    * True during the leader's dry run of the command, on a copy of the state that it discards. A dry
    * run skips all work that neither the command's reply nor its routing depends on.
    */
-  readonly rehearsal: boolean;
+  readonly isDryRun: boolean;
   /**
    * Ended tasks and finished steps. After the command, their callers are told, and calls that
    * nobody waits for any more are cancelled.
@@ -146,8 +146,8 @@ export class Application {
   /** The fences that this command has issued. Each command has a range of FENCE_STRIDE. */
   private assigned = 0;
 
-  constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, rehearsal = false) {
-    this.rehearsal = rehearsal;
+  constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, isDryRun = false) {
+    this.isDryRun = isDryRun;
     this.tx = tx;
     this.at = at;
     this.seq = seq;
@@ -193,7 +193,7 @@ export class Application {
     conversation: Chain,
     event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at">,
   ): Chain {
-    if (this.rehearsal) return conversation;
+    if (this.isDryRun) return conversation;
     const appended = appendEvent(
       { root: conversation.root, seq: conversation.events },
       { ...event, at: this.at },
@@ -209,7 +209,7 @@ export class Application {
     task: TaskRecord,
     event: Partial<TaskEventRecord> & Pick<TaskEventRecord, "event">,
   ): TaskRecord {
-    if (this.rehearsal || task.scores !== undefined) return task;
+    if (this.isDryRun || task.scores !== undefined) return task;
     const n = task.events + 1;
     const record: TaskEventRecord = {
       step: 0,

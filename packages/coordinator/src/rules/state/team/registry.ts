@@ -72,7 +72,7 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
     return refuseCommand("TRIAD_TEAM_INCOMPLETE", "this team is not here, or not all of its parts");
   // The leader's dry run stops here. Installing thousands of agents on its copy as well would be
   // too expensive, and apply decides anyway.
-  if (command.manifest === undefined && app.rehearsal) return ok;
+  if (command.manifest === undefined && app.isDryRun) return ok;
   if (manifest.agents.length > limits.AGENTS_MAX)
     return refuseCommand("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
   if (knownManifest === undefined && hashManifest(manifest, app.sha256) !== digest)

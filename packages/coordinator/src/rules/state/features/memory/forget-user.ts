@@ -25,7 +25,7 @@ export function forgetUser(app: Application, { space, user }: ForgetUser): Comma
   const person = toPersonKey(space, user);
   if (readUser(tx, person) === undefined && !hasHolders(tx, { person }))
     return { outcome: "duplicate" };
-  if (app.rehearsal || forgetBatch(app, person, { records: FIRST_BATCH_RECORDS })) return ok;
+  if (app.isDryRun || forgetBatch(app, person, { records: FIRST_BATCH_RECORDS })) return ok;
   tx.put(keys.forgetUser(person), { at: app.at });
   tx.put(keys.meta, markRemovalPending(tx.meta(), "deleted"));
   return ok;

@@ -213,7 +213,7 @@ export function changeUserFacts(
  */
 export function rememberExchange(app: Application, task: TaskRecord, agent: string): void {
   if (
-    app.rehearsal ||
+    app.isDryRun ||
     task.status !== "completed" ||
     task.isStaffTry ||
     task.isTemporary ||

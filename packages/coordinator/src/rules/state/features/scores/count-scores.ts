@@ -57,7 +57,7 @@ const isSameSubject = (a: ScoreSubject, b: ScoreSubject): boolean =>
 
 /** Stores the outcome, and updates all statistics that count it (N2). */
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
-  if (app.rehearsal) return;
+  if (app.isDryRun) return;
   // The tasks of subagents, those that compute scores, and an operator's trial runs don't count.
   const isUserRequest = task.parent === undefined && task.scores === undefined && !task.isStaffTry;
   const counted = isUserRequest ? listScoreValues(app, task, outcome) : [];

@@ -58,7 +58,7 @@ export function chooseVariant(
   pick: Assignment,
 ): string | undefined {
   const { tx } = app;
-  const declared = app.rehearsal || task.isStaffTry ? undefined : readDeclaredVariants(tx, pick);
+  const declared = app.isDryRun || task.isStaffTry ? undefined : readDeclaredVariants(tx, pick);
   if (declared === undefined) return undefined;
   const { agent } = pick;
   const root = findRootTask(tx, task);
@@ -151,7 +151,7 @@ export function chargeVariant(
   { usage, serviceMs }: StepFinished,
 ): void {
   const { tx } = app;
-  if (variant === undefined || agent === null || app.rehearsal) return;
+  if (variant === undefined || agent === null || app.isDryRun) return;
   const draw = tx.outcome(findRootTask(tx, task).id)?.draws.find((one) => one.agent === agent);
   const record = readVariants(tx, agent);
   const before = record.arms.find((arm) => matchesArm(draw, arm));

@@ -5,7 +5,7 @@
  *
  * A member is one agent's part in the step, and `partial` is its result. Of an ensemble,
  * ensemble.ts passes the deciding one. Picks are the agent and worker that the leader has chosen
- * for the next step. `rehearsal` marks the leader's dry run of the command.
+ * for the next step. `isDryRun` marks the leader's dry run of the command.
  */
 
 import {
@@ -177,7 +177,7 @@ function appendStepEvents(
     goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
 
   const sharesTexts =
-    !app.rehearsal &&
+    !app.isDryRun &&
     task.strategy.kind === "single" &&
     app.tx.agent(by)?.manifest.instructed !== undefined;
   if (sharesTexts) {
@@ -205,7 +205,7 @@ function updateStatistics(app: Application, finished: FinishedStep, measure: Tim
   const { task, member, agent, version, partial } = finished;
   const { goesOn, refusal } = finished.options;
   const hasAgentFinished = goesOn === undefined && refusal !== "input";
-  if (!app.rehearsal && hasAgentFinished)
+  if (!app.isDryRun && hasAgentFinished)
     learnCommitted(app, task, agent, member.requires, measure, partial.quality, version, [
       task.id,
       task.step.n,
@@ -292,7 +292,7 @@ function storeStep(
 ): void {
   const { tx } = app;
   // A dry run has no event for the output.
-  if (app.rehearsal) tx.put(keys.step(task.id, record.n), record);
+  if (app.isDryRun) tx.put(keys.step(task.id, record.n), record);
   else addStep(tx, task.id, conversation.id, { seq: conversation.events, text }, record);
   // A task that is retried after an undo may still have an old record of the next step.
   clearStep(app, task, record.n + 1);

@@ -74,7 +74,7 @@ export function collectCallContext(
     ? []
     : view.answered.flatMap((seq) => tx.event(view.conversation.id, seq) ?? []);
   const inherit = (empty: ConversationRecord): ConversationRecord => {
-    if (app.rehearsal) return empty;
+    if (app.isDryRun) return empty;
     let conversation = recallEvents(
       app,
       inheritHistory(app, empty, caller, view, onlyFiles),

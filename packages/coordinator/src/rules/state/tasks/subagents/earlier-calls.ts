@@ -123,7 +123,7 @@ export function recallEvents(
   calls: readonly TaskRecord[],
 ): ConversationRecord {
   const [newest] = calls;
-  if (newest === undefined || app.rehearsal) return empty;
+  if (newest === undefined || app.isDryRun) return empty;
   const events: TranscriptEvent[] = [];
   let bytes = 0;
   let isCut = false;

@@ -50,8 +50,8 @@ export function revertUndoneWork(
   conversation: ConversationRecord,
   progress?: UndoWalks,
 ): ConversationRecord | { readonly walks: UndoWalks } {
-  // `rehearsal` marks the leader's dry run of a command.
-  const firstStep = app.rehearsal ? undefined : findFirstUndoneStep(app.tx, task);
+  // `isDryRun` marks the leader's dry run of a command.
+  const firstStep = app.isDryRun ? undefined : findFirstUndoneStep(app.tx, task);
   if (firstStep === undefined) return conversation;
   const stepCache = new Map<number, UndoneStep | undefined>();
   const getUndoneStep = (n: number): UndoneStep | undefined => {

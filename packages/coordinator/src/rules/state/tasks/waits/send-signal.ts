@@ -28,7 +28,7 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
   if (listKeptSignals(tx, id).some(({ digest }) => digest === command.digest))
     return { outcome: "duplicate" };
   const refusal = checkRoom(tx, id, command);
-  if (refusal !== undefined || app.rehearsal) return refusal ?? ok;
+  if (refusal !== undefined || app.isDryRun) return refusal ?? ok;
   const signal = keepSignal(app, id, command);
   // A signal must not overtake an earlier one with the same name that is still pending.
   const isBehind =
@@ -44,7 +44,7 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
 /** Resumes the next batch of a pending signal's waiters. Called for each tick. */
 export function continuePendingSignal(app: Application): void {
   const { tx } = app;
-  if (tx.meta().hasPendingSignals !== true || app.rehearsal) return;
+  if (tx.meta().hasPendingSignals !== true || app.isDryRun) return;
   const [signal] = [...tx.first(keys.allPendingSignals, 1).values()];
   if (signal === undefined) {
     const { hasPendingSignals: _, ...meta } = tx.meta();
