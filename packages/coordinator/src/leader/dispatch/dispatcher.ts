@@ -127,7 +127,7 @@ export class Dispatcher {
     if (fences.length > 0) this.send(worker, { kind: "abort", ...this.buildHeader(), fences });
   }
 
-  tell(
+  notifyWorker(
     worker: string,
     message:
       | { readonly kind: "reregister"; readonly token: number }

@@ -45,12 +45,12 @@ export class HeartbeatCheck {
 
     const isRegistered = worker !== undefined && worker.state !== "down";
     if (isRegistered && worker.bootId !== bootId) {
-      if (token < worker.token) dispatcher.tell(id, { kind: "replaced", bootId });
+      if (token < worker.token) dispatcher.notifyWorker(id, { kind: "replaced", bootId });
       return;
     }
     if (!isRegistered || worker.token !== token) {
       // A higher token than ours belongs to an entry that is not yet applied here.
-      if (token <= state.meta().seq) dispatcher.tell(id, { kind: "reregister", token });
+      if (token <= state.meta().seq) dispatcher.notifyWorker(id, { kind: "reregister", token });
       return;
     }
     this.updateWorker(worker, message);
@@ -62,10 +62,10 @@ export class HeartbeatCheck {
     if (this.dismissIfOutdated(worker)) return;
     this.ports.noteAlive(worker.id);
     this.completeRegistration(worker, message);
-    if (worker.state === "draining") dispatcher.tell(worker.id, { kind: "drain" });
+    if (worker.state === "draining") dispatcher.notifyWorker(worker.id, { kind: "drain" });
     const isFailing = isVersionFailing(tx, getWorkerVersion(tx, worker));
     if ((message.isVersionFailing ?? false) !== isFailing)
-      dispatcher.tell(worker.id, { kind: "versionVerdict", isFailing });
+      dispatcher.notifyWorker(worker.id, { kind: "versionVerdict", isFailing });
     const firstUnissuedFence = (tx.meta().seq + 1) * limits.FENCE_STRIDE;
     dispatcher.compare(message, firstUnissuedFence);
   }

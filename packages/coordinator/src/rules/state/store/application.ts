@@ -205,7 +205,7 @@ export class Application {
   }
 
   /** Records a numbered event for clients. Returns the task with its new event count. */
-  tell(
+  announce(
     task: TaskRecord,
     event: Partial<TaskEventRecord> & Pick<TaskEventRecord, "event">,
   ): TaskRecord {

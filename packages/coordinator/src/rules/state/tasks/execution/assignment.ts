@@ -134,7 +134,7 @@ function assignMember(
     task.firstAgent === null ? { ...task, firstAgent: pick.agent } : task,
     assigned,
   );
-  return app.tell(next, {
+  return app.announce(next, {
     event: "routed",
     step: pick.step,
     member: pick.member,

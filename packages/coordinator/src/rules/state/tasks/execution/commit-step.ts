@@ -312,7 +312,7 @@ function advanceTask(
   const { tx } = app;
   const { round, goesOn } = options;
   const { worker, attempt, fence } = member;
-  const announced = app.tell(withFacts, {
+  const announced = app.announce(withFacts, {
     event: "step",
     step: record.n,
     agent,

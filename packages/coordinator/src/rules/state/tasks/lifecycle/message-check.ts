@@ -149,10 +149,13 @@ function refuseMessage(
   app.emit({ kind: "attempt", agent, outcome: "committed", serviceMs });
   app.emit({ kind: "refused", agent, refusal: "input" });
   const about = { step: record.n, agent, worker, attempt, fence };
-  const { outputFiles: _, ...told } = app.tell(app.tell(task, { event: "routed", ...about }), {
-    event: "step",
-    ...about,
-  });
+  const { outputFiles: _, ...told } = app.announce(
+    app.announce(task, { event: "routed", ...about }),
+    {
+      event: "step",
+      ...about,
+    },
+  );
   const refused: TaskRecord = { ...told, steps: record.n, firstAgent: agent, refusal: "input" };
   endTask(app, refused, getConversation(app, task), "completed", { output, picks: command.assign });
 }

@@ -126,7 +126,7 @@ export function addTask(
     tasks: before.tasks + 1,
     ...(task.isStaffTry && { isStaffTry: task.isStaffTry }),
   };
-  const announced = app.tell(task, { event: "accepted" });
+  const announced = app.announce(task, { event: "accepted" });
   if (task.startAt === undefined) startOrEnqueue(app, announced, conversation, command.assign);
   else {
     app.putTask({ ...announced, status: "queued" });

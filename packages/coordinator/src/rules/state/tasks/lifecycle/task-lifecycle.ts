@@ -225,7 +225,7 @@ export function endTask(
   if (isInGuardrailStep(task)) app.over.push({ task: task.id, step: CHECK_STEP });
   app.over.push({ task: task.id });
   app.putTask(
-    app.tell(ended, { event: status, step: task.steps, text: ending.error?.message ?? "" }),
+    app.announce(ended, { event: status, step: task.steps, text: ending.error?.message ?? "" }),
   );
   countTask(app, ended, -1);
   if (status !== "completed") addUnansweredTask(app, task.id, ended.failedStep?.members ?? []);

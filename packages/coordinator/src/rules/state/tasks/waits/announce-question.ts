@@ -29,8 +29,8 @@ export function announceQuestion(
   for (let at = name === limits.SLEEP ? undefined : task.parent; at !== undefined; ) {
     const caller: TaskRecord | undefined = app.tx.task(at.task);
     if (caller === undefined || caller.phase === "ended") break;
-    app.putTask(app.tell(caller, { ...event, step: at.step, called }));
+    app.putTask(app.announce(caller, { ...event, step: at.step, called }));
     at = caller.parent;
   }
-  return app.tell(task, event);
+  return app.announce(task, event);
 }
