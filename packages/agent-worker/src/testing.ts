@@ -23,7 +23,7 @@ import type { ReplayChanges, Replayed } from "./replay/replay-types.ts";
 import { Conversation } from "./testing/conversation.ts";
 import type { ConversationGiven, TestConversation } from "./testing/conversation-types.ts";
 import { runStepWith } from "./testing/run-step.ts";
-import type { StandIns, StepGiven, StepRun } from "./testing/step-run.ts";
+import type { MockOptions, StepGiven, StepRun } from "./testing/step-run.ts";
 import { modelsOf, type TestAdapters } from "./testing/test-models.ts";
 
 /**
@@ -70,10 +70,10 @@ const LIVE_ADAPTERS: TestAdapters = {
  * because programs expect `Parameters<typeof runStep>[2]` to be `StepGiven`.
  */
 type OrLive<Given> = Omit<Given, "model"> & {
-  readonly model?: NonNullable<StandIns["model"]> | "live";
+  readonly model?: NonNullable<MockOptions["model"]> | "live";
 };
 
-function chooseModels(model: StandIns["model"] | "live"): [TestAdapters, Pick<StandIns, "model">] {
+function chooseModels(model: MockOptions["model"] | "live"): [TestAdapters, Pick<MockOptions, "model">] {
   if (model === "live") return [LIVE_ADAPTERS, {}];
   if (typeof model === "string") {
     const message = 'a test\'s `model` must be a list, a function, recorded answers or "live"';
@@ -213,12 +213,13 @@ export type {
 } from "./testing/conversation-types.ts";
 export type {
   EffectRun,
-  EffectStandIn,
+  EffectMock,
   ModelScript,
   RoundRun,
-  SaidBefore,
-  StandIns,
+  TranscriptMessage,
+  MockOptions,
   StepGiven,
   StepRun,
   ToolRun,
 } from "./testing/step-run.ts";
+export type { EffectStandIn, SaidBefore, StandIns } from "./testing/compat/released-names.ts";

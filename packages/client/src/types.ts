@@ -4,6 +4,7 @@
  */
 import type {
   ConversationView,
+  DeedView,
   ExplainView,
   Json,
   Requirements,
@@ -111,7 +112,7 @@ export type StrategyRequest =
  * is unknown, `repeat` makes it again, and `failed` gives the code its error. `repeat` also runs a
  * failed undo again.
  */
-export type EffectWord = (
+export type EffectResolution = (
   | { readonly answer: string }
   | { readonly done: unknown }
   | { readonly repeat: true }
@@ -169,3 +170,9 @@ export interface ExplainRequest {
   /** The skills that it needs, with their weights. Default: none. */
   readonly requires?: Requirements;
 }
+
+/** An entry of the audit log: who did what, and when. */
+export type AuditEntry = DeedView;
+
+/** @deprecated Use `EffectResolution`. */
+export type EffectWord = EffectResolution;

@@ -14,9 +14,9 @@ import type { TaskInput, TextOrObject } from "@triad/protocol/words";
 import type { Scored } from "../authoring/scores/score-types.ts";
 import type { PageChunk } from "../authoring/show-options.ts";
 import type { ModelRequest } from "../model.ts";
-import type { StandIns, ToolRun } from "./step-run.ts";
+import type { MockOptions, ToolRun } from "./step-run.ts";
 
-export interface ConversationGiven extends StandIns {
+export interface ConversationGiven extends MockOptions {
   /** The person who sends the messages. Default: none. */
   readonly user?: string;
   /** The `runtimeContext` of each message that has none of its own. Default: none. */
@@ -170,5 +170,7 @@ export interface TestConversation {
   /** What the steps logged as warnings or errors. Each text is listed once. */
   readonly warnings: readonly string[];
   /** The names in `effects` and `calls` that no call has used so far. */
+  readonly unusedMocks: readonly string[];
+  /** @deprecated Use `unusedMocks`. */
   readonly unusedStandIns: readonly string[];
 }

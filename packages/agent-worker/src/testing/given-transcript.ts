@@ -5,7 +5,7 @@
 import type { GivenEvent, GivenStep } from "@triad/coordinator/memory";
 import type { Json } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
-import type { SaidBefore, StepGiven } from "./step-run.ts";
+import type { TranscriptMessage, StepGiven } from "./step-run.ts";
 
 /** Fixed ids, so that keys are the same in every run. */
 const TASK = "task-of-a-test";
@@ -23,7 +23,7 @@ export function givenStep(
   const add = (
     type: GivenEvent["type"],
     task: string,
-    { by, text, facts: set = {} }: SaidBefore,
+    { by, text, facts: set = {} }: TranscriptMessage,
     step?: number,
   ): void => {
     for (const [name, value] of Object.entries(set)) {

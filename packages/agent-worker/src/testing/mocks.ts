@@ -1,5 +1,5 @@
 /**
- * Holds the mocks of a test (`StandIns`), by the names of the calls that they replace. A misspelt
+ * Holds the mocks of a test (`MockOptions`), by the names of the calls that they replace. A misspelt
  * name must not let the real call run unnoticed:
  *
  * - Where a name can be checked, the test is stopped before the real call. That is so for tools and
@@ -10,7 +10,7 @@
 import { type Json, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { isTypo } from "../core/index.ts";
-import type { EffectStandIn, StandIns } from "./step-run.ts";
+import type { EffectMock, MockOptions } from "./step-run.ts";
 
 export const ANY = "*";
 export const UNDO = "undo ";
@@ -18,7 +18,7 @@ export const UNDO = "undo ";
 export const isAddress = (name: string): boolean => /^https?:/i.test(name);
 
 export class Mocks {
-  private readonly effects: ReadonlyMap<string, EffectStandIn>;
+  private readonly effects: ReadonlyMap<string, EffectMock>;
   private readonly calls: ReadonlyMap<string, string | ((input: string) => string)>;
   private readonly used = new Set<string>();
   private readonly usedCalls = new Set<string>();
@@ -34,7 +34,7 @@ export class Mocks {
    */
   constructor(
     { agents }: TeamDefinition,
-    { effects = {}, calls = {} }: StandIns,
+    { effects = {}, calls = {} }: MockOptions,
     refusesTypos: boolean,
   ) {
     this.effects = new Map(Object.entries(effects).filter(([, mock]) => mock !== undefined));
@@ -77,7 +77,7 @@ export class Mocks {
    * Returns the mock with exactly this name. It counts as used once it runs, or once `use` says
    * that its call was found in the records.
    */
-  named(name: string): EffectStandIn | undefined {
+  named(name: string): EffectMock | undefined {
     const mock = this.effects.get(name);
     if (mock === undefined) return undefined;
     return (...given) => {
@@ -91,7 +91,7 @@ export class Mocks {
   }
 
   /** Returns the mock of a tool or an effect, or undefined if the real code runs. */
-  ofAction(name: string): EffectStandIn | undefined {
+  ofAction(name: string): EffectMock | undefined {
     return this.named(name) ?? this.named(ANY);
   }
 

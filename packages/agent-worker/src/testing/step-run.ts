@@ -6,7 +6,7 @@ import type { ModelRequest } from "../model.ts";
 import type { RecordedAnswers } from "./compat/recorded-answers.ts";
 
 /** A message in the conversation before the step. */
-export interface SaidBefore {
+export interface TranscriptMessage {
   /** Name of the agent, or `user` for the input of a task. */
   readonly by: string;
   /** What the user wrote, or the agent's output. */
@@ -27,10 +27,10 @@ export type ModelScript =
  * A mock, which runs instead of the function of a call.
  * @param tool for a tool: what its `execute` would get besides the input
  */
-export type EffectStandIn = (input: unknown, key: string, tool?: ToolContext) => unknown;
+export type EffectMock = (input: unknown, key: string, tool?: ToolContext) => unknown;
 
 /** The mocks of a test: what it puts in place of models, effects and subagents. */
-export interface StandIns {
+export interface MockOptions {
   /** The variant of all agents that have it. Default: the prompt as written. */
   readonly variant?: string;
   /** Scripted answers, or `recordedAnswers` with a file. */
@@ -40,7 +40,7 @@ export interface StandIns {
    * `tool:NAME`, `undo NAME`, `mcp` or `turn.embed`. `*` stands for any other tool or
    * `turn.effect`. Without it, these run as written.
    */
-  readonly effects?: Readonly<Record<string, EffectStandIn>>;
+  readonly effects?: Readonly<Record<string, EffectMock>>;
   /**
    * Answers of subagents, by name or A2A address, or `*` for any. Either a text or a function
    * of the input.
@@ -53,7 +53,7 @@ export interface StandIns {
   readonly patched?: Readonly<Record<string, boolean>>;
 }
 
-export interface StepGiven extends StandIns {
+export interface StepGiven extends MockOptions {
   /** The task's input. */
   readonly input: string;
   /** The person for whom the task is done. Default: none. */
@@ -63,12 +63,12 @@ export interface StepGiven extends StandIns {
   /** The secrets of the request. Default: none. */
   readonly runtimeContext?: Readonly<Record<string, Json>>;
   /** The earlier messages, oldest first. Default: none. */
-  readonly transcript?: readonly SaidBefore[];
+  readonly transcript?: readonly TranscriptMessage[];
   /**
    * What other agents said earlier in this task, oldest first. The last one handed on to this step.
    * Default: none.
    */
-  readonly handedOn?: readonly SaidBefore[];
+  readonly handedOn?: readonly TranscriptMessage[];
   /**
    * For an agent that judges or merges the answers of an ensemble: those answers, by agent name.
    * Default: none.
@@ -188,6 +188,8 @@ export interface StepRun {
   /** What the step logged as warnings or errors. Each text is listed once. */
   readonly warnings: readonly string[];
   /** The names in `effects` and `calls` that no call has used. */
+  readonly unusedMocks: readonly string[];
+  /** @deprecated Use `unusedMocks`. */
   readonly unusedStandIns: readonly string[];
   /** The texts passed to `turn.emit`. */
   readonly deltas: readonly string[];

@@ -11,7 +11,7 @@ import {
   defineAgent,
   type TeamDefinition,
 } from "../../src/index.ts";
-import { runStep, type SaidBefore, type StepGiven, testConversation } from "../../src/testing.ts";
+import { runStep, type TranscriptMessage, type StepGiven, testConversation } from "../../src/testing.ts";
 import { clusterOf } from "../support/replays.ts";
 
 const template = "So far:\n{{transcript:text}}\n\nTask: {{input:text:required}}";
@@ -41,7 +41,7 @@ const promptOf = async (
 };
 
 const draft = "Bees live in colonies. They carry pollen from one flower to the next. ".repeat(40);
-const chat = (count: number): readonly SaidBefore[] =>
+const chat = (count: number): readonly TranscriptMessage[] =>
   Array.from({ length: count }, (_, i) => ({
     by: i % 2 === 0 ? "user" : "desk",
     text: `Message ${i + 1} of a long talk about many things.`,

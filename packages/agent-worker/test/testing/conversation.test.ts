@@ -151,7 +151,7 @@ describe("a cancelled task", () => {
     ],
   ])("%s", async (_what, effects = {}, calls) => {
     const { chat } = await askedToPay({ effects });
-    expect([(await chat.cancel()).status, world, chat.unusedStandIns]).toEqual([
+    expect([(await chat.cancel()).status, world, chat.unusedMocks]).toEqual([
       "cancelled",
       calls,
       [],

@@ -73,7 +73,7 @@ describe.each(["tool:refund", "*"])("the stand-in %s replaces a tool", (name) =>
       answers: ["yes"],
       effects: { [name]: (input) => `fake ${(input as { amount: number }).amount}` },
     });
-    expect([step.error, step.output, world, step.unusedStandIns]).toEqual([
+    expect([step.error, step.output, world, step.unusedMocks]).toEqual([
       undefined,
       expect.stringContaining("fake 5"),
       [],
@@ -108,7 +108,7 @@ test("stand-ins replace an embedding and the call of a model", async () => {
     async (turn) => `${await turn.embed("bees")} ${(await turn.generate()).text}`,
   );
   const step = await run(team, { effects: { "turn.embed": () => [3, 4], generate: () => "fake" } });
-  expect([step.output, step.unusedStandIns]).toEqual(["3,4 fake", []]);
+  expect([step.output, step.unusedMocks]).toEqual(["3,4 fake", []]);
 });
 
 describe("an agent elsewhere", () => {
@@ -125,7 +125,7 @@ describe("an agent elsewhere", () => {
 
   test("is replaced by a stand-in for the effect that sends its message", async () => {
     const step = await run(team, { effects: { "a2a.send": () => "ordered" } });
-    expect([step.output, step.unusedStandIns]).toEqual(["ordered", []]);
+    expect([step.output, step.unusedMocks]).toEqual(["ordered", []]);
   });
 
   test("is not reached if the stand-in has another address", async () => {
@@ -168,7 +168,7 @@ describe("a stand-in that matches nothing", () => {
     const step = await run(mailing, { effects: { mial: () => "fake" } });
     expect(step).toMatchObject({
       outcome: "finished",
-      unusedStandIns: ["mial"],
+      unusedMocks: ["mial"],
       warnings: [expect.stringMatching(/"mial".*"mail"/)],
     });
     expect(warned).toHaveBeenCalledOnce();
@@ -182,7 +182,7 @@ describe("a stand-in that matches nothing", () => {
     });
     expect(step).toMatchObject({
       output: "fake",
-      unusedStandIns: ["call", "lawyer"],
+      unusedMocks: ["call", "lawyer"],
       warnings: [],
     });
     expect(warned).not.toHaveBeenCalled();
@@ -193,7 +193,7 @@ describe("a stand-in that matches nothing", () => {
       model,
       effects: { "tool:charge": () => "fake" },
     });
-    expect([step.outcome, step.unusedStandIns, step.warnings, world]).toEqual([
+    expect([step.outcome, step.unusedMocks, step.warnings, world]).toEqual([
       "finished",
       ["tool:charge"],
       [],
