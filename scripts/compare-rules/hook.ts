@@ -57,7 +57,7 @@ export function compareDryRuns(rehearse: Rules["rehearse"]): Rules["rehearse"] {
     const source = cacheReads(state);
     const dryRun = rehearse(source, command, ...rest);
     const theirs = other.rehearse(source, command, ...rest);
-    compare(`a rehearsed ${command.type}`, toApplyResult(dryRun), toApplyResult(theirs));
+    compare(`a dry run of ${command.type}`, toApplyResult(dryRun), toApplyResult(theirs));
     return dryRun;
   };
 }

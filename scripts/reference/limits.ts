@@ -25,7 +25,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "hand-offs of a task (`maxTransitions`)": `${limits.MAX_TRANSITIONS_DEFAULT} by default, at most ${whole(limits.MAX_TRANSITIONS_MAX)}`,
   "effects and calls of agents in a step": `${whole(limits.EFFECTS_MAX)} together`,
   "result of an effect": size(limits.BODY_BYTES_MAX),
-  "a [signal](../agents/signals.md#limits-and-edge-cases)": `${size(limits.VALUE_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
+  "a [signal](task-limits.md#signals)": `${size(limits.VALUE_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
   "nested calls between agents": `${limits.CALL_DEPTH_MAX} levels`,
   "agents of a team": whole(limits.AGENTS_MAX),
   "pools of a team": whole(limits.POOLS_MAX),
@@ -33,7 +33,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "a model call, or a step without a result (the agent's `timeoutMs`)": `${seconds(ROUND_DEFAULTS.timeoutMs)} by default, at most ${seconds(limits.TIMEOUT_MS_MAX)}`,
   "a tool or an effect ([its own `timeoutMs`](../agents/workflows.md#time-limits))": `the agent's by default, at most ${seconds(limits.CALL_TIMEOUT_MS_MAX)}`,
   "queued tasks of a conversation": whole(limits.CONVERSATION_QUEUE_MAX),
-  "tasks that run or are queued": `${whole(limits.OPEN_TASKS_MAX)}, with ${size(limits.OPEN_TASK_BYTES_MAX)} of input in total. [Spaces share](tenant-limits.md#what-spaces-share) this limit and the next two`,
+  "tasks that run or are queued": `${whole(limits.OPEN_TASKS_MAX)}, with ${size(limits.OPEN_TASK_BYTES_MAX)} of input in total. [Tenants share](tenant-limits.md#what-tenants-share) this limit and the next two`,
   "tasks that wait for a person, a signal or a time": whole(limits.RESTING_TASKS_MAX),
   schedules: whole(limits.SCHEDULES_MAX),
 };

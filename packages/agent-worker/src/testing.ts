@@ -73,7 +73,9 @@ type OrLive<Given> = Omit<Given, "model"> & {
   readonly model?: NonNullable<MockOptions["model"]> | "live";
 };
 
-function chooseModels(model: MockOptions["model"] | "live"): [TestAdapters, Pick<MockOptions, "model">] {
+function chooseModels(
+  model: MockOptions["model"] | "live",
+): [TestAdapters, Pick<MockOptions, "model">] {
   if (model === "live") return [LIVE_ADAPTERS, {}];
   if (typeof model === "string") {
     const message = 'a test\'s `model` must be a list, a function, recorded answers or "live"';
@@ -204,6 +206,7 @@ export type { RecordedAnswers } from "./testing/compat/recorded-answers.ts";
  * const step = await runStep(team, "finder", { input: "a book about bees", model: recordedAnswers("test/finder.yaml") });
  */
 export { recordedAnswers } from "./testing/compat/recorded-answers.ts";
+export type { EffectStandIn, SaidBefore, StandIns } from "./testing/compat/released-names.ts";
 export type {
   AgentRequest,
   ConversationGiven,
@@ -212,14 +215,13 @@ export type {
   TestConversation,
 } from "./testing/conversation-types.ts";
 export type {
-  EffectRun,
   EffectMock,
+  EffectRun,
+  MockOptions,
   ModelScript,
   RoundRun,
-  TranscriptMessage,
-  MockOptions,
   StepGiven,
   StepRun,
   ToolRun,
+  TranscriptMessage,
 } from "./testing/step-run.ts";
-export type { EffectStandIn, SaidBefore, StandIns } from "./testing/compat/released-names.ts";

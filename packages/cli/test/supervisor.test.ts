@@ -10,7 +10,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { isAlive } from "../src/processes/process-identity.ts";
 import { BACK_OFF_DEFAULT, deathsInARow, restartDelayMs } from "../src/supervisor/back-off.ts";
 import type { ChildKind, ChildSpec } from "../src/supervisor/child-spec.ts";
-import { readLastError, openLog, rotateLog } from "../src/supervisor/log-file.ts";
+import { openLog, readLastError, rotateLog } from "../src/supervisor/log-file.ts";
 import { type ChildState, readState } from "../src/supervisor/state-file.ts";
 import { Supervisor } from "../src/supervisor/supervisor.ts";
 import { eventually } from "./eventually.ts";

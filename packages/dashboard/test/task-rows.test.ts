@@ -11,8 +11,8 @@ import {
   letIn,
   NO_ROWS,
   type Rows,
-  withUpdates,
   withPage,
+  withUpdates,
 } from "../page/task-rows.ts";
 import { windowOf } from "../page/virtual-rows.ts";
 

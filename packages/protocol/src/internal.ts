@@ -51,9 +51,9 @@ export {
   type OmittedCalls,
   type OmittedCallsQuery,
 } from "./conversation/omitted-calls.ts";
-export { listUiApprovals, type UiApproval } from "./conversation/ui-approvals.ts";
 export { hasThoughts } from "./conversation/refused-thoughts.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
+export { listUiApprovals, type UiApproval } from "./conversation/ui-approvals.ts";
 export { listFaults } from "./display/cluster-text.ts";
 export { answererWords } from "./display/effect-text.ts";
 export { isRetriedCall } from "./display/failed-calls.ts";
@@ -103,11 +103,11 @@ export {
 } from "./tasks/input-notes.ts";
 export {
   addTry,
+  classifyTry,
   type FailedTry,
   hasUnclearRequest,
   isRefusal,
   isUnclear,
-  classifyTry,
   type KeyNote,
   type KeyUse,
   WRITE_LENGTH_MAX,

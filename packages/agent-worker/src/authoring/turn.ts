@@ -254,17 +254,16 @@ export interface GenerateOptions extends PromptOptions {
   readonly roundsMax?: number;
   /**
    * Schema of the answer, which is then returned as `output`. If an answer does not fit, the model
-   * is asked again, at most twice. Default: the answer is text.
+   * is asked again up to twice. Then the attempt fails, and each further attempt of the step asks
+   * once more. Default: the answer is text.
    */
   readonly schema?: AnswerSchema<unknown>;
   /**
    * Looks at the answer before the step gets it. If it returns a text or throws, the model is told
-   * so and asked again, at most twice. It must return the same in every start, so it may not call
-   * anything. Default: no check.
+   * so and asked again, as with `schema`. It must return the same in every replay, so it may not
+   * call anything. Default: no check.
    */
-  readonly check?: (
-    generated: Generated,
-  ) => string | undefined | undefined | Promise<string | undefined | undefined>;
+  readonly check?: (generated: Generated) => string | undefined | Promise<string | undefined>;
   /**
    * Identifies this call within the step, even if its prompt changes. See {@link EffectOptions.id}.
    * Default: its request identifies it.

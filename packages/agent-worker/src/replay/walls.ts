@@ -116,7 +116,7 @@ export class Walls implements JournalOwner {
     });
   }
 
-  dependencies(dispatch: Parameters<ClusterOwner["surroundings"]>[0]): OwnDependencies {
+  dependencies(dispatch: Parameters<ClusterOwner["dependencies"]>[0]): OwnDependencies {
     const { models, sdk, allowance } = this.setup;
     return {
       sdk: {

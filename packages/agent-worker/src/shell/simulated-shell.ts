@@ -3,7 +3,7 @@
  * process of its own, which loads only the files that it reads.
  */
 import { TriadError } from "@triad/protocol";
-import { installCommand, placesOf } from "../subprocess/optional-packages.ts";
+import { installCommand, locatePackages } from "../subprocess/optional-packages.ts";
 import { beside, JobQueue } from "../subprocess/subprocess.ts";
 import type { Shell, ShellEnd } from "../workspace/shell.ts";
 
@@ -13,7 +13,7 @@ const STOPPED = 137;
 const queue = new JobQueue(4);
 
 export const simulatedShell: Shell = async (job, read, signal) => {
-  const packages = placesOf(["just-bash"]);
+  const packages = locatePackages(["just-bash"]);
   const install = installCommand(["just-bash"], packages);
   if (install !== undefined)
     throw new TriadError(

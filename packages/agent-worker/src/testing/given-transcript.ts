@@ -5,7 +5,7 @@
 import type { GivenEvent, GivenStep } from "@triad/coordinator/memory";
 import type { Json } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
-import type { TranscriptMessage, StepGiven } from "./step-run.ts";
+import type { StepGiven, TranscriptMessage } from "./step-run.ts";
 
 /** Fixed ids, so that keys are the same in every run. */
 const TASK = "task-of-a-test";

@@ -11,7 +11,12 @@ import {
   defineAgent,
   type TeamDefinition,
 } from "../../src/index.ts";
-import { runStep, type TranscriptMessage, type StepGiven, testConversation } from "../../src/testing.ts";
+import {
+  runStep,
+  type StepGiven,
+  type TranscriptMessage,
+  testConversation,
+} from "../../src/testing.ts";
 import { clusterOf } from "../support/replays.ts";
 
 const template = "So far:\n{{transcript:text}}\n\nTask: {{input:text:required}}";

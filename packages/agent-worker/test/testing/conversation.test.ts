@@ -151,6 +151,7 @@ describe("a cancelled task", () => {
     ],
   ])("%s", async (_what, effects = {}, calls) => {
     const { chat } = await askedToPay({ effects });
+    expect(chat.unusedStandIns).toEqual(chat.unusedMocks);
     expect([(await chat.cancel()).status, world, chat.unusedMocks]).toEqual([
       "cancelled",
       calls,

@@ -13,7 +13,7 @@ import { closeSync } from "node:fs";
 import type { ClusterView } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import { ENTRY_FILE } from "../compile-cache.ts";
-import { readLastError, openLog } from "../supervisor/log-file.ts";
+import { openLog, readLastError } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
 import type { Say } from "../terminal/progress.ts";
 import { FOLDER_MARK, markedEnvironment } from "./cluster-children.ts";

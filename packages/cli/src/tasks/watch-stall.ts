@@ -1,7 +1,7 @@
 /** Tells a user who waits for a task why it does not continue. Each reason is shown once. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Task, TriadClient } from "@triad/client";
-import { questionLines, questionsOf, describeStall } from "./standstill.ts";
+import { describeStall, questionLines, questionsOf } from "./standstill.ts";
 
 /** Most tasks have moved on by then. */
 const FIRST_LOOK_MS = 1_000;

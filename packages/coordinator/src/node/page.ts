@@ -1,4 +1,4 @@
-import { experimentsFolder, dashboardFolder } from "@triad/dashboard";
+import { dashboardFolder, experimentsFolder } from "@triad/dashboard";
 import { originsOf } from "../api/http/cluster-origins.ts";
 import type { DashboardOptions } from "../api/http/routes/dashboard-routes.ts";
 import type { MemberDirectory } from "../leader/members/member-directory.ts";

@@ -7,7 +7,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { onTasks } from "../live.ts";
 import { hrefs, parseRoute } from "../route.ts";
-import { type Filter, heardMore, NO_ROWS, type Rows, withUpdates, withPage } from "../task-rows.ts";
+import { type Filter, heardMore, NO_ROWS, type Rows, withPage, withUpdates } from "../task-rows.ts";
 import { formatMinimum } from "./ranking.ts";
 import { pathOf } from "./task-query.ts";
 

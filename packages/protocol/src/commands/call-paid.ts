@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
-import { place } from "../tasks/effects.ts";
+import { effectNumber } from "../tasks/effects.ts";
 import { usageSchema } from "../tasks/task.ts";
 import { id, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
@@ -20,7 +20,7 @@ export const callPaid = z.object({
   /** The model of a call that was cut off. The usage of such a call is an estimate. */
   model: optional(text(512)),
   /** For a response that came too late: the position of the effect that should have recorded it. */
-  effect: optional(place),
+  effect: optional(effectNumber),
   /**
    * `control`: the call was a probe of the model, and got a response. `blame`: this reports no new
    * call. The cost of failed tries that were reported before now counts against the budget.

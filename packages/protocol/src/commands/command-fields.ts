@@ -1,7 +1,7 @@
 /** The schemas of fields that the commands about tasks, steps, effects and schedules share. */
 import { z } from "zod";
 import * as limits from "../limits.ts";
-import { place } from "../tasks/effects.ts";
+import { effectNumber } from "../tasks/effects.ts";
 import { pickSchema } from "../tasks/task.ts";
 import { MEANING_DIM, ROUTING_DIM } from "../team/triple.ts";
 import { id, list, optional, text, vectorOf, whole } from "../wire/schema-parts.ts";
@@ -38,7 +38,7 @@ export const runningStep = {
  * The numbers of the questions and sleeps that this run of the step has asked, or has found still
  * open. Any other open ones of the step are withdrawn.
  */
-export const asks = optional(list(place, limits.EFFECTS_SENT_MAX));
+export const asks = optional(list(effectNumber, limits.EFFECTS_SENT_MAX));
 
 /** An embedding of a text, as int8. The second size occurs only in logs below feature level 2. */
 export const textVector = z.union([vectorOf(MEANING_DIM), vectorOf(ROUTING_DIM)]);

@@ -22,7 +22,7 @@ import {
   errorKindSchema,
   onDoubtSchema,
   outcomeSchema,
-  place,
+  effectNumber,
   verdictSchema,
 } from "../tasks/effects.ts";
 import { keyUseSchema, WRITE_LENGTH_MAX, WRITES_KEPT } from "../tasks/key-rule.ts";
@@ -81,7 +81,7 @@ export const effectIntended = z.object({
   type: z.literal("EffectIntended"),
   ...runningStep,
   /** The effect's number within its step, from 1. */
-  n: place,
+  n: effectNumber,
   name: effectName,
   /** Whether this is a model call, a tool call, a question and so on (tasks/effect-kinds.ts). */
   kind: optional(effectKindSchema),
@@ -98,7 +98,7 @@ export const effectIntended = z.object({
   /** The tool call inside which this call is made, if that tool has no record of its own. */
   inTool: optional(enclosingToolSchema),
   /** The number of the recorded tool call inside which this call is made. From feature level 9. */
-  parent: optional(place),
+  parent: optional(effectNumber),
   /** With `parent`: the call's idempotency key, unless it takes over the key of an equal call. */
   key: optional(digest),
   /** For `turn.waitFor`: the signal that the step waits for. */
@@ -137,7 +137,7 @@ export const effectIntended = z.object({
    * The number of a failed effect of this step with the same name, `id` and input. This call may
    * take over its idempotency key.
    */
-  repeats: optional(place),
+  repeats: optional(effectNumber),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
   /**
@@ -165,7 +165,7 @@ export const effectDone = z.object({
   type: z.literal("EffectDone"),
   ...runningStep,
   /** The `n` of the effect's `EffectIntended`. */
-  n: place,
+  n: effectNumber,
   outcome: outcomeSchema,
   /** The stack trace, if a tool or an effect has thrown. */
   stack: optional(text(limits.STACK_LENGTH_MAX)),
@@ -242,7 +242,7 @@ export const effectResolved = z.object({
   type: z.literal("EffectResolved"),
   task: id,
   /** The number of the effect that waits for the answer. */
-  n: place,
+  n: effectNumber,
   /** The step that asked. A later step may ask something else under the same number. */
   step: optional(whole),
   /** Needed only if several members of an ensemble wait with the same number. */

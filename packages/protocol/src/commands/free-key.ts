@@ -3,7 +3,7 @@
  */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
-import { place } from "../tasks/effects.ts";
+import { effectNumber } from "../tasks/effects.ts";
 import { id, type Shape, text, whole } from "../wire/schema-parts.ts";
 
 export const freeKey = z.object({
@@ -11,7 +11,7 @@ export const freeKey = z.object({
   task: id,
   step: whole,
   member: whole.max(ENSEMBLE_MAX),
-  n: place,
+  n: effectNumber,
   /** The fence of the try that the operator has seen. After a newer try, the key is not freed. */
   fence: whole,
   who: text(512),

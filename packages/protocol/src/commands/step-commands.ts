@@ -13,7 +13,7 @@
 import { z } from "zod";
 import { droppedSchema, rewrittenSchema } from "../conversation/message-check.ts";
 import * as limits from "../limits.ts";
-import { place } from "../tasks/effects.ts";
+import { effectNumber } from "../tasks/effects.ts";
 import { REFUSALS } from "../tasks/enums.ts";
 import {
   FAILURE_CAUSES,
@@ -125,7 +125,7 @@ export const stepFailed = z.object({
    * The numbers of the effects whose error or result ended this attempt. The next attempt makes
    * these calls again, instead of replaying their outcomes.
    */
-  again: optional(list(place, limits.EFFECTS_SENT_MAX)),
+  again: optional(list(effectNumber, limits.EFFECTS_SENT_MAX)),
   /** The error's stack trace. */
   stack: optional(text(limits.STACK_LENGTH_MAX)),
   /**

@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
-import { outcomeSchema, place } from "../tasks/effects.ts";
+import { outcomeSchema, effectNumber } from "../tasks/effects.ts";
 import { id, type Shape, whole } from "../wire/schema-parts.ts";
 
 export const toolEnded = z.object({
@@ -14,7 +14,7 @@ export const toolEnded = z.object({
   member: whole.max(ENSEMBLE_MAX),
   fence: whole,
   /** The position of the call's last record: its approval, or an effect inside the tool. */
-  n: place,
+  n: effectNumber,
   outcome: outcomeSchema,
 });
 export interface ToolEnded extends Shape<typeof toolEnded> {}

@@ -127,7 +127,7 @@ const ROWS = {
   retriesUnansweredTool: defineRow({
     "0.6": [
       false,
-      "a [tool that gets no answer](../agents/tools.md#time-outs-and-idempotency-keys) is not called again by Triad, unless it has `onDoubt` or `readOnly`. The model reads that the outcome is unknown",
+      "a [tool that gets no answer](../agents/pay-once.md) is not called again by Triad, unless it has `onDoubt` or `readOnly`. The model reads that the outcome is unknown",
     ],
     without: [true, "it is called again at once"],
   }),
@@ -224,7 +224,7 @@ const ROWS = {
   showsSdkParts: defineRow({
     "0.7": [
       true,
-      "a [page](../connect/chat-pages.md#thoughts-sources-data-and-subagents) gets a dynamic tool as `dynamic-tool`, and the calls of a provider's tools",
+      "a [page](../connect/chat-pages.md#reasoning-sources-data-and-subagents) gets a dynamic tool as `dynamic-tool`, and the calls of a provider's tools",
     ],
     without: [false, "behind `chatHandler`, it gets `tool-NAME`, and none of a provider's calls"],
   }),
@@ -383,7 +383,7 @@ const ROWS = {
   slowsBusyStreams: defineRow({
     "0.8": [
       true,
-      "[live text](../agents/models.md#the-pace-of-live-text) comes in larger pieces while a thread has more than 10 streams, down to 5 pieces a second",
+      "[live text](model-limits.md#the-pace-of-live-text) comes in larger pieces while a thread has more than 10 streams, down to 5 pieces a second",
     ],
     without: [false, "it comes in up to 20 pieces a second, however busy the thread is"],
   }),
@@ -471,7 +471,7 @@ const ROWS = {
   repeatsApprovedCall: defineRow({
     "0.7": [
       false,
-      "an approved call that is cut off by a crash has an [unknown outcome](../agents/tools.md#time-outs-and-idempotency-keys). Another try has the same `key`, and needs another yes",
+      "an approved call that is cut off by a crash has an [unknown outcome](../agents/pay-once.md). Another try has the same `key`, and needs another yes",
     ],
     without: [true, "it is made again without a question"],
   }),

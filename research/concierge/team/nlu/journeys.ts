@@ -6,7 +6,7 @@
 import type { Facts } from "./frame.ts";
 import { ANY, factText, knownFact } from "./frame.ts";
 import { mentionAt, type Reading } from "./reading.ts";
-import { NOUNS_OF, findOwnFrame, trailOf } from "./references.ts";
+import { findOwnFrame, NOUNS_OF, trailOf } from "./references.ts";
 import { anyFor } from "./slots.ts";
 import { findTimes, type TimeMention } from "./times.ts";
 

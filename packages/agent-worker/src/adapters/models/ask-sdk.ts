@@ -18,9 +18,9 @@ import { AISDKError, generateText, type ModelMessage } from "ai";
 import type { Asked, CallOptions, Model } from "../../model.ts";
 import { OWN_PROVIDER } from "../../models/compat/answering-model.ts";
 import { findRoundingProblem } from "../../tools/rounded-numbers.ts";
+import { extractAnswerText } from "./answer-text.ts";
 import { asModelError } from "./sdk-error.ts";
 import { toSdkOptions } from "./sdk-options.ts";
-import { extractAnswerText } from "./answer-text.ts";
 
 /** @throws TriadError TRIAD_MODEL_FAILED, and what the model throws */
 export async function askModel(

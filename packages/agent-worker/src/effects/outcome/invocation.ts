@@ -5,9 +5,9 @@
  */
 import {
   addTry,
+  classifyTry,
   type FailedTry,
   hasUnclearRequest,
-  classifyTry,
   type KeyNote,
   type KeyUse,
 } from "@triad/protocol/internal";

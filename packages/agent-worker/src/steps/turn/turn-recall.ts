@@ -11,8 +11,8 @@ import { scoreByBuiltInVectors, scoreByEmbedding } from "../text-meaning.ts";
 import {
   type CosinesOf,
   findHits,
-  needsMemory,
   type HitPosition,
+  needsMemory,
   readHits,
 } from "../user-recall.ts";
 

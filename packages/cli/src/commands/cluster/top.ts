@@ -9,7 +9,7 @@ import { parseDurationMs } from "../../settings/values.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json, shown, styled, windowColumns } from "../../terminal/output.ts";
 import { afterKey, type Key, keysOf } from "../../top/keys.ts";
-import { type Look, ClusterPoller } from "../../top/look.ts";
+import { ClusterPoller, type Look } from "../../top/look.ts";
 import { type TopModel, topModel } from "../../top/model.ts";
 import { type ScreenState, START, screenLines, textLines } from "../../top/screen.ts";
 import { topTables } from "../../top/tables.ts";

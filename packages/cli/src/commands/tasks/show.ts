@@ -14,7 +14,7 @@ import {
   TriadError,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
-import { questionLines, questionsOf, describeStall } from "../../tasks/standstill.ts";
+import { describeStall, questionLines, questionsOf } from "../../tasks/standstill.ts";
 import { memberLines, type ShownStep, stepLines, usageLine } from "../../tasks/step-lines.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { hint } from "../../terminal/hints.ts";

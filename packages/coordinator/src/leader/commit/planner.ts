@@ -3,7 +3,7 @@
  * deterministic, so whatever depends on clocks, load or chance is decided here and written into the
  * command.
  *
- * The planner first applies the command to a copy of the state, as a dry run (`rehearse`). If that
+ * The planner first applies the command to a copy of the state, as a dry run. If that
  * shows a rejection or a duplicate, the sender usually gets its answer without a log entry. If it
  * opens a step, the router makes a pick: an agent and a worker for it. So one entry can both finish
  * step 1 of a task and assign step 2. A step needs a pick for each member (participating agent).
@@ -111,7 +111,7 @@ export class Planner {
     if (levelRefusal !== undefined) return { kind: "answer", result: levelRefusal };
 
     const command = attachChatAnswer(this.state, this.resolveTimes(proposed, nowMs));
-    const { result, events, tx } = this.rehearse(command, nowMs);
+    const { result, events, tx } = this.dryRun(command, nowMs);
     if (result.outcome !== "ok") return planWithoutChange(tx, command, result);
 
     const refusal = this.checkAdmission(tx, command, result, nowMs);
@@ -146,7 +146,7 @@ export class Planner {
     return { placed, asleep, plan: { kind: "append", command, picks } };
   }
 
-  private rehearse(
+  private dryRun(
     command: Command,
     nowMs: number,
   ): Omit<DryRunResult, "after"> & { tx: StateReader } {

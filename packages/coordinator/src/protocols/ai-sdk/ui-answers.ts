@@ -15,8 +15,8 @@ import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { listQuestions } from "../chats/asked-before.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
 import type { Session } from "../session/session.ts";
-import { createPortableId, readMark, removeMark } from "./chunks/ui-ids.ts";
 import type { AnswerMessage } from "./chunks/answer-message.ts";
+import { createPortableId, readMark, removeMark } from "./chunks/ui-ids.ts";
 import { type GivenAnswer, readAnswers, type SentMessage, type UiRequest } from "./ui-messages.ts";
 
 interface Match {

@@ -4,9 +4,9 @@
  */
 import type { AnyPart } from "@triad/protocol";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
-import type { UiDetail } from "../parts/ui-parts.ts";
 import { hideReviewerQuestions } from "../parts/reviewer-questions.ts";
 import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
+import type { UiDetail } from "../parts/ui-parts.ts";
 import type { Said } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";
 import { listSeenTexts, withoutRepetition } from "./without-repetition.ts";

@@ -39,10 +39,10 @@ import { type Earlier, findEarlierTask, findTasksByDigest } from "./earlier-task
 import {
   filterSystemMessages,
   findUnheardMessages,
+  hasSystemMessages,
   locateUserMessages,
   readHistory,
   toObservations,
-  hasSystemMessages,
 } from "./history.ts";
 import { isOwnTask, noteOpener } from "./own-task.ts";
 import { planRegeneration } from "./regenerated.ts";

@@ -3,9 +3,9 @@
  * reasoning and other parts in order (shown-text.ts). The code is pure.
  */
 import type { Emitted } from "./live-text.ts";
-import { INPUT_DATA, isLikeSdk, type UiDetail, showProviderPart, USAGE_DATA } from "./ui-parts.ts";
 import type { Recorded } from "./recorded-step.ts";
 import { type Happening, type Scene, withLive } from "./shown-text.ts";
+import { INPUT_DATA, isLikeSdk, showProviderPart, type UiDetail, USAGE_DATA } from "./ui-parts.ts";
 
 export function buildLiveScene(
   { scene: recorded, callIds }: Recorded,

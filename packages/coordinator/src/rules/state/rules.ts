@@ -27,7 +27,8 @@ export interface Rules {
   ) => ApplyResult;
   /**
    * A dry run on a copy of the state, by which the leader sees a command's result before it appends
-   * it. Skips everything that neither its answer nor its routing reads.
+   * it. Skips everything that neither its answer nor its routing reads. The name can't change,
+   * because the frozen rules of each release implement it.
    */
   readonly rehearse: (
     state: StateSource,

@@ -14,13 +14,13 @@ import type { QuestionPart } from "@triad/protocol";
 import type { UIMessageChunk } from "ai";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
-import type { UiDetail, UiPart, SharedId } from "../../parts/ui-parts.ts";
+import type { SharedId, UiDetail, UiPart } from "../../parts/ui-parts.ts";
 import { INPUT_DATA } from "../../parts/ui-parts.ts";
 import { type FileAddress, withAddress } from "../stored/file-address.ts";
 import type { RouteRequest, SentMessage } from "../ui-messages.ts";
-import { createAnswerId, createPortableId } from "./ui-ids.ts";
 import { type LaidOutPart, StepLayout } from "./step-layout.ts";
 import { UiChunks } from "./ui-chunks.ts";
+import { createAnswerId, createPortableId } from "./ui-ids.ts";
 
 export interface AnswerMessage {
   readonly task: string;

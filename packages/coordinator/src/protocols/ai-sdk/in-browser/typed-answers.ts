@@ -8,8 +8,8 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { listOpenAsked, listQuestions } from "../../chats/asked-before.ts";
 import type { ChatTask } from "../../chats/chats.ts";
-import { createMark } from "../chunks/ui-ids.ts";
 import type { AnswerMessage } from "../chunks/answer-message.ts";
+import { createMark } from "../chunks/ui-ids.ts";
 
 /** These two limits keep the record within its size limit, even if JSON escapes every character. */
 const COMPLAINT_LENGTH_MAX = 800;

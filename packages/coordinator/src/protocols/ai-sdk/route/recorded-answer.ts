@@ -9,8 +9,8 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 import { removeNotices } from "../../chats/regenerated.ts";
 import { hideReviewerQuestions } from "../../parts/reviewer-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
-import { removeMark } from "../chunks/ui-ids.ts";
 import { streamMessageChunks } from "../chunks/answer-message.ts";
+import { removeMark } from "../chunks/ui-ids.ts";
 import type { SentMessage } from "../ui-messages.ts";
 
 export type Part = SentMessage["parts"][number];

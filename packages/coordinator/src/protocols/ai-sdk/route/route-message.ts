@@ -14,9 +14,9 @@ import type { ChatRequest } from "../../chats/chat-request.ts";
 import { findTasksByDigest } from "../../chats/earlier-task.ts";
 import { hasWorked } from "../../chats/regenerated.ts";
 import { Session } from "../../session/session.ts";
-import { isAboutCall, UiAnswers } from "../ui-answers.ts";
 import type { StoredChat } from "../stored/stored-chat.ts";
 import { type Position, StoredMessage, type Taken } from "../stored/stored-message.ts";
+import { isAboutCall, UiAnswers } from "../ui-answers.ts";
 import type { RouteRequest, UiRequest } from "../ui-messages.ts";
 
 /** "startOver" means that a task of the chat has just been ended, so the chat must be read again. */

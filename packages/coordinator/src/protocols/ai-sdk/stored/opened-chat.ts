@@ -15,13 +15,13 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 import { createNoticeParts } from "../../chats/chat-parts.ts";
 import { hideReviewerQuestions } from "../../parts/reviewer-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
-import { createAnswerId } from "../chunks/ui-ids.ts";
 import {
-  chooseUiDetail,
   type AnswerMessage,
-  type UiReader,
+  chooseUiDetail,
   streamMessageChunks,
+  type UiReader,
 } from "../chunks/answer-message.ts";
+import { createAnswerId } from "../chunks/ui-ids.ts";
 import { withAddress } from "./file-address.ts";
 import {
   decodeMessageForm,

@@ -24,8 +24,8 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { identifyOwner } from "../../chats/chat-request.ts";
-import { createAnswerId, createMark, parseAnswerId } from "../chunks/ui-ids.ts";
 import type { AnswerMessage } from "../chunks/answer-message.ts";
+import { createAnswerId, createMark, parseAnswerId } from "../chunks/ui-ids.ts";
 import { isSentAgain } from "../message-digest.ts";
 import type { SentMessage } from "../ui-messages.ts";
 import {

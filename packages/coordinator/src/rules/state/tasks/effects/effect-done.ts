@@ -41,8 +41,8 @@ import { clearDeaths } from "../failures/suspects.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { checkEqualCalls } from "../repeats/equal-calls.ts";
 import { addToKeyHistory } from "../repeats/idempotency-keys.ts";
-import { isKnownTry, noteEndOfTry } from "./retry-records.ts";
 import { countOutcomeBytes } from "./results.ts";
+import { isKnownTry, noteEndOfTry } from "./retry-records.ts";
 
 export function applyEffectDone(app: Application, command: EffectDone): CommandResult {
   // 1. Only the start that began a call may end it. A sleep may have begun in an earlier start.

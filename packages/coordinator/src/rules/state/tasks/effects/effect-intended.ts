@@ -33,8 +33,8 @@ import { continueCall, openCall } from "../subagents/calls.ts";
 import { cancelMarkedCall } from "../subagents/cancel-calls.ts";
 import { parkStep } from "../waits/park-step.ts";
 import { addEffect, beginEffect, markIntended, waitForAnswer } from "./begin-effect.ts";
-import { isNextTry } from "./retry-records.ts";
 import { clearFailure, subtractOutcome } from "./repeat-call.ts";
+import { isNextTry } from "./retry-records.ts";
 
 export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
   const owner = findJournalWriter(app, command);

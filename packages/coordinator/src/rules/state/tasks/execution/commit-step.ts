@@ -5,7 +5,7 @@
  *
  * A member is one agent's part in the step, and `partial` is its result. Of an ensemble,
  * ensemble.ts passes the deciding one. Picks are the agent and worker that the leader has chosen
- * for the next step. `isDryRun` marks the leader's dry run of the command.
+ * for the next step.
  */
 
 import {

@@ -50,7 +50,6 @@ export function revertUndoneWork(
   conversation: ConversationRecord,
   progress?: UndoWalks,
 ): ConversationRecord | { readonly walks: UndoWalks } {
-  // `isDryRun` marks the leader's dry run of a command.
   const firstStep = app.isDryRun ? undefined : findFirstUndoneStep(app.tx, task);
   if (firstStep === undefined) return conversation;
   const stepCache = new Map<number, UndoneStep | undefined>();

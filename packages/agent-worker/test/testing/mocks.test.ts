@@ -169,6 +169,7 @@ describe("a stand-in that matches nothing", () => {
     expect(step).toMatchObject({
       outcome: "finished",
       unusedMocks: ["mial"],
+      unusedStandIns: ["mial"],
       warnings: [expect.stringMatching(/"mial".*"mail"/)],
     });
     expect(warned).toHaveBeenCalledOnce();
