@@ -98,8 +98,8 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
       else if (line !== "PING" && line !== "+OK")
         unreachable("the program there is not a nats-server");
     };
-    const greet = (description: string): void => {
-      info = parsed(description);
+    const greet = (infoText: string): void => {
+      info = parsed(infoText);
       const offersTls = info.tls_required === true || info.tls_available === true;
       if (credentials.tls !== undefined && !offersTls) {
         settle(new TriadError("TRIAD_NATS_UNREACHABLE", withoutTls(shown)));
@@ -129,9 +129,9 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
   });
 }
 
-function parsed(description: string): Readonly<Record<string, unknown>> {
+function parsed(infoText: string): Readonly<Record<string, unknown>> {
   try {
-    const value: unknown = JSON.parse(description);
+    const value: unknown = JSON.parse(infoText);
     return typeof value === "object" && value !== null ? { ...value } : {};
   } catch {
     return {}; // not JSON: the answer to CONNECT will show the problem

@@ -102,13 +102,13 @@ export class ResultTable {
 
   /** A result as a row without its final newline, which the appender adds. */
   row(result: LineResult): string {
-    this.#places ??= new Map(this.#batch.lines.map((position) => [position.line, position]));
-    const position = this.#places.get(result.line);
+    this.#places ??= new Map(this.#batch.lines.map((lineRange) => [lineRange.line, lineRange]));
+    const lineRange = this.#places.get(result.line);
     const { error } = result;
     const cells: Readonly<Record<Column, string | number | null>> = {
       ...result,
       id: result.id ?? null,
-      input: position === undefined ? null : this.#batch.task(position).body.input,
+      input: lineRange === undefined ? null : this.#batch.task(lineRange).body.input,
       error: error === undefined ? null : `${error.code}: ${error.message}`,
     };
     const known: Readonly<Record<string, string | number | null>> = cells;

@@ -23,4 +23,4 @@ export function nameClusterInHints({ url, nats, cluster, dataDir }: ClusterFlags
     .join("");
 }
 
-export const hint = (description: string): string => `triad ${description}${clusterArguments}`;
+export const hint = (commandLine: string): string => `triad ${commandLine}${clusterArguments}`;

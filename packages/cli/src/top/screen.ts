@@ -95,14 +95,14 @@ export function screenLines(input: ScreenInput, size: ScreenSize): string[] {
     input.paint,
   );
   const room = size.rows - head.length - 1;
-  const places = listVisibleTables(tables, room, input.state.focus);
+  const shownTables = listVisibleTables(tables, room, input.state.focus);
   // Each table needs a blank line and its titles. The remaining rows are shared, small tables
   // first.
   const shares = shareRows(
-    places.map((position) => tables[position]?.rows.length ?? 0),
-    room - 2 * places.length,
+    shownTables.map((position) => tables[position]?.rows.length ?? 0),
+    room - 2 * shownTables.length,
   );
-  const body = places.flatMap((position, index) => {
+  const body = shownTables.flatMap((position, index) => {
     const table = tables[position];
     return table === undefined
       ? []

@@ -65,11 +65,11 @@ function logsOf(coordinators: readonly CoordinatorView[]): string {
  * Formats a `triad` command that works from any folder, by adding `--data-dir`. `triad up` keeps
  * the logs in the data directory, so that directory can be read from their paths.
  */
-function command({ coordinators }: ClusterView, description: string): string {
+function command({ coordinators }: ClusterView, commandLine: string): string {
   const [dataDir] = coordinators.flatMap(({ id, log = "" }) =>
     log.endsWith(`/logs/${id}.log`) ? [log.slice(0, log.lastIndexOf("/logs/"))] : [],
   );
-  return `\`triad ${description}${dataDir ? ` --data-dir ${shellWord(dataDir)}` : ""}\``;
+  return `\`triad ${commandLine}${dataDir ? ` --data-dir ${shellWord(dataDir)}` : ""}\``;
 }
 
 function downFault(view: ClusterView, now: number): ClusterFault | undefined {

@@ -180,10 +180,10 @@ function toSdkContent(
         : [],
     ),
     ...(text === "" ? [] : [{ type: "text", text } as const]),
-    ...calls.map(({ id, name, input, sent = input, problem: conversation }) => {
+    ...calls.map(({ id, name, input, sent = input, problem: givenProblem }) => {
       // Files of recorded answers contain this exact message.
       const problem =
-        conversation ??
+        givenProblem ??
         (tools.some((tool) => tool.name === name) ? undefined : `there is no tool "${name}"`);
       const more =
         problem === undefined || asked === undefined

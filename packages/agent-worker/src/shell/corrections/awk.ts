@@ -90,8 +90,8 @@ function correctProgram(program: string, run: ToolRun): string {
     run.refuse("this awk lacks the third argument of match. Use python3");
   return correctLength(correctConstants(correctSeparator(code, literals), literals))
     .replace(JOINED_TARGET, "$1($2)")
-    .replace(/"(\d+)"/g, (_whole, location: string) => {
-      const literal = literals[Number(location)] ?? "";
+    .replace(/"(\d+)"/g, (_whole, literalIndex: string) => {
+      const literal = literals[Number(literalIndex)] ?? "";
       return literal.startsWith("/") ? correctPattern(literal, run) : literal;
     });
 }
@@ -105,9 +105,9 @@ function correctSeparator(code: string, literals: readonly string[]): string {
   let isNeeded = false;
   const corrected = code
     .replace(/\bFS\b/g, "_separator")
-    .replace(ASSIGNMENTS, (whole, names: string, location?: string) => {
+    .replace(ASSIGNMENTS, (whole, names: string, literalIndex?: string) => {
       if (!names.includes("_separator")) return whole;
-      if (!/^"[|.*+?$()]"$/.test(literals[Number(location)] ?? "")) return `FS=${whole}`;
+      if (!/^"[|.*+?$()]"$/.test(literals[Number(literalIndex)] ?? "")) return `FS=${whole}`;
       isNeeded = true;
       return `FS="[" (${whole}) "]"`;
     });
@@ -115,19 +115,19 @@ function correctSeparator(code: string, literals: readonly string[]): string {
 }
 
 function correctConstants(code: string, literals: string[]): string {
-  const readString = (location: string): string =>
-    /^"(.*)"$/.exec(literals[Number(location)] ?? "")?.[1] ?? "";
+  const readString = (literalIndex: string): string =>
+    /^"(.*)"$/.exec(literals[Number(literalIndex)] ?? "")?.[1] ?? "";
   const addPattern = (pattern: string): string =>
     `"${literals.push(`/${pattern.replaceAll("/", "\\/")}/`) - 1}"`;
   return code
-    .replace(SPLIT_SEPARATOR, (whole, before: string, location: string) => {
-      const text = readString(location);
+    .replace(SPLIT_SEPARATOR, (whole, before: string, literalIndex: string) => {
+      const text = readString(literalIndex);
       const isPattern = text.length > 1 && /[[|+*]/.test(text) && !text.includes("\\");
       return isPattern ? before + addPattern(text) : whole;
     })
-    .replace(COMPARISON, (whole, sign: string, location: string) => {
+    .replace(COMPARISON, (whole, sign: string, literalIndex: string) => {
       // A string of digits is compared as a text, so "01" is not "1".
-      const text = readString(location);
+      const text = readString(literalIndex);
       return /^\d+$/.test(text) ? `${sign === "!" ? "!" : ""}~ ${addPattern(`^${text}$`)}` : whole;
     });
 }

@@ -54,8 +54,8 @@ function correctFilter(filter: string, { name, refuse }: ToolRun): string {
     refuse(
       `this ${name} takes only plain paths in del, path and assignments. Write .list |= map(…), or use python3`,
     );
-  return code.replace(/"(\d+)"|@csv\b(?!\s*")/g, (_whole, location?: string) =>
-    location === undefined ? CSV : (strings[Number(location)] ?? ""),
+  return code.replace(/"(\d+)"|@csv\b(?!\s*")/g, (_whole, literalIndex?: string) =>
+    literalIndex === undefined ? CSV : (strings[Number(literalIndex)] ?? ""),
   );
 }
 
