@@ -1,4 +1,4 @@
-/** A map that finds the keys with a prefix. A scan of all keys would make long tests quadratic. */
+/** A map that finds the keys with a prefix. A scan of all keys would make a replay quadratic. */
 export class PrefixMap<Value> extends Map<string, Value> {
   /** "a/b/c/d" is listed under "a/" and under "a/b/". */
   readonly #folders = new Map<string, Set<string>>();
