@@ -5,7 +5,7 @@
  *   another machine does not disturb it. After that server was down, the process returns to it once
  *   the other servers report that it is back.
  * - S2: A server may accept connections but be cut off from the other servers. So a process that
- *   can't reach its Triad cluster for PATIENCE_MS visits the servers one after another, in an order
+ *   can't reach its Triad cluster for WAIT_MS_MAX visits the servers one after another, in an order
  *   that is the same for all processes. It stays at the first server for more than half of the
  *   time. At some moment, more than half of the processes are therefore at that server together,
  *   whenever each of them began, and a majority of the coordinators can elect a leader.

@@ -1,9 +1,8 @@
 /**
- * Decides when followers learn of a commit that no append has told them of. If a client may wait at
- * a follower, the news leaves in the next iteration. Otherwise it leaves a little later, because
- * the hand-off that follows a commit usually causes an append soon, which carries the news. On few
- * cores, a follower that applies at once would take CPU time from the worker that the user waits
- * for.
+ * Decides when the leader sends a new commit index to its followers. Usually it waits a little,
+ * because the next append follows soon, and the index can piggyback on it. Waiting also helps on
+ * few cores, where a follower that applies at once takes CPU time from the worker. But if a client
+ * may be waiting at a follower, the index is sent in the next iteration of the event loop.
  */
 import type { Clock } from "../../ports.ts";
 import type { Outbox } from "./outbox.ts";
@@ -14,8 +13,8 @@ export const COMMIT_NOTIFY_MS = 10;
 export class CommitNotifier {
   readonly #clock: Clock;
   readonly #outbox: Outbox;
-  #soon = false;
-  #cancel: (() => void) | undefined;
+  #isFlushQueued = false;
+  #cancelDelayedFlush: (() => void) | undefined;
   #stopped = false;
 
   constructor(clock: Clock, outbox: Outbox) {
@@ -24,23 +23,25 @@ export class CommitNotifier {
   }
 
   /**
-   * Call this at the end of an iteration. Schedules what the outbox still holds. `mayWait` is about
-   * the entries committed in this iteration; undefined if there were none.
+   * Call this at the end of an iteration. Schedules the commit index, if no append has carried it.
+   * @param mayDefer whether the followers may learn late of this iteration's commits. Undefined if
+   * there were none
    */
-  arrange(mayWait: boolean | undefined): void {
+  arrange(mayDefer: boolean | undefined): void {
     if (!this.#outbox.holdsNotification) {
       this.#cancelTimer();
       return;
     }
-    if (this.#soon) return;
-    if (mayWait ?? this.#cancel !== undefined) {
-      this.#cancel ??= this.#clock.schedule(COMMIT_NOTIFY_MS, () => this.#leave());
+    if (this.#isFlushQueued) return;
+    // Without a new commit, an earlier decision to defer still holds.
+    if (mayDefer ?? this.#cancelDelayedFlush !== undefined) {
+      this.#cancelDelayedFlush ??= this.#clock.schedule(COMMIT_NOTIFY_MS, () => this.#flush());
       return;
     }
-    this.#soon = true;
+    this.#isFlushQueued = true;
     this.#clock.soon(() => {
-      this.#soon = false;
-      this.#leave();
+      this.#isFlushQueued = false;
+      this.#flush();
     });
   }
 
@@ -49,13 +50,13 @@ export class CommitNotifier {
     this.#cancelTimer();
   }
 
-  #leave(): void {
+  #flush(): void {
     this.#cancelTimer();
     if (!this.#stopped) this.#outbox.flushAll();
   }
 
   #cancelTimer(): void {
-    this.#cancel?.();
-    this.#cancel = undefined;
+    this.#cancelDelayedFlush?.();
+    this.#cancelDelayedFlush = undefined;
   }
 }
