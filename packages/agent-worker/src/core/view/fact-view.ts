@@ -32,7 +32,8 @@ export interface FactView {
 /** Reserved for the names of facts that are left out. */
 const NOTE_TOKENS = 64;
 /**
- * Share of the budget for facts that match the input, however old (docs/internals/decisions/0029).
+ * Share of the budget for facts that match the input, however old. By age alone, a returning user's
+ * facts would be left out. The value is not tuned.
  */
 const ASKED_SHARE = 0.5;
 

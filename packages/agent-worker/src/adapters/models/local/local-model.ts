@@ -72,8 +72,7 @@ export async function createLocalModel({
 }
 
 /**
- * With the library's own default, an answer on busy cores took minutes instead of seconds (ADR
- * 0028).
+ * With the library's own default, an answer on busy cores took minutes instead of seconds.
  */
 function threadsDefault(): number {
   return Math.max(1, Math.floor(availableParallelism() / 2));
