@@ -25,7 +25,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "hand-offs of a task (`maxTransitions`)": `${limits.MAX_TRANSITIONS_DEFAULT} by default, at most ${whole(limits.MAX_TRANSITIONS_MAX)}`,
   "effects and calls of agents in a step": `${whole(limits.EFFECTS_MAX)} together`,
   "result of an effect": size(limits.BODY_BYTES_MAX),
-  "a [signal](task-limits.md#signals)": `${size(limits.VALUE_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
+  "a [signal](task-limits.md#signals)": `${size(limits.VALUE_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a tenant ${whole(limits.SPACE_SIGNALS_MAX)}`,
   "nested calls between agents": `${limits.CALL_DEPTH_MAX} levels`,
   "agents of a team": whole(limits.AGENTS_MAX),
   "pools of a team": whole(limits.POOLS_MAX),

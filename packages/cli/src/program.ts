@@ -350,7 +350,7 @@ function addChangeCommands(program: Command, done: Done): void {
   program
     .command("restart")
     .description(
-      "restart processes one at a time while work continues, for example after an upgrade",
+      "restart processes one at a time while work continues, for example to upgrade to a release in a new folder (--from-here)",
     )
     .argument(
       "[names...]",
@@ -496,7 +496,7 @@ function addWorkCommands(program: Command, done: Done): void {
     .option("--conversation <id>", "continue this conversation")
     .option(
       "--file <path>",
-      "a picture or a document that comes with the input; may be repeated",
+      "an image or a document that comes with the input; may be repeated",
       collect,
     )
     .option("--require <skill=weight>", "a skill that the agent needs; may be repeated", collect)

@@ -27,7 +27,7 @@ export const EMPTY_STREAMS_MAX = 5;
 const ENDS: ReadonlySet<string> = new Set(END_STATUSES);
 
 export interface EventStreamOptions {
-  /** Ends the stream. The task goes on. Default: none. */
+  /** Ends the stream. The task continues. Default: none. */
   readonly signal?: AbortSignal;
   /** Start after this event. Default: from the first. */
   readonly lastEventId?: string;

@@ -21,7 +21,7 @@ export function isOpen({ status }: Pick<TaskView, "status">): boolean {
 }
 
 export interface WaitOptions {
-  /** Ends the wait. The task goes on. Default: none. */
+  /** Ends the wait. The task continues. Default: none. */
   readonly signal?: AbortSignal;
   /**
    * After this time, waiting ends with a DOMException named "TimeoutError". The task goes on.
@@ -77,7 +77,7 @@ export class Task {
   }
 
   /**
-   * The same, and also thoughts, sources, data, the progress of tools and the steps of called
+   * The same, and also reasoning, sources, data, the progress of tools and the steps of called
    * agents.
    * @example
    * for await (const part of task.allParts()) {

@@ -119,7 +119,7 @@ export type GuardrailResult = string | Rewrite | undefined;
  */
 export type MessageGuardrail = (turn: Turn) => GuardrailResult | Promise<GuardrailResult>;
 /**
- * Checks an answer. It returns nothing to let it pass, a string to refuse it with those words, or
+ * Checks an answer. It returns nothing to let it pass, a string to reject it with that message, or
  * `{ text }` to replace it.
  * @example
  * const noPromises: AnswerGuardrail = (_turn, answer) =>

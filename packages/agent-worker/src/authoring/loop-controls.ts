@@ -17,7 +17,7 @@ export interface StepCall {
 
 /** One round, like a step of the AI SDK. A round that a summary covers is empty. */
 export interface LoopStep {
-  /** What the model has written, without its thoughts. Empty if it has only called tools. */
+  /** What the model has written, without its reasoning. Empty if it has only called tools. */
   readonly text: string;
   /** Such as `tool-calls` or `length`. */
   readonly finishReason?: string;

@@ -3,7 +3,7 @@ import { limits } from "@triad/protocol";
 
 /** How often a call is tried, with the same key, before anybody gets its error. */
 export interface RetryOptions {
-  /** The number of tries, with the first one. From 1 to 100. Default: 9. */
+  /** How often the call is tried, including the first time. From 1 to 100. Default: 9. */
   readonly attempts?: number | undefined;
   /** The first backoff. Each further one is twice as long, up to 30 seconds. Default: 250. */
   readonly backoffMs?: number | undefined;

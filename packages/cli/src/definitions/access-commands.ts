@@ -20,7 +20,7 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
       "--can <rights>",
       `what it allows, separated by commas: ${KEY_RIGHTS.join(", ")} (includes all others)`,
     )
-    .option("--space <name>", "the only space that it may use (default: everything)")
+    .option("--space <name>", "the only tenant that it may use (default: everything)")
     .option(
       "--expires <time>",
       "how long it is valid, such as 12h or 90d (default: as long as your own key)",
@@ -43,13 +43,13 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
     .command("spaces")
     .description("list spaces, which separate customers, and limit what they use");
   client(
-    spaces.command("list").description("list the spaces with their limits and what they use"),
+    spaces.command("list").description("list the tenants with their limits and what they use"),
   ).action(async (options) => done(await (await load()).runSpacesList(options)));
   client(
     spaces
       .command("limit")
-      .description("set all limits of a space; those that are not given are removed")
-      .argument("<name>", "space"),
+      .description("set all limits of a tenant; those that are not given are removed")
+      .argument("<name>", "tenant"),
   )
     .option("--tasks <n>", "unfinished tasks at a time")
     .option("--active-tasks <n>", "the same, without those that wait for a person")
@@ -63,9 +63,9 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
   client(
     spaces
       .command("webhook")
-      .description("give a space its own address for webhooks, and print its new secret once"),
+      .description("give a tenant its own address for webhooks, and print its new secret once"),
   )
-    .argument("<name>", "space")
+    .argument("<name>", "tenant")
     .argument("[address]", "an http:// or https:// address")
     .option("--remove", "remove its address instead")
     .action(async (name: string, address: string | undefined, options) =>
@@ -84,9 +84,9 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
       .option("--conversation <id>", "one conversation")
       .option(
         "--space <name>",
-        "the space of the user or the conversation; needed if several spaces have the user",
+        "the tenant of the user or the conversation; needed if several tenants have the user",
       )
-      .option("--no-space", "the user who is in no space");
+      .option("--no-space", "the user who is in no tenant");
   const personal = program
     .command("data")
     .description("export or delete what the cluster has about a user or a conversation");
@@ -120,7 +120,7 @@ function addChatCommands(program: Command, client: ClientFlags, done: Done): voi
   const addCommand = (name: string, description: string): Command =>
     client(chats.command(name).description(description)).option(
       "--space <name>",
-      "only the chats of this space",
+      "only the chats of this tenant",
     );
   addCommand("export", "print chats, messages, calls, costs and ratings as flat JSON Lines")
     .option(

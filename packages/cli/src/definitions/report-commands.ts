@@ -31,7 +31,7 @@ export function addReportCommands(
     .option("--days <n>", "how many days, today included, in UTC (default: 30)")
     .option("--agent <name>", "only this agent")
     .option("--model <name>", "only calls of this model")
-    .option("--space <name>", "only this space")
+    .option("--space <name>", "only this tenant")
     .action(async (options) => done(await (await load()).runUsage(options)));
   client(
     program

@@ -13,7 +13,7 @@ export function addSignalCommands(
   const addCommand = (word: string, description: string): Command =>
     client(signals.command(word).description(description))
       .argument("<name>", "the name that a step passes to turn.waitFor")
-      .option("--space <name>", "the space of the tasks (default: that of your key, or none)");
+      .option("--space <name>", "the tenant of the tasks (default: that of your key, or none)");
   addCommand("send", "send a signal to the tasks that wait for it, now or later")
     .argument("[data]", "JSON, or a plain text (default: null)")
     .action(async (name: string, data: string | undefined, options) =>

@@ -158,7 +158,7 @@ export function addScheduleCommands(program: Command, client: ClientFlags, done:
         "what to do if the conversation has an unfinished task (default: queue)",
       ).choices(ALL_WHEN_BUSY),
     )
-    .option("--replace", "take the place of the schedule with this id")
+    .option("--replace", "replace the schedule with this id")
     .action(async (cron: string, text: string, options) =>
       done(
         await (await import("../commands/tasks/schedule.ts")).runScheduleAdd(cron, text, options),

@@ -29,8 +29,9 @@ export interface ChatHandlerOptions extends ChatAdditions {
    */
   readonly urls?: readonly string[];
   /**
-   * An API key with the permissions `submit`, `answer` and `read`. With `user`, `chat` and `answer`
-   * are enough. Default: none.
+   * An API key with the permissions `submit` and `read`, or with `chat` if you set `user`. It also
+   * needs `answer` if users are to answer questions that have neither `inChat` nor
+   * `answeredBy: "user"`. Default: none.
    */
   readonly token?: string;
   /** The path under which your server serves the chat. Default: `/api/chat`. */
@@ -93,7 +94,7 @@ const OF_FILES = ["content-disposition", "content-security-policy", "x-content-t
 const QUERY = ["after", "archived", "before", "limit", "since"];
 
 /**
- * Makes the route for a page with `useChat`. It turns a `Request` into a `Response`, so it fits
+ * Makes the route for a chat UI with `useChat`. It turns a `Request` into a `Response`, so it fits
  * Next.js, Hono, Bun and Deno.
  * @example
  * export const POST = chatHandler({

@@ -10,7 +10,7 @@ export interface ChatUsage {
   inputTokens: number;
   /** The parts of `inputTokens`. A cache count that the provider does not report is 0. */
   inputTokenDetails: { noCacheTokens: number; cacheReadTokens: number; cacheWriteTokens: number };
-  /** All that the models have written, with their thoughts. */
+  /** All that the models have written, including reasoning. */
   outputTokens: number;
   /** The parts of `outputTokens`. Tool calls count as text. */
   outputTokenDetails: { textTokens: number; reasoningTokens: number };

@@ -4,7 +4,7 @@ import type { Chunk } from "./chunk-joiner.ts";
 // biome-ignore lint/suspicious/noExplicitAny: the transforms of each version of `ai` must fit
 type OfSdk = any;
 
-/** Such as `smoothStream()` of the AI SDK. It gets texts and thoughts in the form of `streamText`. */
+/** Such as `smoothStream()` of the AI SDK. It gets text and reasoning in the form of `streamText`. */
 export type ChatTransform = (options: {
   tools: OfSdk;
   stopStream(): void;

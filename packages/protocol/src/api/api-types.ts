@@ -12,12 +12,12 @@ export interface AcceptedTask {
 }
 
 export interface AccessKeyView {
-  /** Its name, with `@` and its space if it has one. */
+  /** Its name, with `@` and its tenant if it has one. */
   readonly key: string;
   readonly can: readonly ("read" | "submit" | "answer" | "operate")[];
-  /** It has the right `chat` too. `can` may then be empty. */
+  /** It has the permission `chat` too. `can` may then be empty. */
   readonly chat?: true;
-  /** It has the right `signal` too. */
+  /** It has the permission `signal` too. */
   readonly signal?: true;
   readonly space?: string;
   /** ISO 8601, by the leader's clock. */
@@ -207,12 +207,12 @@ export interface CalledView {
 export interface CallerIdentity {
   readonly who: string;
   readonly can: readonly ("read" | "submit" | "answer" | "operate")[];
-  /** It has the right `chat` too. `can` may then be empty. */
+  /** It has the permission `chat` too. `can` may then be empty. */
   readonly chat?: true;
-  /** It has the right `signal` too. */
+  /** It has the permission `signal` too. */
   readonly signal?: true;
   readonly space?: string;
-  /** The person for whom it acts, with the right `chat`. */
+  /** The person for whom it acts, with the permission `chat`. */
   readonly user?: string;
 }
 
@@ -257,7 +257,7 @@ export interface ClusterView {
   /** Without a leader: since when this coordinator has heard of none. */
   readonly noLeaderSince?: string;
   readonly workers: readonly WorkerView[];
-  /** Set if an agent names a pool: the workers that are up in each, and the tasks that wait for a place there. */
+  /** Set if an agent names a pool: the workers that are up in each, and the tasks that wait for a slot there. */
   readonly pools?: readonly {
     readonly pool: string;
     readonly workers: number;
@@ -411,7 +411,7 @@ export interface EffectView {
   readonly inCheck?: true;
   /** `generate` is a model call, `tool:NAME` a tool call, `ask` a question, `turn.embed` the vector of a text. Other names come from the agent's code. */
   readonly name: string;
-  /** What it is, whatever its name. `message` and `poll` belong to a call of an agent elsewhere, `listing` reads the tools of an MCP server, and `note` is a value that the step made. */
+  /** What it is, whatever its name. `message` and `poll` belong to a call of a remote agent, `listing` reads the tools of an MCP server, and `note` is a value that the step made. */
   readonly kind?: "model" | "embedding" | "comparison" | "tool" | "effect" | "question" | "approval" | "sleep" | "agent" | "message" | "poll" | "listing" | "note" | "browser" | "data";
   /** `running`: begun, without an outcome yet. `waiting`: a person is asked. `again`: it will be called again. */
   readonly state: "running" | "done" | "failed" | "waiting" | "again";
@@ -561,7 +561,7 @@ export type ExportLine = {
   /** ISO 8601, by the leader's clock. */
   readonly at: string;
   readonly agent: string | null;
-  /** `quality` for a person's rating, or the name of a score. */
+  /** In a rating: `quality` if a person gave it, or the name of a score. In a chat: the id that your application gave it. In a call: the name of what was called, such as a model or a tool. */
   readonly name: string;
   readonly value: number;
   readonly reason: string | null;
@@ -604,7 +604,7 @@ export interface FileList {
 }
 
 export interface FileView {
-  /** SHA-256 of its bytes, in its space. */
+  /** SHA-256 of its bytes, in its tenant. */
   readonly id: string;
   readonly name: string;
   /** Its media type, known by its content. Each text is `text/plain`. */
@@ -696,14 +696,14 @@ export interface KeyRequest {
   readonly name: string;
   /** What the key allows. `operate` includes all others. */
   readonly can: readonly ("signal" | "chat" | "read" | "submit" | "answer" | "operate")[];
-  /** The only space that the key may use. By default: all, and what is in none. */
+  /** The only tenant that the key may use. Default: all tenants, and data without a tenant. */
   readonly space?: string;
   /** The key expires after this time, and at the latest with the key or the sign-in that makes it. */
   readonly lifetimeMs?: number;
 }
 
 export interface ListedFile {
-  /** SHA-256 of its bytes, in its space. */
+  /** SHA-256 of its bytes, in its tenant. */
   readonly id: string;
   readonly name: string;
   /** Its media type, known by its content. Each text is `text/plain`. */
@@ -773,12 +773,12 @@ export interface ModelLineView {
 }
 
 export interface NewKeyView {
-  /** Its name, with `@` and its space if it has one. */
+  /** Its name, with `@` and its tenant if it has one. */
   readonly key: string;
   readonly can: readonly ("read" | "submit" | "answer" | "operate")[];
-  /** It has the right `chat` too. `can` may then be empty. */
+  /** It has the permission `chat` too. `can` may then be empty. */
   readonly chat?: true;
-  /** It has the right `signal` too. */
+  /** It has the permission `signal` too. */
   readonly signal?: true;
   readonly space?: string;
   /** ISO 8601, by the leader's clock. */
@@ -886,7 +886,7 @@ export interface QuestionFilter {
   readonly task?: string;
   /** Only the stops of this group, or `all` stops. */
   readonly stop?: string;
-  /** Only what is in this space. */
+  /** Only what is in this tenant. */
   readonly space?: string;
   /** Questions per page, at most 1000. */
   readonly limit?: number;
@@ -994,7 +994,7 @@ export interface ScheduleFields<How> {
   readonly cron: string;
   /** Time zone of the pattern, such as Europe/Berlin. Default: UTC. */
   readonly zone?: string;
-  /** Take the place of a schedule with the same id. A time that has come meanwhile opens one task, the new one. Default: false. */
+  /** Replace a schedule with the same id. A time that has come meanwhile opens one task, the new one. Default: false. */
   readonly replace?: boolean;
   readonly task: {
     /** What the team should do, as text. For an agent with a typed input it may be an object or an array, which is stored as JSON text. */
@@ -1171,14 +1171,14 @@ export interface SpaceView {
   readonly webhook?: string;
   /** Steps that run now. */
   readonly steps?: number;
-  /** Tasks whose next step waits for a place, or for a limit of the space. */
+  /** Tasks whose next step waits for a slot, or for a limit of the tenant. */
   readonly queued?: number;
   /** Since when the first of them waits. */
   readonly queuedSince?: string;
 }
 
 export interface SpaceWebhookRequest {
-  /** Gets the webhooks of this space. It may have a user and a password. */
+  /** Gets the webhooks of this tenant. It may have a user and a password. */
   readonly url: string;
   /** By default, a new one is made. The one before signs too, for 24 hours. */
   readonly secret?: string;
@@ -1350,7 +1350,7 @@ export interface SubmitFields<How, Start> {
   readonly runtimeContext?: RuntimeContext;
   /** Any text that tells your own system where the answer goes, such as a thread's id. The task and its webhooks have it. No agent gets it. */
   readonly replyTo?: string;
-  /** Tries a step again. The new conversation begins with a copy of the events that this step saw, and `input` replaces the message of its task. Needs the right `read`. With `instructions`, or an internal agent in `to`, it needs `operate` without a space, and each tool without `readOnly` asks first. Not with `conversation`, `observations` or `startAt`. */
+  /** Tries a step again. The new conversation begins with a copy of the events that this step saw, and `input` replaces the message of its task. Needs the permission `read`. With `instructions`, or an internal agent in `to`, it needs `operate` without a tenant, and each tool without `readOnly` asks first. Not with `conversation`, `observations` or `startAt`. */
   readonly fromStep?: {
     readonly task: string;
     readonly step: number;
@@ -1518,7 +1518,7 @@ export interface TaskFilter {
   readonly to?: string;
   /** The person for whom the task is done. */
   readonly user?: string;
-  /** Only what is in this space. */
+  /** Only what is in this tenant. */
   readonly space?: string;
   /** `false` leaves out the tasks that agents have called. Default: `true`. */
   readonly subagents?: boolean;
@@ -1863,7 +1863,7 @@ export interface UsageFilter {
   readonly model?: string;
   /** `true` adds `agentDays` to the report. Default: `false`. */
   readonly agentDays?: boolean;
-  /** Only what is in this space. */
+  /** Only what is in this tenant. */
   readonly space?: string;
 }
 

@@ -48,9 +48,9 @@ export interface VoidPart extends InStep {
  */
 export interface ReasoningPart extends InStep {
   readonly type: "reasoning";
-  /** How many characters of the step's thoughts stay. 0 begins anew. */
+  /** How many characters of the step's reasoning stay. 0 begins anew. */
   readonly at: number;
-  /** The next piece: the thoughts are now `thoughts.slice(0, at) + text`. */
+  /** The next piece: the reasoning is now `reasoning.slice(0, at) + text`. */
   readonly text: string;
 }
 
@@ -62,7 +62,7 @@ export interface SourcePart extends InStep {
   readonly type: "source";
   /** Unique within the task. */
   readonly id: string;
-  /** The address of a page. Absent for a document. */
+  /** The URL of a web page. Absent for a document. */
   readonly url?: string;
   /** Absent if the provider gave none. */
   readonly title?: string;

@@ -25,7 +25,7 @@ import { restoreParts } from "./released-round.ts";
 
 /** A model's response as the log stores it. The scripted models of tests return this form too. */
 export interface ModelAnswer extends Omit<ModelUsage, "costUsd"> {
-  /** What the model has written, without its thoughts. Empty if it only calls tools. */
+  /** What the model has written, without its reasoning. Empty if it only calls tools. */
   readonly text: string;
   /** Tools that the model wants called before it continues. */
   readonly calls?: readonly ToolCall[];

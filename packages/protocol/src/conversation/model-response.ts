@@ -33,13 +33,13 @@ export interface ToolCall {
 export interface ModelUsage {
   /** All that the model has read, with the cached tokens. */
   readonly tokensIn: number;
-  /** All that the model has written, with its thoughts. */
+  /** All that the model has written, including reasoning. */
   readonly tokensOut: number;
   /** How many of `tokensIn` the provider read from its cache. */
   readonly tokensInCached?: number;
   /** How many of `tokensIn` the provider wrote to its cache. */
   readonly tokensInCacheWrite?: number;
-  /** How many of `tokensOut` were thoughts. */
+  /** How many of `tokensOut` were reasoning. */
   readonly tokensReasoning?: number;
   /** By the model's `price`. 0 if it has none. */
   readonly costUsd: number;

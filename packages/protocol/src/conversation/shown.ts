@@ -9,7 +9,7 @@ import type { MessagePart } from "./message.ts";
 
 /** What a chat UI gets besides an agent's text and tool calls. */
 export interface Show {
-  /** The thoughts of its model. Default: false. */
+  /** The reasoning of its model. Default: false. */
   readonly reasoning?: boolean;
   /** The agents that it calls, with their texts and tool calls. Default: false. */
   readonly calls?: boolean;

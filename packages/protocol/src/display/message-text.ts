@@ -63,7 +63,7 @@ export function formatParts(parts: readonly PartWords[]): string {
 /** A message as plain text. */
 export const formatMessage = (message: CallMessage): string => formatParts(describeParts(message));
 
-/** What the model said, without its thoughts. */
+/** What the model said, without its reasoning. */
 export function formatRecordedResponse(record: Json): string {
   const parts = describeParts(decodeModelResponse(record).message);
   if (parts.length === 0)

@@ -37,7 +37,7 @@ const ROWS = {
     ],
     without: [
       false,
-      "they run without hooks, and the log warns. Their instructions and tools follow the facts of the step's beginning",
+      "members run without hooks, and the log warns. Their instructions and tools see the facts from the start of the step",
     ],
   }),
   checksNewModels: defineRow({
@@ -50,19 +50,19 @@ const ROWS = {
   verifiesDeployments: defineRow({
     "1.0": [
       true,
-      "a new version gets in only if its [new models answer](../production/deploying.md#the-check-of-new-models) or fail transiently, and `triad deploy` first [checks the waiting tasks](../production/deploying.md#check-waiting-tasks-before-you-deploy)",
+      "a new version is accepted only if its [new models respond](../production/deploying.md#the-check-of-new-models) or fail transiently, and `triad deploy` first [checks the waiting tasks](../production/deploying.md#check-waiting-tasks-before-you-deploy)",
     ],
     without: [
       false,
-      "only a rejected name or key keeps a version out, and only `triad deploy --check` checks the waiting tasks",
+      "only a rejected model name or API key blocks a version, and only `triad deploy --check` checks the waiting tasks",
     ],
   }),
   stopsAtReplacedCalls: defineRow({
     "0.9": [
       true,
-      "a [task also stops](../steps/code-changes.md) if a wait has followed an effect that is now renamed, a read with another input, or a prompt or signal that differs without an edit",
+      "a [task also stops](../steps/code-changes.md) if a call before a wait has changed: an effect was renamed, a read has another input, or a prompt or signal differs although the code was not edited",
     ],
-    without: [false, "such a call is made anew, and the earlier approval still counts"],
+    without: [false, "the changed call runs as a new call, and the earlier approval still counts"],
   }),
   stopsAtNewWrites: defineRow({
     "1.0": [
@@ -79,64 +79,64 @@ const ROWS = {
       true,
       "a [subagent](../agents/subagents.md#what-a-subagent-remembers) sees its own earlier rounds, for this user and this branch",
     ],
-    without: [false, "it begins anew"],
+    without: [false, "a subagent does not see its earlier rounds"],
   }),
   showsCalledApprovals: defineRow<boolean>({
     "0.6": [
       true,
       "a subagent's approval reaches [`useChat`](../connect/chat-pages.md) as `approval-requested`",
     ],
-    without: [false, "it comes as the tool `ask`"],
+    without: [false, "the approval arrives as a call of the tool `ask`"],
   }),
   repeatsMax: defineRow<number | undefined>({
     "0.6": [5, "[`repeatsMax`](../agents/agents.md) is 5"],
-    without: [undefined, "it has no limit"],
+    without: [undefined, "repeated calls have no limit"],
   }),
   outageWaitMs: defineRow<number>({
     "0.6": [
       3_600_000,
       "a task [waits up to an hour](../agents/outages-and-errors.md) for an unavailable service",
     ],
-    without: [0, "it fails after its attempts"],
+    without: [0, "the task fails after its last attempt"],
   }),
   limitsPausesInText: defineRow<boolean>({
     "0.6": [
       true,
       "[`withinMs`](../agents/models.md#add-a-fallback-model) also limits a pause within a model's text",
     ],
-    without: [false, "it limits only the wait for the beginning"],
+    without: [false, "`withinMs` limits only the wait for the start of the response"],
   }),
   userFileShare: defineRow<number | undefined>({
-    "0.6": [0.25, "[one user's files](file-limits.md) may take a quarter of the space's limit"],
-    without: [undefined, "they may take all of it"],
+    "0.6": [0.25, "[one user's files](file-limits.md) may take a quarter of the tenant's limit"],
+    without: [undefined, "one user's files may take the whole limit"],
   }),
   editReplacesTasks: defineRow({
     "0.6": [
       true,
-      "an [edit](../connect/stored-chats.md#send-edit-and-regenerate) cancels the open tasks of the messages that it replaces, and the model is told which calls stay done",
+      "an [edit](../connect/stored-chats.md#send-edit-and-regenerate) cancels the open tasks of the messages that it replaces, and the model is told which calls were not undone",
     ],
-    without: [false, "they go on, and the model knows nothing of them"],
+    without: [false, "those tasks continue, and the model is not told about them"],
   }),
   userWaitsExpire: defineRow({
     "0.6": [
       true,
-      "a wait for a chat's user or page ends with the chat's [retention](../connect/stored-chats.md#titles-and-retention)",
+      "a wait for a chat's user or browser ends when the chat's [retention](../connect/stored-chats.md#titles-and-retention) expires",
     ],
-    without: [false, "it keeps the chat"],
+    without: [false, "the chat is kept for as long as its task waits"],
   }),
   retriesUnansweredTool: defineRow({
     "0.6": [
       false,
-      "a [tool that gets no answer](../agents/pay-once.md) is not called again by Triad, unless it has `onDoubt` or `readOnly`. The model reads that the outcome is unknown",
+      "Triad does not retry a [tool that gets no response](../agents/pay-once.md), unless it has `onDoubt` or `readOnly`. The model is told that the outcome is unknown",
     ],
-    without: [true, "it is called again at once"],
+    without: [true, "the tool is retried at once"],
   }),
   reportsAllCalls: defineRow({
     "0.6": [
       true,
       "a model [learns of the calls](../agents/tools.md#what-a-model-knows-of-earlier-calls) of ensembles, and of subagents that have completed",
     ],
-    without: [false, "it gets only their answers"],
+    without: [false, "the model gets only their answers"],
   }),
   routesByProbability: defineRow({
     "0.6": [
@@ -145,27 +145,27 @@ const ROWS = {
     ],
     without: [
       false,
-      "it is a margin, by which a tie can have 0.6, and the model sees the best three",
+      "the confidence is a margin, so a tie can score 0.6, and the model sees only the best three agents",
     ],
   }),
   staffRepairsCalls: defineRow({
     "0.6": [
       true,
-      "the staff is asked about a failed [undo](../steps/effects.md#undo-work-with-a-saga), and whether a call has happened",
+      "questions about a failed [undo](../steps/effects.md#undo-work-with-a-saga) or an unknown outcome go to an operator",
     ],
     without: [false, "the user of a chat gets these questions too, with the service's error"],
   }),
   adaptsIncumbentBonus: defineRow({
     "0.6": [
       true,
-      "the [last agent's bonus](../agents/routing.md#a-change-of-subject) adapts to how well the text can be read",
+      "the [last agent's bonus](../agents/routing.md#a-change-of-subject) adapts to how well the router understands the text",
     ],
-    without: [false, "it is 0.35"],
+    without: [false, "the bonus is always 0.35"],
   }),
   storesToolPictures: defineRow({
     "0.6": [
       true,
-      "the pictures and PDFs [of a tool's result](../agents/files.md#files-in-a-tools-result) go the way of a user's",
+      "images and PDFs [in a tool's result](../agents/files.md#files-in-a-tools-result) are handled like a user's files",
     ],
     without: [false, "the provider gets their bytes as they are"],
   }),
@@ -188,73 +188,85 @@ const ROWS = {
       "conversation",
       "an [MCP session](../agents/mcp-tools.md#keep-a-session) lasts for its conversation",
     ],
-    without: ["step", "it lasts for a step"],
+    without: ["step", "a session lasts for one step"],
   }),
   asksPickedModel: defineRow({
     "0.8": [
       true,
-      "a [picked model](../agents/models.md#pick-a-model-for-each-request) is asked as it is, with its own price and only its own `fallbacks`. If the key of an unlisted object is refused, the task fails",
+      "a [model that is chosen for each request](../agents/models.md#pick-a-model-for-each-request) is used as given, with its own price and only its own `fallbacks`. If the provider rejects the API key of an unlisted model object, the task fails",
     ],
     without: [
       false,
-      "the model of a hook is replaced by the listed one of that name, and the rest of the list are its fallbacks. `turn.model(other)` has the agent's price, and waits for the operator",
+      "a hook's model is replaced by the listed model of that name, and the other listed models are its fallbacks. `turn.model(other)` uses the agent's price, and waits for an operator if its key is rejected",
     ],
   }),
   routeOwnsHistory: defineRow({
     "0.8": [
       true,
-      "with `streamChat`, [the route's messages are the history](../connect/stream-chat.md#shape-the-history). A call has one id, its input streams, a stop at a tool adds no text, and a fact that is `undefined` is removed",
+      "with `streamChat`, [the route's messages are the history](../connect/stream-chat.md#shape-the-history). A tool call keeps one id, and its input is streamed. Stopping at a tool adds no text. A fact that is set to `undefined` is removed",
     ],
     without: [
       false,
-      "the model reads Triad's copy, and any changed message of the user is an edit. The page gets other ids, whole inputs, and the last result as text. Such a fact stays",
+      "the model reads Triad's copy of the history, and any changed user message counts as an edit. The browser gets different call ids, inputs in one piece, and the last tool result as text. An `undefined` fact keeps its value",
     ],
   }),
   rememberKeepsCache: defineRow({
-    "0.8": [true, "a new fact of [`remember`](../agents/memory.md) keeps the provider's cache"],
-    without: [false, "it changes the beginning of the next request"],
+    "0.8": [
+      true,
+      "a new fact from [`remember`](../agents/memory.md) does not invalidate the provider's prompt cache",
+    ],
+    without: [false, "a new fact changes the beginning of the next request"],
   }),
   usersEditCalls: defineRow({
     "0.7": [
       false,
-      "a user says only yes or no to an approval, unless the tool has [`userMayEdit`](../agents/human-in-the-loop.md#edit-a-call-before-approving-it)",
+      "a user can only approve or deny a call, unless the tool has [`userMayEdit`](../agents/human-in-the-loop.md#edit-a-call-before-approving-it)",
     ],
     without: [true, "whoever may answer can also change the arguments"],
   }),
   showsSdkParts: defineRow({
     "0.7": [
       true,
-      "a [page](../connect/chat-pages.md#reasoning-sources-data-and-subagents) gets a dynamic tool as `dynamic-tool`, and the calls of a provider's tools",
+      "a [chat UI](../connect/chat-pages.md#reasoning-sources-data-and-subagents) gets a dynamic tool as `dynamic-tool`, and also gets the calls of a provider's tools",
     ],
-    without: [false, "behind `chatHandler`, it gets `tool-NAME`, and none of a provider's calls"],
+    without: [
+      false,
+      "behind `chatHandler`, the UI gets `tool-NAME`, and no calls of a provider's tools",
+    ],
   }),
   keepsChats: defineRow({
     "0.7": [
       true,
-      "a stored chat [stays](../connect/stored-chats.md#titles-and-retention) until it is deleted, or until `chats.retention`",
+      "a stored chat [is kept](../connect/stored-chats.md#titles-and-retention) until it is deleted, or until `chats.retention` expires",
     ],
-    without: [false, "without `chats.retention`, it goes after the cluster's `--retention`"],
+    without: [
+      false,
+      "without `chats.retention`, a chat is deleted after the cluster's `--retention`",
+    ],
   }),
   removesRestingChats: defineRow({
     "0.8": [
       true,
-      "a shorter [`chats.retention`](../connect/old-chats.md#shorten-the-retention) also reaches resting chats, after a week",
+      "a shorter [`chats.retention`](../connect/old-chats.md#shorten-the-retention) also applies to idle chats, after a week",
     ],
-    without: [false, "it applies to a chat from its next message on"],
+    without: [false, "a shorter retention applies to a chat only from its next message on"],
   }),
   checksReasons: defineRow({
     "0.7": [
       true,
-      'the reason of a refused approval passes the input guardrails, unless the tool has `answeredBy: "staff"`',
+      'the input guardrails check the reason for a denied approval, unless the tool has `answeredBy: "staff"`',
     ],
-    without: [false, "no guardrail reads it. So a team with guardrails gets no reason from a page"],
+    without: [
+      false,
+      "no guardrail checks the reason, so a team with guardrails gets no reason from a chat UI",
+    ],
   }),
   waitsForAccess: defineRow({
     "0.7": [
       true,
-      "a task [waits for the operator](../agents/outages-and-errors.md) if a model that has worked refuses the key or the credit, and tries other workers",
+      "if a model that used to work rejects the API key or has no credit left, the task tries other workers and [waits for an operator](../agents/outages-and-errors.md)",
     ],
-    without: [false, "it fails, and its work is undone"],
+    without: [false, "the task fails, and its work is undone"],
   }),
   takesEnvFileToken: defineRow({
     "0.7": [true, "`triad start` uses the token in [`.env`](configuration.md#the-file-env)"],
@@ -262,50 +274,50 @@ const ROWS = {
   }),
   deletedChatKeepsSignals: defineRow({
     "0.7": [true, "deleting a chat removes no [signal](../agents/signals.md)"],
-    without: [false, "it removes those for which the chat has waited, also for other users"],
+    without: [false, "the signals that the chat has waited for are removed, even for other users"],
   }),
   throwsRecordedErrors: defineRow({
     "0.7": [
       true,
-      "a failed effect throws [the same plain error](../steps/effects.md#catch-an-error) in the first start and in a replay",
+      "a failed effect throws [the same plain error](../steps/effects.md#catch-an-error) in the first run and in a replay",
     ],
-    without: [false, "the first start gets the original error, so `instanceof` works only there"],
+    without: [false, "the first run gets the original error, so `instanceof` works only there"],
   }),
   waitsForContextKey: defineRow({
     "0.7": [
       true,
       "a task waits if its worker lacks the [key of its `runtimeContext`](../production/secrets.md#the-context-key), and nothing is undone",
     ],
-    without: [false, "it fails, and its work is undone"],
+    without: [false, "the task fails, and its work is undone"],
   }),
   bypassesFetch: defineRow({
     "0.7": [
       true,
-      "[named models](../agents/models.md) are called through the dispatcher of `fetch`, which costs less",
+      "[named models](../agents/models.md) are called directly through the dispatcher of `fetch`, which takes less CPU time",
     ],
     without: [false, "they are called with `fetch`"],
   }),
   drawsAmongAgents: defineRow({
     "0.7": [
       true,
-      "among [agents with the same job](../agents/routing.md#several-agents-for-one-job), the latest results and the free places of their models decide, and a loser is tried again",
+      "the router chooses among [agents with the same job](../agents/routing.md#several-agents-for-one-job) by their latest results and the free slots of their models, and gives a losing agent another chance",
     ],
     without: [false, "only declared skills count, and only new agents are tried"],
   }),
   followsMatrix: defineRow({
     "0.8": [
       true,
-      "only the [capability matrix](../agents/routing.md#how-the-matrix-chooses) and the load choose among the agents of a job, and ratings count before time",
+      "the router chooses among the agents of a job only by the [capability matrix](../agents/routing.md#how-the-matrix-chooses) and the load, and ratings matter more than speed",
     ],
     without: [
       false,
-      'speed counts nearly as much as ratings, and there is no `ratingWeight`. With `"0.7"`, the last dozen attempts decide, of which one user has at most five',
+      'speed matters nearly as much as ratings, and there is no `ratingWeight`. With `"0.7"`, the last twelve attempts decide, and at most five of them can be from one user',
     ],
   }),
   jobsAreSkills: defineRow({
     "0.8": [
       true,
-      "[a job is a declared skill](../agents/routing.md#several-agents-for-one-job). `entry`, `handoffs` and `calls` may name one. Failover needs one, and also works in a running chat",
+      "[a job is a declared skill](../agents/routing.md#several-agents-for-one-job). `entry`, `handoffs` and `calls` may name a skill. Failover needs a declared skill, and also works in a running chat",
     ],
     without: [
       false,
@@ -331,7 +343,7 @@ const ROWS = {
       true,
       "the user's next message ends [the router's question](../agents/routing.md#when-the-router-is-not-sure)",
     ],
-    without: [false, "it stays open for a day, and then the chat gets `words.sorry`"],
+    without: [false, "the question stays open for a day, and then the chat gets `words.sorry`"],
   }),
   allowsLargeValues: defineRow({
     "0.8": [
@@ -373,7 +385,7 @@ const ROWS = {
   timesEachCall: defineRow({
     "0.8": [
       true,
-      "a tool or an effect [has its own clock](../agents/workflows.md#time-limits), and a step's `timeoutMs` counts from its last result. No repeat starts beside a call that still runs",
+      "each tool or effect [has its own timeout](../agents/workflows.md#time-limits), and a step's `timeoutMs` counts from its last result. A call is not retried while it is still running",
     ],
     without: [
       false,
@@ -388,24 +400,27 @@ const ROWS = {
     without: [false, "it comes in up to 20 pieces a second, however busy the thread is"],
   }),
   joinsEmittedText: defineRow({
-    "0.8": [true, "texts of `turn.emit` have the same pace, so one event may hold several of them"],
-    without: [false, "each is sent at once"],
+    "0.8": [
+      true,
+      "text from `turn.emit` is batched like live text, so one event may hold several texts",
+    ],
+    without: [false, "each text is sent at once"],
   }),
   stepTimeoutMs: defineRow({
     "0.8": [300_000, "the `timeoutMs` of a hand-written step is 5 minutes"],
-    without: [60_000, "it is 1 minute"],
+    without: [60_000, "the timeout is 1 minute"],
   }),
   modelCallsMax: defineRow<number | undefined>({
     "0.8": [
       1_000,
       "a step makes at most 1,000 model calls, unless it has [`modelCallsMax`](../agents/workflows.md#time-limits)",
     ],
-    without: [undefined, "only its time and the limit of effects end it"],
+    without: [undefined, "only the step's timeout and the limit of effects apply"],
   }),
   ordersCalls: defineRow({
     "0.8": [
       true,
-      "the calls of a round [start in order](../agents/tools.md#parallel-changes-of-a-fact), and wait for one that has read `facts`. If changes still collide, the call that ends last wins",
+      "the calls of a round [start in order](../agents/tools.md#parallel-changes-of-a-fact), and wait for an earlier call that has read `facts`. If changes still conflict, the call that ends last wins",
     ],
     without: [
       false,
@@ -419,15 +434,15 @@ const ROWS = {
     ],
     without: [
       false,
-      "it does so only if a call without a result may have happened. `recentCalls` always has them",
+      "the question lists them only if a call's outcome is unknown. `recentCalls` always has them",
     ],
   }),
   retriesInPlace: defineRow({
     "0.9": [
       true,
-      "after a passing error, a step's effect, an undo or a remote call is tried again for about a minute. A `catch` runs only then, and SQL or SMTP in the same effect repeats too",
+      "after a transient error, an effect, an undo or a remote call is retried for about a minute before a `catch` runs. Each retry repeats the whole effect, including any SQL or SMTP in it",
     ],
-    without: [false, "the step gets the first error, and an undo has three tries"],
+    without: [false, "the step gets the first error, and an undo is tried three times"],
   }),
   handlesUnknownErrors: defineRow({
     "1.0": [
@@ -450,30 +465,36 @@ const ROWS = {
     ],
   }),
   keepsRejectedAnswer: defineRow({
-    "0.9": [true, "a step's plain `Error` leaves a model's answer recorded"],
+    "0.9": [
+      true,
+      "if a step throws a plain `Error`, its next attempt reuses the model's recorded response",
+    ],
     without: [false, "the next attempt asks the model again"],
   }),
   releasesEndedStarts: defineRow({
     "0.9": [
       true,
-      "a step's open calls also reject when it has returned, waits out an outage, or is undone while it waits, so `catch` and `finally` run",
+      "a step's pending calls also reject when the step returns, waits out an outage, or is undone while it waits, so `catch` and `finally` run",
     ],
-    without: [false, "they stay pending, and a shared limiter around them stays taken"],
+    without: [false, "the calls stay pending, so they never release a shared limiter"],
   }),
   overtakesWaitingCalls: defineRow({
-    "0.9": [true, "a tool that waits for a time or a subagent holds no other call back"],
-    without: [false, "it does if it has read the facts"],
+    "0.9": [true, "a tool that waits for a timer or a subagent does not block other calls"],
+    without: [false, "such a tool blocks other calls if it has read the facts"],
   }),
   failsOverForCustomersKey: defineRow({
-    "0.9": [false, "a customer's key that is refused or at its limit starts no failover"],
+    "0.9": [
+      false,
+      "there is no failover if a customer's API key is rejected or has reached its limit",
+    ],
     without: [true, "another agent takes over, perhaps with your key"],
   }),
   repeatsApprovedCall: defineRow({
     "0.7": [
       false,
-      "an approved call that is cut off by a crash has an [unknown outcome](../agents/pay-once.md). Another try has the same `key`, and needs another yes",
+      "an approved call that is interrupted by a crash has an [unknown outcome](../agents/pay-once.md). A retry has the same `key`, and needs a new approval",
     ],
-    without: [true, "it is made again without a question"],
+    without: [true, "the call is repeated without a new approval"],
   }),
 };
 

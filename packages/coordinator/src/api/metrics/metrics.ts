@@ -161,7 +161,7 @@ export class Metrics {
   );
   readonly tasksStopped: Gauge = this.#gauge(
     "triad_tasks_stopped",
-    `Tasks that wait for the staff, because their code no longer fits their records. ${FROM_LOG}`,
+    `Tasks that wait for an operator, because their code no longer fits their records. ${FROM_LOG}`,
   );
   readonly tasksWaiting: Gauge<"for">;
   readonly modelCallsWaiting: Gauge<"model"> = new Gauge({
@@ -179,7 +179,7 @@ export class Metrics {
   });
   readonly poolTasksWaiting: Gauge<"pool"> = new Gauge({
     name: "triad_pool_tasks_waiting",
-    help: "Tasks that wait for a place in a pool of workers, if the team has pools. Every coordinator shows the leader's figures: take the maximum.",
+    help: "Tasks that wait for a slot in a pool of workers, if the team has pools. Every coordinator shows the leader's figures: take the maximum.",
     labelNames: ["pool"],
     registers: [this.registry],
   });
@@ -191,7 +191,7 @@ export class Metrics {
   });
   readonly webhooks: Counter<"outcome"> = this.#labelled(
     "triad_webhooks_total",
-    "Tries of webhooks: `accepted`, `refused` with another status than 2xx, or `failed` without an answer. Only the leader sends.",
+    "Delivery attempts of webhooks: `accepted`, `refused` with another status than 2xx, or `failed` without an answer. Only the leader sends.",
     "outcome",
   );
   readonly webhooksPending: Gauge = this.#gauge(
@@ -351,7 +351,7 @@ export class Metrics {
     this.effects = new OutcomeCounter(effects, EFFECT_OUTCOMES);
     this.callRetries = this.#labelled(
       "triad_call_retries_total",
-      `Failed tries of effects, tools and undos that are tried again in place, by agent. ${FROM_LOG}`,
+      `Retries of effects, tools and undos, by agent. ${FROM_LOG}`,
       "agent",
     );
 

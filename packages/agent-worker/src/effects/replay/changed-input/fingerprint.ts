@@ -1,7 +1,7 @@
 /**
  * Computes the fingerprint of a call, which the log stores as `like`. With it, a replay finds the
- * record even if the input differs in a time, a random value or its wording (docs/steps/effects.md,
- * "What Triad guesses").
+ * record even if the input differs in a time, a random value or its wording
+ * (docs/reference/effect-limits.md, "What Triad guesses").
  *
  * Programs rely on these heuristics, so they must stay. Don't add more: a call whose input changes
  * in another way needs an `id`.

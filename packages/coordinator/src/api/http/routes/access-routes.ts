@@ -142,7 +142,7 @@ function registerWebhookRoutes(
     schema: {
       tags,
       operationId: "setSpaceWebhook",
-      summary: "Give a space its own address and secret for webhooks.",
+      summary: "Give a tenant its own address and secret for webhooks.",
       params: idParamsSchema,
       body: spaceWebhookRequest,
       response: { 200: jsonAnswer("The address, with its secret.", spaceWebhookView), ...errors },
@@ -156,9 +156,9 @@ function registerWebhookRoutes(
     schema: {
       tags,
       operationId: "removeSpaceWebhook",
-      summary: "Remove the own address of a space, and the webhooks that it has not accepted yet.",
+      summary: "Remove a tenant's own address, and the webhooks that it has not accepted yet.",
       params: idParamsSchema,
-      response: { 200: jsonAnswer("The space.", spaceView), ...errors },
+      response: { 200: jsonAnswer("The tenant.", spaceView), ...errors },
     },
     handler: async ({ params: { id }, caller }) =>
       await access.removeWebhook(spaceNamed(id), caller),
@@ -176,10 +176,10 @@ function registerSpaceRoutes(
     schema: {
       tags,
       operationId: "listSpaces",
-      summary: "Spaces with their limits, and what they use.",
+      summary: "Tenants with their limits, and what they use.",
       response: {
         200: jsonAnswer(
-          "The spaces that have had tasks or limits.",
+          "The tenants that have had tasks or limits.",
           z.object({ spaces: z.array(spaceView) }),
         ),
         ...errorAnswers(),
@@ -193,11 +193,11 @@ function registerSpaceRoutes(
     schema: {
       tags,
       operationId: "limitSpace",
-      summary: "Set all limits of a space. Those that are absent are removed.",
+      summary: "Set all limits of a tenant. Those that are absent are removed.",
       params: idParamsSchema,
       body: spaceLimitsSchema,
       response: {
-        200: jsonAnswer("The space.", spaceView),
+        200: jsonAnswer("The tenant.", spaceView),
         ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
       },
     },
@@ -213,7 +213,7 @@ function registerSpaceRoutes(
       summary: "Who did what, without texts. The newest first.",
       querystring: auditFilterSchema,
       response: {
-        200: jsonAnswer("Up to 200 deeds.", z.object({ deeds: z.array(deedView) })),
+        200: jsonAnswer("Up to 200 audit entries.", z.object({ deeds: z.array(deedView) })),
         ...errorAnswers(),
       },
     },

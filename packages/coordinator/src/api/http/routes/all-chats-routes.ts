@@ -21,7 +21,7 @@ const PIECE_LENGTH: number = 32 * 1024;
 const tags = ["conversations"];
 const space = z
   .exactOptional(z.string().refine(isSpace, "is not the name of a space"))
-  .describe("Only the chats of this space. Default: all that the key may see.");
+  .describe("Only the chats of this tenant. Default: all that the key may see.");
 const cursor = z.exactOptional(
   z.string().regex(/^(?:0|\d{16}\.[0-9a-f]{64})$/, "is not a cursor of this route"),
 );

@@ -71,7 +71,7 @@ export function registerDashboardRoutes(
       tags: ["operations"],
       operationId: "getDashboard",
       summary:
-        "The web page: health, tasks, conversations, agents, a form to try the team, and experiments.",
+        "The dashboard: health, tasks, conversations, agents, a form to try the team, and experiments.",
       security: [],
       response: {
         200: textAnswer("The dashboard.", "text/html"),

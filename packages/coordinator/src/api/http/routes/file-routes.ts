@@ -25,7 +25,7 @@ export const spaceQuery: z.ZodExactOptional<z.ZodString> = z
   .exactOptional(
     z.string().refine((space) => space === "" || isSpace(space), "must be the name of a space"),
   )
-  .describe("A key of a space always has its own.");
+  .describe("A key of a tenant always has its own.");
 
 /** Users upload these files, so the headers make a browser save them and run nothing in them. */
 const DOWNLOAD = {
@@ -162,14 +162,14 @@ export function registerFileRoutes(
       operationId: "listFiles",
       summary: "The files of a user or of a conversation: uploads, answers and workspaces.",
       description:
-        "With `user` and without `space`, a key of the whole cluster gets those of all spaces.",
+        "With `user` and without `space`, a key of the whole cluster gets those of all tenants.",
       querystring: z.strictObject({
         user: z.exactOptional(userQuery).describe("Name this or `conversation`."),
         conversation: z.exactOptional(z.string().refine(isId, "must be the id of a conversation")),
         space: spaceQuery,
         after: z
           .exactOptional(z.string().regex(/^[ -~]{1,512}$/, "must be the `next` of a page"))
-          .describe("`next` of the page before."),
+          .describe("`next` of the previous page."),
       }),
       response: { 200: jsonAnswer("A page of them.", fileList), ...errorAnswers() },
     },

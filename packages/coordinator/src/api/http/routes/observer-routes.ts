@@ -74,7 +74,7 @@ export function registerObserverRoutes(
           .int()
           .min(0)
           .default(0)
-          .describe("Only effects with a higher number: the `next` of the page before."),
+          .describe("Only effects with a higher number: the `next` of the previous page."),
         limit: z.coerce
           .number()
           .int()
@@ -213,7 +213,7 @@ export function registerLiveRoute(
       summary:
         "Server-sent events of the cluster: first `hello`, then `overview` each second and `tasks` when they change.",
       description:
-        "`hello` contains the last ten minutes. A slow reader misses older events, never the newest ones. Callers of a space get only its own tasks, and `space` instead of `overview`.",
+        "`hello` contains the last ten minutes. A slow reader misses older events, never the newest ones. Callers of a tenant get only its own tasks, and `space` instead of `overview`.",
       querystring: liveQuery,
       response: {
         200: {

@@ -103,7 +103,7 @@ const ROUTES: readonly AdapterRoute[] = [
     right: "submit",
     forUsers: true,
     summary:
-      "The same from a page's server: `page` is the page's request, `facts` are set with its message, and `oldMessages` begin a stored chat. `client.streamChat` adds `route`.",
+      "The same from a chat UI's server: `page` is the browser's request, `facts` are set with its message, and `oldMessages` begin a stored chat. `client.streamChat` adds `route`.",
   },
   {
     adapter: "ai-sdk",
@@ -113,7 +113,7 @@ const ROUTES: readonly AdapterRoute[] = [
     right: "submit",
     forUsers: true,
     summary:
-      "A request of `client.runChat` for a chat agent, from a page's server. The stream has the answer's chunks in a compact form.",
+      "A request of `client.runChat` for a chat agent, from a chat UI's server. The stream has the answer's chunks in a compact form.",
   },
   {
     adapter: "ai-sdk",
@@ -242,7 +242,7 @@ const ROUTES: readonly AdapterRoute[] = [
     right: "read",
     forUsers: true,
     summary:
-      "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers. `?all=true` adds thoughts, sources, data, progress and the steps of subagents.",
+      "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers. `?all=true` adds reasoning, sources, data, progress and the steps of subagents.",
   },
 ];
 

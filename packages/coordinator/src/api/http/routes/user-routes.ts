@@ -22,7 +22,7 @@ const user = z
 const person = z.strictObject({ user, space: spaceQuery });
 const after = z
   .exactOptional(z.string().refine(isId, "must be the `next` of a page"))
-  .describe("`next` of the page before.");
+  .describe("`next` of the previous page.");
 const before = z
   .exactOptional(z.string().regex(/^\d{1,15}$/, "must be a whole number"))
   .describe("Only exchanges with a smaller `n`.");
@@ -39,7 +39,7 @@ export function registerUserRoutes(
       tags,
       operationId: "findUsers",
       summary:
-        "The remembered people with this name. The same name in another space is somebody else.",
+        "The remembered people with this name. The same name in another tenant is somebody else.",
       querystring: z.strictObject({ user }),
       response: { 200: jsonAnswer("The people.", userList), ...errorAnswers() },
     },
@@ -54,7 +54,7 @@ export function registerUserRoutes(
       tags,
       operationId: "listUserConversations",
       summary: "The conversations in which a user has written, also if their tasks have expired.",
-      description: "Without `space`, a key of the whole cluster gets those of all spaces.",
+      description: "Without `space`, a key of the whole cluster gets those of all tenants.",
       querystring: person.extend({ after }),
       response: { 200: jsonAnswer("A page of them.", userConversations), ...errorAnswers() },
     },

@@ -9,9 +9,9 @@ import { optional, time, whole } from "./parts.ts";
 
 const can = z.array(z.enum(RIGHTS)).max(RIGHTS.length);
 const chat = optional(z.literal(true)).describe(
-  "It has the right `chat` too. `can` may then be empty.",
+  "It has the permission `chat` too. `can` may then be empty.",
 );
-const signal = optional(z.literal(true)).describe("It has the right `signal` too.");
+const signal = optional(z.literal(true)).describe("It has the permission `signal` too.");
 const space = z
   .string()
   .refine(isSpace, `must consist of at most ${limits.SPACE_LENGTH_MAX} letters, digits, _ and -`)
@@ -36,7 +36,7 @@ export const keyRequest = z.strictObject({
     .max(KEY_RIGHTS.length)
     .describe("What the key allows. `operate` includes all others."),
   space: optional(space).describe(
-    "The only space that the key may use. By default: all, and what is in none.",
+    "The only tenant that the key may use. Default: all tenants, and data without a tenant.",
   ),
   lifetimeMs: optional(z.number().int().min(1).max(LIFETIME_MS_MAX)).describe(
     "The key expires after this time, and at the latest with the key or the sign-in that makes it.",
@@ -45,7 +45,7 @@ export const keyRequest = z.strictObject({
 
 export const accessKeyView = z
   .object({
-    key: z.string().describe("Its name, with `@` and its space if it has one."),
+    key: z.string().describe("Its name, with `@` and its tenant if it has one."),
     can,
     chat,
     signal,
@@ -69,7 +69,7 @@ export const spaceWebhookRequest = z.strictObject({
   url: z
     .url({ protocol: /^https?$/ })
     .max(limits.WEBHOOK_URL_LENGTH_MAX)
-    .describe("Gets the webhooks of this space. It may have a user and a password."),
+    .describe("Gets the webhooks of this tenant. It may have a user and a password."),
   secret: optional(
     z
       .string()
@@ -100,7 +100,7 @@ export const spaceView = z
     webhook: optional(z.string()).describe("The origin of its own address for webhooks."),
     steps: optional(whole).describe("Steps that run now."),
     queued: optional(whole).describe(
-      "Tasks whose next step waits for a place, or for a limit of the space.",
+      "Tasks whose next step waits for a slot, or for a limit of the tenant.",
     ),
     queuedSince: optional(time).describe("Since when the first of them waits."),
   })
@@ -126,7 +126,7 @@ export const auditFilterSchema = z.strictObject({
       .string()
       .regex(/^\d{1,15}$/, "must be the number of a deed")
       .transform(Number),
-  ).describe("Only deeds before this one."),
+  ).describe("Only audit entries before this one."),
 });
 
 export const callerIdentity = z
@@ -136,7 +136,7 @@ export const callerIdentity = z
     chat,
     signal,
     space: optional(z.string()),
-    user: optional(z.string()).describe("The person for whom it acts, with the right `chat`."),
+    user: optional(z.string()).describe("The person for whom it acts, with the permission `chat`."),
   })
   .describe("Who sends the request, and what it may do.")
   .meta({ id: "Caller" });

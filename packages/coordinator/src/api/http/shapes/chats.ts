@@ -68,7 +68,9 @@ export const exportLine = z
       type: z.literal("rating"),
       ...ofTask,
       agent: text.nullable(),
-      name: text.describe("`quality` for a person's rating, or the name of a score."),
+      name: text.describe(
+        "In a rating: `quality` if a person gave it, or the name of a score. In a chat: the id that your application gave it. In a call: the name of what was called, such as a model or a tool.",
+      ),
       value: z.number(),
       reason: text.nullable(),
     }),

@@ -4,7 +4,7 @@ import { json, optional, time, whole } from "./parts.ts";
 
 export const fileView = z
   .object({
-    id: z.string().describe("SHA-256 of its bytes, in its space."),
+    id: z.string().describe("SHA-256 of its bytes, in its tenant."),
     name: z.string(),
     type: z.string().describe("Its media type, known by its content. Each text is `text/plain`."),
     bytes: whole,

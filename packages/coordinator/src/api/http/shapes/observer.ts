@@ -180,7 +180,7 @@ export const effectView = z
         "`generate` is a model call, `tool:NAME` a tool call, `ask` a question, `turn.embed` the vector of a text. Other names come from the agent's code.",
       ),
     kind: optional(z.enum(EFFECT_KINDS)).describe(
-      "What it is, whatever its name. `message` and `poll` belong to a call of an agent elsewhere, `listing` reads the tools of an MCP server, and `note` is a value that the step made.",
+      "What it is, whatever its name. `message` and `poll` belong to a call of a remote agent, `listing` reads the tools of an MCP server, and `note` is a value that the step made.",
     ),
     state: z
       .enum(["running", "done", "failed", "waiting", "again"])

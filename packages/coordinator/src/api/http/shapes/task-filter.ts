@@ -117,7 +117,7 @@ export const taskFilter = z.strictObject({
   ...labelsSchema.shape,
   space: z
     .exactOptional(z.string().max(limits.SPACE_LENGTH_MAX))
-    .describe("Only what is in this space."),
+    .describe("Only what is in this tenant."),
   subagents: z
     .exactOptional(z.enum(["true", "false"]))
     .describe("`false` leaves out the tasks that agents have called. Default: `true`."),

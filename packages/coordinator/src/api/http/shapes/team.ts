@@ -326,7 +326,7 @@ export const clusterView = z
     pools: optional(
       z.array(z.object({ pool: z.string(), workers: whole, waiting: whole })),
     ).describe(
-      "Set if an agent names a pool: the workers that are up in each, and the tasks that wait for a place there.",
+      "Set if an agent names a pool: the workers that are up in each, and the tasks that wait for a slot there.",
     ),
     tasks: z.object({
       running: whole,
