@@ -22,11 +22,12 @@ export { type RunningWorker, runWorker, type WorkerOptions } from "./worker.ts";
  */
 export async function runWorkerProcess(
   options: WorkerOptions,
-  exitCodeOf: (error: unknown) => number = () => 1,
+  getExitCode: (error: unknown) => number = () => 1,
 ): Promise<number> {
   let worker: RunningWorker | undefined;
   let signals = 0;
   const interrupted = Promise.withResolvers<number>();
+  // One SIGTERM may arrive twice, from systemd and from a launcher. The wrapper counts it once.
   const onSignal = withoutEchoes(() => {
     signals++;
     // A worker that is not up yet has nothing to drain. A second signal means now.
@@ -47,10 +48,10 @@ export async function runWorkerProcess(
     const failure = worker.failure();
     if (failure === undefined) return code;
     printError(failure);
-    return code === 1 ? exitCodeOf(failure) : code;
+    return code === 1 ? getExitCode(failure) : code;
   } catch (error) {
     printError(error);
-    return exitCodeOf(error);
+    return getExitCode(error);
   } finally {
     process.off(CUT_SIGNAL, onCut);
     process.off("SIGTERM", onSignal);

@@ -5,12 +5,12 @@ import { Unreadable } from "./unreadable.ts";
 
 const { sideMax, picturesMax } = CONVERSION;
 /** If a picture is so much higher than wide, its text would be too small after scaling. */
-const LONG = 3;
+const HEIGHT_RATIO_MAX = 3;
 /** A PNG keeps the letters of a screenshot sharp. A larger one is rather a photo. */
 const PNG_BYTES_MAX = 1024 * 1024;
 const PIXELS_MAX = 250e6;
 
-async function encoded(picture: Sharp, isPhoto: boolean): Promise<Picture> {
+async function encodePicture(picture: Sharp, isPhoto: boolean): Promise<Picture> {
   const png = isPhoto ? undefined : await picture.clone().png().toBuffer();
   if (png !== undefined && png.length <= PNG_BYTES_MAX)
     return { type: "image/png", base64: png.toString("base64") };
@@ -18,38 +18,39 @@ async function encoded(picture: Sharp, isPhoto: boolean): Promise<Picture> {
   return { type: "image/jpeg", base64: jpeg.toString("base64") };
 }
 
-const fitted = (picture: Sharp, height: number = sideMax): Sharp =>
+const scaleDown = (picture: Sharp, height: number = sideMax): Sharp =>
   picture.resize({ width: sideMax, height, fit: "inside", withoutEnlargement: true });
 
+/** Returns one picture, or several for a multi-page TIFF or a very tall picture. */
 export async function picturesOf(bytes: Uint8Array): Promise<Converted> {
   const { default: sharp } = await import("sharp");
   if (isHeic(bytes)) {
     const { width, height, data } = await (await import("heic-decode")).default({ buffer: bytes });
     return {
       kind: "pictures",
-      pictures: [await encoded(fitted(sharp(data, { raw: { width, height, channels: 4 } })), true)],
+      pictures: [await encodePicture(scaleDown(sharp(data, { raw: { width, height, channels: 4 } })), true)],
     };
   }
   // Cameras write files that are a little off, and viewers show them.
-  const page = (n: number): Sharp =>
+  const openPage = (n: number): Sharp =>
     sharp(bytes, { page: n, autoOrient: true, failOn: "error", limitInputPixels: false });
-  const { format, pages = 1, autoOrient: size } = await page(0).metadata();
+  const { format, pages = 1, autoOrient: size } = await openPage(0).metadata();
   if (size.width * size.height > PIXELS_MAX)
     throw new Unreadable(`it has more than ${PIXELS_MAX / 1e6} million pixels`);
   const isPhoto = format === "jpeg";
   const pictures: Picture[] = [];
   if (format === "tiff" && pages > 1) {
     for (let n = 0; n < Math.min(pages, picturesMax); n++)
-      pictures.push(await encoded(fitted(page(n)), isPhoto));
+      pictures.push(await encodePicture(scaleDown(openPage(n)), isPhoto));
     return {
       kind: "pictures",
       pictures,
       note: `The file has ${pages} pages. These are the first ${pictures.length}.`,
     };
   }
-  if (size.height <= Math.max(sideMax, size.width * LONG))
-    return { kind: "pictures", pictures: [await encoded(fitted(page(0)), isPhoto)] };
-  const { data, info } = await fitted(page(0), sideMax * picturesMax)
+  if (size.height <= Math.max(sideMax, size.width * HEIGHT_RATIO_MAX))
+    return { kind: "pictures", pictures: [await encodePicture(scaleDown(openPage(0)), isPhoto)] };
+  const { data, info } = await scaleDown(openPage(0), sideMax * picturesMax)
     .raw()
     .toBuffer({ resolveWithObject: true });
   const { width, height, channels } = info;
@@ -60,7 +61,7 @@ export async function picturesOf(bytes: Uint8Array): Promise<Converted> {
       width,
       height: Math.min(sideMax, height - top),
     });
-    pictures.push(await encoded(piece, isPhoto));
+    pictures.push(await encodePicture(piece, isPhoto));
   }
   return {
     kind: "pictures",

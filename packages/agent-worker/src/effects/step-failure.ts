@@ -159,10 +159,10 @@ export function createTimeoutFailure(
   call?: string,
   mayLackLock = false,
 ): StepFailure {
-  const of = awaited === undefined ? call && `"${call}"` : `the model ${awaited.label}`;
-  const why = of === undefined ? "" : `: it was waiting for ${of}`;
-  const note = mayLackLock && of === undefined ? SHARED_LOCK_NOTE : "";
-  const message = `the step did not end within its ${timeoutMs} ms${why}; to allow more time, raise the agent's \`timeoutMs\`${note}`;
+  const target = awaited === undefined ? call && `"${call}"` : `the model ${awaited.label}`;
+  const explanation = target === undefined ? "" : `: it was waiting for ${target}`;
+  const note = mayLackLock && target === undefined ? SHARED_LOCK_NOTE : "";
+  const message = `the step did not end within its ${timeoutMs} ms${explanation}; to allow more time, raise the agent's \`timeoutMs\`${note}`;
   const details = { timeoutMs, ...(awaited === undefined ? {} : { model: awaited.label }) };
   return {
     cause: "timeout",
@@ -203,8 +203,8 @@ function appendCauses(message: string, thrown: unknown): string {
     error instanceof Error && parts.length <= CAUSES_MAX;
     error = error.cause
   ) {
-    const within = error instanceof AggregateError ? error.errors : [error.cause];
-    for (const one of within.slice(0, CAUSES_MAX)) {
+    const causes = error instanceof AggregateError ? error.errors : [error.cause];
+    for (const one of causes.slice(0, CAUSES_MAX)) {
       const errorText =
         one instanceof Error || typeof one === "string" ? readErrorMessage(one) : "";
       if (errorText !== "" && !parts.some((part) => part.includes(errorText)))

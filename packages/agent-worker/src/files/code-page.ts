@@ -40,7 +40,7 @@ const ALPHABETS: readonly RegExp[] = [
 /** The share of the letters that must belong to one alphabet. */
 const ALPHABET_SHARE = 0.9;
 /** How many times better than Windows-1252 another code page must fit. */
-const LEAD = 1.5;
+const CONFIDENCE_RATIO_MIN = 1.5;
 
 /** A word in small letters, with a capital at its beginning, or in capitals. */
 const USUAL_WORD = /^(?:[A-ZÀ-Ü]?[a-zß-öø-ÿœ]+|[A-ZÀ-Ü]+)$/;
@@ -53,6 +53,7 @@ const MAC_LETTER =
 
 /** Returns a name for TextDecoder. */
 export async function guessCodePage(bytes: Uint8Array): Promise<string> {
+  // ASCII says nothing about a code page, so the sample begins just before the first other byte.
   const start = Math.max(0, bytes.findIndex((byte) => byte > 127) - 100);
   const sample = bytes.subarray(start, start + SAMPLE_BYTES);
   if (isMacRoman(sample)) return "macintosh";
@@ -69,11 +70,11 @@ export async function guessCodePage(bytes: Uint8Array): Promise<string> {
   if (asBest === asWestern) return WESTERN;
   if (NOT_WESTERN.test(asWestern)) return best;
 
-  const western = guesses.find(({ encoding }) => encoding === "cp1252")?.confidence ?? 0;
-  const leads = (guesses[0]?.confidence ?? 0) > LEAD * western || RARELY_WESTERN.test(asWestern);
+  const westernConfidence = guesses.find(({ encoding }) => encoding === "cp1252")?.confidence ?? 0;
+  const isClearlyBetter = (guesses[0]?.confidence ?? 0) > CONFIDENCE_RATIO_MIN * westernConfidence || RARELY_WESTERN.test(asWestern);
   // Another script has whole words without ASCII.
   const isOtherScript = /(?<![a-z])[^\p{Script=Latin}\P{L}]{2,}(?![a-z])/iu.test(asBest);
-  return leads && (isOtherScript || best === "windows-1258" || fitsOneAlphabet(asBest))
+  return isClearlyBetter && (isOtherScript || best === "windows-1258" || fitsOneAlphabet(asBest))
     ? best
     : WESTERN;
 }

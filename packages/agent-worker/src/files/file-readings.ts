@@ -1,7 +1,8 @@
 /**
- * Finds the form in which a model takes a file, by the file's content. A thread keeps the result,
- * so a file is converted once and not in each round. Nothing is stored: the same bytes give the
- * same result on every worker.
+ * Converts a file to a `Reading`, which is what a model gets of it: a text, pictures, the stored
+ * bytes, or the reason why it can't be read. Each thread caches the readings, so a file is not
+ * converted in each round. Nothing is stored, because the same bytes give the same result on every
+ * worker.
  */
 
 import { PICTURE_TYPES } from "@triad/protocol";
@@ -49,39 +50,46 @@ export const PDF = "application/pdf";
 /** For all files of a request. Providers take 20 to 50 MB. */
 export const REQUEST_BYTES_MAX: number = 20 * MIB;
 const CACHE_BYTES_MAX = 64 * MIB;
-const READING_BYTES = 200;
+const ENTRY_OVERHEAD_BYTES = 200;
 const OTHER_PICTURES = /^image\/(?:tiff|hei[cf]|avif|apng)/;
 
 export class FileReadings {
-  private readonly kept = new ExpiringMap<Promise<Reading>>(CACHE_BYTES_MAX);
+  private readonly cache = new ExpiringMap<Promise<Reading>>(CACHE_BYTES_MAX);
 
   get bytes(): number {
-    return this.kept.bytes;
+    return this.cache.bytes;
   }
 
-  /** @param asText a PDF gives its text @throws TriadError */
+  /**
+   * Returns the reading of a file, from the cache if possible.
+   * @param asText extract the text of a PDF, instead of passing the PDF on
+   * @throws TriadError
+   */
   async of(source: FileSource, id: string, asText: boolean): Promise<Reading> {
     const key = `${source.conversation} ${id} ${asText}`;
-    const reading = this.kept.get(key) ?? (asText ? this.textOf(source, id) : read(source, id));
-    if (this.kept.get(key) === undefined) this.kept.set(key, reading, READING_BYTES);
+    const reading = this.cache.get(key) ?? (asText ? this.readAsText(source, id) : read(source, id));
+    if (this.cache.get(key) === undefined) this.cache.set(key, reading, ENTRY_OVERHEAD_BYTES);
     try {
-      this.kept.set(key, reading, READING_BYTES + sizeOf(await reading));
+      this.cache.set(key, reading, ENTRY_OVERHEAD_BYTES + countBytes(await reading));
     } catch (error) {
-      this.kept.delete(key);
+      this.cache.delete(key);
       throw error;
     }
     return reading;
   }
 
-  private async textOf(source: FileSource, id: string): Promise<Reading> {
+  private async readAsText(source: FileSource, id: string): Promise<Reading> {
     const reading = await this.of(source, id, false);
     return reading.kind === "asItIs" && reading.type === PDF
-      ? converted(source, id, "pdf", reading.total)
+      ? convertFile(source, id, "pdf", reading.total)
       : reading;
   }
 }
 
-/** @throws TriadError */
+/**
+ * Reads a page of a text, beginning at the byte offset `from`.
+ * @throws TriadError
+ */
 export async function pageAt(
   source: FileSource,
   id: string,
@@ -94,35 +102,36 @@ export async function pageAt(
   if (start + bytesMax < head.length || head.length === total)
     return pageOf(head.subarray(start), encoding, start, bytesMax);
   const { bytes } = await source.part(id, start);
-  const own = isUndecided(head, encoding) ? await encodingOf(bytes) : undefined;
-  return pageOf(bytes, own ?? encoding, start, bytesMax);
+  const pageEncoding = isUndecided(head, encoding) ? await encodingOf(bytes) : undefined;
+  return pageOf(bytes, pageEncoding ?? encoding, start, bytesMax);
 }
 
-function sizeOf(reading: Reading): number {
+function countBytes(reading: Reading): number {
   if (reading.kind === "text") return reading.head.length;
   return reading.kind === "pictures"
     ? reading.pictures.reduce((sum, { base64 }) => sum + base64.length, 0)
     : 0;
 }
 
-const none = (why: string): Reading => ({ kind: "none", why });
+const unreadable = (why: string): Reading => ({ kind: "none", why });
 
 async function read(source: FileSource, id: string): Promise<Reading> {
   const { bytes: head, type, total } = await source.part(id, 0);
   if (type === PDF) return { kind: "asItIs", type, total };
-  if (PICTURE_TYPES.includes(type)) return picture(source, id, { bytes: head, type, total });
-  if (OTHER_PICTURES.test(type)) return converted(source, id, "picture", total);
+  if (PICTURE_TYPES.includes(type)) return readPicture(source, id, { bytes: head, type, total });
+  if (OTHER_PICTURES.test(type)) return convertFile(source, id, "picture", total);
+  // This is the signature of ZIP, the container of .docx, .xlsx and .pptx.
   if (Buffer.from(head.subarray(0, 4)).toString("latin1") === "PK\x03\x04")
-    return converted(source, id, "office", total);
+    return convertFile(source, id, "office", total);
   if (type === "application/x-cfb")
-    return none(
+    return unreadable(
       "it has a password, or the format of Office before 2007. The user can save it as .docx, .xlsx or .pptx, without a password",
     );
   // The stored type of a text in another encoding than UTF-8 can be anything.
   const isPlain = type === "text/plain";
   const encoding = (await encodingOf(head)) ?? (isPlain ? "utf-8" : undefined);
   if (encoding === undefined)
-    return none(
+    return unreadable(
       `it is ${type === "application/octet-stream" ? "binary data of an unknown kind" : `of the type ${type}`}, and only texts, documents and pictures are shown to you`,
     );
   const guess = encoding.startsWith("utf-")
@@ -131,17 +140,17 @@ async function read(source: FileSource, id: string): Promise<Reading> {
   return { kind: "text", head, total, encoding, isPlain, ...guess };
 }
 
-async function picture(
+async function readPicture(
   source: FileSource,
   id: string,
   { bytes: head, type, total }: FilePart,
 ): Promise<Reading> {
   const asItIs: Reading = { kind: "asItIs", type, total };
-  const fit = total <= CONVERSION.pictureBytesMax ? await fitOf(head) : "no";
+  const fit = total <= CONVERSION.pictureBytesMax ? await checkPictureFit(head) : "no";
   if (fit === "yes") return asItIs;
-  const smaller = await converted(source, id, "picture", total);
+  const smaller = await convertFile(source, id, "picture", total);
   if (smaller.kind !== "none") return smaller;
-  // Without the converter, the provider may still take it.
+  // `install` is set if the converter is not installed. The provider may still take the original.
   if (smaller.install !== undefined) return total <= REQUEST_BYTES_MAX ? asItIs : smaller;
   if (fit === "no") return smaller;
   source.warn(
@@ -154,7 +163,7 @@ async function picture(
  * Whether a model takes the picture as it is. `unknown`: its header is damaged, or the size comes
  * after long metadata.
  */
-async function fitOf(head: Uint8Array): Promise<"yes" | "no" | "unknown"> {
+async function checkPictureFit(head: Uint8Array): Promise<"yes" | "no" | "unknown"> {
   const { imageMeta } = await import("image-meta");
   try {
     const { width, height, orientation = 1 } = imageMeta(head);
@@ -166,14 +175,14 @@ async function fitOf(head: Uint8Array): Promise<"yes" | "no" | "unknown"> {
   }
 }
 
-async function converted(
+async function convertFile(
   source: FileSource,
   id: string,
   of: Conversion["of"],
   total: number,
 ): Promise<Reading> {
   if (total > CONVERSION.bytesMax)
-    return none(`it has more than ${CONVERSION.bytesMax / MIB} MiB, which is too large to convert`);
+    return unreadable(`it has more than ${CONVERSION.bytesMax / MIB} MiB, which is too large to convert`);
   const result = await source.convert({ of, bytes: await source.bytes(id) });
   if (result.kind === "none" && result.install !== undefined)
     source.warn(`a picture can't be converted for the model; run ${result.install}`);

@@ -7,8 +7,8 @@ import { guessCodePage } from "./code-page.ts";
 
 const SAMPLE_BYTES = 65_536;
 /** A longer text may have a stray control character. */
-const SHORT = 16;
-const MARKS: readonly (readonly [encoding: string, hex: string])[] = [
+const SHORT_TEXT_LENGTH = 16;
+const BYTE_ORDER_MARKS: readonly (readonly [encoding: string, hex: string])[] = [
   ["utf-8", "efbbbf"],
   ["utf-16le", "fffe"],
   ["utf-16be", "feff"],
@@ -29,11 +29,12 @@ export const decoded = (bytes: Uint8Array, encoding: string): string =>
  */
 export async function encodingOf(bytes: Uint8Array): Promise<string | undefined> {
   const start = Buffer.from(bytes.subarray(0, 3)).toString("hex");
-  const [marked] = MARKS.find(([, hex]) => start.startsWith(hex)) ?? [];
+  const [bomEncoding] = BYTE_ORDER_MARKS.find(([, hex]) => start.startsWith(hex)) ?? [];
   const encoding =
-    marked ?? unmarkedUtf16(bytes) ?? (isMostlyUtf8(bytes) ? "utf-8" : "windows-1252");
+    bomEncoding ?? detectUtf16WithoutBom(bytes) ?? (isMostlyUtf8(bytes) ? "utf-8" : "windows-1252");
   const sample = decoded(bytes.subarray(0, SAMPLE_BYTES), encoding);
-  if (countOf(sample, CONTROL) > (sample.length < SHORT ? 0 : Math.ceil(sample.length / 100)))
+  // With more than about 1% of control characters, the data counts as binary.
+  if (countMatches(sample, CONTROL) > (sample.length < SHORT_TEXT_LENGTH ? 0 : Math.ceil(sample.length / 100)))
     return undefined;
   return encoding === "windows-1252" ? guessCodePage(bytes) : encoding;
 }
@@ -42,10 +43,10 @@ export async function encodingOf(bytes: Uint8Array): Promise<string | undefined>
 export const isUndecided = (head: Uint8Array, encoding: string): boolean =>
   encoding === "utf-8" && isAscii(head);
 
-const countOf = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
+const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
 /** In a table or in Latin script, every second byte is zero. */
-function unmarkedUtf16(bytes: Uint8Array): string | undefined {
+function detectUtf16WithoutBom(bytes: Uint8Array): string | undefined {
   const sample = bytes.subarray(0, 4_096);
   const [even = 0, odd = 0] = [0, 1].map(
     (side) => sample.filter((byte, i) => byte === 0 && i % 2 === side).length,
@@ -62,5 +63,5 @@ function unmarkedUtf16(bytes: Uint8Array): string | undefined {
 function isMostlyUtf8(bytes: Uint8Array): boolean {
   if (isUtf8(bytes)) return true;
   const text = new TextDecoder().decode(bytes, { stream: bytes.length >= 4_096 });
-  return countOf(text, /\ufffd/g) * 2 <= countOf(text, /[^\p{ASCII}\ufffd]/gu);
+  return countMatches(text, /\ufffd/g) * 2 <= countMatches(text, /[^\p{ASCII}\ufffd]/gu);
 }

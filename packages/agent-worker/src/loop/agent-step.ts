@@ -30,22 +30,24 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
     commit({ messages: [createTriadMessage(agent.name, part)], next: { kind: "summary" } });
 
   const verdict = await runInputGuardrails(agent, turn as LoopTurn, dispatch, context.loadHistory);
+  // A string is a guardrail's refusal. An object holds the message as a guardrail has rewritten it.
   if (typeof verdict === "string") return createRefusalResult(verdict);
   if (verdict !== undefined) return commitNote({ type: "checked", text: verdict.text });
 
   // Don't restore the task's message if this round has already called its model, because the replay
   // must find its records again. After an undo, the model is called anew.
-  const hasAsked = dispatch.effects?.some(
+  const hasCalledModel = dispatch.effects?.some(
     ({ outcome, ...effect }) =>
       kindOf(effect) === "model" && outcome.kind === "returned" && effect.again !== true,
   );
-  const restored = hasAsked ? undefined : restoreOwnMessage(await context.loadHistory(), dispatch);
+  const restored = hasCalledModel ? undefined : restoreOwnMessage(await context.loadHistory(), dispatch);
   if (restored !== undefined) return commit({ messages: restored, next: { kind: "summary" } });
 
   const tools = await loadOwnTools(agent, turn);
   const lostSessions = describeLostMcpSessions(context.getServers());
   if (lostSessions !== undefined) return commitNote({ type: "note", text: lostSessions });
 
+  // `hasPage` says that a chat UI has sent the message, so tools can run in its browser.
   const usable = dispatch.hasPage === true ? tools : omitBrowserTools(tools);
   return commit(await runRound({ ...context, agent: addTransfers(context, tools) }, usable));
 }

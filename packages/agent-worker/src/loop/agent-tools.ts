@@ -29,7 +29,7 @@ import type { ToolSet } from "./round-context.ts";
 import { describeRequest } from "./subagent-request.ts";
 import { findTransferSchema, type TransferContext } from "./transfer-input.ts";
 
-const NOTHING = z.object({});
+const EMPTY_SCHEMA = z.object({});
 
 type Team = ReadonlyMap<string, Pick<AgentDefinition, "description" | "input">>;
 
@@ -49,7 +49,7 @@ export function createHandoffTools(context: TransferContext): ToolSet {
   const tools = names.map((to) => {
     const description =
       `Hands the conversation over to the agent ${to}. ${describeAgent(team, to, handoffSkills)}`.trim();
-    const inputSchema = findTransferSchema(context, to) ?? NOTHING;
+    const inputSchema = findTransferSchema(context, to) ?? EMPTY_SCHEMA;
     return [TRANSFER + to, { description, inputSchema, execute: () => to }] as const;
   });
   return Object.fromEntries(tools);
@@ -88,8 +88,8 @@ export function createAgentTools(
       inputSchema: request.schema,
       effect: false,
       ...(getDefaults(agent).reportsAllCalls && { toModelOutput }),
-      async execute(given: unknown, { toolCallId }) {
-        const input = request.readInput(given);
+      async execute(args: unknown, { toolCallId }) {
+        const input = request.readInput(args);
         const id = getEffectId(toolCallId);
         const callee = isSkill ? { requires: { [to]: 1 } } : to;
         const called = await turn.call(callee, id === undefined ? { input } : { input, id });

@@ -67,6 +67,7 @@ export interface BuiltRequest {
   readonly sent: SentRequest;
   /** The index, in the agent's list, of the model that is asked first. */
   readonly first: number;
+  /** The models that `prepareStep` has chosen in place of the agent's list. */
   readonly picked: Changes["picked"];
   /** The author's `prepareStep` has supplied the messages. */
   readonly isAuthors: boolean;
@@ -82,7 +83,7 @@ export interface BuiltRequest {
 }
 
 /** The least room for the history, however long instructions and tools are. */
-const ROOM_SHARE_MIN = 1 / 4;
+const HISTORY_SHARE_MIN = 1 / 4;
 /** Tools within this share of the context are not worth one more call of `prepareStep`. */
 const FEW_TOOLS_SHARE = 1 / 20;
 
@@ -114,13 +115,13 @@ function computeFlags({ dispatch, agent, history }: RequestInput): Flags {
   const lastUsable = entries.findLastIndex(
     ({ messages }) => findParts(messages, "again").length === 0,
   );
-  const misfits = entries.length - 1 - lastUsable;
+  const invalidAnswers = entries.length - 1 - lastUsable;
   return {
     isLast,
     isStuck: hasNoProgress,
     isStopped,
-    isAgain: misfits > 0,
-    mustFit: isLast || misfits >= INVALID_ANSWERS_MAX,
+    isAgain: invalidAnswers > 0,
+    mustFit: isLast || invalidAnswers >= INVALID_ANSWERS_MAX,
   };
 }
 
@@ -144,8 +145,8 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
   const systemTokens = countSystemTokens(agent, buildSystem(input, {}));
   const countToolTokens = (changes: Changes): number =>
     selectActiveTools(tools, changes).reduce((sum, { tokens }) => sum + tokens, 0);
-  const getHistoryRoom = (tokens: number, changes: Changes = {}): number =>
-    Math.max(tokens - systemTokens - countToolTokens(changes), Math.floor(tokens * ROOM_SHARE_MIN));
+  const getHistoryBudget = (tokens: number, changes: Changes = {}): number =>
+    Math.max(tokens - systemTokens - countToolTokens(changes), Math.floor(tokens * HISTORY_SHARE_MIN));
 
   const userFacts = getDefaults(agent).rememberKeepsCache
     ? omitFactsInHistory(dispatch.userFacts ?? {}, history)
@@ -171,24 +172,24 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     // smaller request may lack those calls, and so may the messages from `prepareStep`.
     const hasAllCalls = omitted === undefined && hookResult?.messages === undefined;
     const reader = { ...dispatch, omittedCalls, ...(hasAllCalls && userFacts && { userFacts }) };
-    const fitBeside = (changes: Changes, omissions = omitted): FittedHistory =>
-      fitHistory(history, reader, model, getHistoryRoom(tokens, changes), omissions);
-    const besideAll = fitBeside({});
-    const isWhole =
-      besideAll.selection.summaryUpTo === undefined && besideAll.selection.cuts === undefined;
+    const fitWithTools = (changes: Changes, omissions = omitted): FittedHistory =>
+      fitHistory(history, reader, model, getHistoryBudget(tokens, changes), omissions);
+    const withAllTools = fitWithTools({});
+    const fitsUncut =
+      withAllTools.selection.summaryUpTo === undefined && withAllTools.selection.cuts === undefined;
     const mayGainRoom =
       agent.prepareStep !== undefined && countToolTokens({}) > tokens * FEW_TOOLS_SHARE;
-    if (isWhole || !mayGainRoom) return besideAll;
-    const whole = fitBeside({ activeTools: [] }, { events: [], ...omitted, summary: "none" });
-    const { activeTools } = await getChanges(whole.messages);
-    return { ...fitBeside({ activeTools }), activeTools };
+    if (fitsUncut || !mayGainRoom) return withAllTools;
+    const withoutTools = fitWithTools({ activeTools: [] }, { events: [], ...omitted, summary: "none" });
+    const { activeTools } = await getChanges(withoutTools.messages);
+    return { ...fitWithTools({ activeTools }), activeTools };
   };
 
-  const fitWhole = (model = ""): readonly object[] =>
+  const fitWithoutSummary = (model = ""): readonly object[] =>
     fitHistory(history, dispatch, model, contextTokens, { events: [], summary: "none" }).messages;
 
-  const buildReleasedRequest = (model: string | undefined, changes: Changes): ModelRequest => {
-    const reader = createReader(dispatch, model, input.tools, getHistoryRoom(contextTokens));
+  const buildLegacyRequest = (model: string | undefined, changes: Changes): ModelRequest => {
+    const reader = createReader(dispatch, model, input.tools, getHistoryBudget(contextTokens));
     const [messages, isSummary] = buildReleasedMessages(history, reader);
     const draft = { messages, isSummary, changes, settings: agent.settings };
     const { request } = assembleRequest({ ...input, serverInstructions: "" }, tools, flags, draft);
@@ -196,10 +197,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
   };
 
   return async function build(model, omitted) {
-    const isHookKnown = hookResult !== undefined;
+    const hasHookRun = hookResult !== undefined;
     const modelLimit =
       omitted?.tokens ?? findLearnedLimits(history).get(model ?? "") ?? contextTokens;
-    const { messages, selection, known, keptFrom, activeTools } = await fitBesideTools(
+    const { messages, selection, known: userFactsNote, keptFrom, activeTools } = await fitBesideTools(
       model ?? "",
       Math.min(contextTokens, modelLimit),
       omitted,
@@ -207,10 +208,11 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     const { summaryUpTo } = selection;
     const isSummary = summaryUpTo !== undefined;
     const changes: Changes = isSummary ? { activeTools } : await getChanges(messages);
-    if (userFacts && changes.messages && !isHookKnown) return build(model, omitted);
+    // The hook has replaced the messages, so build the request again with all user facts.
+    if (userFacts && changes.messages && !hasHookRun) return build(model, omitted);
     // A summary must use the same model and API key that `prepareStep` chooses for other requests.
     const { picked } =
-      isSummary && getDefaults(agent).asksPickedModel ? await getChanges(fitWhole(model)) : changes;
+      isSummary && getDefaults(agent).asksPickedModel ? await getChanges(fitWithoutSummary(model)) : changes;
     // A summary ignores `outputTokensMax`, which would cut it off.
     const { outputTokensMax: _, ...unlimited } = agent.settings ?? {};
     const settings = isSummary ? unlimited : agent.settings;
@@ -237,10 +239,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
       },
       sent: {
         selection: JSON.stringify(selection),
-        texts: listRecordedTexts(texts, known, dispatch.level),
+        texts: listRecordedTexts(texts, userFactsNote, dispatch.level),
       },
       tokens: () => systemTokens + countToolTokens(changes) + countMessageTokens(request.messages),
-      released: () => buildReleasedRequest(model, changes),
+      released: () => buildLegacyRequest(model, changes),
       async hashWithoutCutNote() {
         const earlier = omitCutNote(history);
         const buildEarlier =
@@ -253,9 +255,9 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
 
 /** Leaves out the deferred tools that no search has found. */
 function describeLoadedTools({ tools, history }: RequestInput): Promise<OfferedTool[]> {
-  const found = new Set(listFoundTools(history, tools));
+  const foundTools = new Set(listFoundTools(history, tools));
   const loaded = toToolSpecs(tools).filter(
-    ({ name }) => !isDeferred(tools[name]) || found.has(name),
+    ({ name }) => !isDeferred(tools[name]) || foundTools.has(name),
   );
   return Promise.all(loaded.map(async (spec) => ({ spec, ...(await describeTool(spec)) })));
 }
@@ -281,15 +283,19 @@ interface RequestTexts {
   readonly messages: string | undefined;
 }
 
-/** See SentRequest. The messages differ in each round, so they are not stored with the tools. */
+/**
+ * Returns the texts in their stored order: the instructions, the settings with the tools, and the
+ * note about the user. From feature level 9, the messages are a fourth text, because they differ in
+ * each round while the tools stay the same.
+ */
 function listRecordedTexts(
   { system, setup, messages }: RequestTexts,
-  known: string | undefined,
+  userFactsNote: string | undefined,
   level = 0,
 ): readonly string[] {
   if (messages !== undefined && level >= 9) return [system, `{${setup}}`, "", `{${messages}}`];
   const fields = messages === undefined ? `{${setup}}` : `{${setup},${messages}}`;
-  return known === undefined ? [system, fields] : [system, fields, known];
+  return userFactsNote === undefined ? [system, fields] : [system, fields, userFactsNote];
 }
 
 function assembleRequest(
@@ -324,22 +330,22 @@ function assembleRequest(
     ...(schema && answeredInProse && { isAskedAgain: true }),
   };
 
-  const shownSettings = {
+  const recordedSettings = {
     ...options,
     toolsOver: undefined,
     ...(request.toolsOver === true && { toolChoice: "none" }),
   };
   const setup = [
-    `"settings":${JSON.stringify(shownSettings)}`,
+    `"settings":${JSON.stringify(recordedSettings)}`,
     `"tools":[${tools.map(({ json }) => json).join()}]`,
   ];
   // The messages of a member and those of `prepareStep` don't follow from the transcript.
-  const ownMessages = dispatch.ensemble
+  const recordedMessages = dispatch.ensemble
     ? shortenPrompt(body.messages, limits.INPUT_SHOWN_BYTES_MAX)
     : changes.messages && JSON.stringify(changes.messages);
   return {
     request,
-    texts: { system, setup: setup.join(), messages: ownMessages && `"messages":${ownMessages}` },
+    texts: { system, setup: setup.join(), messages: recordedMessages && `"messages":${recordedMessages}` },
   };
 }
 

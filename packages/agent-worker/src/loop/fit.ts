@@ -50,7 +50,7 @@ export interface FittedHistory {
   readonly keptFrom: number;
 }
 
-interface Sized {
+interface SizedEvent {
   readonly seq: number;
   readonly tokens: number;
 }
@@ -58,22 +58,22 @@ interface Sized {
 type HistoryReader = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts"> &
   Pick<Selection, "omittedCalls">;
 
-/** @param room the tokens that the history may have */
+/** @param tokenBudget the tokens that the history may have */
 export function fitHistory(
   history: History,
   reader: HistoryReader,
   model: string | undefined,
-  room: number,
+  tokenBudget: number,
   omitted?: Omissions,
 ): FittedHistory {
   const { selection, pieces, known, opening, openingTokens } = measureHistory(
     history,
     reader,
     model,
-    room,
+    tokenBudget,
     omitted,
   );
-  const end = omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, room, openingTokens);
+  const end = omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, tokenBudget, openingTokens);
   if (end === undefined)
     return { messages: buildPrompt(opening, pieces, {}), selection, known, keptFrom: 0 };
   // If an answer stays outside the summary, so does the hidden round before it, because the answer
@@ -105,7 +105,7 @@ export function fitHistory(
     messages,
     selection: summarySelection,
     known: undefined,
-    keptFrom: pieces[countOverflow(pieces, room * KEPT_SHARE)]?.seq ?? summaryUpTo,
+    keptFrom: pieces[countOverflow(pieces, tokenBudget * KEPT_SHARE)]?.seq ?? summaryUpTo,
   };
 }
 
@@ -114,15 +114,15 @@ export function selectNewestMessages(
   history: History,
   reader: HistoryReader,
   model: string | undefined,
-  room: number,
+  tokenBudget: number,
 ): PromptMessage[] {
   const { selection, pieces, known, opening, openingTokens } = measureHistory(
     history,
     reader,
     model,
-    room,
+    tokenBudget,
   );
-  const first = countOverflow(pieces, room - openingTokens);
+  const first = countOverflow(pieces, tokenBudget - openingTokens);
   return buildPrompt(
     first === 0 ? opening : renderOpening(known, history.entries, { ...selection, isCut: true }),
     pieces.slice(first),
@@ -131,6 +131,9 @@ export function selectNewestMessages(
 }
 
 /**
+ * Renders the history and counts its tokens. Each of the `pieces` has the messages of one event,
+ * and `opening` has the notes that come before them.
+ *
  * The message of the running task is never cut. It counts only up to its share, or every round
  * would need a summary.
  */
@@ -138,12 +141,12 @@ function measureHistory(
   { entries, summary, isCut }: History,
   { agent, task, called, user, userFacts, omittedCalls }: HistoryReader,
   model: string | undefined,
-  room: number,
+  tokenBudget: number,
   { events: leftOut, thoughtsUpTo }: Omissions = { events: [] },
 ) {
   const [tokensMax, openingMax] = [
-    Math.floor(room * EVENT_SHARE),
-    Math.floor(room * SUMMARY_SHARE),
+    Math.floor(tokenBudget * EVENT_SHARE),
+    Math.floor(tokenBudget * SUMMARY_SHARE),
   ];
   const tooLong = entries.filter(
     (entry) => entry.tokens > tokensMax && !(entry.type === "opened" && entry.task === task),
@@ -172,20 +175,20 @@ function measureHistory(
   };
   const rendered = renderEvents(entries, selection);
   const sizes = measureEvents(entries, rendered, agent);
-  const pieces: readonly (Piece & Sized)[] = rendered.map((piece) => ({
+  const pieces: readonly (Piece & SizedEvent)[] = rendered.map((piece) => ({
     ...piece,
     tokens: Math.min(
       tokensMax,
       piece.isChanged === true ? countMessageTokens(piece.messages) : (sizes.get(piece.seq) ?? 0),
     ),
   }));
-  const known = describeUserFacts(userFacts, openingMax);
-  const opening = renderOpening(known, entries, selection);
+  const userFactsNote = describeUserFacts(userFacts, openingMax);
+  const opening = renderOpening(userFactsNote, entries, selection);
   const openingTokens = opening.reduce(
     (sum, { content }) => sum + Math.min(openingMax, countTokens(content as string)),
     0,
   );
-  return { selection, pieces, known, opening, openingTokens };
+  return { selection, pieces, known: userFactsNote, opening, openingTokens };
 }
 
 const describeCut = (count: number): string => `… [${count} more characters are not shown]`;
@@ -207,13 +210,13 @@ function findLengthPerText({ messages }: Entry, tokensMax: number): number {
     ...findParts(messages, "tool-result").map(({ output }) => JSON.stringify(output.value ?? null)),
   ];
   const long = texts.filter((text) => !fits(text, tokensMax / texts.length));
-  const left = texts.reduce(
+  const remainingTokens = texts.reduce(
     (tokens, text) => tokens - (long.includes(text) ? 0 : countTokens(text)),
     tokensMax,
   );
   return Math.min(
     Number.MAX_SAFE_INTEGER,
-    ...long.map((text) => findFittingLength(text, Math.floor(left / long.length))),
+    ...long.map((text) => findFittingLength(text, Math.floor(remainingTokens / long.length))),
   );
 }
 
@@ -231,11 +234,11 @@ function describeUserFacts(
 }
 
 /** How many of the oldest pieces must go so that the others fit. The newest one always stays. */
-export function countOverflow(pieces: readonly Sized[], tokensMax: number): number {
-  let room = tokensMax;
+export function countOverflow(pieces: readonly SizedEvent[], tokensMax: number): number {
+  let remainingTokens = tokensMax;
   const last = pieces.findLastIndex(({ tokens }) => {
-    room -= tokens;
-    return room < 0;
+    remainingTokens -= tokens;
+    return remainingTokens < 0;
   });
   return Math.max(0, Math.min(pieces.length - 1, last + 1));
 }
@@ -246,14 +249,14 @@ export function countOverflow(pieces: readonly Sized[], tokensMax: number): numb
  * with a larger one has left.
  */
 export function findSummaryEnd(
-  pieces: readonly Sized[],
-  room: number,
-  opening: number,
+  pieces: readonly SizedEvent[],
+  tokenBudget: number,
+  openingTokens: number,
 ): number | undefined {
-  if (pieces.reduce((sum, { tokens }) => sum + tokens, opening) <= room) return undefined;
-  const readable = pieces.length - countOverflow(pieces.toReversed(), room - opening);
-  const covered = Math.min(countOverflow(pieces, room * KEPT_SHARE), readable);
-  return covered === 0 ? undefined : pieces[covered]?.seq;
+  if (pieces.reduce((sum, { tokens }) => sum + tokens, openingTokens) <= tokenBudget) return undefined;
+  const fittingCount = pieces.length - countOverflow(pieces.toReversed(), tokenBudget - openingTokens);
+  const coveredCount = Math.min(countOverflow(pieces, tokenBudget * KEPT_SHARE), fittingCount);
+  return coveredCount === 0 ? undefined : pieces[coveredCount]?.seq;
 }
 
 /**
@@ -266,12 +269,12 @@ function measureEvents(
   rendered: readonly Piece[],
   agent: string,
 ): ReadonlyMap<number, number> {
-  const shown = new Set(rendered.map(({ seq }) => seq));
+  const renderedSeqs = new Set(rendered.map(({ seq }) => seq));
   return new Map(
     entries.map(({ seq, type, by, tokens }, i) => {
       const round = entries[i - 1];
       const replacesRound =
-        type === "step" && by === agent && round?.type === "round" && !shown.has(round.seq);
+        type === "step" && by === agent && round?.type === "round" && !renderedSeqs.has(round.seq);
       return [seq, replacesRound ? Math.max(tokens, round.tokens) : tokens];
     }),
   );

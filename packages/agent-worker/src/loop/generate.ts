@@ -33,18 +33,18 @@ export const MORE_ROUNDS: string =
 
 export async function generate(
   request: ModelRequest,
-  given: GenerateOptions,
+  rawOptions: GenerateOptions,
   ports: GenerationPorts,
 ): Promise<Generated> {
-  checkOptions(given);
-  const options = { ...given, tools: bindToolSearch(shortenToolNames(given.tools ?? {})) };
+  checkOptions(rawOptions);
+  const options = { ...rawOptions, tools: bindToolSearch(shortenToolNames(rawOptions.tools ?? {})) };
   const { schema, roundsMax = ROUNDS_DEFAULT, onDoubt } = options;
   const outputTokensMax = options.outputTokensMax ?? ports.settings?.outputTokensMax;
   const requests = new RoundRequests(addOutputSchema(request, schema), options, ports);
   const toolCalls: GeneratedToolCall[] = [];
   const spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
   let roundsLeft = roundsMax;
-  let misfits = 0;
+  let invalidAnswers = 0;
 
   for (;;) {
     const isLast = roundsLeft <= 1;
@@ -81,7 +81,7 @@ export async function generate(
       {
         model: ports.declared,
         isLast: isLast || !wantsTools,
-        mustFit: misfits >= INVALID_ANSWERS_MAX,
+        mustFit: invalidAnswers >= INVALID_ANSWERS_MAX,
         onSilence: "accept",
         schema,
         check: (output) => runCheck(createResult(output), options),
@@ -95,7 +95,7 @@ export async function generate(
       case "answer":
         return createResult(decision.output);
       case "again":
-        misfits++;
+        invalidAnswers++;
         await requests.addReply(response, decision.reply ?? "");
         break;
       case "tools": {
@@ -153,13 +153,14 @@ async function requestResponse(
   let isCalled = false;
   const hashTools = (): Promise<string | undefined> =>
     hashSetup(toToolSpecs(options.tools ?? {}), ports.settings);
+  // A response from another run's recording fits only if its tools and settings were the same.
   const isAnsweredBy = async ({ setup }: { readonly setup?: string }): Promise<boolean> =>
     setup === (await hashTools());
-  let skipped = 0;
+  let skippedModels = 0;
   // A stream that breaks after its first text ends the attempt. So each further attempt begins with
   // the next model of the list.
   const onRepeat = (): void => {
-    if (stream) skipped = ports.attempt - 1;
+    if (stream) skippedModels = ports.attempt - 1;
   };
   const record = (await ports.effects.run(
     { ...call, isAnsweredBy, onRepeat },
@@ -181,7 +182,7 @@ async function requestResponse(
         recorded: { setup, ...(showsThoughts && { show: { reasoning: true } }) },
         onThought: showsThoughts ? (piece) => ports.emit(piece, "thoughts") : undefined,
       });
-      const models = rotateModels(await ports.listModels(), skipped);
+      const models = rotateModels(await ports.listModels(), skippedModels);
       return callModel({ models, tools: options.tools ?? {}, mayRepeat, buildOrder }, ports);
     },
   )) as ReadableFileList;

@@ -100,18 +100,18 @@ export class Histories {
     const hidden = new HiddenEvents(task);
     const chain: Entry[] = [];
     let hasOwnMessage = false;
-    const getFirst = (): number =>
+    const getFirstSeq = (): number =>
       Math.max(summary?.from ?? 1, hasOwnMessage ? hidden.allUpTo + 1 : 1);
     const readEvent = async (): Promise<TranscriptEvent> => {
       if (findBySeq(page, seq)?.id !== id) {
-        const most = Math.min(PAGE_EVENTS, seq + 1 - getFirst());
-        page = await this.source.readBefore(conversation, seq + 1, id, most);
+        const pageSize = Math.min(PAGE_EVENTS, seq + 1 - getFirstSeq());
+        page = await this.source.readBefore(conversation, seq + 1, id, pageSize);
       }
       return findBySeq(page, seq) as TranscriptEvent;
     };
     // An ensemble's member reads back to its task's message even beyond the limit, because no
     // summary covers the members' results.
-    for (; seq >= getFirst() && (tokens <= tokensMax || (ensemble && !hasOwnMessage)); seq--) {
+    for (; seq >= getFirstSeq() && (tokens <= tokensMax || (ensemble && !hasOwnMessage)); seq--) {
       let entry = findBySeq(cached, seq);
       if (entry?.id !== id) entry = createUnreadEntry(await readEvent());
       const head = { seq, type: entry.type, task: entry.task, step: entry.step };
@@ -131,11 +131,11 @@ export class Histories {
     }
     entries.reverse();
     this.cache.set(conversation, chain.reverse(), bytes);
-    const isCut = seq >= getFirst();
-    const shown = redactForUser(entries, user);
+    const isCut = seq >= getFirstSeq();
+    const visibleEntries = redactForUser(entries, user);
     return {
-      summary: findNewestSummary(shown),
-      entries: shown,
+      summary: findNewestSummary(visibleEntries),
+      entries: visibleEntries,
       isCut,
       ...(hidden.hasMarker && { hiddenFrom: isCut ? seq + 1 : (summary?.from ?? 1) }),
     };
@@ -200,14 +200,14 @@ export function createEntry(event: TranscriptEvent, text: string): Entry {
         sent.length === 0 ? 0 : countMessageTokens(sent) + generatedFiles.length * FILE_TOKENS,
     };
   }
-  const stopped = messages.reduce(
+  const stoppedTokens = messages.reduce(
     (sum, message) =>
       sum + (message.isStopped === true ? countTokens(joinTextParts([message])) : 0),
     0,
   );
   const tokens = (files ?? []).reduce(
     (sum, file) => sum + estimateFileTokens(file),
-    countTokens(text) + stopped,
+    countTokens(text) + stoppedTokens,
   );
   return { ...head, text, tokens, ...(files === undefined ? {} : { files }) };
 }

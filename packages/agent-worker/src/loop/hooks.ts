@@ -135,24 +135,28 @@ export async function runPrepareStep(
 /** The agents of whose replaced model this thread has warned. */
 const warned = new WeakSet<object>();
 
+/**
+ * Finds the hook's model in the agent's list, by identity or else by name. Returns its index as
+ * `model`. If `picked` is set, the hook's own model is called instead of the listed one.
+ */
 function chooseModel(
-  wanted: AnyModel,
+  requestedModel: AnyModel,
   options: object | undefined,
   { agent, situation }: RequestInput,
 ): Pick<Changes, "model" | "picked"> {
   const list = [agent, ...(agent.fallbacks ?? [])];
-  const label = getModelLabel(wanted);
-  const same = list.findIndex(
-    ({ modelObject, model }) => modelObject === wanted || model === wanted,
+  const label = getModelLabel(requestedModel);
+  const exactIndex = list.findIndex(
+    ({ modelObject, model }) => modelObject === requestedModel || model === requestedModel,
   );
   const position =
-    same === -1 ? list.findIndex(({ model = "" }) => getModelLabel(model) === label) : same;
-  const picked = options === undefined ? [wanted] : { ...options, model: wanted };
+    exactIndex === -1 ? list.findIndex(({ model = "" }) => getModelLabel(model) === label) : exactIndex;
+  const picked = options === undefined ? [requestedModel] : { ...options, model: requestedModel };
   if (position === -1) return { picked };
   if (getDefaults(agent).asksPickedModel || options || agent.pickModel)
     return { model: position, picked };
 
-  if (same === -1 && !warned.has(agent)) {
+  if (exactIndex === -1 && !warned.has(agent)) {
     warned.add(agent);
     situation[TURN].log.warn(
       `\`prepareStep\` has returned its own ${label}, but the listed model of that name is asked, with its key. To ask yours, set \`defaults: "0.8"\``,

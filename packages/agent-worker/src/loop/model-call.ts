@@ -69,8 +69,8 @@ export async function callRoundModel(
     prompt: `(round ${(dispatch.rounds ?? 0) + 1}: the instructions, and the conversation so far)`,
   };
   let preparing: Promise<BuildRequest> | undefined;
-  let sent: SentRequest | undefined;
-  let skipped = 0;
+  let sentRequest: SentRequest | undefined;
+  let skippedModels = 0;
   const call: EffectCall = {
     kind: "model",
     name: "generate",
@@ -79,12 +79,14 @@ export async function callRoundModel(
     stableInput: null,
     onDoubt: "sameKey",
     providerTools: listProviderTools(tools),
-    request: () => sent,
+    request: () => sentRequest,
     // A stream that breaks after its first text ends the attempt. So each further attempt begins
     // with the next model of the list.
     onRepeat() {
-      if (isStreamed(agent, generation)) skipped = dispatch.attempt - 1;
+      if (isStreamed(agent, generation)) skippedModels = dispatch.attempt - 1;
     },
+    // Checks whether a response from another run's recording belongs to this request. Older
+    // releases built the request differently, so their digests count too.
     async isAnsweredBy({ model, request, less }: Partial<CallRecord>) {
       preparing ??= prepareRequest();
       const buildRequest = await preparing;
@@ -110,21 +112,22 @@ export async function callRoundModel(
       why,
       keySuffix,
     }: ModelTry<BuiltRequest>): Promise<ModelOrder> => {
+      // `cut` is a smaller request, which is sent after the provider has rejected the whole one.
       const built = cut ?? (await requests.buildWhole(model.declared));
-      const about = { model: model.declared ?? "", callsId: key.slice(0, 12), ...(cut && { why }) };
-      const order = await createOrder(built, about, key + keySuffix, round, generation);
-      sent = built.sent;
+      const recordFields = { model: model.declared ?? "", callsId: key.slice(0, 12), ...(cut && { why }) };
+      const order = await createOrder(built, recordFields, key + keySuffix, round, generation);
+      sentRequest = built.sent;
       return {
         ...order,
         finish(response) {
           // The accepted response may belong to an earlier request than the last one that was sent.
-          sent = built.sent;
+          sentRequest = built.sent;
           return order.finish(response);
         },
       };
     };
     const chosen = await chooseModels((first) => requests.buildWhole(first), generation);
-    const models = rotateModels(chosen, skipped);
+    const models = rotateModels(chosen, skippedModels);
     return callModel(
       { models, tools, buildOrder, createCutter: (model) => requests.createCutter(model) },
       generation,
@@ -132,7 +135,8 @@ export async function callRoundModel(
   })) as CallRecord;
   const response = decodeModelResponse(record);
   generation.spend(response.usage);
-  if (sent === undefined && isStreamed(agent, generation) && record.summaryUpTo === undefined)
+  // Nothing was sent in a replay, so the recorded text is streamed in one piece.
+  if (sentRequest === undefined && isStreamed(agent, generation) && record.summaryUpTo === undefined)
     generation.emit(response.text);
   return { response, record };
 }
@@ -161,9 +165,10 @@ export function isStreamed({ output }: AgentDefinition, { holdsText }: Generatio
   return output === undefined && !holdsText;
 }
 
+/** Combines a request with the callbacks that stream, check and record its response. */
 async function createOrder(
   { request, plan, released, isAuthors, activeTools }: BuiltRequest,
-  about: object,
+  recordFields: object,
   key: string,
   { turn, dispatch, agent, tools, ownTools, memberRound, loadHistory }: RoundCall,
   generation: GenerationPorts,
@@ -177,9 +182,9 @@ async function createOrder(
   const show = isSummary || generation.holdsText ? undefined : agent.show;
   // A smaller request must not reuse the idempotency key of the rejected one.
   const idempotencyKey = plan.less === undefined ? key : `${key}-${plan.request.slice(0, 8)}`;
-  const calls = dispatch.hasRoute && new RouteCalls(await loadHistory(), key);
+  const routeCalls = dispatch.hasRoute && new RouteCalls(await loadHistory(), key);
   const rename = (response: ModelResponse): ModelResponse =>
-    calls?.renameCalls(response) ?? response;
+    routeCalls?.renameCalls(response) ?? response;
   const showPart = (part: object): void => generation.emit(`${JSON.stringify(part)}\n`, "parts");
   const showProviderCall = watchProviderCalls(showPart);
   // Tool inputs are streamed only if the calls will be made. The response to a smaller request may
@@ -203,10 +208,10 @@ async function createOrder(
       dispatch.hasPage &&
       ((part) => {
         showProviderCall(part);
-        const piece = streamsInput && calls?.takePiece(part, ownTools);
+        const piece = streamsInput && routeCalls?.takePiece(part, ownTools);
         if (piece) showPart(piece);
       }),
-    recorded: { ...plan, ...about, ...(show && { show }) },
+    recorded: { ...plan, ...recordFields, ...(show && { show }) },
     check: isSummary ? checkSummary : checkAnswer,
     annotate(received) {
       const { text, toolCalls } = rename(received);

@@ -43,16 +43,16 @@ export function createOmittedCallsLoader(
 
     // The conversation gets an event whenever an earlier call changes its state. So the reply can
     // be cached across a task's rounds, until any other event arrives.
-    const news = history.entries.findLast((entry) => entry.task !== task || entry.type !== "round");
-    const key = JSON.stringify([task, news?.id, omittedCalls]);
-    const known = replies.get(reader) ?? new ExpiringMap<OmittedCalls>(REPLIES_KEPT);
-    replies.set(reader, known);
-    const cached = known.get(key);
+    const lastOtherEvent = history.entries.findLast((entry) => entry.task !== task || entry.type !== "round");
+    const key = JSON.stringify([task, lastOtherEvent?.id, omittedCalls]);
+    const cache = replies.get(reader) ?? new ExpiringMap<OmittedCalls>(REPLIES_KEPT);
+    replies.set(reader, cache);
+    const cached = cache.get(key);
     if (cached !== undefined) return cached;
 
     const reply = await reader.ask({ kind: "readMemory", task, before: 0, most: 0, omittedCalls });
     if (reply.kind !== "memory" || reply.omittedCalls === undefined) return undefined;
-    known.set(key, reply.omittedCalls, 1);
+    cache.set(key, reply.omittedCalls, 1);
     return reply.omittedCalls;
   };
 }
@@ -62,10 +62,10 @@ function listOmittedRanges(
   model: string,
   leftOut: readonly LeftOut[] | undefined,
 ): Ranges {
-  const refused = findOmissions(entries, { model, leftOut })
+  const rejectedRanges = findOmissions(entries, { model, leftOut })
     .filter(({ what }) => what !== "files")
     .map(({ from, to }) => ({ from: Math.max(1, from), to, keepsCalls: true }));
-  const bounded = refused.length < OMITTED_RANGES_MAX ? refused : joinRanges(refused);
+  const bounded = rejectedRanges.length < OMITTED_RANGES_MAX ? rejectedRanges : joinRanges(rejectedRanges);
   if (summary === undefined && !isCut) return bounded;
   // The history of an ensemble's member may have gaps.
   const firstOfRest =

@@ -17,18 +17,18 @@ export function findOwnRounds(
   { entries, summary }: History,
   { task, agent }: Pick<Dispatch, "task" | "agent">,
 ): OwnRounds {
-  const own = entries.filter(
+  const taskEntries = entries.filter(
     (entry) => entry.task === task && entry.type !== "observed" && entry.type !== "ended",
   );
-  const before = own.findLastIndex(
+  const boundaryIndex = taskEntries.findLastIndex(
     ({ type, by, messages }) =>
       type !== "round" || by !== agent || findParts(messages, "handoff").length > 0,
   );
-  const isOfModel = ({ messages }: Entry): boolean =>
+  const isModelRound = ({ messages }: Entry): boolean =>
     findParts(messages, "summary").length + findParts(messages, "checked").length === 0;
   return {
-    covered: before === -1 && summary?.task === task ? (summary.rounds ?? 0) : 0,
-    entries: own.slice(before + 1).filter(isOfModel),
+    covered: boundaryIndex === -1 && summary?.task === task ? (summary.rounds ?? 0) : 0,
+    entries: taskEntries.slice(boundaryIndex + 1).filter(isModelRound),
   };
 }
 

@@ -9,7 +9,7 @@ import type { History } from "./history.ts";
 type ToolOutput = Extract<MessagePart, { type: "tool-result" }>["output"];
 type Repeated = Extract<MessagePart, { type: "repeated" }>;
 
-const NOTE_AFTER = 3;
+const REPEATS_BEFORE_NOTE = 3;
 /** The limit for rounds that are cut off. They never help, so there is no option for it. */
 const CUTS_MAX = 5;
 
@@ -27,8 +27,8 @@ function withoutIds(output: ToolOutput | undefined): ToolOutput | string | undef
 
 /** The order of parallel calls does not count. */
 function hashRound(round: Round, upTo: "calls" | "results"): string {
-  const known = signatures[upTo].get(round);
-  if (known !== undefined) return known;
+  const cached = signatures[upTo].get(round);
+  if (cached !== undefined) return cached;
   const results = upTo === "results" ? findParts(round, "tool-result") : [];
   const calls = findParts(round, "tool-call").map(({ toolCallId, toolName, input }) =>
     JSON.stringify([
@@ -104,6 +104,6 @@ export function detectRepeats(
     type: "repeated",
     count,
     ...(isCut ? { isCut } : {}),
-    ...(count < NOTE_AFTER ? {} : { text }),
+    ...(count < REPEATS_BEFORE_NOTE ? {} : { text }),
   };
 }

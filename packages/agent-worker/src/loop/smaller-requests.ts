@@ -42,6 +42,10 @@ export class SmallerRequests {
     return request;
   }
 
+  /**
+   * In these callbacks, `cut` is a request that is already smaller, or undefined for the original.
+   * `plan.less` says what a request leaves out, and `plan.request` is its digest.
+   */
   createCutter(model: ModelName): HistoryCutter<BuiltRequest> {
     const orWhole = async (cut?: BuiltRequest): Promise<BuiltRequest> =>
       cut ?? this.buildWhole(model);
@@ -58,40 +62,40 @@ export class SmallerRequests {
 
   private async shorten(
     model: ModelName,
-    refused: BuiltRequest,
+    rejected: BuiltRequest,
     tokensMax: number | undefined,
   ): Promise<BuiltRequest | undefined> {
-    const size = refused.tokens();
+    const size = rejected.tokens();
     const tokens = tokensMax === undefined ? size / 2 : Math.min(tokensMax, size) * SAFE_SHARE;
     const shorter = await this.build(model, { events: [], tokens: Math.floor(tokens) });
-    return shorter.plan.request === refused.plan.request ? undefined : shorter;
+    return shorter.plan.request === rejected.plan.request ? undefined : shorter;
   }
 
   private async summarize(
     model: ModelName,
-    refused: BuiltRequest,
+    rejected: BuiltRequest,
   ): Promise<BuiltRequest | undefined> {
     for (const share of [0.5, SAFE_SHARE]) {
-      const tokens = Math.max(GUESSED_TOKENS_MIN, Math.floor(refused.tokens() * share));
+      const tokens = Math.max(GUESSED_TOKENS_MIN, Math.floor(rejected.tokens() * share));
       const summary = await this.build(model, { events: [], tokens });
       const isSmaller =
-        summary.plan.summaryUpTo !== undefined && summary.tokens() < refused.tokens();
-      if (isSmaller && countCuts(summary) <= countCuts(refused)) return summary;
+        summary.plan.summaryUpTo !== undefined && summary.tokens() < rejected.tokens();
+      if (isSmaller && countCuts(summary) <= countCuts(rejected)) return summary;
     }
     return undefined;
   }
 
   private async reduce(
     model: ModelName,
-    refused: BuiltRequest,
+    rejected: BuiltRequest,
     keepsTask: boolean,
   ): Promise<readonly BuiltRequest[]> {
-    const seen = new Set([refused.plan.request]);
+    const seen = new Set([rejected.plan.request]);
     const requests: BuiltRequest[] = [];
     const taskBegin = this.history.entries.find(({ task }) => task === this.task)?.seq ?? 0;
     const all = [
-      ...omitThoughts(this.history, refused, taskBegin),
-      ...listOmissions(this.history, refused),
+      ...omitThoughts(this.history, rejected, taskBegin),
+      ...listOmissions(this.history, rejected),
     ];
     const omissions = keepsTask ? all.map((one) => endBefore(one, taskBegin)) : all;
     for (const omitted of omissions) {
@@ -99,7 +103,7 @@ export class SmallerRequests {
       const key = request.plan.request;
       // The smallest request must be the last one, even if it equals an earlier one.
       const isSmallest =
-        omitted === omissions.at(-1) && key !== (requests.at(-1) ?? refused).plan.request;
+        omitted === omissions.at(-1) && key !== (requests.at(-1) ?? rejected).plan.request;
       if (!seen.has(key) || isSmallest) requests.push(request);
       seen.add(key);
     }
@@ -133,23 +137,23 @@ function omitThoughts(
 }
 
 /** The smallest loss comes first. */
-function listOmissions(history: History, refused: BuiltRequest): readonly Omissions[] {
-  const { less = { events: [] }, summaryUpTo } = refused.plan;
+function listOmissions(history: History, rejected: BuiltRequest): readonly Omissions[] {
+  const { less: currentOmissions = { events: [] }, summaryUpTo } = rejected.plan;
   const isSummary = summaryUpTo !== undefined;
   // The earlier summary stays.
-  const unsummed: readonly LeftOut[] = isSummary
-    ? [{ from: 1, to: refused.keptFrom - 1, what: "all" }]
+  const unsummarized: readonly LeftOut[] = isSummary
+    ? [{ from: 1, to: rejected.keptFrom - 1, what: "all" }]
     : [];
-  const withoutSummary: Omissions = { ...less, events: unsummed, summary: "none" };
+  const withoutSummary: Omissions = { ...currentOmissions, events: unsummarized, summary: "none" };
   const tokens =
-    less.tokens ?? Math.max(GUESSED_TOKENS_MIN, Math.floor(refused.tokens() * SAFE_SHARE));
+    currentOmissions.tokens ?? Math.max(GUESSED_TOKENS_MIN, Math.floor(rejected.tokens() * SAFE_SHARE));
   const withoutSuspects = listSuspects(history).map(({ events, suggestsTooLarge }) => ({
     ...withoutSummary,
     ...(suggestsTooLarge && { tokens }),
-    events: [...unsummed, ...events],
+    events: [...unsummarized, ...events],
   }));
   return isSummary
-    ? [{ ...less, summary: "short" }, withoutSummary, ...withoutSuspects]
+    ? [{ ...currentOmissions, summary: "short" }, withoutSummary, ...withoutSuspects]
     : withoutSuspects;
 }
 
@@ -163,25 +167,25 @@ function listSuspects({
     ({ type, messages }) =>
       type === "step" || (type === "round" && messages.some(({ role }) => role === "assistant")),
   );
-  const answered = last?.seq ?? first;
-  const ended = entries.find(({ seq }) => seq === answered + 1)?.type === "ended" ? 1 : 0;
-  const unread = last?.type === "step" ? answered + 1 + ended : answered;
+  const lastAnswerSeq = last?.seq ?? first;
+  const endEventCount = entries.find(({ seq }) => seq === lastAnswerSeq + 1)?.type === "ended" ? 1 : 0;
+  const firstUnreadSeq = last?.type === "step" ? lastAnswerSeq + 1 + endEventCount : lastAnswerSeq;
   const allFiles: LeftOut = { from: first, to, what: "files" };
   const olderHalf: LeftOut = {
     from: first,
-    to: Math.floor((first + answered - 1) / 2),
+    to: Math.floor((first + lastAnswerSeq - 1) / 2),
     what: "contents",
   };
   const newest: LeftOut = {
-    from: last?.type === "step" ? answered - 1 : answered,
+    from: last?.type === "step" ? lastAnswerSeq - 1 : lastAnswerSeq,
     to,
     what: "contents",
   };
   return [
-    { events: [{ from: unread, to, what: "files" }] },
+    { events: [{ from: firstUnreadSeq, to, what: "files" }] },
     // A model has accepted these events before. So if this works, the cause was the size.
     { events: [olderHalf], suggestsTooLarge: true },
-    { events: [{ from: unread, to, what: "contents" }] },
+    { events: [{ from: firstUnreadSeq, to, what: "contents" }] },
     { events: [allFiles] },
     { events: [allFiles, newest] },
     // The provider may reject a tool call itself, and not only its result.

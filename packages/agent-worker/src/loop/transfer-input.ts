@@ -23,27 +23,27 @@ export function findTransferSchema(
   if (declared !== undefined || receiver === undefined) return declared;
 
   const standard = describeRequest(receiver).schema["~standard"];
-  const validate = async (given: unknown) =>
-    (await keepsTaskInput(context, receiver, given)) ? { value: given } : standard.validate(given);
+  const validate = async (args: unknown) =>
+    (await keepsTaskInput(context, receiver, args)) ? { value: args } : standard.validate(args);
   return { "~standard": { ...standard, validate } };
 }
 
-/** @param given the arguments of a valid call */
+/** @param args the arguments of a valid call */
 export async function readTransferArguments(
   context: TransferContext,
   to: string,
-  given: Json,
+  args: Json,
 ): Promise<Pick<HandoffOptions, "input" | "output">> {
   const receiver = findReceiverSchema(context, to);
   if (findDeclaredSchema(context, to) !== undefined) {
     // Arguments that name no field of the receiver, such as a reason, are not its input.
     const fields = receiver && describeInputSchema(receiver).fields;
-    const isInput = Object.keys(Object(given)).some((name) => fields?.has(name));
-    return { output: given, ...(isInput && { input: JSON.stringify(given) }) };
+    const isInput = Object.keys(Object(args)).some((name) => fields?.has(name));
+    return { output: args, ...(isInput && { input: JSON.stringify(args) }) };
   }
-  if (receiver === undefined || (await keepsTaskInput(context, receiver, given))) return {};
+  if (receiver === undefined || (await keepsTaskInput(context, receiver, args))) return {};
 
-  const input = describeRequest(receiver).readInput(given) ?? null;
+  const input = describeRequest(receiver).readInput(args) ?? null;
   return { input: typeof input === "string" ? input : JSON.stringify(input) };
 }
 
@@ -69,8 +69,8 @@ function findReceiverSchema(
 async function keepsTaskInput(
   { dispatch }: TransferContext,
   receiver: AnswerSchema<unknown>,
-  given: unknown,
+  args: unknown,
 ): Promise<boolean> {
-  if (Object.keys(Object(given)).length > 0) return false;
+  if (Object.keys(Object(args)).length > 0) return false;
   return "value" in (await parseInput(dispatch.input, receiver));
 }

@@ -25,10 +25,11 @@ export function addTransfers(
   if (dispatch.transfers === undefined) return agent;
   const { nearest } = dispatch.transfers;
   const fallback = team.get(ROUTING_AGENT)?.routing?.fallback;
-  const takers = takersOf([...team.values()], undefined);
-  const offered = takers.filter(
-    ({ name }) => takers.length <= OFFERED_MAX || [...nearest, fallback, agent.name].includes(name),
+  const routableAgents = takersOf([...team.values()], undefined);
+  const offered = routableAgents.filter(
+    ({ name }) => routableAgents.length <= OFFERED_MAX || [...nearest, fallback, agent.name].includes(name),
   );
+  // Agents with the same job can replace each other, so no transfer is offered between them.
   const jobs = findSharedJobs(offered, getDefaults(agent));
   const findJob = (name: string): string => jobs.get(name) ?? name;
   const canNameTool = (tool: string): boolean =>
@@ -50,8 +51,8 @@ export function describeHandoff(
   team: RoundContext["team"],
   to: string,
 ): MessagePart {
-  const holders = agent.handoffSkills?.get(to);
-  if (holders !== undefined) return { type: "handoff", to, agents: holders };
+  const agentsWithSkill = agent.handoffSkills?.get(to);
+  if (agentsWithSkill !== undefined) return { type: "handoff", to, agents: agentsWithSkill };
   const isDeclared = team.get(agent.name)?.handoffs?.includes(to) === true;
   if (isDeclared || !getDefaults(agent).jobsAreSkills) return { type: "handoff", to };
   const jobs = findSharedJobs([...team.values()], getDefaults(agent));

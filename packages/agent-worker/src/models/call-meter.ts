@@ -7,7 +7,7 @@ import type { TokenCounts } from "../authoring/models/price.ts";
 import { countTokens } from "../core/index.ts";
 
 /** Fields that are not counted, because they hold files or nothing that a model reads. */
-const UNREAD: ReadonlySet<string> = new Set([
+const IGNORED_FIELDS: ReadonlySet<string> = new Set([
   "data",
   "image",
   "type",
@@ -25,6 +25,7 @@ export class CallMeter {
     if (!signal.aborted) this.call = { request, signal };
   }
 
+  /** Call this with each piece of streamed text. */
   heard(piece: string): void {
     this.text += piece;
   }
@@ -52,7 +53,7 @@ export function estimateTokens(value: unknown, depth = 0): number {
   if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return 0;
   if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) return 0;
   return Object.entries(value).reduce(
-    (sum, [name, part]) => sum + (UNREAD.has(name) ? 0 : estimateTokens(part, depth + 1)),
+    (sum, [name, part]) => sum + (IGNORED_FIELDS.has(name) ? 0 : estimateTokens(part, depth + 1)),
     0,
   );
 }

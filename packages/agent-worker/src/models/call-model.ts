@@ -52,11 +52,12 @@ export interface GenerationPorts extends ModelPorts {
   emit(text: string, event?: LiveChannel): void;
 }
 
+/** A request to one model, with the options for streaming, checking and recording its response. */
 export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
   readonly stream: boolean;
   /** Extra fields that are recorded together with the response. */
   readonly recorded?: object;
-  /** The live text ends where the model writes the tag of a note. */
+  /** Streaming stops where the model imitates the `<triad>` tag of Triad's own notes. */
   readonly holdsNotes?: true;
   /**
    * Throws if the response can't be used. After an empty response, the next model is asked anyway.
@@ -72,6 +73,7 @@ export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
   readonly annotate?: (response: ModelResponse) => object;
 }
 
+/** `Cut` is the type of a request with less history, which is sent if the whole one is rejected. */
 interface ModelCall<Cut> extends Omit<ListCall<Json, Cut>, "send"> {
   readonly tools: Readonly<Record<string, Tool>>;
   /** Builds the request for one model of the list. */
@@ -83,23 +85,23 @@ export function callModel<Cut = never>(
   call: ModelCall<Cut>,
   generation: GenerationPorts,
 ): Promise<Json> {
-  const send = async (current: ModelTry<Cut>): Promise<Candidate<Json>> => {
-    const { declared, load } = current.model;
+  const send = async (modelTry: ModelTry<Cut>): Promise<Candidate<Json>> => {
+    const { declared, load } = modelTry.model;
     // The wait includes loading the model, which the first call in a thread does.
-    const arrived = generation.clock.waitFor(declared ?? "of its agent");
+    const stopWaiting = generation.clock.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
-      const offered = offerFileReader(
-        await call.buildOrder(current, model),
+      const prepared = offerFileReader(
+        await call.buildOrder(modelTry, model),
         call.tools,
         model,
         generation,
       );
-      const { response, spent } = await requestResponse(model, offered, current, generation);
+      const { response, spent } = await requestResponse(model, prepared, modelTry, generation);
       const fallback = declared === generation.declared ? undefined : declared;
-      return { spent, accept: () => recordResponse(response, offered, fallback, generation) };
+      return { spent, accept: () => recordResponse(response, prepared, fallback, generation) };
     } finally {
-      arrived();
+      stopWaiting();
     }
   };
   return askModels({ ...call, send }, generation);
@@ -107,18 +109,18 @@ export function callModel<Cut = never>(
 
 async function requestResponse(
   model: Model,
-  { order, reader }: Offered,
-  current: ModelTry<unknown>,
+  { order, reader }: PreparedRequest,
+  modelTry: ModelTry<unknown>,
   generation: GenerationPorts,
 ): Promise<{ readonly response: ModelResponse; readonly spent: Spent }> {
   const {
     ports,
     model: { declared },
-  } = current;
+  } = modelTry;
   const { request, isReduced = false } = order;
   const isStreamed =
-    (order.stream || current.isTimed) && (request.stream ?? generation.settings?.stream) !== false;
-  current.setRoute(
+    (order.stream || modelTry.isTimed) && (request.stream ?? generation.settings?.stream) !== false;
+  modelTry.setRoute(
     createTextRoute(model, isStreamed, { ...request, maxOutputTokens: request.outputTokensMax }),
   );
   const queue = declared ?? model.label;
@@ -130,8 +132,8 @@ async function requestResponse(
     signal: ports.signal(),
     measure: measureResponse,
     async send(meter) {
-      const raw = await (order.stream || current.isTimed
-        ? streamResponse(model, order, current, generation, meter)
+      const raw = await (order.stream || modelTry.isTimed
+        ? streamResponse(model, order, modelTry, generation, meter)
         : generation.ask(model, order, ports.signal()));
       return { ...raw, text: withoutThoughts(raw.text) };
     },
@@ -144,7 +146,8 @@ async function requestResponse(
   const response: ModelResponse = { ...result, usage: { ...result.usage, ...spent } };
   try {
     order.check?.(response, declared);
-    if (current.hasSpare && isEmpty(response))
+    // An empty response is an error here only if there is a fallback model to ask.
+    if (modelTry.hasSpare && isEmpty(response))
       assertHasText(response, declared, request.outputTokensMax);
   } catch (error) {
     ports.reportUnrecordedCost(queue, spent);
@@ -156,7 +159,7 @@ async function requestResponse(
 /** @param fallback the model that has answered, if it is not the agent's first */
 async function recordResponse(
   received: ModelResponse,
-  { order, tools, readable }: Offered,
+  { order, tools, readable }: PreparedRequest,
   fallback: string | undefined,
   { reportInvalidCalls }: Pick<ModelPorts, "reportInvalidCalls">,
 ): Promise<Json> {
@@ -197,7 +200,7 @@ function validateToolCalls(
   );
 }
 
-interface Offered extends ReadableFileList, Pick<ShownFiles, "reader"> {
+interface PreparedRequest extends ReadableFileList, Pick<ShownFiles, "reader"> {
   readonly order: ModelOrder;
   readonly tools: Readonly<Record<string, Tool>>;
 }
@@ -207,10 +210,10 @@ interface Offered extends ReadableFileList, Pick<ShownFiles, "reader"> {
  */
 function offerFileReader(
   order: ModelOrder,
-  tools: Offered["tools"],
+  tools: PreparedRequest["tools"],
   { seesFiles }: Model,
   { files }: GenerationPorts,
-): Offered {
+): PreparedRequest {
   const { request, isLast } = order;
   if (Object.hasOwn(tools, READ_FILE)) {
     const isActive =
@@ -221,9 +224,9 @@ function offerFileReader(
   if (readable.length === 0 || (isLast === true && request.tools === undefined))
     return { order, tools };
   const added = addFileReader({}, { readable }, files);
-  const more = { tools: [...(request.tools ?? []), ...toToolSpecs(added)] };
+  const toolFields = { tools: [...(request.tools ?? []), ...toToolSpecs(added)] };
   return {
-    order: { ...order, request: { ...request, ...more } },
+    order: { ...order, request: { ...request, ...toolFields } },
     tools: { ...tools, ...added },
     reader: "ifCut",
     readable,
@@ -254,31 +257,31 @@ function voidUnusableCall(call: ToolCall, { tools = [] }: ModelRequest, isCut: b
 async function streamResponse(
   model: Model,
   order: ModelOrder,
-  { ports, hear, show }: ModelTry<unknown>,
+  { ports, hear: reportActivity, show }: ModelTry<unknown>,
   { ask, emit, settings }: GenerationPorts,
   meter: CallMeter,
 ): Promise<ModelResponse> {
   const thoughts = new ThoughtFilter();
   const notes = order.holdsNotes === true ? new NoteFilter() : undefined;
-  const say = (piece: string, isLast: boolean): void => {
+  const emitText = (piece: string, isLast: boolean): void => {
     const text = notes?.pass(piece, isLast) ?? piece;
     if (order.stream && text !== "") show("answer", () => emit(text));
   };
   const onThought =
     order.onThought && ((piece: string) => show("thought", () => order.onThought?.(piece)));
   if ((order.request.stream ?? settings?.stream) === false) {
-    const whole = await ask(model, order, ports.signal());
-    onThought?.(extractThoughts(whole.message.parts).first);
-    say(withoutThoughts(whole.text), true);
-    return whole;
+    const response = await ask(model, order, ports.signal());
+    onThought?.(extractThoughts(response.message.parts).first);
+    emitText(withoutThoughts(response.text), true);
+    return response;
   }
   const onText = (piece: string): void => {
-    if (piece !== "") hear(true);
+    if (piece !== "") reportActivity(true);
     meter.heard(piece);
-    say(thoughts.pass(piece), false);
+    emitText(thoughts.pass(piece), false);
   };
-  const onPiece = (): void => hear(false);
+  const onPiece = (): void => reportActivity(false);
   const answer = await ask(model, { ...order, onText, onThought, onPiece }, ports.signal());
-  say(thoughts.end(), true);
+  emitText(thoughts.end(), true);
   return answer;
 }

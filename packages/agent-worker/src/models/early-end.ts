@@ -25,7 +25,7 @@ export function createFilterError(model = "the model", text = ""): TriadError {
  * What the AI SDK throws if it can't read a typed answer. It does not say that the answer ended
  * early.
  */
-const UNREAD: ReadonlySet<unknown> = new Set([
+const PARSE_ERROR_NAMES: ReadonlySet<unknown> = new Set([
   "AI_NoObjectGeneratedError",
   "AI_NoOutputGeneratedError",
 ]);
@@ -36,7 +36,7 @@ export function explainEarlyEnd(
   model: string,
   last: LanguageModelV4GenerateResult,
 ): TriadError | undefined {
-  if (!(thrown instanceof Error) || !UNREAD.has(thrown.name)) return undefined;
+  if (!(thrown instanceof Error) || !PARSE_ERROR_NAMES.has(thrown.name)) return undefined;
   const text = last.content.map((part) => (part.type === "text" ? part.text : "")).join("");
   if (last.finishReason.unified === "content-filter") return createFilterError(model, text);
   if (last.finishReason.unified !== "length") return undefined;

@@ -71,14 +71,14 @@ export async function readPage(file: FileView, from: number, files: ReadableFile
 }
 
 /** Of several files with one name, the newest counts. */
-export function createFileReader(known: readonly FileView[], files: ReadableFiles): Tool {
+export function createFileReader(readableFiles: readonly FileView[], files: ReadableFiles): Tool {
   return defineReaderTool(
     "Reads a page of a file of which you see only the beginning. The last page has no `next`.",
     async (name, from) => {
-      const file = known.findLast((one) => one.name === name || one.id === name);
+      const file = readableFiles.findLast((one) => one.name === name || one.id === name);
       if (file === undefined)
         throw new Error(
-          `There is no file ${name}. There are: ${known.map((one) => one.name).join(", ")}`,
+          `There is no file ${name}. There are: ${readableFiles.map((one) => one.name).join(", ")}`,
         );
       return readPage(file, from, files);
     },
@@ -111,20 +111,20 @@ interface Message {
 const findTextFiles = (text: string): readonly FileView[] =>
   splitAtFiles(text).filter((piece) => typeof piece !== "string");
 /** Caches the files of each message. A history has the same message objects in every round. */
-const ofMessages = new WeakMap<object, readonly FileView[]>();
+const filesByMessage = new WeakMap<object, readonly FileView[]>();
 
 function findMessageFiles(message: Message): readonly FileView[] {
   const { role, content = [] } = message;
   if (role !== "user" && role !== "tool") return [];
   const files =
-    ofMessages.get(message) ??
+    filesByMessage.get(message) ??
     (typeof content === "string"
       ? findTextFiles(content)
       : content.flatMap(({ text = "", output }) => [
           ...findTextFiles(text),
           ...filesIn(output?.value),
         ]));
-  ofMessages.set(message, files);
+  filesByMessage.set(message, files);
   return files;
 }
 

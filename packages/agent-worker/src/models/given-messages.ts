@@ -19,23 +19,23 @@ export function serializeMessages(messages: Messages): readonly Json[] {
 
 /** Providers reject a conversation in which a tool call has no result, or a result has no call. */
 function checkResults(messages: Messages): void {
-  const open = new Map<string, string>();
-  const missing = (): void => {
-    for (const [id, tool] of open)
+  const openCalls = new Map<string, string>();
+  const assertNoOpenCalls = (): void => {
+    for (const [id, tool] of openCalls)
       throw invalid(`the call "${id}" of the tool "${tool}" has no result right after it`);
   };
   for (const { role, content } of messages) {
-    if (role === "user" || role === "system") missing();
+    if (role === "user" || role === "system") assertNoOpenCalls();
     for (const part of typeof content === "string" ? [] : content) {
       if (part.type === "tool-call" && part.providerExecuted !== true)
-        open.set(part.toolCallId, part.toolName);
-      if (role === "tool" && part.type === "tool-result" && !open.delete(part.toolCallId))
+        openCalls.set(part.toolCallId, part.toolName);
+      if (role === "tool" && part.type === "tool-result" && !openCalls.delete(part.toolCallId))
         throw invalid(
           `the result "${part.toolCallId}" of the tool "${part.toolName}" belongs to no call before it`,
         );
     }
   }
-  missing();
+  assertNoOpenCalls();
 }
 
 const invalid = (message: string): TriadError =>

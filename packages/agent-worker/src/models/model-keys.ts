@@ -25,7 +25,7 @@ const objectUsers = new WeakMap<object, { readonly first: string; isShared: bool
 
 /**
  * Returns undefined for the operator's key.
- * @param party the task's tenant (`space`), and its user, or its conversation if it has no user
+ * @param queueKey the task's tenant (`space`), and its user, or its conversation if it has no user
  */
 export function identifyKey(
   { model, keyOwner }: PickedModel,
@@ -41,9 +41,9 @@ export function identifyKey(
   }
   if (keyOwner === null || typeof model === "string") return undefined;
 
-  const own = nameKey(queueKey[1]);
-  const users = objectUsers.get(model) ?? { first: own, isShared: false };
-  users.isShared ||= users.first !== own;
+  const usersService = nameKey(queueKey[1]);
+  const users = objectUsers.get(model) ?? { first: usersService, isShared: false };
+  users.isShared ||= users.first !== usersService;
   objectUsers.set(model, users);
   return {
     service: users.first,

@@ -16,7 +16,7 @@ import { type ListCall, ModelRetries } from "./model-retries.ts";
 /**
  * Jitter: a backoff grows by up to this share, so that calls that failed together don't collide.
  */
-const SPREAD = 0.5;
+const JITTER = 0.5;
 
 /** Rotates the list so that it begins with the model at the index `position`. */
 export function rotateModels<M>(models: readonly M[], position: number): readonly M[] {
@@ -33,6 +33,7 @@ export async function askModels<T, Cut = never>(
 ): Promise<T> {
   const { isProbe = false, brokenModel } = ports.outages.past ?? {};
   const models = call.models.map((model) => new ModelRetries(model, call, ports));
+  // If a model's stream broke in an earlier start, begin with the model after it.
   const first = models.findIndex(({ service }) => service === brokenModel) + 1;
   const last = models.at(first - 1);
   const beganAtMs = ports.nowMs();
@@ -49,10 +50,13 @@ export async function askModels<T, Cut = never>(
           if (previous !== undefined && model.error === undefined)
             ports.warn(`the next model is asked: ${previous.error?.message}`);
           if (decision.afterMs > 0) await pauseStep(decision.afterMs, ports);
+          // `form` chooses the version of the request: the whole one, or one that leaves something
+          // out.
           await model.ask(decision.form, model !== last, state);
           previous = model;
           break;
         case "control":
+          // Send a probe, to learn whether the model responds to other requests.
           await model.control();
           break;
         case "blame":
@@ -66,9 +70,9 @@ export async function askModels<T, Cut = never>(
           if (pauses++ === 0) ports.log(`waiting for the model: ${model.error?.message}`);
           waitedMs += decision.ms;
           // After an account's rate limit, the leader's queue spreads the calls without jitter.
-          const isInLine = getLastFailure(model)?.isOfAccount === true && ports.turn !== undefined;
+          const isQueuedByLeader = getLastFailure(model)?.isOfAccount === true && ports.turn !== undefined;
           await pauseStep(
-            Math.round(decision.ms * (isInLine ? 1 : 1 + SPREAD * ports.random())),
+            Math.round(decision.ms * (isQueuedByLeader ? 1 : 1 + JITTER * ports.random())),
             ports,
           );
           break;

@@ -1,7 +1,11 @@
 /**
  * Sends the requests of one model call to one model of its list, and keeps their results. There is
- * one `ModelRetries` for each model. core/failures/policy.ts reads it to decide what comes next, and
- * core/failures/fault.ts explains the probes, strikes and blame that appear here.
+ * one `ModelRetries` for each model. core/failures/policy.ts reads it to decide what comes next.
+ *
+ * - A *form* is a version of the request: "whole", or the index of one that leaves something out.
+ * - A *probe* (`control`) is another request to the same model. If it succeeds while this request
+ *   fails, this request gets a *strike*. After enough strikes it is *blamed*, which means that it
+ *   counts as rejected (core/failures/fault.ts).
  */
 
 import { type ModelLimits, messageOf, type TriadError } from "@triad/protocol";
@@ -46,6 +50,7 @@ export interface ModelTry<Cut = never> {
   readonly model: ListedModel;
   /** With this model's price, and this request's signal. */
   readonly ports: ModelPorts;
+  /** The request with less history that must be sent, or undefined for the original. */
   readonly cut: Cut | undefined;
   /** The provider's error message, if it has rejected an earlier request. */
   readonly why: string | undefined;
@@ -53,6 +58,7 @@ export interface ModelTry<Cut = never> {
    * Appended to the idempotency key. A gateway would answer the old key with the stored rejection.
    */
   readonly keySuffix: string;
+  /** A fallback model follows this one. */
   readonly hasSpare: boolean;
   /** `withinMs` applies, so the response must be streamed: only a stream shows when it begins. */
   readonly isTimed: boolean;
@@ -80,13 +86,14 @@ export interface ListCall<T, Cut> {
 
 type FailedTry = Try & { readonly failure: Failure };
 
-const WHY_LENGTH_MAX = 300;
+const REJECTION_LENGTH_MAX = 300;
 /** A request of up to this size fits into any token rate limit from time to time. */
 const SMALL_TOKENS_MAX = 2_048;
 
 export class ModelRetries<T, Cut> implements ModelState {
   tries: Try[] = [];
   readonly service: string;
+  /** Whether the cluster would let the step wait out an outage of this model. */
   readonly waiting: ModelState["waiting"];
   readonly waitsForAccess: boolean;
   readonly suspect: SuspectRequest;
@@ -98,12 +105,12 @@ export class ModelRetries<T, Cut> implements ModelState {
   private readonly call: ListCall<T, Cut>;
   private readonly ports: ModelPorts;
   private readonly probePorts: ModelPorts;
-  private readonly forms: RequestForms<Cut>;
+  private readonly versions: RequestForms<Cut>;
   private readonly candidates = new Map<
     RequestForm,
     Candidate<T> & Pick<AdapterTry, "onAccepted">
   >();
-  private why: string | undefined;
+  private rejectionMessage: string | undefined;
   private keyNumber = 1;
   private estimateTokens = (): number => 0;
   /** What the model's adapters have reported about the last failed try. */
@@ -144,33 +151,33 @@ export class ModelRetries<T, Cut> implements ModelState {
     if (key !== undefined && this.waiting === "allowed")
       this.waiting = ports.outages.judge(key.service);
     // An operator can't fix a customer's API key.
-    const isOperators =
+    const isOperatorsKey =
       key === undefined || (key.owner !== "customer" && !ports.defaults.asksPickedModel);
     this.waitsForAccess =
-      isOperators && ports.defaults.waitsForAccess && this.waiting === "allowed";
+      isOperatorsKey && ports.defaults.waitsForAccess && this.waiting === "allowed";
     this.suspect = new SuspectRequest(this.service, ports);
-    this.forms = new RequestForms(call.createCutter?.(model.declared));
+    this.versions = new RequestForms(call.createCutter?.(model.declared));
   }
 
   /** The service that the step waits for: the model, or a customer's own rate-limited key. */
   get awaitedService(): string {
     const { key } = this.model;
-    const isOwn =
+    const isCustomersKey =
       key?.owner === "customer" ||
       (key?.owner === "unknown" && this.ports.defaults.asksPickedModel);
-    return isOwn && this.tries.at(-1)?.failure?.isOfAccount ? key.service : this.service;
+    return isCustomersKey && this.tries.at(-1)?.failure?.isOfAccount ? key.service : this.service;
   }
 
   get reductionCount(): number {
-    return this.forms.reductionCount;
+    return this.versions.reductionCount;
   }
 
   get canShorten(): boolean {
-    return this.forms.canShorten;
+    return this.versions.canShorten;
   }
 
   get summarizableForm(): number | undefined {
-    return this.forms.summarizableForm;
+    return this.versions.summarizableForm;
   }
 
   get hasProbes(): boolean {
@@ -199,9 +206,9 @@ export class ModelRetries<T, Cut> implements ModelState {
     hasSpare: boolean,
     { pauses, waitedMs, isProbe }: CallState,
   ): Promise<void> {
-    const { model, ports, why, suspect } = this;
+    const { model, ports, rejectionMessage: why, suspect } = this;
     checkBudget(ports);
-    const { cut, reduction } = this.forms.get(form);
+    const { cut, reduction } = this.versions.get(form);
     const adapters: AdapterTry = {
       reduction,
       why,
@@ -216,8 +223,8 @@ export class ModelRetries<T, Cut> implements ModelState {
       limitsPausesInText: ports.defaults.limitsPausesInText,
       mayWait: this.waiting !== "declined",
     };
-    const silence = new SilenceWatch(this.service, limits, ports.clock, ports.signal());
-    const { signal } = silence;
+    const idleTimeout = new SilenceWatch(this.service, limits, ports.clock, ports.signal());
+    const { signal } = idleTimeout;
     const isFirstTry = !isProbe && this.error === undefined;
     const getSharedBackoffMs = (error: unknown): number => {
       if (!sharesPauses(model.key)) return 0;
@@ -239,10 +246,10 @@ export class ModelRetries<T, Cut> implements ModelState {
       setRoute(route) {
         suspect.route = route;
       },
-      hear: (isText) => silence.hear(isText),
+      hear: (isText) => idleTimeout.hear(isText),
       show(what, pass) {
         if (form !== "whole" || suspect.isNearBlame) adapters.onAccepted.push(pass);
-        else if (silence.failure === undefined) {
+        else if (idleTimeout.failure === undefined) {
           isShown ||= what === "answer";
           pass();
         }
@@ -251,18 +258,18 @@ export class ModelRetries<T, Cut> implements ModelState {
     if (form !== "whole") this.keyNumber++;
 
     try {
-      const candidate = await silence.run(() => adapterTry.run(adapters, this.call.send, request));
+      const candidate = await idleTimeout.run(() => adapterTry.run(adapters, this.call.send, request));
       this.candidates.set(form, { ...candidate, onAccepted: adapters.onAccepted });
       this.tries.push({ form, waitedMs });
       if (isFirstTry) suspect.noteFirstTry("answered", beganAtMs);
     } catch (error) {
       const failure =
-        silence.failure ?? classifyFailure(error, this.waiting === "allowed", this.hasProbes);
+        idleTimeout.failure ?? classifyFailure(error, this.waiting === "allowed", this.hasProbes);
       if (failure === undefined || ports.signal().aborted || this.call.mayRepeat?.(error) === false)
         throw error;
       if (isFirstTry && failure.isCertain !== true) suspect.noteFirstTry("failed", beganAtMs);
       const ended = { form, waitedMs, isShown, failure: suspect.reclassify(failure) };
-      await this.noteFailure(ended, error as TriadError, adapters);
+      await this.recordFailure(ended, error as TriadError, adapters);
     }
   }
 
@@ -276,8 +283,8 @@ export class ModelRetries<T, Cut> implements ModelState {
     );
     this.tries = this.tries.with(-1, { ...last, control });
     if (!needsSummary(this.strikes, last.failure)) return;
-    this.noteWhy();
-    await this.forms.planSummary();
+    this.saveRejectionMessage();
+    await this.versions.planSummary();
   }
 
   /** Blames the request for its failure, which counts as a rejection from now on. */
@@ -285,16 +292,16 @@ export class ModelRetries<T, Cut> implements ModelState {
     const { failure, waitedMs } = this.tries.at(-1) as FailedTry;
     this.suspect.blame(failure);
     this.discardAnswers();
-    this.forms.discardPlan();
+    this.versions.discardPlan();
     this.tries = [];
     const refusal = { form: "whole", waitedMs, failure: this.suspect.reclassify(failure) } as const;
-    await this.noteFailure(refusal, this.error as TriadError, this.adapters as AdapterTry);
-    await this.forms.planSummary();
+    await this.recordFailure(refusal, this.error as TriadError, this.adapters as AdapterTry);
+    await this.versions.planSummary();
   }
 
   shorten(): void {
     this.discardAnswers();
-    this.forms.shorten();
+    this.versions.shorten();
     this.tries = [];
   }
 
@@ -317,7 +324,7 @@ export class ModelRetries<T, Cut> implements ModelState {
     this.candidates.clear();
   }
 
-  private async noteFailure(
+  private async recordFailure(
     ended: FailedTry,
     error: TriadError,
     adapters: AdapterTry,
@@ -328,18 +335,18 @@ export class ModelRetries<T, Cut> implements ModelState {
     const canWait = this.waiting === "allowed" && failure.kind !== "unknown";
     const mayBeRefusal =
       failure.isCertain !== true &&
-      (adapters.offered.length > 0 || (!canWait && (await this.forms.canBeSkipped(form))));
-    const noted = { ...ended, mayBeRefusal };
-    this.tries.push(noted);
-    if (form === "whole" || !isRefusal(noted)) this.error = error;
-    if (form !== "whole" || !isRefusal(noted)) return;
+      (adapters.offered.length > 0 || (!canWait && (await this.versions.canBeSkipped(form))));
+    const failedTry = { ...ended, mayBeRefusal };
+    this.tries.push(failedTry);
+    if (form === "whole" || !isRefusal(failedTry)) this.error = error;
+    if (form !== "whole" || !isRefusal(failedTry)) return;
     this.keyNumber++;
-    this.noteWhy();
-    await this.forms.planAfterRejection(failure, adapters);
+    this.saveRejectionMessage();
+    await this.versions.planAfterRejection(failure, adapters);
   }
 
-  private noteWhy(): void {
-    this.why ??= messageOf(this.error).slice(0, WHY_LENGTH_MAX).toWellFormed();
+  private saveRejectionMessage(): void {
+    this.rejectionMessage ??= messageOf(this.error).slice(0, REJECTION_LENGTH_MAX).toWellFormed();
   }
 }
 

@@ -24,13 +24,13 @@ export interface ProbeRoute {
  * The provider options that a probe omits, because they name a stored item, hold a text, or need
  * the request's tools.
  */
-const OF_CONTENT =
+const CONTENT_OPTION =
   /^(?:conversation(?:_?id)?|previous\w+id|cached_?content|container|prompt|instructions|prediction|documents|mcp_?servers|\w*tool\w*)$/i;
 
 function omitContent(providerOptions: object): NonNullable<CallOptions["providerOptions"]> {
   const entries = Object.entries(providerOptions).map(([provider, options]) => [
     provider,
-    Object.fromEntries(Object.entries(options ?? {}).filter(([name]) => !OF_CONTENT.test(name))),
+    Object.fromEntries(Object.entries(options ?? {}).filter(([name]) => !CONTENT_OPTION.test(name))),
   ]);
   return Object.fromEntries(entries);
 }
@@ -54,11 +54,11 @@ export function createTextRoute(
   );
   if (settings.providerOptions) settings.providerOptions = omitContent(settings.providerOptions);
   const createSender =
-    (own: Partial<CallOptions>): SendProbe =>
+    (probeSettings: Partial<CallOptions>): SendProbe =>
     async (text, abortSignal) => {
       const onText = isStreamed ? () => undefined : undefined;
       const options: CallOptions = {
-        ...own,
+        ...probeSettings,
         prompt: [{ role: "user", content: [{ type: "text", text }] }],
         headers,
         abortSignal,

@@ -28,11 +28,11 @@ import { SilenceWatch } from "./silence-watch.ts";
 const PROBES_PER_MINUTE = 120;
 const PROBE_LIMITS = { withinMs: 30_000, limitsPausesInText: false, mayWait: true };
 /** The result of a failed probe is reused for this long, so that an outage causes few probes. */
-const FAILURE_HOLDS_MS = 20_000;
+const FAILURE_TTL_MS = 20_000;
 
 /** After this many contradictions, a recent real response overrules a failed probe (rule C4). */
 const CONTRADICTIONS_MAX = 3;
-const ANSWER_HOLDS_MS = 60_000;
+const SUCCESS_TTL_MS = 60_000;
 const ROUTES_KEPT = 4_096;
 
 /** The models and settings with which this thread has got a response (rule C5). */
@@ -44,11 +44,15 @@ export function noteRouteWorks(route: ProbeRoute): void {
   if (route.sendPlain !== undefined) provenRoutes.set(nameRoute(route), true, 1);
 }
 
+/**
+ * The probe results for one model with one set of settings. Metrics and usage call a probe
+ * "control".
+ */
 export class Probes {
   private static readonly byModel = new WeakMap<Model, BoundedMap<Probes>>();
   private latest: { readonly result: ProbeResult; readonly beganAtMs: number } | undefined;
   private failsUntilMs = Number.NEGATIVE_INFINITY;
-  private sending: Promise<ProbeResult> | undefined;
+  private pendingProbe: Promise<ProbeResult> | undefined;
 
   /** How often a real request has succeeded right after a tiny one had failed (rule C4). */
   private contradictions = 0;
@@ -92,14 +96,14 @@ export class Probes {
     const resumeClock = ports.pause();
     try {
       // Wait for a probe that is under way. If it throws, the step that sent it gets the error.
-      while (this.sending !== undefined) await Promise.allSettled([this.sending]);
+      while (this.pendingProbe !== undefined) await Promise.allSettled([this.pendingProbe]);
       ports.signal().throwIfAborted();
       if (ports.nowMs() < this.failsUntilMs) return "failed";
       if (this.latest !== undefined && this.latest.beganAtMs > sinceMs) return this.latest.result;
-      this.sending = this.send(route, queue, ports).finally(() => {
-        this.sending = undefined;
+      this.pendingProbe = this.send(route, queue, ports).finally(() => {
+        this.pendingProbe = undefined;
       });
-      return await this.sending;
+      return await this.pendingProbe;
     } finally {
       resumeClock();
     }
@@ -115,11 +119,11 @@ export class Probes {
     const isAnswered = await probe(route, queue, ports).finally(freeSlot);
     if (isAnswered) this.contradictions = 0;
     const isOverruled =
-      this.contradictions >= CONTRADICTIONS_MAX && beganAtMs - this.answeredAtMs < ANSWER_HOLDS_MS;
+      this.contradictions >= CONTRADICTIONS_MAX && beganAtMs - this.answeredAtMs < SUCCESS_TTL_MS;
     const result = isAnswered || isOverruled ? "answered" : "failed";
     this.latest = { result, beganAtMs };
     this.failsUntilMs =
-      result === "failed" ? ports.nowMs() + FAILURE_HOLDS_MS : Number.NEGATIVE_INFINITY;
+      result === "failed" ? ports.nowMs() + FAILURE_TTL_MS : Number.NEGATIVE_INFINITY;
     return result;
   }
 }

@@ -48,21 +48,21 @@ export interface RecordedModelPorts extends ModelPorts {
 type RecordedResult = LanguageModelV4GenerateResult & Spent;
 
 export function createRecordedModel(
-  about: Pick<LanguageModelV4, "provider" | "modelId" | "supportedUrls">,
+  modelInfo: Pick<LanguageModelV4, "provider" | "modelId" | "supportedUrls">,
   ports: RecordedModelPorts,
 ): LanguageModelV4 {
   return {
     specificationVersion: "v4",
-    ...about,
+    ...modelInfo,
     doGenerate: async (options) => {
-      return callRecorded(options, ports, "whole", async (model, given) => {
-        const answer = await model.doGenerate(given);
-        const spoken = (text: string): string =>
-          isTyped(given) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text);
+      return callRecorded(options, ports, "whole", async (model, callOptions) => {
+        const answer = await model.doGenerate(callOptions);
+        const cleanText = (text: string): string =>
+          isTyped(callOptions) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text);
         return {
           ...answer,
           content: answer.content.map((part) =>
-            part.type === "text" ? { ...part, text: spoken(part.text) } : part,
+            part.type === "text" ? { ...part, text: cleanText(part.text) } : part,
           ),
         };
       });
@@ -70,12 +70,12 @@ export function createRecordedModel(
     doStream: async (options) => {
       const out = new AnswerStream();
       let isLive = false;
-      const answer = callRecorded(options, ports, "stream", async (model, given, onPart, show) => {
+      const answer = callRecorded(options, ports, "stream", async (model, callOptions, onPart, show) => {
         isLive = true;
-        const { stream } = await model.doStream(given);
+        const { stream } = await model.doStream(callOptions);
         const pass = (part: LanguageModelV4StreamPart): void =>
           show("answer", () => out.pass(part));
-        return collect(watchStream(stream, onPart), { pass }, isTyped(given));
+        return collect(watchStream(stream, onPart), { pass }, isTyped(callOptions));
       });
       answer.then(
         (recorded) => out.end(isLive ? [] : toStreamParts(recorded)),
@@ -90,7 +90,7 @@ const isTyped = ({ responseFormat }: LanguageModelV4CallOptions): boolean =>
   responseFormat?.type === "json";
 
 type OnPart = (part: LanguageModelV4StreamPart) => void;
-type Ask = (
+type SendRequest = (
   model: LanguageModelV4,
   options: LanguageModelV4CallOptions,
   onPart: OnPart,
@@ -109,18 +109,18 @@ async function* watchStream(
 
 async function callRecorded(
   options: LanguageModelV4CallOptions,
-  given: RecordedModelPorts,
+  stepPorts: RecordedModelPorts,
   mode: "whole" | "stream",
-  ask: Ask,
+  sendRequest: SendRequest,
 ): Promise<RecordedResult> {
-  given.checkTools();
-  const read = given.prompts.read(options, given.promptTokens);
+  stepPorts.checkTools();
+  const parsedPrompt = stepPorts.prompts.read(options, stepPorts.promptTokens);
   const { tools = [] } = options;
   // The call's input has only the names of the tools, so their definitions are hashed separately.
   const hashSetup = (): { readonly setup?: string } =>
     tools.length === 0 ? {} : { setup: hashBriefly(tools) };
   const call: EffectCall = {
-    ...describeEffect(options, read, given),
+    ...describeEffect(options, parsedPrompt, stepPorts),
     providerTools: tools
       .filter(({ type }) => type === "provider")
       .map(({ name }) => ({ name, mayWrite: true })),
@@ -128,13 +128,14 @@ async function callRecorded(
   };
   const send = async (current: ModelTry, key: string): Promise<Candidate<RecordedResult>> => {
     const { model, ports, keySuffix } = current;
-    const label = model.declared ?? given.label;
+    const label = model.declared ?? stepPorts.label;
     const loaded = await model.load();
     const { sdk, findsByResults } = loaded;
     current.setRoute(createTextRoute(loaded, mode === "stream", options));
+    // A model that looks up recorded answers by their tool results needs the older way of cutting.
     const prompt = findsByResults
-      ? withinBudget(options, given.promptTokens).prompt
-      : read.fitted();
+      ? withinBudget(options, stepPorts.promptTokens).prompt
+      : parsedPrompt.fitted();
     const headers = { ...options.headers, "idempotency-key": key + keySuffix };
     const abortSignal =
       options.abortSignal === undefined
@@ -153,19 +154,19 @@ async function callRecorded(
           if ("delta" in part) meter.heard(part.delta);
         };
         return toRecordedForm(
-          await ask(sdk, { ...options, prompt, headers, abortSignal }, onPart, current.show),
+          await sendRequest(sdk, { ...options, prompt, headers, abortSignal }, onPart, current.show),
         );
       },
     };
     const { result, ...spent } = await sendMeteredRequest(request, ports);
-    const fallback = label === given.label ? {} : { fallback: label };
+    const fallback = label === stepPorts.label ? {} : { fallback: label };
     return { spent, accept: () => ({ ...result, ...spent, ...hashSetup(), ...fallback }) };
   };
-  const answer = (await given.effects.run(call, async (key) =>
-    askModels({ models: await given.listModels(), send: (current) => send(current, key) }, given),
+  const answer = (await stepPorts.effects.run(call, async (key) =>
+    askModels({ models: await stepPorts.listModels(), send: (current) => send(current, key) }, stepPorts),
   )) as RecordedResult;
-  given.spend(answer);
-  given.answered(answer);
+  stepPorts.spend(answer);
+  stepPorts.answered(answer);
   return answer;
 }
 
@@ -176,11 +177,11 @@ function toRecordedForm(
   generated: LanguageModelV4GenerateResult,
 ): LanguageModelV4GenerateResult & TokenCounts {
   const { request: _request, response, ...result } = generated;
-  const { headers: _headers, body: _body, ...about } = response ?? {};
+  const { headers: _headers, body: _body, ...metadata } = response ?? {};
   const { inputTokens, outputTokens } = result.usage;
   return {
     ...result,
-    response: about,
+    response: metadata,
     tokensIn: inputTokens.total ?? 0,
     tokensOut: outputTokens.total ?? 0,
     tokensInCached: inputTokens.cacheRead ?? 0,
@@ -194,7 +195,7 @@ function toRecordedForm(
  */
 function describeEffect(
   options: LanguageModelV4CallOptions,
-  read: ReadPrompt,
+  parsedPrompt: ReadPrompt,
   ports: RecordedModelPorts,
 ): EffectCall {
   const {
@@ -215,16 +216,17 @@ function describeEffect(
   const call = {
     kind: "model",
     name: NAME,
-    sent: () => buildInput(read.fittedAsJson()),
+    sent: () => buildInput(parsedPrompt.fittedAsJson()),
     onDoubt: "sameKey",
   } as const;
   if (ports.identifiesByParts)
     return {
       ...call,
       input: null,
-      parts: [{ value: buildInput(null) }, ...read.parts],
-      messages: read.garbled,
+      parts: [{ value: buildInput(null) }, ...parsedPrompt.parts],
+      messages: parsedPrompt.garbled,
     };
+  // Earlier releases identify a call by its whole prompt, and one of them may run this step too.
   const text = stringifyWithBytes(withinBudget(options, ports.promptTokens).prompt);
   const messages = JSON.parse(text) as unknown;
   return { ...call, input: buildInput(messages), words: text, messages };

@@ -48,6 +48,7 @@ export interface SizedRound {
   readonly results: readonly OutputContent[];
 }
 
+/** A round, with the token counts that apply at its position in the request. */
 export interface PlacedRound {
   /** Must be the same object in each request, because its cut versions are cached by identity. */
   readonly round: SizedRound;
@@ -61,7 +62,7 @@ export interface PlacedRound {
 export interface ShownRound {
   /** The same objects where a result is shown in full. */
   readonly results: readonly OutputContent[];
-  /** Set if the model's answer is too long. See `truncateParts`. */
+  /** The token limit for the model's response, if that is too long. See `truncateParts`. */
   readonly responseLengthMax?: number;
   readonly tokens: number;
 }
@@ -71,73 +72,73 @@ export function fitRounds(
   placed: readonly PlacedRound[],
   tokensMax: number,
 ): readonly (ShownRound | undefined)[] {
-  const shown: (ShownRound | undefined)[] = [];
+  const fitted: (ShownRound | undefined)[] = [];
   let tokens = 0;
   for (const { round, fixed, resultTokens } of placed) {
-    const room = Math.max(tokensMax - fixed, Math.floor(tokensMax * ROOM_SHARE_MIN)) - NOTE_TOKENS;
-    const newest = memoize(round, `${room} ${resultTokens}`, () =>
-      fitNewestRound(round, room, resultTokens),
+    const tokenBudget = Math.max(tokensMax - fixed, Math.floor(tokensMax * ROOM_SHARE_MIN)) - NOTE_TOKENS;
+    const newest = memoize(round, `${tokenBudget} ${resultTokens}`, () =>
+      fitNewestRound(round, tokenBudget, resultTokens),
     );
-    shown.push(newest);
+    fitted.push(newest);
     tokens += newest.tokens;
-    const noteTokens = shown[0] === undefined ? DROPPED_CALLS_TOKENS : 0;
-    if (tokens + noteTokens > room) tokens = cut(shown, placed, room);
+    const noteTokens = fitted[0] === undefined ? DROPPED_CALLS_TOKENS : 0;
+    if (tokens + noteTokens > tokenBudget) tokens = compactRounds(fitted, placed, tokenBudget);
   }
-  const first = shown.findIndex((round) => round !== undefined && round.results.length > 0);
-  const missing = shown.findIndex((round) => round !== undefined);
-  if (missing > 0 && first !== -1)
-    shown[first] = addOmissionNote(shown[first] as ShownRound, placed.slice(0, missing));
-  return shown;
+  const firstWithResults = fitted.findIndex((round) => round !== undefined && round.results.length > 0);
+  const droppedCount = fitted.findIndex((round) => round !== undefined);
+  if (droppedCount > 0 && firstWithResults !== -1)
+    fitted[firstWithResults] = addOmissionNote(fitted[firstWithResults] as ShownRound, placed.slice(0, droppedCount));
+  return fitted;
 }
 
 /** Makes the cut of rule B2 in this file's header. Returns the tokens of the rounds that remain. */
-function cut(
-  shown: (ShownRound | undefined)[],
+function compactRounds(
+  fitted: (ShownRound | undefined)[],
   placed: readonly PlacedRound[],
-  room: number,
+  tokenBudget: number,
 ): number {
-  let tokens = shown.at(-1)?.tokens ?? 0;
-  const keptMax = Math.min(room, Math.max(room * KEPT_SHARE, tokens + room * OLDER_SHARE));
+  let tokens = fitted.at(-1)?.tokens ?? 0;
+  const keptMax = Math.min(tokenBudget, Math.max(tokenBudget * KEPT_SHARE, tokens + tokenBudget * OLDER_SHARE));
   let staysWhole = true;
-  for (let i = shown.length - 2; shown[i] !== undefined; i--) {
-    const [before, { round }] = [shown[i] as ShownRound, placed[i] as PlacedRound];
-    staysWhole &&= tokens + before.tokens <= room * WHOLE_SHARE;
+  for (let i = fitted.length - 2; fitted[i] !== undefined; i--) {
+    const [before, { round }] = [fitted[i] as ShownRound, placed[i] as PlacedRound];
+    staysWhole &&= tokens + before.tokens <= tokenBudget * WHOLE_SHARE;
     const after = staysWhole
       ? before
       : memoize(round, `brief ${before.responseLengthMax}`, () =>
           measureRound(round, truncateToMinimum(round.results), before.responseLengthMax),
         );
     if (tokens + after.tokens > keptMax) {
-      shown.fill(undefined, 0, i + 1);
+      fitted.fill(undefined, 0, i + 1);
       break;
     }
-    shown[i] = after;
+    fitted[i] = after;
     tokens += after.tokens;
   }
   return tokens;
 }
 
-function fitNewestRound(round: SizedRound, room: number, resultTokens: number): ShownRound {
+function fitNewestRound(round: SizedRound, tokenBudget: number, resultTokens: number): ShownRound {
   const usual = measureRound(round, truncateResults(round.results, resultTokens));
-  if (usual.tokens <= room) return usual;
-  const responseLengthMax = round.said > room / 2 ? Math.floor(room / 2) : undefined; // B4
+  if (usual.tokens <= tokenBudget) return usual;
+  const responseLengthMax = round.said > tokenBudget / 2 ? Math.floor(tokenBudget / 2) : undefined; // B4
   // Reserve room for the beginning of each result, which is shown even if the budget is used up.
-  const least = measureRound(round, truncateToMinimum(round.results), responseLengthMax).tokens;
+  const minimumTokens = measureRound(round, truncateToMinimum(round.results), responseLengthMax).tokens;
   return measureRound(
     round,
-    truncateResults(round.results, Math.max(0, Math.min(resultTokens, room - least))),
+    truncateResults(round.results, Math.max(0, Math.min(resultTokens, tokenBudget - minimumTokens))),
     responseLengthMax,
   );
 }
 
 function measureRound(
-  { said }: SizedRound,
+  { said: responseTokens }: SizedRound,
   results: readonly OutputContent[],
   responseLengthMax?: number,
 ): ShownRound {
   const tokens = results.reduce(
     (sum, result) => sum + countResultTokens(result),
-    responseLengthMax ?? said,
+    responseLengthMax ?? responseTokens,
   );
   return { results, tokens, ...(responseLengthMax === undefined ? {} : { responseLengthMax }) };
 }
@@ -146,18 +147,18 @@ function measureRound(
  * Says which rounds were left out. The note is put into a tool result, because some providers
  * reject two messages of the same role in a row.
  */
-function addOmissionNote(shown: ShownRound, dropped: readonly PlacedRound[]): ShownRound {
-  const missing = dropped.length;
-  return memoize(shown, `after ${missing}`, () => {
+function addOmissionNote(fitted: ShownRound, dropped: readonly PlacedRound[]): ShownRound {
+  const droppedCount = dropped.length;
+  return memoize(fitted, `after ${droppedCount}`, () => {
     const calls = describeDroppedCalls(dropped.flatMap(({ round }) => round.calls));
-    const [{ text, files }, ...others] = shown.results as readonly [
+    const [{ text, files }, ...others] = fitted.results as readonly [
       OutputContent,
       ...OutputContent[],
     ];
     return {
-      ...shown,
+      ...fitted,
       results: [
-        { text: `[Earlier rounds (${missing}) are no longer shown.${calls}]\n${text}`, files },
+        { text: `[Earlier rounds (${droppedCount}) are no longer shown.${calls}]\n${text}`, files },
         ...others,
       ],
     };
@@ -166,10 +167,10 @@ function addOmissionNote(shown: ShownRound, dropped: readonly PlacedRound[]): Sh
 
 const versions = new WeakMap<object, Map<string, ShownRound>>();
 
-function memoize(of: object, name: string, make: () => ShownRound): ShownRound {
-  const known = versions.get(of) ?? new Map<string, ShownRound>();
-  const version = known.get(name) ?? make();
-  versions.set(of, known.set(name, version));
+function memoize(owner: object, name: string, make: () => ShownRound): ShownRound {
+  const cache = versions.get(owner) ?? new Map<string, ShownRound>();
+  const version = cache.get(name) ?? make();
+  versions.set(owner, cache.set(name, version));
   return version;
 }
 
@@ -188,18 +189,18 @@ export const countPartTokens = (part: ResponsePart): number =>
  * against its signature.
  */
 export function truncateParts<T extends ResponsePart>(parts: readonly T[], tokensMax: number): T[] {
-  const isCut = ({ type }: ResponsePart): boolean => type === "text" || type === "tool-call";
+  const isTruncatable = ({ type }: ResponsePart): boolean => type === "text" || type === "tool-call";
   const fixed = parts.reduce(
-    (sum, part) => sum + (isCut(part) ? countCallOverhead(part) : countPartTokens(part)),
+    (sum, part) => sum + (isTruncatable(part) ? countCallOverhead(part) : countPartTokens(part)),
     0,
   );
-  const each = Math.max(NOTE_TOKENS, Math.floor((tokensMax - fixed) / parts.filter(isCut).length));
+  const tokensPerPart = Math.max(NOTE_TOKENS, Math.floor((tokensMax - fixed) / parts.filter(isTruncatable).length));
   const note = (missing: number): string => `\n[${missing} more characters are no longer shown.]`;
   return parts.map((part) => {
     const text = getPartText(part);
-    if (!isCut(part) || fits(text, each)) return part;
-    if (part.type === "text") return { ...part, text: beginningWithin(text, each, note) };
+    if (!isTruncatable(part) || fits(text, tokensPerPart)) return part;
+    if (part.type === "text") return { ...part, text: beginningWithin(text, tokensPerPart, note) };
     // Arguments must stay an object. Inside a string, their escaped quotes take twice the tokens.
-    return { ...part, input: { beginning: beginningWithin(text, Math.floor(each / 2), note) } };
+    return { ...part, input: { beginning: beginningWithin(text, Math.floor(tokensPerPart / 2), note) } };
   });
 }

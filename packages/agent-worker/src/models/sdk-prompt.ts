@@ -34,10 +34,10 @@ type Message = LanguageModelV4Message;
  */
 const VARIANTS_MAX = 32;
 /** Searching a longer tool message for times and random values would block the thread. */
-const GUESSED_LENGTH_MAX = 262_144;
+const SEARCHED_LENGTH_MAX = 262_144;
 
 export interface ReadPrompt {
-  /** One for each message. */
+  /** What identifies the call in a replay, with one item for each message. */
   readonly parts: readonly InputPart[];
   /** The messages that were read in the wrong encoding. */
   readonly garbled: readonly unknown[];
@@ -52,7 +52,7 @@ export class SdkPrompts {
   /**
    * The messages of earlier prompts, by their position. The latest at each position comes first.
    */
-  private readonly known: KnownMessage[][] = [];
+  private readonly messagesByPosition: KnownMessage[][] = [];
   private tools: { readonly copy: unknown; readonly tokens: number } = {
     copy: undefined,
     tokens: 0,
@@ -60,33 +60,33 @@ export class SdkPrompts {
 
   read(options: LanguageModelV4CallOptions, tokensMax: number): ReadPrompt {
     const messages = options.prompt.map((message, at) => this.recognizeMessage(message, at));
-    let shown: readonly (KnownMessage | undefined)[] | undefined;
-    const within = (): readonly (KnownMessage | undefined)[] => {
-      shown ??= messages.some(({ copy }) => copy.role === "tool")
+    let fittedMessages: readonly (KnownMessage | undefined)[] | undefined;
+    const fitToBudget = (): readonly (KnownMessage | undefined)[] => {
+      fittedMessages ??= messages.some(({ copy }) => copy.role === "tool")
         ? fitMessages(messages, this.countToolTokens(options), tokensMax, this.readOnlyTools)
         : messages;
-      return shown;
+      return fittedMessages;
     };
     return {
       parts: messages.map(({ part }) => part),
       garbled: messages.filter(({ isGarbled }) => isGarbled).map(({ part }) => part.value),
       // A model may modify the prompt that it gets, so it never gets the cached copies themselves.
       fitted: () =>
-        within().flatMap(
+        fitToBudget().flatMap(
           (known, at) =>
             (known === messages[at] ? options.prompt[at] : copyPlainValue(known?.copy)) ?? [],
         ),
-      fittedAsJson: () => within().flatMap((known) => known?.part.value ?? []),
+      fittedAsJson: () => fitToBudget().flatMap((known) => known?.part.value ?? []),
     };
   }
 
   private recognizeMessage(message: Message, at: number): KnownMessage {
-    const variants = this.known[at] ?? [];
+    const variants = this.messagesByPosition[at] ?? [];
     const known =
       variants.find(({ copy }) => isSame(copy, message)) ??
       new KnownMessage(copyPlainValue(message));
     if (variants[0] !== known)
-      this.known[at] = [known, ...variants.filter((other) => other !== known)].slice(
+      this.messagesByPosition[at] = [known, ...variants.filter((other) => other !== known)].slice(
         0,
         VARIANTS_MAX,
       );
@@ -94,20 +94,21 @@ export class SdkPrompts {
   }
 
   private countToolTokens({ tools, responseFormat }: LanguageModelV4CallOptions): number {
-    const given = [tools, responseFormat];
-    if (!isSame(this.tools.copy, given))
-      this.tools = { copy: copyPlainValue(given), tokens: countTokens(JSON.stringify(given)) };
+    const definitions = [tools, responseFormat];
+    if (!isSame(this.tools.copy, definitions))
+      this.tools = { copy: copyPlainValue(definitions), tokens: countTokens(JSON.stringify(definitions)) };
     return this.tools.tokens;
   }
 }
 
+/** A copy of a message, which caches its serialized form and its token count. */
 class KnownMessage {
   readonly copy: Message;
   readonly part: InputPart;
   readonly isGarbled: boolean;
   /** The round that this message ends, and its messages. */
   ends: { readonly messages: readonly KnownMessage[]; readonly round: SizedRound } | undefined;
-  private counted: number | undefined;
+  private cachedTokens: number | undefined;
 
   constructor(copy: Message) {
     const words = stringifyWithBytes(copy);
@@ -116,7 +117,7 @@ class KnownMessage {
     this.part = {
       value,
       words,
-      isExact: copy.role === "tool" && words.length > GUESSED_LENGTH_MAX,
+      isExact: copy.role === "tool" && words.length > SEARCHED_LENGTH_MAX,
     };
     this.isGarbled = garbledAt(textsIn(value)) >= 0;
   }
@@ -124,14 +125,14 @@ class KnownMessage {
   /** Don't use this for a tool message, whose results are counted after they have been cut. */
   get tokens(): number {
     const { content } = this.copy;
-    this.counted ??=
+    this.cachedTokens ??=
       typeof content === "string"
         ? countTokens(content)
         : (content as readonly ResponsePart[]).reduce(
             (sum, part) => sum + countPromptPart(part),
             0,
           );
-    return this.counted;
+    return this.cachedTokens;
   }
 }
 
@@ -158,17 +159,18 @@ function fitMessages(
     readonly from: number;
     readonly own: readonly KnownMessage[];
   })[] = [];
+  // The tokens of the messages outside of rounds, which are never cut.
   let fixed = 0;
   for (let from = 0; from < messages.length; ) {
     const first = messages[from] as KnownMessage;
     let end = from + 1;
     if (first.copy.role === "assistant") while (messages[end]?.copy.role === "tool") end++;
-    const own = messages.slice(from, end);
-    if (own.at(-1)?.copy.role === "tool")
+    const roundMessages = messages.slice(from, end);
+    if (roundMessages.at(-1)?.copy.role === "tool")
       rounds.push({
         from,
-        own,
-        round: measureRound(own, readOnlyTools),
+        own: roundMessages,
+        round: measureRound(roundMessages, readOnlyTools),
         fixed,
         resultTokens: Math.max(0, tokensMax - fixed),
       });
@@ -177,16 +179,16 @@ function fitMessages(
     if (newest !== undefined) newest.fixed = fixed + toolTokens;
     from = end;
   }
-  const shown: (KnownMessage | undefined)[] = [...messages];
+  const fitted: (KnownMessage | undefined)[] = [...messages];
   for (const [i, version] of fitRounds(rounds, tokensMax).entries()) {
-    const { from, own, round } = rounds[i] as (typeof rounds)[number];
-    shown.splice(
+    const { from, own: roundMessages, round } = rounds[i] as (typeof rounds)[number];
+    fitted.splice(
       from,
-      own.length,
-      ...(version === undefined ? own.map(() => undefined) : truncateRound(own, round, version)),
+      roundMessages.length,
+      ...(version === undefined ? roundMessages.map(() => undefined) : truncateRound(roundMessages, round, version)),
     );
   }
-  return shown;
+  return fitted;
 }
 
 function readCalls({ copy }: KnownMessage): readonly EndedCall[] {
@@ -230,27 +232,27 @@ function measureRound(
   return last.ends.round;
 }
 
-const shownAs = new WeakMap<ShownRound, readonly KnownMessage[]>();
+const truncationCache = new WeakMap<ShownRound, readonly KnownMessage[]>();
 
 function truncateRound(
   messages: readonly KnownMessage[],
   round: SizedRound,
-  shown: ShownRound,
+  fitted: ShownRound,
 ): readonly KnownMessage[] {
-  const cached = shownAs.get(shown);
+  const cached = truncationCache.get(fitted);
   if (cached !== undefined) return cached;
   let at = 0;
   const truncated = messages.map((known) => {
     const { copy } = known;
-    if (copy.role === "assistant" && shown.responseLengthMax !== undefined)
+    if (copy.role === "assistant" && fitted.responseLengthMax !== undefined)
       return new KnownMessage({
         ...copy,
-        content: truncateParts(copy.content, shown.responseLengthMax),
+        content: truncateParts(copy.content, fitted.responseLengthMax),
       });
     if (copy.role !== "tool") return known;
     const content = copy.content.map((part) => {
       if (part.type !== "tool-result") return part;
-      const result = shown.results[at] as OutputContent;
+      const result = fitted.results[at] as OutputContent;
       return result === round.results[at++]
         ? part
         : { ...part, output: replaceOutputContent(part.output, result) as typeof part.output };
@@ -259,6 +261,6 @@ function truncateRound(
       ? known
       : new KnownMessage({ ...copy, content });
   });
-  shownAs.set(shown, truncated);
+  truncationCache.set(fitted, truncated);
   return truncated;
 }

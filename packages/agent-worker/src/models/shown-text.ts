@@ -24,26 +24,26 @@ export function truncateResults(
   tokensMax: number,
   eachMax: number = tokensMax * SHARE_MAX,
 ): readonly OutputContent[] {
-  let room = tokensMax;
-  const shown = results.toReversed().map((result, age) => {
+  let remainingTokens = tokensMax;
+  const newestFirst = results.toReversed().map((result, age) => {
     const { text, files } = result;
-    const isFull = age === 0 || files * FILE_TOKENS <= room;
-    if (isFull) room = Math.max(0, room - files * FILE_TOKENS);
-    const noted = isFull
+    const keepsFiles = age === 0 || files * FILE_TOKENS <= remainingTokens;
+    if (keepsFiles) remainingTokens = Math.max(0, remainingTokens - files * FILE_TOKENS);
+    const textWithNote = keepsFiles
       ? text
       : `${text}\n[Pictures or files of this result (${files}) are no longer shown.]`.trimStart();
-    const most = Math.max(TOKENS_MIN, Math.floor(Math.min(room, eachMax)));
-    const part = noted === text ? truncateCached(result, most) : truncateAndCount(noted, most);
-    room = Math.max(0, room - part.tokens);
+    const tokenLimit = Math.max(TOKENS_MIN, Math.floor(Math.min(remainingTokens, eachMax)));
+    const truncation = textWithNote === text ? truncateCached(result, tokenLimit) : truncateAndCount(textWithNote, tokenLimit);
+    remainingTokens = Math.max(0, remainingTokens - truncation.tokens);
     const truncated =
-      isFull && part.text === text ? result : { text: part.text, files: isFull ? files : 0 };
-    sizes.set(truncated, part.tokens);
+      keepsFiles && truncation.text === text ? result : { text: truncation.text, files: keepsFiles ? files : 0 };
+    sizes.set(truncated, truncation.tokens);
     return truncated;
   });
-  return shown.reverse();
+  return newestFirst.reverse();
 }
 
-interface Beginning {
+interface Truncation {
   readonly tokensMax: number;
   readonly text: string;
   readonly tokens: number;
@@ -53,7 +53,7 @@ interface Beginning {
  * Caches the latest truncation of each result. Every round shows the earlier results again, and
  * counting tokens is slow.
  */
-const beginnings = new WeakMap<OutputContent, Beginning>();
+const truncations = new WeakMap<OutputContent, Truncation>();
 
 /** The tokens of each result that was shown. */
 const sizes = new WeakMap<OutputContent, number>();
@@ -62,16 +62,16 @@ const sizes = new WeakMap<OutputContent, number>();
 export const countResultTokens = (result: OutputContent): number =>
   (sizes.get(result) ?? countTokens(result.text)) + result.files * FILE_TOKENS;
 
-function truncateCached(result: OutputContent, tokensMax: number): Beginning {
-  const last = beginnings.get(result);
+function truncateCached(result: OutputContent, tokensMax: number): Truncation {
+  const last = truncations.get(result);
   if (last?.tokensMax === tokensMax) return last;
-  const part = truncateAndCount(result.text, tokensMax);
-  beginnings.set(result, part);
-  return part;
+  const truncation = truncateAndCount(result.text, tokensMax);
+  truncations.set(result, truncation);
+  return truncation;
 }
 
-function truncateAndCount(whole: string, tokensMax: number): Beginning {
-  const text = truncateText(whole, tokensMax);
+function truncateAndCount(fullText: string, tokensMax: number): Truncation {
+  const text = truncateText(fullText, tokensMax);
   return { tokensMax, text, tokens: countTokens(text) };
 }
 

@@ -1,7 +1,10 @@
 /**
  * Collects the evidence that one request, and not the service, causes the failures at one model.
- * The evidence is kept over all starts of the step. core/failures/fault.ts explains the terms
- * probe, strike and blame.
+ * The evidence is kept over all starts of the step.
+ *
+ * A probe is another request to the same model. If it succeeds while this request fails, this
+ * request gets a strike. After enough strikes it is blamed, which means that it counts as rejected
+ * (core/failures/fault.ts).
  */
 
 import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
@@ -25,14 +28,14 @@ export class SuspectRequest {
   blamedFor: Failure | undefined;
   /** What this start has added to the task's spent budget. */
   chargedUsd = 0;
-  private controlledAtMs: number;
+  private probedAtMs: number;
   private firstTryAtMs: number | undefined;
   private readonly ports: ModelPorts;
 
   constructor(service: string, ports: ModelPorts) {
     this.suspicion = ports.outages.findSuspicion(service);
     this.ports = ports;
-    this.controlledAtMs = ports.nowMs() - BETWEEN_STARTS_MS;
+    this.probedAtMs = ports.nowMs() - BETWEEN_STARTS_MS;
   }
 
   /** If the next try fails, a reduced request may follow. So its text must not be streamed yet. */
@@ -51,14 +54,15 @@ export class SuspectRequest {
   /** The first try of this request serves as a probe for other requests. */
   noteFirstTry(result: ProbeResult, beganAtMs: number): void {
     if (this.route !== undefined) Probes.of(this.route).note(result, beganAtMs);
-    this.controlledAtMs = beganAtMs;
+    this.probedAtMs = beganAtMs;
     this.firstTryAtMs = beganAtMs;
   }
 
-  async control(failure: Failure, line: string, ports: ModelPorts): Promise<ProbeResult> {
+  /** Runs a probe, and updates the strikes with its result. */
+  async control(failure: Failure, queue: string, ports: ModelPorts): Promise<ProbeResult> {
     const route = this.route as ProbeRoute;
-    const result = await Probes.of(route).check(route, line, this.controlledAtMs, ports);
-    this.controlledAtMs = ports.nowMs();
+    const result = await Probes.of(route).check(route, queue, this.probedAtMs, ports);
+    this.probedAtMs = ports.nowMs();
     this.suspicion = addProbe(this.suspicion, result, failure);
     return result;
   }

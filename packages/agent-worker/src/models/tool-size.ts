@@ -15,7 +15,7 @@ export interface Described {
 }
 
 /** The cache is keyed by the schema, which is the same object in every round. */
-const described = new WeakMap<object, ExpiringMap<Described>>();
+const cacheBySchema = new WeakMap<object, ExpiringMap<Described>>();
 const NO_SCHEMA = {};
 const DESCRIPTIONS_KEPT = 256;
 
@@ -46,23 +46,23 @@ export async function describeTool({
   more,
 }: ToolSpec): Promise<Described> {
   const schema = (inputSchema ?? NO_SCHEMA) as object;
-  const byWords = described.get(schema) ?? new ExpiringMap<Described>(DESCRIPTIONS_KEPT);
+  const cache = cacheBySchema.get(schema) ?? new ExpiringMap<Described>(DESCRIPTIONS_KEPT);
   const serialized = JSON.stringify([name, description, more?.["id"], more?.["args"]]);
-  let known = byWords.get(serialized);
-  if (known === undefined) {
+  let entry = cache.get(serialized);
+  if (entry === undefined) {
     const input = await stringifyInputSchema(inputSchema);
     const text = `${serialized} ${input ?? ""}`;
-    const about =
+    const definition =
       more?.["type"] === "provider"
         ? { id: more["id"], args: more["args"] }
         : { description, inputSchema: parsedJson(input ?? "") };
-    known = {
+    entry = {
       digest: hash("sha256", text, "hex"),
       tokens: countTokens(text),
-      json: JSON.stringify({ name, ...about }),
+      json: JSON.stringify({ name, ...definition }),
     };
-    byWords.set(serialized, known, 1);
-    described.set(schema, byWords);
+    cache.set(serialized, entry, 1);
+    cacheBySchema.set(schema, cache);
   }
-  return known;
+  return entry;
 }

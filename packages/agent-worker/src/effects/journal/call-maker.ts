@@ -94,8 +94,9 @@ export class CallMaker {
     const { call } = pending;
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
 
-    // With "ask", the cluster replies to a second intent by asking a person whether the call was
-    // made.
+    // The outcome is unknown if the record has none, or has a failure without proof
+    // (`isWatchDoubt`). With "ask", the cluster replies to a second intent by asking a person
+    // whether the call was made.
     const needsDecision =
       record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
     const mayAsk = needsDecision === true && call.onDoubt === "ask";
@@ -106,10 +107,10 @@ export class CallMaker {
     if (phase.isOver) return never();
 
     const progress = this.createProgress(pending, record, mayAsk);
-    const last = await this.runWithRetries(pending, progress, record?.retryAt);
+    const lastOutcome = await this.runWithRetries(pending, progress, record?.retryAt);
     const { ref } = progress;
-    if (last === undefined || ref === undefined) return never();
-    const ended = attachKeyNotes(call, last, progress);
+    if (lastOutcome === undefined || ref === undefined) return never();
+    const ended = attachKeyNotes(call, lastOutcome, progress);
 
     if (phase.is === "returned" && !phase.isAborted)
       ports.warn(
@@ -217,7 +218,7 @@ export class CallMaker {
     const releaseLimit =
       call.acquireSlot === undefined
         ? () => undefined
-        : await activity.during(phase.waitForLimit(limitWait(call.acquireSlot, progress)));
+        : await activity.during(phase.waitForLimit(withRetryDeadline(call.acquireSlot, progress)));
     if (releaseLimit === undefined) return undefined;
 
     const isRepeat = progress.ref !== undefined;
@@ -228,8 +229,8 @@ export class CallMaker {
     activity.beginCall();
     try {
       const keepsRunning = mayAsk && start.asksWhileRunning;
-      const record = mayAsk && !keepsRunning ? recordIntentAlone : recordIntent;
-      const reply = await record(start, { ref, call, input, earlier, keepsRunning });
+      const sendIntent = mayAsk && !keepsRunning ? recordIntentAlone : recordIntent;
+      const reply = await sendIntent(start, { ref, call, input, earlier, keepsRunning });
       if (reply?.isAsked === true) {
         void start.waits.awaitQuestion(ref.n);
         return undefined;
@@ -246,8 +247,8 @@ export class CallMaker {
   private async waitForBackoff(ms: number, progress: CallProgress): Promise<boolean> {
     const { phase, activity, log, ports } = this.start;
     if (phase.isOver) return false;
-    const wait = async (over: AbortSignal): Promise<() => void> => {
-      const signal = (): AbortSignal => AbortSignal.any([ports.pauses.signal(), over]);
+    const wait = async (endSignal: AbortSignal): Promise<() => void> => {
+      const signal = (): AbortSignal => AbortSignal.any([ports.pauses.signal(), endSignal]);
       await Promise.all([pauseStep(ms, { ...ports.pauses, signal }), log.allRecorded]);
       return () => undefined;
     };
@@ -294,6 +295,10 @@ export class CallMaker {
     }
   }
 
+  /**
+   * Runs one try, with the cluster's reply to its intent. In that reply, `equalCall` describes an
+   * earlier, equal call, whose idempotency key this one may take over.
+   */
   private async runCode(
     { call, invoke }: PendingCall,
     n: number,
@@ -398,13 +403,13 @@ const isOverdue = ({ retryUntil }: CallProgress): boolean =>
 type SlotWait = NonNullable<EffectCall["acquireSlot"]>;
 
 /** A retry waits for a slot of its rate limit only until its `retryForMs` is over. */
-function limitWait(wait: SlotWait, progress: CallProgress): SlotWait {
+function withRetryDeadline(wait: SlotWait, progress: CallProgress): SlotWait {
   const { retryUntil, lastFailure } = progress;
   if (retryUntil === undefined || lastFailure === undefined) return wait;
-  return async (over) => {
+  return async (endSignal) => {
     const timeout = AbortSignal.timeout(Math.max(0, retryUntil - Date.now()));
     try {
-      return await wait(AbortSignal.any([over, timeout]));
+      return await wait(AbortSignal.any([endSignal, timeout]));
     } catch (error) {
       if (!timeout.aborted) throw error;
       // A timer may fire just before its time.
@@ -417,12 +422,12 @@ function limitWait(wait: SlotWait, progress: CallProgress): SlotWait {
 function attachKeyNotes(
   call: EffectCall,
   ended: CallOutcome,
-  { keyNotes: seen }: CallProgress,
+  { keyNotes: collectedNotes }: CallProgress,
 ): CallOutcome {
-  if (seen === undefined) return ended;
+  if (collectedNotes === undefined) return ended;
   // Only a failure needs this note. A tool with `effect: false` may still throw after its effect.
-  if (call.kind === "tool" && ended.state === "succeeded") seen.delete("written");
-  const keyNotes = call.readKeyNotes?.() ?? [...seen];
+  if (call.kind === "tool" && ended.state === "succeeded") collectedNotes.delete("written");
+  const keyNotes = call.readKeyNotes?.() ?? [...collectedNotes];
   return keyNotes.length === 0 ? ended : { ...ended, keyNotes };
 }
 

@@ -60,16 +60,16 @@ export class CallOrder {
       this.waits.delete(changed);
     }
     if (this.waits.size === 0) return;
-    const holders = [...this.calls].filter(
+    const blockers = [...this.calls].filter(
       ({ stage }) => stage !== "running" && stage !== "nonBlocking",
     );
     // They are released in the order in which they began to wait, because a `readOnly` call may
     // build on the changes of the call that ended before it.
     for (const [call, wait] of this.waits) {
-      if (holders.some((one) => one !== call && wait.isHeldBy(one))) continue;
+      if (blockers.some((one) => one !== call && wait.isHeldBy(one))) continue;
       this.waits.delete(call);
       wait.release();
-      holders.push(call);
+      blockers.push(call);
     }
   }
 }

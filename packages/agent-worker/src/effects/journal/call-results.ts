@@ -2,6 +2,10 @@
  * Delivers the results and errors of calls to a step's code. A new outcome is converted to its
  * record first, and the code gets the value of that record. So it sees the same value as in a
  * replay.
+ *
+ * In a record, `n` numbers the call and `seq` orders its result. `doubt` means that the call may
+ * have happened, `again` that the next start repeats it, and `isSpent` that no attempt may repeat
+ * it. `never()` stays pending, which halts the code of a start that has ended.
  */
 
 import {
@@ -86,13 +90,14 @@ export class CallResults {
       if (isFailure) this.repeats.noteFailure(n, call);
       const hasAgentFailed = call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED";
       if (hasAgentFailed || record.isSpent) this.exhaustedCalls.add(n);
-      else if (isFailure) this.noteUnretried(n, call, error);
+      else if (isFailure) this.trackUnretried(n, call, error);
       if (outcome.keyNotes !== undefined) call.onKeyNotes?.(outcome.keyNotes);
       return this.deliverError(error);
     }
-    const whole = (await loading) ?? outcome;
+    const loadedOutcome = (await loading) ?? outcome;
+    // `isGiven` is a notification: it tells the matcher that the code is about to get a result.
     matcher.isGiven(undefined);
-    return this.deliverResult(n, record.seq ?? 0, call, whole);
+    return this.deliverResult(n, record.seq ?? 0, call, loadedOutcome);
   }
 
   /** Records the result of a call that has just ended, and returns it. */
@@ -102,9 +107,10 @@ export class CallResults {
     call: EffectCall,
   ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
-    const plain = createOutcome(call, value, marks, ports.defaults);
-    const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
+    const baseOutcome = createOutcome(call, value, marks, ports.defaults);
+    const outcome = keyNotes && baseOutcome.kind === "returned" ? { ...baseOutcome, keyNotes } : baseOutcome;
     const delivery = this.numberDelivery(n, call);
+    // `marks` is the metadata that the call has collected. `reached` is the service that responded.
     const { reached, failedModels, invalidCalls } = marks ?? {};
     const fields = {
       ...(getCallKind(call).work === "model" && readUsage(value)),
@@ -148,8 +154,8 @@ export class CallResults {
     switch (decideFailure(call, failure, phase.isOver, ports.defaults)) {
       case "askPerson":
         if (hasLevel9) {
-          const own = errorToRecord(failure.ownError ?? error);
-          log.record(n, { kind: "threw", error: own }, serviceMs, { staysOpen: true });
+          const originalError = errorToRecord(failure.ownError ?? error);
+          log.record(n, { kind: "threw", error: originalError }, serviceMs, { staysOpen: true });
         }
         return this.start.restart();
       case "approveAgain":
@@ -174,8 +180,8 @@ export class CallResults {
           ...readFrames(error),
           ...(allowsNoAttempt(failure) && { isSpent: true as const }),
         };
-        const noted = keyNotes === undefined ? outcome : { ...outcome, keyNotes };
-        const recorded = log.record(n, noted, serviceMs, fields, call);
+        const outcomeWithNotes = keyNotes === undefined ? outcome : { ...outcome, keyNotes };
+        const recorded = log.record(n, outcomeWithNotes, serviceMs, fields, call);
         return this.deliverFailure(n, failure, call, recorded);
       }
     }
@@ -201,7 +207,7 @@ export class CallResults {
     };
   }
 
-  private noteUnretried(n: number, call: EffectCall, error: unknown): void {
+  private trackUnretried(n: number, call: EffectCall, error: unknown): void {
     if (hasOnlyDefaultRetries(call) && !isNonRetryable(error)) this.unretried.set(n, call.name);
   }
 
@@ -277,7 +283,7 @@ export class CallResults {
     }
     if (failure.state === "unknown" || failure.followsUnknownTry) noteUnknownOutcomeInTool(call);
     if (allowsNoAttempt(failure)) this.exhaustedCalls.add(n);
-    else this.noteUnretried(n, call, error);
+    else this.trackUnretried(n, call, error);
     if (recorded.keyNotes !== undefined) call.onKeyNotes?.(recorded.keyNotes);
     this.repeats.noteFailure(n, call);
     const isRebuilt = ports.defaults.throwsRecordedErrors && getCallKind(call).work !== "model";

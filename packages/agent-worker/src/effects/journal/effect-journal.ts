@@ -132,8 +132,8 @@ export class EffectJournal implements StepJournal {
   ): Promise<unknown> {
     const { openCalls } = this;
     const { parent } = this.start;
-    const own = parent === undefined ? call : { ...call, parent: parent.n };
-    return openCalls.track(openCalls.isReleased ? never() : this.runCall(own, invoke, undoing));
+    const scopedCall = parent === undefined ? call : { ...call, parent: parent.n };
+    return openCalls.track(openCalls.isReleased ? never() : this.runCall(scopedCall, invoke, undoing));
   }
 
   /**
@@ -176,8 +176,9 @@ export class EffectJournal implements StepJournal {
     this.noteActivity();
     checkCall(this, call);
     if (getCallKind(call).operation === "chat") this.root.countModelCall();
+    // Only the call of a subagent has an `order`, which describes the task to open.
     if (call.order === undefined) this.otherEffects++;
-    const read = readInput(call, ports.begin);
+    const callInput = readInput(call, ports.begin);
     const origin = codeChanges.readOrigin();
     if (phase.isOver) return never();
     this.start.attemptEnd.noteNextCall(call);
@@ -185,18 +186,18 @@ export class EffectJournal implements StepJournal {
     if (this.isAsking) await phase.gate;
     if (phase.isOver) return never();
 
-    const { sought } = read;
-    let found = matcher.find(sought);
-    if (found === "unsure") {
+    const { sought } = callInput;
+    let initialMatch = matcher.find(sought);
+    if (initialMatch === "unsure") {
       // Other branches of the code first claim the records that match exactly.
       await activity.untilIdle("match");
       if (phase.isOver) return never();
-      found = matcher.decide(sought, (record) => codeChanges.mayMatchByWords(record));
+      initialMatch = matcher.decide(sought, (record) => codeChanges.mayMatchByWords(record));
     }
     const isOfUndo = undoing === null && this.start.undoing !== undefined;
     const { match, input } = isOfUndo
-      ? { match: found, input: read }
-      : codeChanges.review(call, read, found, origin);
+      ? { match: initialMatch, input: callInput }
+      : codeChanges.review(call, callInput, initialMatch, origin);
     const pending = { call, input, invoke };
     const { guard } = codeChanges;
     if (guard === undefined || typeof match !== "string" || this.start.hasMismatch)
@@ -233,9 +234,9 @@ export class EffectJournal implements StepJournal {
         : this.decideAndRun(isSkipped ? toSkipped(pending) : pending, match, undoing);
     if (!progress.hasOtherVersions) return result;
 
-    const note = (): void => progress.noteResult(pending.call, match, origin.isBeforeSuspension);
+    const trackResult = (): void => progress.noteResult(pending.call, match, origin.isBeforeSuspension);
     // The caller gets the same promise, and with it the error.
-    result.then(note, note);
+    result.then(trackResult, trackResult);
     return result;
   }
 
@@ -243,13 +244,13 @@ export class EffectJournal implements StepJournal {
    * Handles a call during the dry run of replay/changed-code/write-guard.ts. Nothing is really
    * called.
    */
-  private async runDry({ call }: PendingCall, match: Match, goesOn: boolean): Promise<unknown> {
-    if (goesOn && typeof match === "string")
+  private async runDry({ call }: PendingCall, match: Match, continues: boolean): Promise<unknown> {
+    if (continues && typeof match === "string")
       return call.order === undefined ? undefined : { output: "", facts: {} };
 
     if (typeof match !== "string") {
       this.start.queue.noteReached(match.n);
-      if (goesOn && match.outcome) return this.results.replay(match, match.outcome, call);
+      if (continues && match.outcome) return this.results.replay(match, match.outcome, call);
     }
     await this.start.untilReplayIsIdle();
     this.start.phase.throwIfAborted();
@@ -351,10 +352,10 @@ export class EffectJournal implements StepJournal {
    * depend on it. A replay returns the recorded value.
    * @param make gets the `seq` of the last result that the code has received
    */
-  note<T>(name: string, make: (after: number) => T, about: NoteFields = { kind: "note" }): T {
+  note<T>(name: string, make: (after: number) => T, fields: NoteFields = { kind: "note" }): T {
     const { ports, matcher, queue } = this.start;
     this.noteActivity();
-    const call = { name, input: null, ...about, onDoubt: "sameKey" } as const;
+    const call = { name, input: null, ...fields, onDoubt: "sameKey" } as const;
     const input = readInput(call, ports.begin);
     const match = matcher.find(input.sought);
     const record = typeof match === "string" ? undefined : match;
@@ -377,10 +378,10 @@ export class EffectJournal implements StepJournal {
    * step.
    */
   patched(name: string): boolean {
-    const about = { kind: "note", id: name, input: name } as const;
-    checkCall(this, { ...about, name: PATCHED_NOTE, onDoubt: "sameKey" });
+    const fields = { kind: "note", id: name, input: name } as const;
+    checkCall(this, { ...fields, name: PATCHED_NOTE, onDoubt: "sameKey" });
     const isPatched =
-      this.patches.get(name) ?? this.note(PATCHED_NOTE, () => this.decidePatch(name), about);
+      this.patches.get(name) ?? this.note(PATCHED_NOTE, () => this.decidePatch(name), fields);
     this.patches.set(name, isPatched);
     return isPatched;
   }
@@ -403,6 +404,7 @@ export class EffectJournal implements StepJournal {
       : this.start.codeChanges.draw(derived);
   }
 
+  /** Returns the call's fingerprint, which the log stores as `like`. */
   readLike(call: EffectCall): string {
     return readInput(call, this.start.ports.begin).sought.like;
   }
@@ -483,9 +485,9 @@ export class EffectJournal implements StepJournal {
   get canBeKept(): boolean {
     const { undoing, matcher, waits, agentCalls, isIdleSinceSuspension } = this.start;
     const hasReplayedAll = undoing !== undefined || matcher.left.length === 0;
-    const isWide = waits.hasCalls && agentCalls.size > 1;
-    const isLong = waits.canResume && this.otherEffects + agentCalls.size >= LONG_STEP_EFFECTS;
-    return isIdleSinceSuspension && (isWide || isLong) && hasReplayedAll && !this.broken;
+    const hasManySubagents = waits.hasCalls && agentCalls.size > 1;
+    const hasManyEffects = waits.canResume && this.otherEffects + agentCalls.size >= LONG_STEP_EFFECTS;
+    return isIdleSinceSuspension && (hasManySubagents || hasManyEffects) && hasReplayedAll && !this.broken;
   }
 
   /** Whether the suspended step has done all that it can with the results of its records. */

@@ -63,12 +63,12 @@ export class EffectLog {
   private readonly lastRecords = new Map<string, ToolRecord>();
   private readonly dispatch: Dispatch;
   private readonly recorder: EffectRecorder;
-  private readonly room: JournalRoom;
+  private readonly budget: JournalRoom;
 
-  constructor(dispatch: Dispatch, recorder: EffectRecorder, room: JournalRoom) {
+  constructor(dispatch: Dispatch, recorder: EffectRecorder, budget: JournalRoom) {
     this.dispatch = dispatch;
     this.recorder = recorder;
-    this.room = room;
+    this.budget = budget;
   }
 
   /** Marks the log as broken. Returns the first error with which that was done. */
@@ -81,17 +81,17 @@ export class EffectLog {
   propose(
     { n, name, inputDigest }: RecordRef,
     call: EffectCall,
-    { sought, shown, draws }: ReadInput,
-    more: IntentOrder = {},
+    { sought, shown: previewInput, draws }: ReadInput,
+    extraFields: IntentOrder = {},
   ): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
-    const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
+    const { kind, approves, onDoubt, question, answer, input: rawInput, order, toolCall } = call;
     const { signal, equality, edit, stop, parent, key } = call;
     this.hasWritten = true;
     const inTool = describeEnclosingTool(call);
     const details = {
       // For a question, the input would only repeat it.
-      ...(question === undefined || given !== call.words ? { input: shown() } : {}),
+      ...(question === undefined || rawInput !== call.words ? { input: previewInput() } : {}),
       ...(question === undefined ? {} : { question }),
       ...(answer === undefined ? {} : { answer }),
       ...(approves === undefined ? {} : { approves }),
@@ -103,7 +103,7 @@ export class EffectLog {
       ...(inTool && { inTool }),
       ...(parent !== undefined && { parent }),
       ...(key !== undefined && { key }),
-      ...more,
+      ...extraFields,
       ...(n === 1 && isPinned(this.dispatch) ? { pinned: true as const } : {}),
       ...(call.readOnly === true && isPinned(this.dispatch) ? { readOnly: true as const } : {}),
       ...(toolCall === undefined ? {} : { toolCall: toolCall.slice(0, limits.KEY_LENGTH_MAX) }),
@@ -134,12 +134,12 @@ export class EffectLog {
    */
   private mintTaskIds(n: number): { readonly task: string; readonly conversation: string } {
     const { task, fence } = this.dispatch;
-    const idOf = (kind: "task" | "conversation"): string =>
+    const deriveId = (kind: "task" | "conversation"): string =>
       idIn(
         spaceOf(task),
         mintId(kind, () => hash("sha256", `${kind} ${task} ${fence} ${n}`, "buffer")),
       );
-    return { task: idOf("task"), conversation: idOf("conversation") };
+    return { task: deriveId("task"), conversation: deriveId("conversation") };
   }
 
   /**
@@ -149,41 +149,43 @@ export class EffectLog {
     n: number,
     outcome: EffectOutcome,
     serviceMs: number,
-    more: Partial<EffectDone> = {},
+    extraFields: Partial<EffectDone> = {},
     call?: EffectCall,
   ): EffectOutcome {
     const { task, step, member, fence } = this.dispatch;
     const modelOutput = call?.modelOutput?.record;
-    const { kept, bytes, isLarge } =
-      more.retry === undefined && more.staysOpen !== true
-        ? this.room.take(this.room.addModelOutput(outcome, modelOutput), call?.kind === "listing")
-        : this.room.takeTemporarily(outcome);
-    const sent = prepareRequestRecord(call?.request?.());
+    const { kept: storedOutcome, bytes, isLarge } =
+      extraFields.retry === undefined && extraFields.staysOpen !== true
+        ? this.budget.take(this.budget.addModelOutput(outcome, modelOutput), call?.kind === "listing")
+        : this.budget.takeTemporarily(outcome);
+    const requestRecord = prepareRequestRecord(call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();
-    const beside = {
-      ...(sent && { request: sent.request }),
+    const attachments = {
+      ...(requestRecord && { request: requestRecord.request }),
       ...(sessions.length > 0 && { sessions }),
     };
-    const done = { task, step, member, fence, n, outcome: kept, serviceMs, ...more, ...beside };
+    const done = { task, step, member, fence, n, outcome: storedOutcome, serviceMs, ...extraFields, ...attachments };
     const recorded = this.recorder
       .record(
         { type: "EffectDone", ...done },
         COMMAND_BYTES +
           bytes +
-          (sent?.bytes ?? 0) +
+          (requestRecord?.bytes ?? 0) +
           JSON.stringify(sessions).length +
-          utf8Length(more.stack ?? ""),
+          utf8Length(extraFields.stack ?? ""),
         isLarge,
       )
       .then((result) => {
         if (result.outcome === "refused") this.broken ??= toRefusalError(result);
-        const { usage, fallback: model } = more;
+        const { usage, fallback: model } = extraFields;
+        // The model's response was billed, so its cost is reported even if the outcome was not
+        // accepted.
         if (usage !== undefined && result.outcome !== "ok" && result.outcome !== "duplicate")
           recordPaid(this.dispatch, this.recorder, { usage, model, effect: n });
       });
     this.allRecorded = this.allRecorded.then(() => recorded);
-    return kept;
+    return storedOutcome;
   }
 
   /** Remembers the last record inside a tool with `effect: false`, for `recordToolEnd`. */

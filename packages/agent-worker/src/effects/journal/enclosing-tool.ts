@@ -35,7 +35,7 @@ export const skillTools: WeakSet<object> = new WeakSet();
  * These kinds never name their enclosing tool. They are tool calls themselves, or have no side
  * effect.
  */
-const UNMARKED: ReadonlySet<KindName | undefined> = new Set<KindName>([
+const EXEMPT_KINDS: ReadonlySet<KindName | undefined> = new Set<KindName>([
   "tool",
   "approval",
   "browser",
@@ -51,7 +51,7 @@ export function describeEnclosingTool({
   parent,
 }: EffectCall): EffectIntended["inTool"] {
   const tool = enclosingTool.getStore();
-  if (tool === undefined || UNMARKED.has(kind) || parent !== undefined) return undefined;
+  if (tool === undefined || EXEMPT_KINDS.has(kind) || parent !== undefined) return undefined;
   const { name, input, toolCallId, digest } = tool;
   // A tool that was generated for `calls` needs no mention, because the subagent's call identifies
   // it.

@@ -121,20 +121,20 @@ export class InputNotes {
     return this.start.exitOnMismatch();
   }
 
-  private write(name: string, about: object, value: string): number {
+  private write(name: string, identity: object, value: string): number {
     const { log, ports } = this.start;
-    const call: EffectCall = { kind: "note", name, input: about, onDoubt: "sameKey" };
+    const call: EffectCall = { kind: "note", name, input: identity, onDoubt: "sameKey" };
     const input = readInput(call, ports.begin);
-    const equal = this.records.filter(
+    const sameNotes = this.records.filter(
       (one) => one.name === name && one.inputDigest === input.sought.inputDigest,
     );
-    const done = equal.find(({ outcome }) => outcome?.kind === "returned");
-    if (done !== undefined && name === HANDOFF_INPUT_NOTE) return done.n;
+    const completedNote = sameNotes.find(({ outcome }) => outcome?.kind === "returned");
+    if (completedNote !== undefined && name === HANDOFF_INPUT_NOTE) return completedNote.n;
 
     // A crash may have come between a note's intent and its outcome.
-    const open = equal.find(({ outcome }) => outcome === undefined);
-    const ref = open ?? this.start.allocateRecord(input.sought);
-    if (open === undefined) this.count++;
+    const openNote = sameNotes.find(({ outcome }) => outcome === undefined);
+    const ref = openNote ?? this.start.allocateRecord(input.sought);
+    if (openNote === undefined) this.count++;
     void log.propose(ref, call, input);
     log.record(ref.n, { kind: "returned", value }, 0);
     return ref.n;

@@ -18,7 +18,7 @@ export class OpenWaits {
   /** Sleeps whose time came while the step was suspended. */
   private readonly overdue: number[] = [];
   private isSuspended = false;
-  private readonly watched = new Set<"question" | "subagent">();
+  private readonly pendingSuspensions = new Set<"question" | "subagent">();
   private readonly activity: StepActivity;
   private readonly suspend: () => void;
 
@@ -100,10 +100,10 @@ export class OpenWaits {
 
   private async suspendWhenIdle(reason: "question" | "subagent"): Promise<void> {
     this.activity.noteActivity();
-    if (this.watched.has(reason)) return;
-    this.watched.add(reason);
+    if (this.pendingSuspensions.has(reason)) return;
+    this.pendingSuspensions.add(reason);
     await this.activity.untilIdle(reason);
-    this.watched.delete(reason);
+    this.pendingSuspensions.delete(reason);
     if ((reason === "question" ? this.questions : this.calls).size === 0) return;
     this.isSuspended = true;
     this.suspend();

@@ -25,8 +25,8 @@ type State =
 
 export class Phase {
   private state: State = { is: "running" };
-  private ending: AbortController | undefined;
-  private readonly abortion: PromiseWithResolvers<never> & {
+  private endController: AbortController | undefined;
+  private readonly abortState: PromiseWithResolvers<never> & {
     cause?: { readonly reason: unknown };
   };
 
@@ -35,9 +35,9 @@ export class Phase {
    *   shares
    */
   constructor(outer?: Phase) {
-    this.abortion = outer?.abortion ?? Promise.withResolvers<never>();
+    this.abortState = outer?.abortState ?? Promise.withResolvers<never>();
     // Without this, the rejection is unhandled if no call waits for it.
-    this.abortion.promise.catch(() => undefined);
+    this.abortState.promise.catch(() => undefined);
   }
 
   get is(): State["is"] {
@@ -53,18 +53,18 @@ export class Phase {
   }
 
   get isAborted(): boolean {
-    return this.abortion.cause !== undefined;
+    return this.abortState.cause !== undefined;
   }
 
   end(how: Ended): void {
     const { gate } = this;
     this.state = gate === undefined ? { is: how } : { is: how, gate };
-    this.ending?.abort();
+    this.endController?.abort();
   }
 
   resume(): void {
     this.state = { is: "running" };
-    this.ending = undefined;
+    this.endController = undefined;
   }
 
   /**
@@ -75,11 +75,11 @@ export class Phase {
   async waitForLimit(
     wait: (over: AbortSignal) => Promise<() => void>,
   ): Promise<(() => void) | undefined> {
-    this.ending ??= new AbortController();
+    this.endController ??= new AbortController();
     try {
-      const free = await wait(this.ending.signal);
-      if (!this.isOver) return free;
-      free();
+      const releaseSlot = await wait(this.endController.signal);
+      if (!this.isOver) return releaseSlot;
+      releaseSlot();
     } catch (error) {
       if (!this.isOver) throw error;
     }
@@ -103,15 +103,15 @@ export class Phase {
   }
 
   abort(reason: unknown): void {
-    this.abortion.cause ??= { reason };
-    this.abortion.reject(reason);
+    this.abortState.cause ??= { reason };
+    this.abortState.reject(reason);
   }
 
   throwIfAborted(): void {
-    if (this.abortion.cause !== undefined) throw this.abortion.cause.reason;
+    if (this.abortState.cause !== undefined) throw this.abortState.cause.reason;
   }
 
   unlessAborted<T>(promise: Promise<T>): Promise<T> {
-    return Promise.race([promise, this.abortion.promise]);
+    return Promise.race([promise, this.abortState.promise]);
   }
 }

@@ -14,15 +14,16 @@ const SHRINK = 0.7;
 function shortenItem(item: unknown, length: number): unknown {
   if (typeof item === "string" && item.length > length + TEXT_LENGTH_MIN) {
     const half = Math.floor(length / 2);
+    // Don't leave half of a surrogate pair at either cut.
     const [begin, end] = [
       item.slice(0, half).replace(/[\uD800-\uDBFF]$/, ""),
       item.slice(-half).replace(/^[\uDC00-\uDFFF]/, ""),
     ];
     return `${begin}\n[… ${item.length - begin.length - end.length} characters not recorded …]\n${end}`;
   }
-  const kept = Math.floor(length / LENGTH_PER_ITEM);
-  if (!Array.isArray(item) || item.length <= kept + 2) return item;
-  return [item[0], `[… ${item.length - kept - 1} more not recorded …]`, ...item.slice(-kept)];
+  const tailCount = Math.floor(length / LENGTH_PER_ITEM);
+  if (!Array.isArray(item) || item.length <= tailCount + 2) return item;
+  return [item[0], `[… ${item.length - tailCount - 1} more not recorded …]`, ...item.slice(-tailCount)];
 }
 
 /**
@@ -31,14 +32,15 @@ function shortenItem(item: unknown, length: number): unknown {
  */
 export function shortenPrompt(input: unknown, bytesMax: number): string {
   const fits = (text: string): boolean => text.length <= bytesMax && utf8Length(text) <= bytesMax;
-  const whole = stringifyWithin(input, Number.POSITIVE_INFINITY, bytesMax);
-  if (fits(whole)) return whole;
+  const fullText = stringifyWithin(input, Number.POSITIVE_INFINITY, bytesMax);
+  if (fits(fullText)) return fullText;
   const lengths: number[] = [];
+  // The first candidate leaves 512 bytes for the JSON around the text.
   for (let length = bytesMax - 512; length >= TEXT_LENGTH_MIN; length *= SHRINK)
     lengths.push(length);
   // A binary search for the greatest length that fits.
   let best: string | undefined;
-  let last = whole;
+  let last = fullText;
   for (let [low, high] = [0, lengths.length]; low < high; ) {
     const middle = (low + high) >> 1;
     last = stringifyWithin(input, lengths[middle] as number, bytesMax);
@@ -50,13 +52,13 @@ export function shortenPrompt(input: unknown, bytesMax: number): string {
 
 /** Stops as soon as the text is too long, so that a long prompt costs no more than a short one. */
 function stringifyWithin(input: unknown, length: number, bytesMax: number): string {
-  let written = 0;
+  let writtenLength = 0;
   return JSON.stringify(input, (name, item: unknown) => {
-    if (written > bytesMax) return undefined;
+    if (writtenLength > bytesMax) return undefined;
     const short = shortenItem(item, length);
-    if (short !== undefined) written += Number.isNaN(Number(name)) ? name.length : 1;
+    if (short !== undefined) writtenLength += Number.isNaN(Number(name)) ? name.length : 1;
     if (typeof short !== "string") return short;
-    written += short.length;
+    writtenLength += short.length;
     return short.slice(0, bytesMax + 1);
   });
 }

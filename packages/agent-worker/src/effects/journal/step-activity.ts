@@ -45,7 +45,7 @@ export class StepActivity {
   private ignoresBackoffs = false;
   /** Grows whenever anything happens. If it stays the same for a while, the step is idle. */
   private activityCount = 0;
-  private isWatched = false;
+  private isReleasing = false;
   private readonly waiting: { readonly reason: IdleReason; readonly release: () => void }[] = [];
   private readonly awaitingNoCalls: (() => void)[] = [];
 
@@ -61,14 +61,14 @@ export class StepActivity {
 
   endCall(): void {
     this.runningCalls--;
-    this.noteEnd();
+    this.wakeIfNotBusy();
   }
 
   private get isBusy(): boolean {
     return this.runningCalls > 0 || (this.backoffs.size > 0 && !this.ignoresBackoffs);
   }
 
-  private noteEnd(): void {
+  private wakeIfNotBusy(): void {
     this.activityCount++;
     if (!this.isBusy) for (const release of this.awaitingNoCalls.splice(0)) release();
   }
@@ -80,14 +80,14 @@ export class StepActivity {
     this.backoffs.add(backoff);
     return promise.finally(() => {
       this.backoffs.delete(backoff);
-      this.noteEnd();
+      this.wakeIfNotBusy();
     });
   }
 
   /** From now on, the step can be idle during a backoff. */
   ignoreBackoffs(): void {
     this.ignoresBackoffs = true;
-    this.noteEnd();
+    this.wakeIfNotBusy();
   }
 
   /** The time until the first backoff ends. Undefined if there is none. */
@@ -121,12 +121,12 @@ export class StepActivity {
     this.activityCount++;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.waiting.push({ reason, release: resolve });
-    if (!this.isWatched) void this.releaseWaiters();
+    if (!this.isReleasing) void this.releaseWaiters();
     return promise;
   }
 
   private async releaseWaiters(): Promise<void> {
-    this.isWatched = true;
+    this.isReleasing = true;
     while (this.waiting.length > 0) {
       await this.untilNoCalls();
       const { activityCount } = this;
@@ -144,7 +144,7 @@ export class StepActivity {
       this.activityCount++;
       next.release();
     }
-    this.isWatched = false;
+    this.isReleasing = false;
   }
 
   private findNextWaiter():

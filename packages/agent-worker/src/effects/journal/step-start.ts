@@ -65,10 +65,10 @@ export class StepStart {
 
   constructor(dispatch: Dispatch, ports: JournalPorts, parent?: ParentCall) {
     const { root } = parent ?? {};
-    const ofStep = root === undefined ? listRecords(dispatch) : [];
-    this.recordsByParent = root?.recordsByParent ?? Map.groupBy(ofStep, (one) => one.parent);
-    const all = this.recordsByParent.get(parent?.n) ?? [];
-    const withoutInputs = all.filter((record) => !isInputNote(record));
+    const stepRecords = root === undefined ? listRecords(dispatch) : [];
+    this.recordsByParent = root?.recordsByParent ?? Map.groupBy(stepRecords, (one) => one.parent);
+    const scopeRecords = this.recordsByParent.get(parent?.n) ?? [];
+    const withoutInputs = scopeRecords.filter((record) => !isInputNote(record));
     const records = withoutInputs.filter((record) => !isOperatorRecord(record));
     this.dispatch = dispatch;
     this.ports = ports;
@@ -87,14 +87,14 @@ export class StepStart {
     for (const { n, name } of records) if (name === ASK_AGAIN) this.queue.noteReached(n);
     this.activity = new StepActivity(() => this.queue.isDelivering);
     this.lastRecordedNumber =
-      root?.lastRecordedNumber ?? Math.max(dispatch.undos?.last ?? 0, ...ofStep.map(({ n }) => n));
+      root?.lastRecordedNumber ?? Math.max(dispatch.undos?.last ?? 0, ...stepRecords.map(({ n }) => n));
     this.lastNumber = this.lastRecordedNumber;
     this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
     this.log =
       root?.log ?? new EffectLog(dispatch, ports.recorder, new JournalRoom(dispatch.effects ?? []));
     this.heldFailures = new HeldFailures(this.log);
     this.waits = new OpenWaits(this.activity, () => void this.suspend());
-    this.inputNotes = root?.inputNotes ?? new InputNotes(this, all);
+    this.inputNotes = root?.inputNotes ?? new InputNotes(this, scopeRecords);
   }
 
   /** A cluster below feature level 9 can't store an `errorKind`, or wake a step after a backoff. */
@@ -194,8 +194,8 @@ export class StepStart {
 
     // The step's open questions stay, also those that this code does not reach.
     const { openEffects = [] } = this.dispatch;
-    const open = openEffects.filter((one) => one.isOpen && !one.call && !isStop(one));
-    const asks = [...open.map(({ n }) => n), ...this.waits.asks, await this.askOperator(mismatch)];
+    const openQuestions = openEffects.filter((one) => one.isOpen && !one.call && !isStop(one));
+    const asks = [...openQuestions.map(({ n }) => n), ...this.waits.asks, await this.askOperator(mismatch)];
     this.ports.halt("waits", [...new Set(asks)]);
     return never();
   }

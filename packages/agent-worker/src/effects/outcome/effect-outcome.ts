@@ -1,5 +1,7 @@
 /**
- * Converts the result of a call to the outcome that the log stores, within the log's size limits.
+ * Converts the result of a call to the outcome that the log stores, within the log's size limits. A
+ * small value is stored inline. A large one is stored in chunks outside the log, and the log holds
+ * only a reference to them.
  */
 import {
   type CommandResult,
@@ -32,31 +34,35 @@ export const BEGINNING_BYTES_MAX = 256;
 const REFERENCE_BYTES = 160;
 const HASH_BYTES = 68;
 /** The length to which an error message is cut when the step's journal is nearly full. */
-const SHORT_LENGTH = 100;
+const SHORT_MESSAGE_LENGTH = 100;
 /** Up to this size, a value that each step repeats is not worth the requests for a chunk. */
 const REPEATED_BYTES_MAX = 2_048;
 
 /**
- * If the result can't be stored, the outcome is an error that tells the author what to return
- * instead. That error is marked with `isDone`, so that the call is not made again.
+ * Serializes a call's result. If it can't be stored, the outcome is an error that tells the author
+ * what to return instead. That error has `isDone`, so that the call is not made again.
+ * @param metadata what was collected while the call ran, such as the files that it has attached,
+ * and whether it has read the user's private memory
  */
 export function createOutcome(
-  { name, facts: own }: Pick<EffectCall, "name" | "facts">,
+  { name, facts: toolFacts }: Pick<EffectCall, "name" | "facts">,
   returned: unknown,
-  marks?: CallMarks,
+  metadata?: CallMarks,
   defaults?: Defaults,
 ): EffectOutcome {
-  const happened = `effect "${name}" was called, but its result can't be stored`;
+  const errorPrefix = `effect "${name}" was called, but its result can't be stored`;
   try {
-    const { facts: changes, overwritten } = own?.takeChanges() ?? {};
+    const { facts: toolChanges, overwritten } = toolFacts?.takeChanges() ?? {};
     const value = valueToText(returned, "result");
     const bytes = utf8Length(value);
-    const facts = marks?.facts === undefined ? changes : { ...changes, ...marks.facts };
+    // A call changes the conversation's facts in two ways: a tool's code sets them, and Triad
+    // updates those that describe the workspace if the call has changed its files.
+    const facts = metadata?.facts === undefined ? toolChanges : { ...toolChanges, ...metadata.facts };
     const { bytes: factBytes, bytesMax: factBytesMax } = defaults?.allowsLargeValues
       ? measureFacts(facts)
       : measureSmallFacts(facts);
     if (factBytes > factBytesMax) {
-      const message = `${happened}: it changed more than ${factBytesMax} bytes of facts. ${FACTS_ADVICE}`;
+      const message = `${errorPrefix}: it changed more than ${factBytesMax} bytes of facts. ${FACTS_ADVICE}`;
       return {
         kind: "threw",
         error: { code: "TRIAD_BODY_INVALID", message, details: { isDone: true } },
@@ -68,9 +74,9 @@ export function createOutcome(
         value,
         ...(facts === undefined ? {} : { facts }),
         ...(overwritten && { overwritten }),
-        ...toMarkFields(marks),
+        ...toMetadataFields(metadata),
       };
-    const message = `${happened}: it has ${bytes} bytes, and at most ${limits.BODY_BYTES_MAX} are allowed. Return only what the step needs`;
+    const message = `${errorPrefix}: it has ${bytes} bytes, and at most ${limits.BODY_BYTES_MAX} are allowed. Return only what the step needs`;
     return {
       kind: "threw",
       error: {
@@ -81,7 +87,7 @@ export function createOutcome(
     };
   } catch (error) {
     if (!(error instanceof UnstorableValue || error instanceof TriadError)) throw error;
-    const message = `${happened}: ${error.message}. Return plain data instead`;
+    const message = `${errorPrefix}: ${error.message}. Return plain data instead`;
     return {
       kind: "threw",
       error: { code: "TRIAD_BODY_INVALID", message, details: { isDone: true } },
@@ -97,19 +103,23 @@ const measureFacts = (facts: FactsDelta | undefined): FactsSize => ({
 const countJsonBytes = (value: object | undefined): number =>
   value === undefined ? 0 : utf8Length(JSON.stringify(value));
 
-const toMarkFields = ({ files = [], isPrivate = false }: Partial<CallMarks> = {}) => ({
+const toMetadataFields = ({ files = [], isPrivate = false }: Partial<CallMarks> = {}) => ({
   ...(files.length > 0 && { files }),
   ...(isPrivate && { isPrivate }),
 });
 
-/** Tokens and cost of a model's answer, as reported by the code that asked the model. */
-export function readUsage(answer: unknown): { readonly usage?: Usage; readonly fallback?: string } {
-  const { tokensIn, tokensOut, costUsd, fallback } = answer as Partial<Usage> & {
+/**
+ * Reads the tokens and the cost of a model's response. `fallback` names the model that has
+ * responded, if that was not the agent's first one.
+ */
+export function readUsage(response: unknown): { readonly usage?: Usage; readonly fallback?: string } {
+  const { tokensIn, tokensOut, costUsd, fallback } = response as Partial<Usage> & {
     readonly fallback?: string;
   };
   if (tokensIn === undefined || tokensOut === undefined || costUsd === undefined) return {};
   return {
     usage: { tokensIn, tokensOut, costUsd },
+    // The schema of the command EffectDone allows 512 characters for this name.
     ...(fallback === undefined ? {} : { fallback: fallback.slice(-512) }),
   };
 }
@@ -137,26 +147,35 @@ export function toRefusalError(result: CommandResult): TriadError {
 }
 
 /**
- * Tracks how much room a step's outcomes take in the log. The total is limited, because the
- * dispatch of a replay carries all of them in one message.
+ * The byte budget for the outcomes that one step stores inline in the log. It is limited because a
+ * replay gets all of them in one message.
+ *
+ * The budget starts at INLINE_RESULTS_BYTES (68 KiB). It grows by SMALL_RESULT_BYTES (640) with
+ * each effect, so that a long step can still store small results and references. No single outcome
+ * may use more than INLINE_BODY_BYTES_MAX (128 KiB).
  */
 export class JournalRoom {
-  private bytes = 0;
-  private count = 0;
+  private usedBytes = 0;
+  private effectCount = 0;
 
   constructor(entries: readonly JournalEntry[]) {
     for (const { outcome, call } of entries) {
-      // The call of a subagent takes room, but does not earn the allowance that each effect adds.
+      // A subagent's result (`call` is set) uses the budget, but does not make it grow.
       if (call === undefined) this.add(countOutcomeBytes(outcome));
-      else this.bytes += countOutcomeBytes(outcome);
+      else this.usedBytes += countOutcomeBytes(outcome);
     }
   }
 
   /**
-   * Fits the outcome into the room that is left. If `isLarge` is set in the result, the value is
-   * too large and must be stored in chunks.
-   * @param isRepeated many steps have the same value, so chunks are cheaper: they are stored only
-   *   once
+   * Charges an outcome to the budget. Returns the outcome to record (`kept`) and its size.
+   *
+   * - An outcome that fits, or is no larger than a reference, stays inline as it is.
+   * - An oversized value gets `isLarge`, and must be stored in chunks. Only its reference and its
+   *   inline fields are charged.
+   * - An oversized error can't be stored in chunks, so it is shortened. The size of a reference
+   *   serves as the estimate for what remains.
+   *
+   * @param isRepeated many steps have the same value, so chunks are cheaper: they are stored once
    */
   take(
     outcome: EffectOutcome,
@@ -167,8 +186,8 @@ export class JournalRoom {
     readonly isLarge: boolean;
   } {
     const bytes = countOutcomeBytes(outcome);
-    const room = this.findRoom(outcome, isRepeated);
-    if (bytes <= Math.max(countReferenceBytes(0), room)) {
+    const inlineLimit = this.getInlineLimit(outcome, isRepeated);
+    if (bytes <= Math.max(countReferenceBytes(0), inlineLimit)) {
       this.add(bytes);
       return { kept: outcome, bytes, isLarge: false };
     }
@@ -184,45 +203,48 @@ export class JournalRoom {
   }
 
   /**
-   * Like `take`, but uses up no room. This is for a failed try, whose record the next one replaces.
+   * Like `take`, but charges nothing. This is for a failed try, whose record the next one replaces.
    */
   takeTemporarily(outcome: EffectOutcome): ReturnType<JournalRoom["take"]> {
-    const { bytes, count } = this;
+    const { usedBytes: bytes, effectCount: count } = this;
     const taken = this.take(outcome);
-    this.bytes = bytes;
-    this.count = count;
+    this.usedBytes = bytes;
+    this.effectCount = count;
     return taken;
   }
 
-  private findRoom({ kind }: EffectOutcome, isRepeated: boolean): number {
+  private getInlineLimit({ kind }: EffectOutcome, isRepeated: boolean): number {
     if (kind === "returned")
-      return isRepeated ? Math.min(REPEATED_BYTES_MAX, this.available) : this.available;
-    // An error can't be stored in chunks, and the step's code may depend on its details.
-    const hasRoom = this.bytes < limits.EFFECTS_BYTES_MAX / 2;
-    return hasRoom ? limits.INLINE_BODY_BYTES_MAX : this.available;
+      return isRepeated ? Math.min(REPEATED_BYTES_MAX, this.availableBytes) : this.availableBytes;
+    // The step's code may depend on an error's details. So errors may exceed the budget, until the
+    // step has used half of the hard limit for all its outcomes.
+    const isBelowHalfOfLimit = this.usedBytes < limits.EFFECTS_BYTES_MAX / 2;
+    return isBelowHalfOfLimit ? limits.INLINE_BODY_BYTES_MAX : this.availableBytes;
   }
 
-  /** Adds the output only if it fits, because it can't be stored in chunks. */
+  /**
+   * Adds the result of a tool's `toModelOutput`, but only if it fits, because it can't be stored in
+   * chunks.
+   */
   addModelOutput(
     outcome: EffectOutcome,
     modelOutput: RecordedModelOutput | undefined,
   ): EffectOutcome {
     if (outcome.kind === "threw" || modelOutput === undefined) return outcome;
     const extended = { ...outcome, modelOutput };
-    const leastBytes = countReferenceBytes(countOutcomeBytes(extended)) + countExtraBytes(extended);
-    return leastBytes <= this.available ? extended : outcome;
+    const minimumBytes = countReferenceBytes(countOutcomeBytes(extended)) + countExtraBytes(extended);
+    return minimumBytes <= this.availableBytes ? extended : outcome;
   }
 
   /** The number of bytes that the next outcome may have. */
-  private get available(): number {
-    // Each effect adds room for a small result.
-    const bytes = limits.INLINE_RESULTS_BYTES + this.count * limits.SMALL_RESULT_BYTES - this.bytes;
+  private get availableBytes(): number {
+    const bytes = limits.INLINE_RESULTS_BYTES + this.effectCount * limits.SMALL_RESULT_BYTES - this.usedBytes;
     return Math.min(limits.INLINE_BODY_BYTES_MAX, bytes);
   }
 
   private add(bytes: number): void {
-    this.bytes += bytes;
-    this.count++;
+    this.usedBytes += bytes;
+    this.effectCount++;
   }
 }
 
@@ -248,12 +270,12 @@ function countOutcomeBytes(outcome: EffectOutcome): number {
   return utf8Length(outcome.value) + countExtraBytes(outcome) + countJsonBytes(outcome.body);
 }
 
-/** Drops the details, except for the mark `isDone`, which prevents a repeat of the call. */
+/** Cuts the message and drops the details, except `isDone`, which prevents a repeat of the call. */
 function shortenError({ code, message, details }: TaskError): TaskError {
   const isDone = typeof details === "object" && details !== null && "isDone" in details;
   return {
     code,
-    message: truncateText(message, SHORT_LENGTH),
+    message: truncateText(message, SHORT_MESSAGE_LENGTH),
     ...(isDone ? { details: { isDone: true } } : {}),
   };
 }

@@ -87,16 +87,16 @@ async function tryOnce(
   const startedAtMs = nowMs();
   const measureMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
   const watch = watchedKeys && new RequestWatch(...watchedKeys);
-  const marks = createMarks();
+  const metadata = createMarks();
   const run = watch === undefined ? invoke : () => watch.run(invoke);
 
   try {
-    const value = await journalOfRunningCall.run(journal, () => callMarks.run(marks, run));
-    const seen = watch?.close();
-    addKeyNotes(ports, seen, marks);
-    const hasWritten = judgesRequests && seen !== undefined && seen.requests.length > 0;
-    const keyReport = hasWritten ? createKeyReport("used", seen.successes) : {};
-    return { state: "succeeded", value, marks, serviceMs: measureMs(), keyReport };
+    const value = await journalOfRunningCall.run(journal, () => callMarks.run(metadata, run));
+    const traffic = watch?.close();
+    addKeyNotes(ports, traffic, metadata);
+    const hasWritten = judgesRequests && traffic !== undefined && traffic.requests.length > 0;
+    const keyReport = hasWritten ? createKeyReport("used", traffic.successes) : {};
+    return { state: "succeeded", value, marks: metadata, serviceMs: measureMs(), keyReport };
   } catch (error) {
     const [threwAt, serviceMs] = [nextLogicalTime(), measureMs()];
     if (watch !== undefined && judgesRequests && !isAborted()) {
@@ -106,12 +106,12 @@ async function tryOnce(
       if (call.onDoubt === "ask") watch.adoptUnattributed();
     }
     const unattributed = watch?.listUnattributed() ?? [];
-    const seen = watch?.close();
+    const traffic = watch?.close();
     if (isAborted()) throw error;
 
-    addKeyNotes(ports, seen, marks);
-    const ended = { error, exchanges: seen?.exchanges ?? [], unattributed, threwAt };
-    const failure = classifyFailure(call, ended, judgesRequests ? seen : undefined, {
+    addKeyNotes(ports, traffic, metadata);
+    const ended = { error, exchanges: traffic?.exchanges ?? [], unattributed, threwAt };
+    const failure = classifyFailure(call, ended, judgesRequests ? traffic : undefined, {
       followsUnknownTry,
       isDuplicate: ports.isDuplicate,
     });
@@ -132,13 +132,18 @@ function waitsForErrorReports(call: EffectCall, error: unknown, watch: RequestWa
   return watch.hasOnlyOpenErrorReports(call.onDoubt === "ask" || call.approval !== undefined);
 }
 
+/**
+ * Collects what the model must know about the idempotency key. `written`: a write with the key has
+ * succeeded. `shared`: a request has carried the key of an earlier, equal call. `mayBeShared`: the
+ * code has read such a key, but no HTTP request was seen with it.
+ */
 function addKeyNotes(
   { keyNotes, sharesKey, judgesRequests }: InvocationPorts,
-  seen: SeenRequests | undefined,
+  traffic: SeenRequests | undefined,
   { hasReadKey }: CallMarks,
 ): void {
-  if (keyNotes === undefined || seen === undefined || !judgesRequests) return;
-  const withKey = seen.requests.filter(({ hasKey }) => hasKey);
+  if (keyNotes === undefined || traffic === undefined || !judgesRequests) return;
+  const withKey = traffic.requests.filter(({ hasKey }) => hasKey);
   if (withKey.some(({ answer }) => typeof answer === "number" && answer < 300)) {
     keyNotes.add("written");
   }
@@ -146,16 +151,16 @@ function addKeyNotes(
   else if (sharesKey && hasReadKey) keyNotes.add("mayBeShared");
 }
 
-/** @param seen the try's requests, or undefined if they don't count for its outcome */
+/** @param traffic the try's requests, or undefined if they don't count for its outcome */
 function classifyFailure(
   call: EffectCall,
   ended: EndedTry,
-  seen: SeenRequests | undefined,
+  traffic: SeenRequests | undefined,
   { followsUnknownTry, isDuplicate }: { followsUnknownTry: boolean; isDuplicate: boolean },
 ): FailureState & Omit<FailureDetails, "serviceMs"> {
   const { error } = ended;
   const failed: FailedTry = {
-    requests: seen?.requests ?? [],
+    requests: traffic?.requests ?? [],
     error: classifyError(error),
     certain:
       error instanceof OutcomeUnknown || error instanceof CallTimeout
@@ -166,21 +171,21 @@ function classifyFailure(
   const { unknownShownBy: shownBy } = evidence;
   // Triad itself makes the single request to an MCP server, so it knows whether that was sent.
   const isUnsent = call.isServerCall === true && neverArrived(error);
-  const ordinary: FailureState =
+  const defaultState: FailureState =
     shownBy === undefined ? { state: "failed" } : { state: "unknown", shownBy, proof: "notNeeded" };
   const hasToBeProven = isAtMostOnce(call) && !isUnsent && !isDuplicate;
   // An ordinary error, such as a 409 for a key in use, would hide that an earlier try may have
   // worked.
   const needsPrefix = shownBy === "requests" || (followsUnknownTry && shownBy === undefined);
   return {
-    ...(hasToBeProven ? classifyAtMostOnce(ended, evidence) : ordinary),
+    ...(hasToBeProven ? classifyAtMostOnce(ended, evidence) : defaultState),
     followsUnknownTry,
     ownError: error instanceof OutcomeUnknown && error.cause instanceof Error ? error.cause : error,
     error:
       needsPrefix && call.prefixUnknownOutcome !== undefined
         ? call.prefixUnknownOutcome(error)
         : error,
-    keyReport: seen === undefined ? {} : createKeyReport(classifyTry(failed), seen.successes),
+    keyReport: traffic === undefined ? {} : createKeyReport(classifyTry(failed), traffic.successes),
   };
 }
 

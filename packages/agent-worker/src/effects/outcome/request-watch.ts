@@ -16,7 +16,7 @@ import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/p
 import { journalOfRunningCall } from "../journal/running-call.ts";
 import { Exchange, followRequests, nextLogicalTime, type Target } from "./http-exchanges.ts";
 
-const REPORT_MS = 2_000;
+const ERROR_REPORT_WAIT_MS = 2_000;
 const POLL_MS = 20;
 const READS_KEPT = 64;
 const UNATTRIBUTED_KEPT = 1_024;
@@ -52,7 +52,7 @@ export class RequestWatch {
   private readonly writes: Exchange[] = [];
   private readonly reads: Exchange[] = [];
   /** The writes that have followed a rejected read in this iteration of the event loop. */
-  private readonly justBegun: Exchange[] = [];
+  private readonly writesAfterRejectedRead: Exchange[] = [];
   private unattributed: UnattributedList = endOfUnattributed;
   private isOpen = true;
 
@@ -89,8 +89,8 @@ export class RequestWatch {
     if (!exchange.isWrite) return keepLatest(this.reads, exchange, READS_KEPT);
     this.writes.push(exchange);
     if (this.reads.slice(-1).some(isRefusal)) {
-      this.justBegun.push(exchange);
-      setImmediate(() => this.justBegun.shift());
+      this.writesAfterRejectedRead.push(exchange);
+      setImmediate(() => this.writesAfterRejectedRead.shift());
     }
     return exchange;
   }
@@ -112,14 +112,14 @@ export class RequestWatch {
     const rejected = this.writes.filter(
       (earlier) => isRefusal(earlier) && (earlier.answeredAt ?? 0) < write.begunAt,
     );
-    if (rejected.length === 0) return this.justBegun.includes(write);
+    if (rejected.length === 0) return this.writesAfterRejectedRead.includes(write);
     return rejected.every(({ label }) => label !== write.label);
   }
 
   /** Waits up to two seconds for the responses to the open writes. */
   async awaitErrorReports(): Promise<void> {
     this.stopAdding();
-    for (let waitedMs = 0; waitedMs < REPORT_MS; waitedMs += POLL_MS) {
+    for (let waitedMs = 0; waitedMs < ERROR_REPORT_WAIT_MS; waitedMs += POLL_MS) {
       if (!this.writes.some(({ isOpen }) => isOpen)) return;
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }

@@ -18,7 +18,7 @@ import { toStepFailure } from "../step-failure.ts";
 const FIELDS_LENGTH_MAX = 2048;
 const PLAIN_CODE = "TRIAD_STEP_FAILED";
 /** These classes are restored, so that `instanceof` also works in a replay. */
-const OWN_KINDS = {
+const RESTORED_CLASSES = {
   TypeError,
   RangeError,
   SyntaxError,
@@ -28,7 +28,7 @@ const OWN_KINDS = {
   NonRetryableError,
 } as const;
 
-interface KeptError {
+interface StoredError {
   readonly message: string;
   /** For an Error: its name and its own fields. */
   readonly name?: string;
@@ -49,23 +49,23 @@ export function errorToRecord(thrown: unknown): TaskError {
 }
 
 export function recordToError(error: TaskError): unknown {
-  const kept =
-    error.code === PLAIN_CODE ? (error.details as unknown as KeptError | undefined) : undefined;
-  if (kept === undefined || typeof kept !== "object" || kept === null) return errorFromBody(error);
-  if ("value" in kept) return kept.value;
-  if (kept.name === undefined) return errorFromBody(error);
-  const Kind = Object.hasOwn(OWN_KINDS, kept.name)
-    ? OWN_KINDS[kept.name as keyof typeof OWN_KINDS]
+  const stored =
+    error.code === PLAIN_CODE ? (error.details as unknown as StoredError | undefined) : undefined;
+  if (stored === undefined || typeof stored !== "object" || stored === null) return errorFromBody(error);
+  if ("value" in stored) return stored.value;
+  if (stored.name === undefined) return errorFromBody(error);
+  const ErrorClass = Object.hasOwn(RESTORED_CLASSES, stored.name)
+    ? RESTORED_CLASSES[stored.name as keyof typeof RESTORED_CLASSES]
     : Error;
   // The recorded message ends with the messages of the causes. They come back as a single cause, so
   // that the full message stays the same.
-  const causes = error.message.startsWith(`${kept.message}: `)
-    ? error.message.slice(kept.message.length + 2)
+  const causes = error.message.startsWith(`${stored.message}: `)
+    ? error.message.slice(stored.message.length + 2)
     : "";
-  const thrown = causes === "" ? new Kind(kept.message) : new Kind(kept.message, { cause: causes });
-  if (thrown.name !== kept.name)
-    Object.defineProperty(thrown, "name", { value: kept.name, configurable: true, writable: true });
-  return Object.assign(thrown, kept.fields);
+  const thrown = causes === "" ? new ErrorClass(stored.message) : new ErrorClass(stored.message, { cause: causes });
+  if (thrown.name !== stored.name)
+    Object.defineProperty(thrown, "name", { value: stored.name, configurable: true, writable: true });
+  return Object.assign(thrown, stored.fields);
 }
 
 /**
@@ -92,7 +92,7 @@ export function rewordError(message: string, error: unknown): Error {
   return Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
 }
 
-function readErrorFields(thrown: unknown): Partial<KeptError> & { readonly [name: string]: Json } {
+function readErrorFields(thrown: unknown): Partial<StoredError> & { readonly [name: string]: Json } {
   if (!(thrown instanceof Error))
     return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX
       ? { value: thrown }
@@ -102,8 +102,8 @@ function readErrorFields(thrown: unknown): Partial<KeptError> & { readonly [name
   const fields: Record<string, Json> = isNonRetryable(thrown) ? { isNonRetryable: true } : {};
   let length = 0;
   // The code of a DOMException is inherited, not an own field.
-  const own = thrown instanceof DOMException ? { code: thrown.code } : thrown;
-  for (const [name, value] of Object.entries(own)) {
+  const fieldSource = thrown instanceof DOMException ? { code: thrown.code } : thrown;
+  for (const [name, value] of Object.entries(fieldSource)) {
     if (!isJson(value) || isErrorCode(value)) continue;
     length += name.length + JSON.stringify(value).length;
     if (length > FIELDS_LENGTH_MAX) break;

@@ -72,7 +72,10 @@ export function isOutcomeUnknown(
   return !(certain?.(error) ?? !mayHaveHappened(error));
 }
 
-/** Marks a record whose failure proves that the call did not happen. */
+/**
+ * Sets `isVoid` on a record that will be repeated (`again`), and whose failure proves that the call
+ * did not happen. `doubt` and `isWatchDoubt` are the stored flags for an unknown outcome.
+ */
 export function classifyRecord(entry: JournalEntry): RecordedEffect {
   const { again, outcome, doubt, isWatchDoubt } = entry;
   // The error is classified again, because records from before feature level 3 have no `doubt`.
@@ -120,22 +123,22 @@ function classifyNested(error: unknown, depth: number): "unanswered" | "unsent" 
   );
   if (nested.includes("unanswered")) return "unanswered";
   if (nested.includes("unsent")) return "unsent";
-  const [ofCode = "", ofName = "", ofMessage = ""] = [code, name, message].map((one) =>
+  const [codeText = "", nameText = "", messageText = ""] = [code, name, message].map((one) =>
     typeof one === "string" ? one : undefined,
   );
   const isConnecting =
     syscall === "connect" ||
     syscall === "getaddrinfo" ||
-    (syscall === undefined && UNREACHABLE.test(ofCode));
-  if (isConnecting || UNSENT_CODE.test(ofCode) || UNSENT_MESSAGE.test(ofMessage)) return "unsent";
-  const isOfNetwork =
-    NETWORK_CODE.test(ofCode) || GATEWAY_STATUSES.has(status) || GATEWAY_STATUSES.has(statusCode);
+    (syscall === undefined && UNREACHABLE.test(codeText));
+  if (isConnecting || UNSENT_CODE.test(codeText) || UNSENT_MESSAGE.test(messageText)) return "unsent";
+  const isNetworkError =
+    NETWORK_CODE.test(codeText) || GATEWAY_STATUSES.has(status) || GATEWAY_STATUSES.has(statusCode);
   // A recorded error has only the message of its cause, which is too little to classify it again.
-  const isOfFetch = FETCH_MESSAGE.test(ofMessage) && typeof cause !== "string";
-  return isOfNetwork ||
-    isOfFetch ||
-    UNANSWERED_NAME.test(ofName) ||
-    UNANSWERED_MESSAGE.test(ofMessage)
+  const isFetchError = FETCH_MESSAGE.test(messageText) && typeof cause !== "string";
+  return isNetworkError ||
+    isFetchError ||
+    UNANSWERED_NAME.test(nameText) ||
+    UNANSWERED_MESSAGE.test(messageText)
     ? "unanswered"
     : undefined;
 }

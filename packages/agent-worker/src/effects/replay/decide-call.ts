@@ -82,3 +82,5 @@ export function decideRepeat(
   if (outcome === undefined && !wasPrevented) return "failAsUnknown";
   return doubt || isWatchDoubt ? "approveAgain" : "call";
 }
+
+// These two stored flags say that the failed try may have happened.

@@ -32,7 +32,7 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
     id === undefined
       ? { inputDigest }
       : { inputDigest: hashJson({ id }), plainDigest: inputDigest };
-  const asks =
+  const questionField =
     question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
   const bytesMax = limits.INPUT_SHOWN_BYTES_MAX;
   return {
@@ -41,7 +41,7 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
       ...digests,
       like: createFingerprint(call, value, begin),
       isWorded: words !== undefined || parts !== undefined,
-      ...asks,
+      ...questionField,
     },
     shown: () =>
       truncateToBytes(
@@ -60,6 +60,7 @@ export function markPossibleRepeat(input: ReadInput): ReadInput {
 
 /** Cuts a text to a number of bytes, without splitting a character. */
 export function truncateToBytes(text: string, bytesMax: number): string {
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
   if (text.length * 3 <= bytesMax || utf8Length(text) <= bytesMax) return text;
   const bytes = new Uint8Array(bytesMax);
   const { read } = new TextEncoder().encodeInto(text, bytes);

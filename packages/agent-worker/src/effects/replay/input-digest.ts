@@ -45,11 +45,11 @@ export function serializeInput(
 }
 
 /** Whether the value holds maps, sets, big integers or references to itself. */
-function exceedsJson(value: unknown, open: ReadonlySet<unknown> = new Set()): boolean {
+function exceedsJson(value: unknown, ancestors: ReadonlySet<unknown> = new Set()): boolean {
   if (typeof value === "bigint") return true;
   if (typeof value !== "object" || value === null || "toJSON" in value || ArrayBuffer.isView(value))
     return false;
-  if (value instanceof Map || value instanceof Set || open.has(value)) return true;
-  const within = new Set([...open, value]);
-  return Object.values(value).some((item) => exceedsJson(item, within));
+  if (value instanceof Map || value instanceof Set || ancestors.has(value)) return true;
+  const path = new Set([...ancestors, value]);
+  return Object.values(value).some((item) => exceedsJson(item, path));
 }

@@ -8,7 +8,7 @@ import { type DueResult, type RecordedEffect, ResultOrder } from "../../core/ind
 /** How long a result waits for the code to reach the calls that originally came before it. */
 const LATE_CALL_MS = 100;
 
-interface Waiting extends DueResult {
+interface PendingResult extends DueResult {
   /** A stored result is loaded before it is delivered. */
   isReady: boolean;
   readonly deliver: () => void;
@@ -17,7 +17,7 @@ interface Waiting extends DueResult {
 
 export class ResultQueue {
   private readonly order: ResultOrder;
-  private readonly waiting: Waiting[] = [];
+  private readonly waiting: PendingResult[] = [];
   private readonly onDelivery: () => void;
   private isRunning = false;
   private isOver = false;
@@ -49,7 +49,7 @@ export class ResultQueue {
   async awaitDelivery(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
     if (this.isOver) return;
     const { promise, resolve } = Promise.withResolvers<void>();
-    const result: Waiting = {
+    const result: PendingResult = {
       n,
       isNew,
       isReady: ready === undefined,
@@ -57,11 +57,11 @@ export class ResultQueue {
       delivery: promise,
     };
     this.waiting.splice(this.order.findPosition(this.waiting, result), 0, result);
-    const loaded = (): void => {
+    const markReady = (): void => {
       result.isReady = true;
       this.wake();
     };
-    ready?.then(loaded, loaded);
+    ready?.then(markReady, markReady);
     this.wake();
     if (!this.isRunning) void this.deliverAll();
     await promise;
@@ -105,7 +105,7 @@ export class ResultQueue {
     this.isRunning = true;
     while (this.waiting.length > 0) {
       await new Promise((resolve) => setImmediate(resolve));
-      const next = this.order.next(this.waiting) as Waiting | undefined;
+      const next = this.order.next(this.waiting) as PendingResult | undefined;
       if (next?.isReady === true) {
         this.waiting.shift();
         this.order.told(next.n);
@@ -113,15 +113,16 @@ export class ResultQueue {
         this.prepareEnd();
         next.deliver();
       } else if (this.waiting.length > 0 && !(await this.awaitChange(next === undefined)))
+        // The code has not reached the earlier recorded calls in time, so stop waiting for them.
         this.order.leaveOut();
     }
     this.isRunning = false;
   }
 
-  /** Waits until something changes. With `isLimited`, it returns false if nothing does in time. */
-  private async awaitChange(isLimited: boolean): Promise<boolean> {
+  /** Waits until something changes. With `hasTimeout`, it returns false if nothing does in time. */
+  private async awaitChange(hasTimeout: boolean): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<boolean>();
-    const timer = isLimited ? setTimeout(() => resolve(false), LATE_CALL_MS) : undefined;
+    const timer = hasTimeout ? setTimeout(() => resolve(false), LATE_CALL_MS) : undefined;
     this.wake = () => resolve(true);
     const hasChanged = await promise;
     clearTimeout(timer);

@@ -175,6 +175,7 @@ const isPlainError = (thrown: unknown): boolean =>
 
 function identifyAction(call: EffectCall): Action | undefined {
   const { order, name } = call;
+  // A call with an `order` goes to a subagent. A "deed" is an effect or a tool.
   if (order === undefined)
     return getCallKind(call).work === "deed" ? { kind: "effect", label: name } : undefined;
   const agent = order.to ?? `for ${Object.keys(order.requires ?? {}).sort()}`;

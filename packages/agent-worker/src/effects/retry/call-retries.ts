@@ -110,8 +110,8 @@ export class CallRetries {
   private decideByError(call: EffectCall, failure: CallFailure, tries: number): RetryDecision {
     if (!this.appliesTo(call) || !mayRepeat(call, failure)) return "none";
     if (call.retry !== undefined) {
-      const askedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, limits.RETRY_AFTER_MS_MAX);
-      return computeBackoff(call.retry, tries, askedMs);
+      const requestedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, limits.RETRY_AFTER_MS_MAX);
+      return computeBackoff(call.retry, tries, requestedMs);
     }
 
     const decision = this.decideByDefault(call, failure, tries);
@@ -122,13 +122,13 @@ export class CallRetries {
   private decideByDefault(call: EffectCall, failure: CallFailure, tries: number): RetryDecision {
     if (!this.hasDefaultRetries(call, failure)) return "none";
     const name = getServiceName(call);
-    const { of } = call.defaultRetries ?? {};
-    if (of !== "effect" && this.exhaustedServices.has(name) && (tries === 1 || of === "undo"))
+    const { of: callType } = call.defaultRetries ?? {};
+    if (callType !== "effect" && this.exhaustedServices.has(name) && (tries === 1 || callType === "undo"))
       return "exhausted";
 
-    const askedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, DEFAULT_BACKOFF_MS_MAX);
-    const backoff = computeBackoff(this.defaultOptions ?? {}, tries, askedMs);
-    if (backoff === "exhausted" && of !== "effect") this.exhaustedServices.add(name);
+    const requestedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, DEFAULT_BACKOFF_MS_MAX);
+    const backoff = computeBackoff(this.defaultOptions ?? {}, tries, requestedMs);
+    if (backoff === "exhausted" && callType !== "effect") this.exhaustedServices.add(name);
     return backoff;
   }
 
@@ -158,11 +158,11 @@ function mayRepeat(call: EffectCall, failure: CallFailure): boolean {
   return keyReport.keyUse !== "used";
 }
 
-function computeBackoff(retry: RetryOptions, tries: number, askedMs: number): number | "exhausted" {
+function computeBackoff(retry: RetryOptions, tries: number, requestedMs: number): number | "exhausted" {
   const { attempts = OUTAGE_ATTEMPTS, backoffMs = OUTAGE_BACKOFF_MS } = retry;
   if (tries >= attempts) return "exhausted";
   const exponentialMs = Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs * 2 ** (tries - 1));
   // The jitter avoids `Math.random`, whose value would be taken for one that the step's code has
   // drawn (replay/changed-input/random-values.ts).
-  return Math.round(Math.max(exponentialMs, askedMs) * (1 + JITTER * (performance.now() % 1)));
+  return Math.round(Math.max(exponentialMs, requestedMs) * (1 + JITTER * (performance.now() % 1)));
 }

@@ -22,7 +22,7 @@ const STORE_OUTAGE: MarkedOutage = {
   reached: ["file store"],
 };
 
-const marked = new WeakMap<object, MarkedOutage>();
+const outageByError = new WeakMap<object, MarkedOutage>();
 /**
  * The `pastWaits` whose call has ended. They are kept here because a start has several OutageWaits.
  */
@@ -31,12 +31,12 @@ const serverCalls = new WeakSet<object>();
 
 /** Marks an error that will go away when its service is back. Returns the same error. */
 export function markOutage<E extends object>(error: E, outage: MarkedOutage): E {
-  marked.set(error, outage);
+  outageByError.set(error, outage);
   return error;
 }
 
 export function readOutage(error: unknown): MarkedOutage | undefined {
-  return isStoreOutage(error) ? STORE_OUTAGE : marked.get(error as object);
+  return isStoreOutage(error) ? STORE_OUTAGE : outageByError.get(error as object);
 }
 
 /** Notes that a service has responded to the running call. */

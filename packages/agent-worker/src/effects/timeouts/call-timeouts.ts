@@ -57,7 +57,7 @@ export class CallTimeouts {
   progressAtMs: number = Number.NEGATIVE_INFINITY;
   protected readonly ports: TimeoutPorts;
   protected readonly running: Set<CallTimer> = new Set();
-  private readonly cutOff = new WeakSet<CallTimer>();
+  private readonly abortedTimers = new WeakSet<CallTimer>();
   private isAbandoned = false;
 
   constructor(ports: TimeoutPorts) {
@@ -71,7 +71,7 @@ export class CallTimeouts {
   /** The signal of the call whose code runs in this async context, if it belongs to this step. */
   findSignal(): AbortSignal | undefined {
     const timer = callTimer.getStore();
-    const isOwn = timer !== undefined && (this.running.has(timer) || this.cutOff.has(timer));
+    const isOwn = timer !== undefined && (this.running.has(timer) || this.abortedTimers.has(timer));
     return isOwn ? timer.signal : undefined;
   }
 
@@ -124,7 +124,7 @@ export class CallTimeouts {
       timer.stop();
       deadlines?.end(timer);
       this.running.delete(timer);
-      if (timer.signal.aborted) this.cutOff.add(timer);
+      if (timer.signal.aborted) this.abortedTimers.add(timer);
       this.noteProgress();
     };
     this.running.add(timer);
@@ -160,15 +160,15 @@ export class CallTimeouts {
  * One listener serves all calls of a signal. Node scans a signal's listeners whenever one is added,
  * which would be slow with 10,000 calls.
  */
-const followers = new WeakMap<AbortSignal, Set<CallTimer>>();
+const timersBySignal = new WeakMap<AbortSignal, Set<CallTimer>>();
 
 function followSignal(signal: AbortSignal, timer: CallTimer): () => void {
-  const timers = followers.get(signal) ?? new Set();
-  if (!followers.has(signal))
+  const timers = timersBySignal.get(signal) ?? new Set();
+  if (!timersBySignal.has(signal))
     signal.addEventListener("abort", () => {
       for (const one of timers) one.abort(signal.reason);
     });
-  followers.set(signal, timers.add(timer));
+  timersBySignal.set(signal, timers.add(timer));
   if (signal.aborted) timer.abort(signal.reason);
   return () => timers.delete(timer);
 }

@@ -32,7 +32,7 @@ import { hashJson } from "../replay/input-digest.ts";
 import { toStepFailure } from "../step-failure.ts";
 
 /** A call that the replay has reached. */
-interface Reached {
+interface ReachedCall {
   readonly call: EffectCall;
   readonly invoke: (key: string) => unknown;
   delivered?: { readonly seq: number; readonly result: unknown };
@@ -49,13 +49,13 @@ export class UndoWork {
   /** Set if `asksLater` has postponed a question to a person. */
   hasQuestions = false;
   /** The calls about which a person must first say whether they were made. */
-  private readonly unasked = new Set<number>();
+  private readonly postponedQuestions = new Set<number>();
   /** The calls whose undo has failed, and might succeed if an operator retries it. */
   private readonly retryable = new Set<number>();
   private readonly dispatch: Dispatch;
   /** Newest first. */
   private readonly records: readonly RecordedEffect[];
-  private readonly reached = new Map<number, Reached>();
+  private readonly reached = new Map<number, ReachedCall>();
   /** The records with an undo that the replay has not reached yet. */
   private readonly missing: Set<number>;
   private readonly allReached: PromiseWithResolvers<void> = Promise.withResolvers<void>();
@@ -87,20 +87,20 @@ export class UndoWork {
   /**
    * Notes that the replay has reached a call. Returns true if the code must not get past it,
    * because the call has no final outcome or the undos have begun.
-   * @param found the call's record, if it has one
+   * @param match the call's record, if it has one
    */
-  stopsAt(call: EffectCall, invoke: Reached["invoke"], found: RecordedEffect | string): boolean {
-    if (!this.hasBegun && typeof found !== "string") {
-      this.reached.set(found.n, { call, invoke });
-      if (this.missing.delete(found.n) && this.missing.size === 0) this.allReached.resolve();
+  stopsAt(call: EffectCall, invoke: ReachedCall["invoke"], match: RecordedEffect | string): boolean {
+    if (!this.hasBegun && typeof match !== "string") {
+      this.reached.set(match.n, { call, invoke });
+      if (this.missing.delete(match.n) && this.missing.size === 0) this.allReached.resolve();
       // With `ask`, a person says whether the call was made, and what it returned.
       const asksPerson =
-        call.undo !== undefined && (call.onDoubt === "ask" || found.question !== undefined);
-      const isInBackoff = found.retryAt !== undefined;
-      if (!isInBackoff && found.outcome !== undefined) return false;
+        call.undo !== undefined && (call.onDoubt === "ask" || match.question !== undefined);
+      const isInBackoff = match.retryAt !== undefined;
+      if (!isInBackoff && match.outcome !== undefined) return false;
       if (!isInBackoff && asksPerson) {
         if (this.dispatch.asksLater !== true) return false;
-        this.unasked.add(found.n);
+        this.postponedQuestions.add(match.n);
       }
     }
     this.hasStoppedAtWork ||= getCallKind(call).endedBy === "worker";
@@ -141,7 +141,7 @@ export class UndoWork {
     const confirmed = new Set(answered.map(({ inputDigest }) => inputDigest));
     const withoutUndo = new Set(this.dispatch.callsWithoutUndo);
     for (const record of this.records.filter(
-      ({ n }) => !withoutUndo.has(n) && !this.unasked.has(n),
+      ({ n }) => !withoutUndo.has(n) && !this.postponedQuestions.has(n),
     )) {
       const { n, name } = record;
       const id = record.attempt === 1 ? `${n}` : `${n} ${record.attempt}`;
@@ -165,7 +165,7 @@ export class UndoWork {
       });
     }
     if (this.dispatch.asksLater === true) {
-      this.hasQuestions = questions.length + this.unasked.size > 0;
+      this.hasQuestions = questions.length + this.postponedQuestions.size > 0;
       return;
     }
     await Promise.all(questions.map((question) => run(question, () => undefined)));
@@ -200,6 +200,7 @@ export class UndoWork {
     const { call, invoke, delivered } = reached;
     if (record.outcome !== undefined && wasMade(record.outcome))
       return "it has happened, but its result could not be stored";
+    // The stored flags `doubt` and `isWatchDoubt` say that the outcome of a try is unknown.
     if (record.doubt && isQuestionOutcome(record.outcome))
       return "an earlier try may have happened, and has no result";
     // These calls must not be repeated to get their results.
@@ -212,10 +213,10 @@ export class UndoWork {
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, call.timeoutMs ?? 0);
     const runTry = addUnrecordedRetries((code) => runWithTimeout(code, limitMs), this.defaults);
-    let known: { readonly result: unknown } | undefined = delivered;
+    let original: { readonly result: unknown } | undefined = delivered;
     const undoOnce = async (key: string): Promise<null> => {
-      known ??= { result: await runTry(() => invoke(callKey)) };
-      const { result } = known;
+      original ??= { result: await runTry(() => invoke(callKey)) };
+      const { result } = original;
       await runTry(() => undo(result as never, key));
       return null;
     };
@@ -273,7 +274,7 @@ function createUndoEffect(
 /** Finds the task of a subagent, which undoes its own work. A failed task has done so already. */
 function findCalledTask(
   { name, call, outcome }: RecordedEffect,
-  reached: Reached | undefined,
+  reached: ReachedCall | undefined,
 ): string | undefined {
   if (name !== AGENT_CALL || outcome?.kind === "threw") return undefined;
   return (
@@ -301,10 +302,10 @@ async function awaitProblem(
 
 async function runWithTimeout(call: () => unknown, timeoutMs: number): Promise<unknown> {
   using limit = startTimer(timeoutMs);
-  const late = limit.over.then(() =>
+  const timeout = limit.over.then(() =>
     Promise.reject(new TriadError("TRIAD_STEP_TIMEOUT", `it did not end within ${timeoutMs} ms`)),
   );
-  return await Promise.race([call(), late]);
+  return await Promise.race([call(), timeout]);
 }
 
 function startTimer(ms: number): Disposable & { readonly over: Promise<void> } {

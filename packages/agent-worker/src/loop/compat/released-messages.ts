@@ -36,11 +36,11 @@ const converted = new WeakMap<NewEntry, readonly Entry[]>();
  * Converts an entry to its old form. That form had no entry for a summary, nor for an answer that
  * was kept only as text.
  */
-function asReleased(entry: NewEntry): readonly Entry[] {
+function toLegacyEntries(entry: NewEntry): readonly Entry[] {
   const { messages: rendered, ...rest } = entry;
   if (entry.type !== "round") return [rest];
-  const known = converted.get(entry);
-  if (known !== undefined) return known;
+  const cached = converted.get(entry);
+  if (cached !== undefined) return cached;
   const stored = releasedRound(rendered);
   const isKept =
     "calls" in stored &&
@@ -48,14 +48,15 @@ function asReleased(entry: NewEntry): readonly Entry[] {
       rendered.some(({ parts }) => parts.some(({ type }) => type === "tool-call")));
   const round = isKept ? { ...stored, text: withoutThoughts(stored.text) } : undefined;
   const messages = round && toLoopMessages(round);
-  const made =
+  const legacyEntries =
     round === undefined || messages === undefined
       ? []
       : [{ ...rest, round, messages, tokens: countMessageTokens(messages) }];
-  converted.set(entry, made);
-  return made;
+  converted.set(entry, legacyEntries);
+  return legacyEntries;
 }
 
+/** The agent and the model for which the history is rendered. */
 interface Reader {
   readonly agent: string;
   readonly model: string | undefined;
@@ -77,7 +78,7 @@ export function createReader(
 }
 
 /** The messages of one event. */
-interface Part {
+interface RenderedEvent {
   readonly seq: number;
   readonly messages: readonly ModelMessage[];
   readonly tokens: number;
@@ -87,17 +88,20 @@ interface Part {
 const EVENT_SHARE = 0.7;
 const SUMMARY_SHARE = 0.25;
 
-const GOES_ON = "The work on an earlier message goes on.";
+const RESUME_NOTE = "The work on an earlier message goes on.";
 
-const plain = (text: string): string =>
+/**
+ * Triad's notes to the model are in `<triad>` tags, so other text must not be able to forge one.
+ */
+const escapeNoteTags = (text: string): string =>
   text.replace(/<(?=[\s\p{Cf}]*(?:\/[\s\p{Cf}]*)?triad)/giu, "&lt;");
 
-const note = (text: string): ModelMessage => ({
+const createNote = (text: string): ModelMessage => ({
   role: "user",
-  content: `<triad>${plain(text)}</triad>`,
+  content: `<triad>${escapeNoteTags(text)}</triad>`,
 });
 
-const within = (text: string, tokensMax: number): string =>
+const truncateToTokens = (text: string, tokensMax: number): string =>
   fits(text, tokensMax)
     ? text
     : beginningWithin(text, tokensMax, (missing) => `… [${missing} more characters are not shown]`);
@@ -106,48 +110,48 @@ const within = (text: string, tokensMax: number): string =>
  * The messages before the events: what is known about the user, the summary, and a note if earlier
  * messages are missing.
  */
-function renderOpening({ summary, isCut }: History, { room, userFacts = {} }: Reader): Part {
-  const known = Object.keys(userFacts)
+function renderOpening({ summary, isCut }: History, { room, userFacts = {} }: Reader): RenderedEvent {
+  const factEntries = Object.keys(userFacts)
     .sort()
     .map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]);
   const texts = [
-    ...(known.length === 0
+    ...(factEntries.length === 0
       ? []
       : [
-          within(
-            `What is remembered about this user: ${JSON.stringify(Object.fromEntries(known))}`,
+          truncateToTokens(
+            `What is remembered about this user: ${JSON.stringify(Object.fromEntries(factEntries))}`,
             Math.floor(room * SUMMARY_SHARE),
           ),
         ]),
     ...(summary === undefined
       ? []
-      : [within(releasedSummary(summary), Math.floor(room * SUMMARY_SHARE))]),
+      : [truncateToTokens(releasedSummary(summary), Math.floor(room * SUMMARY_SHARE))]),
     ...(isCut ? ["Earlier messages are not shown."] : []),
   ];
-  return { seq: 0, messages: texts.map(note), tokens: countTokens(texts.join()) };
+  return { seq: 0, messages: texts.map(createNote), tokens: countTokens(texts.join()) };
 }
 
-function renderEntries({ entries: all }: History, reader: Reader): readonly Part[] {
+function renderEntries({ entries: all }: History, reader: Reader): readonly RenderedEvent[] {
   const refused = new Set(
     all.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])),
   );
-  const entries = all.filter(({ task }) => !refused.has(task)).flatMap(asReleased);
+  const entries = all.filter(({ task }) => !refused.has(task)).flatMap(toLegacyEntries);
   const tokensMax = Math.floor(reader.room * EVENT_SHARE);
   const parts = entries.flatMap((entry, i) => {
     const cut = (text: string): string =>
-      entry.tokens > tokensMax ? within(text, tokensMax) : text;
+      entry.tokens > tokensMax ? truncateToTokens(text, tokensMax) : text;
     const before = entries[i - 1];
     const rendered = renderEntry(entry, before, entries[i + 1], reader, cut);
     if (rendered.length === 0) return [];
-    const goesOn = before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE;
-    const messages = goesOn ? [note(GOES_ON), ...rendered] : rendered;
+    const resumesTask = before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE;
+    const messages = resumesTask ? [createNote(RESUME_NOTE), ...rendered] : rendered;
     return [{ seq: entry.seq, messages, tokens: Math.min(entry.tokens, tokensMax) }];
   });
   // A retried task comes after the answer to a later message. If a history ends with an answer,
   // providers reject it or continue that answer.
   const last = entries.at(-1);
   return last?.type === "ended"
-    ? [...parts, { seq: last.seq + 1, messages: [note(GOES_ON)], tokens: 0 }]
+    ? [...parts, { seq: last.seq + 1, messages: [createNote(RESUME_NOTE)], tokens: 0 }]
     : parts;
 }
 
@@ -160,41 +164,41 @@ function renderEntry(
 ): readonly ModelMessage[] {
   const { type, by, text, step, round } = entry;
   if (round !== undefined) {
-    if (isOwn(entry, reader)) return entry.messages ?? [];
+    if (isReadersRound(entry, reader)) return entry.messages ?? [];
     // An answer that was asked for again, or one that the next event has too.
     return round.calls.length === 0
       ? []
-      : [note(cut(describeCalls(by, round)) + describeHandoff(reader, round))];
+      : [createNote(cut(describeCalls(by, round)) + describeHandoff(reader, round))];
   }
   if (text === "") return [];
   if (type === "ended") {
     // A completed task needs no note. Nor does one that a newer message has interrupted.
     return text === "completed" || text.endsWith("TRIAD_INTERRUPTED")
       ? []
-      : [note(`The work on a message above ended early (${text}).`)];
+      : [createNote(`The work on a message above ended early (${text}).`)];
   }
-  if (by === CLUSTER_VOICE) return [note(cut(text))];
+  if (by === CLUSTER_VOICE) return [createNote(cut(text))];
   if (by === "user" && type !== "step") {
     const rendered: ModelMessage = {
       role: "user",
-      content: withFileLines(plain(cut(text)), entry.files),
+      content: withFileLines(escapeNoteTags(cut(text)), entry.files),
     };
     const isCall = type === "opened" && entry.task === reader.called;
     return isCall
-      ? [note("Another agent gives you the next message, and gets your answer."), rendered]
+      ? [createNote("Another agent gives you the next message, and gets your answer."), rendered]
       : [rendered];
   }
   const isAnswer = type === "step" && next?.type === "ended" && next.text === "completed";
-  if (isAnswer && before?.task === entry.task && before.step === step && isOwn(before, reader))
+  if (isAnswer && before?.task === entry.task && before.step === step && isReadersRound(before, reader))
     return [];
   // An answer to the user, a question in the chat, or an answer in the history that a chat client
   // has sent.
   if (isAnswer || (type === "observed" && (step > 0 || by === "assistant")))
     return [{ role: "assistant", content: cut(text) }];
-  return [note(`${by} said: ${JSON.stringify(cut(text))}`)];
+  return [createNote(`${by} said: ${JSON.stringify(cut(text))}`)];
 }
 
-function isOwn({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
+function isReadersRound({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
   if (round === undefined || by !== agent || round.model !== model) return false;
   const parts = (round.parts ?? []) as readonly {
     readonly type: string;
@@ -236,12 +240,12 @@ function describeCalls(
  * Joins the messages of these parts. Some providers reject two user messages in a row, or a history
  * that does not begin with one.
  */
-function joinMessages(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
+function joinMessages(parts: readonly Pick<RenderedEvent, "messages">[]): ModelMessage[] {
   const all: ModelMessage[] = [];
   for (const message of parts.flatMap(({ messages }) => messages)) {
     const last = all.at(-1);
     if (last === undefined && message.role !== "user")
-      all.push(note("Earlier messages are not shown."));
+      all.push(createNote("Earlier messages are not shown."));
     if (last?.role === "user" && message.role === "user")
       all[all.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
     else all.push(message);
@@ -273,7 +277,7 @@ export function buildReleasedMessages(
     joinMessages([
       renderOpening(history, { ...reader, userFacts: {} }),
       ...covered,
-      { messages: [note(SUM_UP)] },
+      { messages: [createNote(SUM_UP)] },
     ]),
     true,
   ];

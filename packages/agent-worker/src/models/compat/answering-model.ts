@@ -44,12 +44,16 @@ export function answeringModel(label: string, answer: AnswerRequest): Model {
 /** Wraps a function that does not stream, so that its whole text is passed on as one piece. */
 export function inOnePiece(answer: AnswerRequest): AnswerRequest {
   return async (asked, signal) => {
-    const given = await answer(asked, signal);
-    asked.onText?.(given.text);
-    return given;
+    const response = await answer(asked, signal);
+    asked.onText?.(response.text);
+    return response;
   };
 }
 
+/**
+ * Triad's own calls carry their request in `asked`. For other calls, it is rebuilt from the
+ * options.
+ */
 export const getModelCall = (options: CallOptions): Asked =>
   options.asked?.() ?? { request: toModelRequest(options) };
 
@@ -162,13 +166,13 @@ function toSdkContent(
   { text, calls = [], parts }: ModelAnswer,
   { tools = [], asked }: CallOptions,
 ): LanguageModelV4Content[] {
-  const given = (Array.isArray(parts) ? parts : []) as readonly {
+  const scriptParts = (Array.isArray(parts) ? parts : []) as readonly {
     readonly type: string;
     readonly text: string;
     readonly providerOptions?: SharedV4ProviderMetadata;
   }[];
   return [
-    ...given.flatMap(({ type, text: thought, providerOptions }) =>
+    ...scriptParts.flatMap(({ type, text: thought, providerOptions }) =>
       type === "reasoning"
         ? [
             {
@@ -185,7 +189,7 @@ function toSdkContent(
       const problem =
         givenProblem ??
         (tools.some((tool) => tool.name === name) ? undefined : `there is no tool "${name}"`);
-      const more =
+      const metadata =
         problem === undefined || asked === undefined
           ? {}
           : { providerMetadata: { [OWN_PROVIDER]: { problem } } };
@@ -194,7 +198,7 @@ function toSdkContent(
         toolCallId: id,
         toolName: name,
         input: JSON.stringify(sent),
-        ...more,
+        ...metadata,
       } as const;
     }),
   ];

@@ -22,21 +22,21 @@ export function withinBudget(
   const results = options.prompt.flatMap(findResults);
   if (results.length === 0) return options;
   const contents = results.map(({ output }) => readOutputContent(output));
-  const others = options.prompt.flatMap(({ content }) =>
+  const otherTokens = options.prompt.flatMap(({ content }) =>
     typeof content === "string" ? [countTokens(content)] : content.map(countPart),
   );
-  const room = Math.max(0, tokensMax - others.reduce((sum, tokens) => sum + tokens, 0));
-  const shown = truncateResults(contents, room);
-  const cut = new Map(
+  const remainingTokens = Math.max(0, tokensMax - otherTokens.reduce((sum, tokens) => sum + tokens, 0));
+  const fittedContents = truncateResults(contents, remainingTokens);
+  const truncatedByPart = new Map(
     results.flatMap((part, i) =>
-      shown[i] === contents[i] ? [] : [[part, shown[i] as OutputContent] as const],
+      fittedContents[i] === contents[i] ? [] : [[part, fittedContents[i] as OutputContent] as const],
     ),
   );
-  if (cut.size === 0) return options;
+  if (truncatedByPart.size === 0) return options;
   const prompt = options.prompt.map((message) => {
     if (message.role !== "tool") return message;
     const content = message.content.map((part) => {
-      const truncated = part.type === "tool-result" ? cut.get(part) : undefined;
+      const truncated = part.type === "tool-result" ? truncatedByPart.get(part) : undefined;
       return truncated === undefined || part.type !== "tool-result"
         ? part
         : { ...part, output: replaceOutputContent(part.output, truncated) };

@@ -37,12 +37,12 @@ type Budget = Omit<PlacedRound, "round">;
 export class RoundRequests {
   /** The rounds so far, with their tool results in full. */
   readonly rounds: ToolRound[] = [];
-  private readonly asked: ModelRequest;
+  private readonly baseRequest: ModelRequest;
   private readonly options: GenerateOptions;
   private readonly ports: GenerationPorts;
   private readonly allSpecs: readonly ToolSpec[];
   /** The deferred tools that searches have found. */
-  private readonly found = new Set<string>();
+  private readonly foundTools = new Set<string>();
   private readonly tokensMax: number;
   /** The request without its rounds, and then each round. */
   private readonly parts: [InputPart, ...InputPart[]];
@@ -52,8 +52,8 @@ export class RoundRequests {
   private budget: Budget | undefined;
   private identifyingTokens: number | undefined;
 
-  constructor(asked: ModelRequest, options: GenerateOptions, ports: GenerationPorts) {
-    this.asked = asked;
+  constructor(baseRequest: ModelRequest, options: GenerateOptions, ports: GenerationPorts) {
+    this.baseRequest = baseRequest;
     this.options = options;
     this.ports = ports;
     this.allSpecs = toToolSpecs(options.tools ?? {});
@@ -64,7 +64,7 @@ export class RoundRequests {
 
   private get specs(): readonly ToolSpec[] {
     return this.allSpecs.filter(
-      ({ name }) => !isDeferred(this.options.tools?.[name]) || this.found.has(name),
+      ({ name }) => !isDeferred(this.options.tools?.[name]) || this.foundTools.has(name),
     );
   }
 
@@ -72,7 +72,7 @@ export class RoundRequests {
     const { text, calls = [], parts } = encodeModelResponse(response);
     for (const { call, value } of toolResults) {
       if (!isToolSearch(this.options.tools?.[call.name])) continue;
-      for (const name of readFoundTools(value)) this.found.add(name);
+      for (const name of readFoundTools(value)) this.foundTools.add(name);
       this.budget = undefined;
     }
     const failed = toolResults.flatMap(({ call }, i) => (call.error === undefined ? [] : [i]));
@@ -94,7 +94,7 @@ export class RoundRequests {
 
   /** A copy of the conversation so far, with whole results. */
   getMessages(): ModelMessage[] {
-    const { prompt, messages = [{ role: "user", content: prompt }] } = this.asked;
+    const { prompt, messages = [{ role: "user", content: prompt }] } = this.baseRequest;
     return structuredClone([
       ...(messages as ModelMessage[]),
       ...this.rounds.flatMap(toSdkMessages),
@@ -106,16 +106,20 @@ export class RoundRequests {
     const isRecorded =
       round.reply === undefined && round.calls.every(({ name }) => tools[name]?.effect !== false);
     this.rounds.push(round);
-    this.parts.push({ value: recorded(round), isExact: isRecorded });
+    this.parts.push({ value: toIdentifyingFields(round), isExact: isRecorded });
     this.budget ??= await this.countBudget();
   }
 
+  /**
+   * Builds the next round's request. With `toolsOver`, the model must answer without calling a
+   * tool.
+   */
   next(toolsOver: boolean): RoundRequest {
-    const { asked, options, rounds } = this;
+    const { baseRequest: asked, options, rounds } = this;
     const call = {
       kind: "model" as const,
       name: "generate",
-      ...(this.ports.identifiesByParts ? this.byParts(toolsOver) : this.asWhole(toolsOver)),
+      ...(this.ports.identifiesByParts ? this.identifyByParts(toolsOver) : this.identifyByWholeInput(toolsOver)),
       sent: () => this.buildInput(this.fitRounds(), toolsOver),
       isRepair: rounds.at(-1)?.reply !== undefined,
       // Each round is an effect of its own.
@@ -123,6 +127,8 @@ export class RoundRequests {
       onDoubt: options.onDoubt ?? "sameKey",
     };
     const requestFor = ({ findsByResults }: Model): ModelRequest => {
+      // A model that looks up recorded answers by their tool results needs the older way of
+      // cutting.
       const truncated = findsByResults
         ? truncateRounds(rounds, this.budget?.resultTokens ?? 0)
         : this.fitRounds();
@@ -131,8 +137,8 @@ export class RoundRequests {
     return { call, requestFor };
   }
 
-  private byParts(toolsOver: boolean): Pick<EffectCall, "input" | "parts" | "messages"> {
-    const { system, prompt, messages = prompt } = this.asked;
+  private identifyByParts(toolsOver: boolean): Pick<EffectCall, "input" | "parts" | "messages"> {
+    const { system, prompt, messages = prompt } = this.baseRequest;
     const parts = toolsOver ? [...this.parts, { value: { toolsOver } }] : [...this.parts];
     // The first round has already checked these texts for a wrong encoding.
     return { input: null, parts, messages: this.rounds.length === 0 ? [system, messages] : [] };
@@ -141,10 +147,10 @@ export class RoundRequests {
   /**
    * Identifies the call by its whole input, as feature levels 0 to 2 do. This must never change.
    */
-  private asWhole(
+  private identifyByWholeInput(
     toolsOver: boolean,
   ): Pick<EffectCall, "input" | "stableInput" | "words" | "messages"> {
-    const { system, prompt, messages } = this.asked;
+    const { system, prompt, messages } = this.baseRequest;
     this.identifyingTokens ??= Math.max(
       0,
       this.tokensMax - countTokens(messages === undefined ? prompt : JSON.stringify(messages)),
@@ -161,18 +167,19 @@ export class RoundRequests {
     };
   }
 
+  /** The text by which a replay recognizes a prompt that has been reworded. */
   private get words(): string {
-    return [this.options.key, this.asked.system, this.asked.prompt].join("\n");
+    return [this.options.key, this.baseRequest.system, this.baseRequest.prompt].join("\n");
   }
 
   /** The input leaves out schemas, because they are code. A tool is identified by its name. */
   private buildInput(rounds: readonly ToolRound[], toolsOver: boolean): { readonly key: string } {
-    const { schema: _, ...asked } = this.asked;
+    const { schema: _, ...asked } = this.baseRequest;
     const names = this.specs.map(({ name }) => name);
     const input = {
       model: this.ports.declared,
       ...asked,
-      ...this.buildToolFields(names, rounds.map(recorded), toolsOver),
+      ...this.buildToolFields(names, rounds.map(toIdentifyingFields), toolsOver),
     };
     return input;
   }
@@ -196,7 +203,7 @@ export class RoundRequests {
     const { rounds, placed, budget } = this;
     if (budget === undefined) return [];
     for (const round of rounds.slice(placed.length)) {
-      const said = getResponseParts(round).reduce(
+      const responseTokens = getResponseParts(round).reduce(
         (sum, part) => sum + countPartTokens(part),
         countTokens(round.reply ?? ""),
       );
@@ -207,56 +214,56 @@ export class RoundRequests {
           error: round.failed?.includes(i) ? results[i]?.text : undefined,
         }))
         .filter(({ name }) => this.options.tools?.[name]?.readOnly !== true);
-      placed.push({ ...budget, round: { said, results, calls } });
+      placed.push({ ...budget, round: { said: responseTokens, results, calls } });
     }
-    return fitRounds(placed, this.tokensMax).flatMap((shown, i) => {
-      if (shown === undefined) return [];
-      const truncated = this.truncated.get(shown) ?? truncateRound(rounds[i] as ToolRound, shown);
-      this.truncated.set(shown, truncated);
+    return fitRounds(placed, this.tokensMax).flatMap((fitted, i) => {
+      if (fitted === undefined) return [];
+      const truncated = this.truncated.get(fitted) ?? truncateRound(rounds[i] as ToolRound, fitted);
+      this.truncated.set(fitted, truncated);
       return [truncated];
     });
   }
 
   private async countBudget(): Promise<Budget> {
-    const { system = "", prompt, messages } = this.asked;
-    const own = messages === undefined ? countTokens(prompt) : countMessageTokens(messages);
+    const { system = "", prompt, messages } = this.baseRequest;
+    const promptTokens = messages === undefined ? countTokens(prompt) : countMessageTokens(messages);
     const tools = await Promise.all(this.specs.map(describeTool));
-    const fixed = tools.reduce((sum, { tokens }) => sum + tokens, own + countTokens(system));
-    return { fixed, resultTokens: Math.max(0, this.tokensMax - own) };
+    const fixed = tools.reduce((sum, { tokens }) => sum + tokens, promptTokens + countTokens(system));
+    return { fixed, resultTokens: Math.max(0, this.tokensMax - promptTokens) };
   }
 }
 
 /** The fields of a round that identify a call. The others follow from the recorded responses. */
-const recorded = ({
+const toIdentifyingFields = ({
   parts: _parts,
   outputs: _outputs,
   failed: _failed,
   ...round
 }: ToolRound): ToolRound => round;
 
-function plainParts({ text, calls }: ToolRound): readonly ResponsePart[] {
-  const called = calls.map(({ id, name, input, sent = input }) => ({
+function buildPlainParts({ text, calls }: ToolRound): readonly ResponsePart[] {
+  const callParts = calls.map(({ id, name, input, sent = input }) => ({
     type: "tool-call",
     toolCallId: id,
     toolName: name,
     input: sent,
   }));
-  return [{ type: "text", text }, ...called];
+  return [{ type: "text", text }, ...callParts];
 }
 
 const getResponseParts = (round: ToolRound): readonly ResponsePart[] =>
-  (round.parts as readonly ResponsePart[] | undefined) ?? plainParts(round);
+  (round.parts as readonly ResponsePart[] | undefined) ?? buildPlainParts(round);
 
 function truncateRound(round: ToolRound, { results, responseLengthMax }: ShownRound): ToolRound {
   const truncated = withResults(round, results);
   if (responseLengthMax === undefined) return truncated;
-  const [responseTokens, ...called] = truncateParts(plainParts(round), responseLengthMax);
+  const [textPart, ...callParts] = truncateParts(buildPlainParts(round), responseLengthMax);
   return {
     ...truncated,
-    text: responseTokens?.text ?? "",
+    text: textPart?.text ?? "",
     calls: round.calls.map(({ sent: _, ...call }, i) => ({
       ...call,
-      input: called[i]?.input as Json,
+      input: callParts[i]?.input as Json,
     })),
     ...(round.parts === undefined
       ? {}

@@ -12,9 +12,9 @@ import { truncateResults } from "../shown-text.ts";
 type GetModelOutput = (round: ToolRound, i: number) => Output | undefined;
 
 /** The version of a result that the tool itself has made for the model, with `toModelOutput`. */
-const ownVersion: GetModelOutput = ({ outputs = [] }, i) =>
+const readToolOutput: GetModelOutput = ({ outputs = [] }, i) =>
   (outputs[i] as unknown as Output | null | undefined) ?? undefined;
-const noVersion: GetModelOutput = () => undefined;
+const ignoreToolOutput: GetModelOutput = () => undefined;
 
 /**
  * Shortens the results anew for each request, so the cut moves with every round. round-budget.ts
@@ -25,7 +25,7 @@ export function truncateRounds(
   rounds: readonly ToolRound[],
   tokensMax: number,
 ): readonly ToolRound[] {
-  return fitResults(rounds, tokensMax, ownVersion);
+  return fitResults(rounds, tokensMax, readToolOutput);
 }
 
 /**
@@ -36,7 +36,7 @@ export function identifyingRounds(
   rounds: readonly ToolRound[],
   tokensMax: number,
 ): readonly ToolRound[] {
-  return fitResults(rounds, tokensMax, noVersion);
+  return fitResults(rounds, tokensMax, ignoreToolOutput);
 }
 
 function fitResults(
@@ -45,37 +45,37 @@ function fitResults(
   getModelOutput: GetModelOutput,
 ): readonly ToolRound[] {
   const contents = rounds.map((round) => readResults(round, getModelOutput));
-  const shown = [...truncateResults(contents.flat(), tokensMax)];
+  const truncated = [...truncateResults(contents.flat(), tokensMax)];
   return rounds.map((round) =>
-    withResults(round, shown.splice(0, round.results.length), getModelOutput),
+    withResults(round, truncated.splice(0, round.results.length), getModelOutput),
   );
 }
 
-/** @param shown for each of `readResults(round)`: the same object, or its shortened version */
+/** @param truncated for each of `readResults(round)`: the same object, or its shortened version */
 export function withResults(
   round: ToolRound,
-  shown: readonly OutputContent[],
-  getModelOutput: GetModelOutput = ownVersion,
+  truncated: readonly OutputContent[],
+  getModelOutput: GetModelOutput = readToolOutput,
 ): ToolRound {
   const contents = readResults(round, getModelOutput);
   const results: Json[] = [];
   const outputs: Json[] = [];
   for (const [i, result] of round.results.entries()) {
-    const part = shown[i] as OutputContent;
-    const own = getModelOutput(round, i);
-    const isWhole = part === contents[i];
-    results.push(isWhole || own !== undefined ? result : part.text);
+    const content = truncated[i] as OutputContent;
+    const modelOutput = getModelOutput(round, i);
+    const isWhole = content === contents[i];
+    results.push(isWhole || modelOutput !== undefined ? result : content.text);
     outputs.push(
-      own === undefined
+      modelOutput === undefined
         ? null
-        : ((isWhole ? own : replaceOutputContent(own, part)) as unknown as Json),
+        : ((isWhole ? modelOutput : replaceOutputContent(modelOutput, content)) as unknown as Json),
     );
   }
   return { ...round, results, ...(round.outputs === undefined ? {} : { outputs }) };
 }
 
-const read = new Map(
-  [ownVersion, noVersion].map((getModelOutput) => [
+const contentCaches = new Map(
+  [readToolOutput, ignoreToolOutput].map((getModelOutput) => [
     getModelOutput,
     new WeakMap<ToolRound, readonly OutputContent[]>(),
   ]),
@@ -84,16 +84,16 @@ const read = new Map(
 /** Returns the same objects for the same round. */
 export function readResults(
   round: ToolRound,
-  getModelOutput: GetModelOutput = ownVersion,
+  getModelOutput: GetModelOutput = readToolOutput,
 ): readonly OutputContent[] {
-  const known = read.get(getModelOutput)?.get(round);
-  if (known !== undefined) return known;
+  const cached = contentCaches.get(getModelOutput)?.get(round);
+  if (cached !== undefined) return cached;
   const contents = round.results.map((result, i): OutputContent => {
-    const own = getModelOutput(round, i);
-    return own === undefined
+    const modelOutput = getModelOutput(round, i);
+    return modelOutput === undefined
       ? { text: typeof result === "string" ? result : JSON.stringify(result), files: 0 }
-      : readOutputContent(own);
+      : readOutputContent(modelOutput);
   });
-  read.get(getModelOutput)?.set(round, contents);
+  contentCaches.get(getModelOutput)?.set(round, contents);
   return contents;
 }

@@ -71,13 +71,13 @@ export class NatsBodyUploader implements BodyUploader {
     const { clock } = this.options;
     const { body, chunks } = splitBody(text, new TextEncoder().encode(text), sha256);
     const quorum = new Quorum();
-    const askedAtMs = new Map<string, number>();
+    const sentAtMs = new Map<string, number>();
     const listOlderThan = (ms: number): readonly [string, Uint8Array][] =>
-      [...chunks].filter(([hash]) => clock.monotonicMs() - Number(askedAtMs.get(hash)) >= ms);
+      [...chunks].filter(([hash]) => clock.monotonicMs() - Number(sentAtMs.get(hash)) >= ms);
     const send = async (queue: Iterable<[string, Uint8Array]>): Promise<void> => {
       const busy = new Set<string>();
       for (const [hash, bytes] of queue) {
-        askedAtMs.set(hash, clock.monotonicMs());
+        sentAtMs.set(hash, clock.monotonicMs());
         await this.storeChunk(hash, bytes, { quorum, busy }, signal);
       }
     };
@@ -101,33 +101,33 @@ export class NatsBodyUploader implements BodyUploader {
   ): Promise<void> {
     const { clock, directory } = this.options;
     const stored = new Set<string>();
-    const reached = Promise.withResolvers<void>();
+    const quorumReached = Promise.withResolvers<void>();
     await untilAnswered<void>({
       clock,
       signal,
       ask: async () => {
         const missing = directory.coordinators.filter((id) => !stored.has(id) && !busy.has(id));
-        const answers = missing.map(async (id) => {
-          const { promise: over, resolve } = Promise.withResolvers<void>();
+        const replies = missing.map(async (id) => {
+          const { promise: replyOrTimeout, resolve } = Promise.withResolvers<void>();
           const cancel = clock.schedule(WRITE_MS + directory.paceMs, resolve);
           busy.add(id);
           void this.put(id, hash, bytes, quorum).then((isStored) => {
             if (isStored) stored.add(id);
-            if (quorum.isReached(stored.size)) reached.resolve();
+            if (quorum.isReached(stored.size)) quorumReached.resolve();
             cancel();
             resolve();
           });
-          await over;
+          await replyOrTimeout;
           if (!stored.has(id)) directory.silent.add(id);
           busy.delete(id);
         });
-        const all = Promise.all(answers);
-        await Promise.race([all, reached.promise]);
+        const all = Promise.all(replies);
+        await Promise.race([all, quorumReached.promise]);
         if (!quorum.isReached(stored.size)) {
           await directory.refresh();
           return { kind: "again" };
         }
-        const awaited = missing.flatMap((id, i) => (directory.silent.has(id) ? [] : [answers[i]]));
+        const awaited = missing.flatMap((id, i) => (directory.silent.has(id) ? [] : [replies[i]]));
         await Promise.race([Promise.all(awaited), pause(clock, STRAGGLER_WAIT_MS)]);
         return { kind: "answer", value: undefined };
       },
@@ -138,18 +138,18 @@ export class NatsBodyUploader implements BodyUploader {
   private async put(id: string, hash: string, bytes: Uint8Array, quorum: Quorum): Promise<boolean> {
     const { bus, directory } = this.options;
     try {
-      const answer = await bus.request(
+      const reply = await bus.request(
         directory.subjects.chunk(id),
         { kind: "chunkPut", hash, bytes },
         limits.LATE_ANSWER_MS,
       );
       if (
-        answer.kind !== "reply" ||
-        answer.message.kind !== "chunkStored" ||
-        answer.message.hash !== hash
+        reply.kind !== "reply" ||
+        reply.message.kind !== "chunkStored" ||
+        reply.message.hash !== hash
       )
         return false;
-      quorum.heard(answer.message);
+      quorum.heard(reply.message);
       directory.silent.delete(id);
       return true;
     } catch (error) {
@@ -163,7 +163,7 @@ export class NatsBodyUploader implements BodyUploader {
   }
 }
 
-/** What one upload has learned about the cluster. */
+/** The number of voting coordinators and their grace time, as learned from their confirmations. */
 class Quorum {
   graceMs: number = Number.POSITIVE_INFINITY;
   private voters = 0;

@@ -32,39 +32,40 @@ const PACE_MS_MAX = 15_000;
 /** The wait doubles with each repetition of a request to the leader, up to this factor. */
 const BACKOFF_MAX = 4;
 
-type Silence = NonNullable<RepeatedRequest<unknown>["silence"]>;
+/** Starts the timeout for a coordinator's reply, and returns the function that cancels it. */
+type RetryTimer = NonNullable<RepeatedRequest<unknown>["silence"]>;
 
 export class CoordinatorDirectory {
   readonly cluster: string;
   readonly subjects: Subjects;
   private readonly bus: Bus;
   private readonly ids: string[];
-  private known: { readonly leader: string; readonly term: number };
+  private leadership: { readonly leader: string; readonly term: number };
   /** How long a request waits before it is repeated. */
   paceMs: number = PACE_MS_MIN;
   /** The open requests to a leader. They are repeated when another one is elected. */
-  private readonly open = new Set<(leader: string) => void>();
+  private readonly electionListeners = new Set<(leader: string) => void>();
   /** The coordinators that have left a request unanswered, until they reply again. */
   readonly silent: Set<string> = new Set();
-  private last = 0;
-  private looking: Promise<void> | undefined;
+  private roundRobinIndex = 0;
+  private pendingDiscovery: Promise<void> | undefined;
 
-  constructor(bus: Bus, cluster: string, found: readonly DiscoverReply[]) {
+  constructor(bus: Bus, cluster: string, replies: readonly DiscoverReply[]) {
     this.bus = bus;
     this.cluster = cluster;
     this.subjects = subjectsOf(cluster);
     this.ids = [];
-    this.known = { leader: "", term: 0 };
-    this.take(found);
+    this.leadership = { leader: "", term: 0 };
+    this.applyReplies(replies);
   }
 
   /**
    * Returns whom to send a request for the leader: the known leader, or else the coordinators in
    * turn. After a backoff, they are first asked who leads.
    */
-  async leader(pauses: number): Promise<string> {
-    if (pauses > 0) await this.refresh();
-    return this.known.leader || this.any();
+  async leader(backoffCount: number): Promise<string> {
+    if (backoffCount > 0) await this.refresh();
+    return this.leadership.leader || this.nextRoundRobin();
   }
 
   /** Call this with the time that the answer to a proposal has taken. */
@@ -73,11 +74,11 @@ export class CoordinatorDirectory {
   }
 
   /**
-   * When to repeat a request that any coordinator answers.
+   * Creates the retry timer for a request that any coordinator answers.
    * @param workMs how long the coordinator may work on it
    */
-  silence(clock: Clock, workMs: number = 0): Silence {
-    return (_coordinator, over) => clock.schedule(workMs + this.paceMs, over);
+  silence(clock: Clock, workMs: number = 0): RetryTimer {
+    return (_coordinator, retry) => clock.schedule(workMs + this.paceMs, retry);
   }
 
   /**
@@ -85,28 +86,28 @@ export class CoordinatorDirectory {
    * So a slow pace does not delay a failover.
    * @param usualMs a wait counts as long beyond this time
    */
-  silenceOfLeader(clock: Clock, workMs: number = 0, usualMs: number = workMs): Silence {
+  silenceOfLeader(clock: Clock, workMs: number = 0, usualMs: number = workMs): RetryTimer {
     let backoff = 1;
-    return (coordinator, over) => {
+    return (coordinator, retry) => {
       const paceMs = Math.min(PACE_MS_MAX, backoff * this.paceMs);
-      const overAtMs = clock.monotonicMs() + workMs + paceMs;
-      const look = (): void => {
-        const leftMs = overAtMs - clock.monotonicMs();
+      const retryAtMs = clock.monotonicMs() + workMs + paceMs;
+      const poll = (): void => {
+        const leftMs = retryAtMs - clock.monotonicMs();
         if (leftMs < 1) {
           backoff = Math.min(BACKOFF_MAX, 2 * backoff);
           this.doubt(coordinator);
-          over();
+          retry();
           return;
         }
         void this.refresh();
-        cancel = clock.schedule(Math.min(leftMs, PACE_MS_MIN), look);
+        cancel = clock.schedule(Math.min(leftMs, PACE_MS_MIN), poll);
       };
-      let cancel = clock.schedule(usualMs + PACE_MS_MIN, look);
-      const elected = (leader: string): void => (leader === coordinator ? undefined : over(leader));
-      this.open.add(elected);
+      let cancel = clock.schedule(usualMs + PACE_MS_MIN, poll);
+      const elected = (leader: string): void => (leader === coordinator ? undefined : retry(leader));
+      this.electionListeners.add(elected);
       return () => {
         cancel();
-        this.open.delete(elected);
+        this.electionListeners.delete(elected);
       };
     };
   }
@@ -122,7 +123,7 @@ export class CoordinatorDirectory {
       limits.LATE_ANSWER_MS,
     );
     if (answer.kind === "reply" && answer.message.kind !== "notLeader") {
-      if (this.known.leader === "") this.hint(coordinator);
+      if (this.leadership.leader === "") this.hint(coordinator);
       return { kind: "answer", value: answer.message };
     }
     this.doubt(coordinator);
@@ -144,13 +145,13 @@ export class CoordinatorDirectory {
   createRotation(): () => Promise<string> {
     const asked = new Set<string>();
     return async () => {
-      if (asked.size > 0 || this.known.leader === "") await this.refresh();
+      if (asked.size > 0 || this.leadership.leader === "") await this.refresh();
       if (this.ids.every((id) => asked.has(id))) asked.clear();
-      const left = this.ids.filter((id) => !asked.has(id));
+      const untried = this.ids.filter((id) => !asked.has(id));
       const next =
-        left.find((id) => id === this.known.leader) ??
-        left.find((id) => !this.silent.has(id)) ??
-        left[0] ??
+        untried.find((id) => id === this.leadership.leader) ??
+        untried.find((id) => !this.silent.has(id)) ??
+        untried[0] ??
         "";
       asked.add(next);
       return next;
@@ -158,51 +159,52 @@ export class CoordinatorDirectory {
   }
 
   /** Any coordinator, in turn, or "" if none is known. */
-  private any(): string {
-    this.last = (this.last + 1) % Math.max(1, this.ids.length);
-    return this.ids[this.last] ?? "";
+  private nextRoundRobin(): string {
+    this.roundRobinIndex = (this.roundRobinIndex + 1) % Math.max(1, this.ids.length);
+    return this.ids[this.roundRobinIndex] ?? "";
   }
 
   /** Each message names the leader of its term. A higher term wins. */
   heard(leader: string, term: number): void {
-    if (leader === "" || term < this.known.term) return;
-    const isNew = term > this.known.term;
-    this.known = { leader, term };
+    if (leader === "" || term < this.leadership.term) return;
+    const isNew = term > this.leadership.term;
+    this.leadership = { leader, term };
     if (!this.ids.includes(leader)) this.ids.push(leader);
-    if (isNew) for (const elected of this.open) elected(leader);
+    if (isNew) for (const elected of this.electionListeners) elected(leader);
   }
 
+  /** Takes this coordinator for the leader, after a reply that names no Raft term. */
   hint(leader: string): void {
-    this.known = { leader, term: this.known.term };
+    this.leadership = { leader, term: this.leadership.term };
     if (leader !== "" && !this.ids.includes(leader)) this.ids.push(leader);
   }
 
   /** Stops treating this coordinator as the leader, because it did not reply or does not lead. */
   doubt(id: string): void {
-    if (this.known.leader === id) this.known = { leader: "", term: this.known.term };
+    if (this.leadership.leader === id) this.leadership = { leader: "", term: this.leadership.term };
   }
 
   /** Asks all coordinators again. Concurrent callers share one request. */
   refresh(): Promise<void> {
-    this.looking ??= this.look().finally(() => {
-      this.looking = undefined;
+    this.pendingDiscovery ??= this.discover().finally(() => {
+      this.pendingDiscovery = undefined;
     });
-    return this.looking;
+    return this.pendingDiscovery;
   }
 
-  private async look(): Promise<void> {
+  private async discover(): Promise<void> {
     if (!this.bus.connected) return;
     const answers = await this.bus.gather(
       DISCOVER_SUBJECT,
       { kind: "discover" },
       DISCOVER_MS,
-      (late) => this.take([late]),
+      (late) => this.applyReplies([late]),
     );
     for (const id of this.ids) this.silent.add(id);
-    this.take(answers);
+    this.applyReplies(answers);
   }
 
-  private take(answers: readonly Message[]): void {
+  private applyReplies(answers: readonly Message[]): void {
     for (const answer of answers) {
       if (answer.kind !== "discovered" || answer.cluster !== this.cluster) continue;
       if (!this.ids.includes(answer.id)) this.ids.push(answer.id);

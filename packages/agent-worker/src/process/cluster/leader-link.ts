@@ -30,13 +30,13 @@ import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 const WARN_MS = 5_000;
 const WARN_INTERVAL_MS = 60_000;
 /** The backoff before a command is sent again after a transient rejection. */
-const AGAIN_MS = 75;
+const RETRY_BACKOFF_MS = 75;
 /** Part of a frame that is reserved for the envelope. */
 const ENVELOPE_BYTES = 1_024;
 /** Maximum number of unanswered batches. Further commands wait. */
 const BATCHES_MAX = 4;
 
-interface Waiting {
+interface PendingCommand {
   readonly command: Command;
   readonly bytes: number;
   readonly answer: Promise<CommandResult>;
@@ -54,11 +54,11 @@ export interface LeaderLinkOptions {
 
 export class LeaderLink implements Proposer {
   private readonly options: LeaderLinkOptions;
-  private waiting: Waiting[] = [];
+  private queue: PendingCommand[] = [];
   /** By a step's fence: the results of its calls that are sent, but not yet acknowledged. */
   private readonly unanswered = new Map<number, Set<Promise<CommandResult>>>();
   private scheduled = false;
-  private batches = 0;
+  private batchesInFlight = 0;
   /**
    * Begins at a random number, so that the leader does not confuse a batch with one of an earlier
    * process that had the same id.
@@ -80,12 +80,12 @@ export class LeaderLink implements Proposer {
   /** Stops sending. Unanswered commands stay pending. */
   close(): void {
     this.closed = true;
-    this.waiting = [];
+    this.queue = [];
   }
 
-  private enqueue(waiting: Waiting): void {
+  private enqueue(waiting: PendingCommand): void {
     if (this.closed) return;
-    this.waiting.push(waiting);
+    this.queue.push(waiting);
     this.schedule();
   }
 
@@ -99,40 +99,40 @@ export class LeaderLink implements Proposer {
   }
 
   private flush(): void {
-    while (this.waiting.length > 0 && this.batches < BATCHES_MAX && !this.closed) {
+    while (this.queue.length > 0 && this.batchesInFlight < BATCHES_MAX && !this.closed) {
       const batch = this.takeBatch().filter((waiting) => !this.holdBack(waiting));
       if (batch.length === 0) continue;
-      for (const waiting of batch) this.noteSent(waiting);
+      for (const waiting of batch) this.trackUnacknowledged(waiting);
 
-      this.batches++;
+      this.batchesInFlight++;
       void this.deliver(batch).finally(() => {
-        this.batches--;
-        if (this.waiting.length > 0) this.schedule();
+        this.batchesInFlight--;
+        if (this.queue.length > 0) this.schedule();
       });
     }
   }
 
   /** Takes the next batch within the limits of rule L1, but always at least one command. */
-  private takeBatch(): readonly Waiting[] {
+  private takeBatch(): readonly PendingCommand[] {
     let bytes = ENVELOPE_BYTES;
     let count = 0;
-    for (const { bytes: more } of this.waiting) {
+    for (const { bytes: commandBytes } of this.queue) {
       if (
         count > 0 &&
-        (bytes + more > limits.FRAME_BYTES_MAX || count >= limits.ENTRY_COMMANDS_MAX)
+        (bytes + commandBytes > limits.FRAME_BYTES_MAX || count >= limits.ENTRY_COMMANDS_MAX)
       )
         break;
-      bytes += more;
+      bytes += commandBytes;
       count++;
     }
-    return this.waiting.splice(0, count);
+    return this.queue.splice(0, count);
   }
 
   /**
    * Holds back a step's end until its results are acknowledged (rule L4). Returns true if the
    * command must wait. It then joins the queue again by itself.
    */
-  private holdBack(waiting: Waiting): boolean {
+  private holdBack(waiting: PendingCommand): boolean {
     const { command } = waiting;
     if (command.type !== "StepFinished") return false;
     const answers = this.unanswered.get(command.fence);
@@ -142,7 +142,7 @@ export class LeaderLink implements Proposer {
     return true;
   }
 
-  private noteSent({ command, answer }: Waiting): void {
+  private trackUnacknowledged({ command, answer }: PendingCommand): void {
     if (command.type !== "EffectDone" && command.type !== "ToolEnded") return;
     const answers = this.unanswered.get(command.fence) ?? new Set();
     this.unanswered.set(command.fence, answers.add(answer));
@@ -153,7 +153,7 @@ export class LeaderLink implements Proposer {
   }
 
   /** Sends a batch, and repeats it until the leader replies (rules L2 and L3). */
-  private async deliver(batch: readonly Waiting[]): Promise<void> {
+  private async deliver(batch: readonly PendingCommand[]): Promise<void> {
     const { directory, clock, worker } = this.options;
     const request: ProposeRequest = {
       kind: "propose",
@@ -218,24 +218,24 @@ export class LeaderLink implements Proposer {
     }
   }
 
-  private settle(batch: readonly Waiting[], results: readonly CommandResult[]): void {
+  private settle(batch: readonly PendingCommand[], results: readonly CommandResult[]): void {
     for (const [index, waiting] of batch.entries()) {
       const result = results[index];
       if (result === undefined || (result.outcome === "refused" && isRetryable(result.code)))
-        this.again(waiting);
+        this.retryLater(waiting);
       else waiting.resolve(result);
     }
   }
 
-  private again(waiting: Waiting): void {
-    void pause(this.options.clock, AGAIN_MS).then(() => this.enqueue(waiting));
+  private retryLater(waiting: PendingCommand): void {
+    void pause(this.options.clock, RETRY_BACKOFF_MS).then(() => this.enqueue(waiting));
   }
 
   /**
    * The batch was rejected because of a command in it. Each command is sent by itself, so that only
    * the faulty one gets the error.
    */
-  private async split(batch: readonly Waiting[], code: string, message: string): Promise<void> {
+  private async split(batch: readonly PendingCommand[], code: string, message: string): Promise<void> {
     const [first, ...others] = batch;
     if (first !== undefined && others.length === 0) {
       this.options.log.error({ code, command: first.command.type }, message);

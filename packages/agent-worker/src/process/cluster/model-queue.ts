@@ -22,7 +22,7 @@ import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 const MINUTE_MS = 60_000;
 /** Longer than the leader holds back its reply while no slot is free. */
-const HELD_MS = 2_500;
+const LONG_POLL_MS = 2_500;
 /**
  * Interval of requests while calls run and none waits. Shorter than the silence after which the
  * leader forgets this worker.
@@ -34,17 +34,25 @@ const WATCHED_MS = 10 * MINUTE_MS;
 interface Line {
   readonly model: string;
   limits: ModelLimits;
+  /** The ids of the running calls. */
   readonly calls: Set<number>;
   /** In order. `begin` lets the call begin. */
   readonly waiting: Map<number, { readonly begin: () => void; readonly queueKey: CallQueueKey }>;
   /** The estimated tokens of the calls that wait or run, if the model has a limit for them. */
   readonly estimates: Map<number, number>;
+  /** The tokens that were used since the last report to the leader. */
   tokens: number;
+  /**
+   * The backoff that all calls should make after a rejection, until it is reported to the leader.
+   */
   pauseMs: number;
+  /** The calls that have ended in the last minute. */
   readonly lately: { readonly atMs: number; readonly tokens: number }[];
+  /** Until this time, each call needs the leader's permission, even if the model has no limits. */
   watchedUntilMs: number;
   /** Number of the latest request. Only that one is repeated. */
   asked: number;
+  /** A report to the leader is scheduled. */
   isDue: boolean;
 }
 
@@ -59,7 +67,7 @@ export interface ModelQueueOptions {
 export class ModelQueue implements ModelTurns {
   private readonly options: ModelQueueOptions;
   private readonly lines = new Map<string, Line>();
-  private last = 0;
+  private lastCallId = 0;
   private sweptAtMs = 0;
   private closed = false;
 
@@ -67,43 +75,47 @@ export class ModelQueue implements ModelTurns {
     this.options = options;
   }
 
+  /**
+   * Queues a call. Returns its id for `leave`, and a promise that resolves when it may begin.
+   * @param queueKey the numbers that stand for the call's tenant and user
+   */
   enter(
     model: string,
     modelLimits: ModelLimits,
     queueKey: CallQueueKey = [0, 0],
     estimatedTokens?: number,
   ): { readonly call: number; readonly begun: Promise<void> } {
-    const line = this.lineOf(model);
+    const line = this.getOrCreateLine(model);
     line.limits = modelLimits;
-    const call = ++this.last;
+    const call = ++this.lastCallId;
     if (estimatedTokens !== undefined) line.estimates.set(call, Math.ceil(estimatedTokens));
     const begun = new Promise<void>((begin) => line.waiting.set(call, { begin, queueKey }));
-    if (this.isOpen(line)) this.begin(line, [call]);
+    if (this.isUnlimited(line)) this.begin(line, [call]);
     else this.reportSoon(line);
     return { call, begun };
   }
 
   leave(model: string, call: number, { tokens: reported, pauseMs = 0 }: CallEnd): void {
-    const line = this.lineOf(model);
+    const line = this.getOrCreateLine(model);
     const tokens = (reported === 0 ? line.estimates.get(call) : reported) ?? 0;
     line.estimates.delete(call);
     line.calls.delete(call);
     line.waiting.delete(call);
     line.tokens += tokens;
     line.lately.push({ atMs: this.options.clock.monotonicMs(), tokens });
-    this.forgetOld(line);
+    this.pruneRecentCalls(line);
     if (pauseMs > 0) {
       line.pauseMs = Math.max(line.pauseMs, Math.min(pauseMs, limits.PAUSE_MS_MAX));
       line.watchedUntilMs = this.options.clock.monotonicMs() + WATCHED_MS;
     }
-    if (!this.isOpen(line)) this.reportSoon(line);
+    if (!this.isUnlimited(line)) this.reportSoon(line);
   }
 
   close(): void {
     this.closed = true;
   }
 
-  private lineOf(model: string): Line {
+  private getOrCreateLine(model: string): Line {
     let line = this.lines.get(model);
     if (line === undefined) {
       this.sweep();
@@ -130,7 +142,7 @@ export class ModelQueue implements ModelTurns {
     if (nowMs - this.sweptAtMs < MINUTE_MS) return;
     this.sweptAtMs = nowMs;
     for (const line of this.lines.values()) {
-      this.forgetOld(line);
+      this.pruneRecentCalls(line);
       if (
         line.calls.size + line.waiting.size + line.lately.length === 0 &&
         nowMs >= line.watchedUntilMs
@@ -140,7 +152,7 @@ export class ModelQueue implements ModelTurns {
   }
 
   /** Whether calls may begin without asking the leader (rule Q1). */
-  private isOpen({
+  private isUnlimited({
     limits: { concurrency, perMinute, tokensPerMinute },
     watchedUntilMs,
   }: Line): boolean {
@@ -151,11 +163,11 @@ export class ModelQueue implements ModelTurns {
 
   private begin(line: Line, calls: readonly number[]): void {
     for (const call of calls) {
-      const turn = line.waiting.get(call);
-      if (turn === undefined) continue;
+      const waiter = line.waiting.get(call);
+      if (waiter === undefined) continue;
       line.waiting.delete(call);
       line.calls.add(call);
-      turn.begin();
+      waiter.begin();
     }
   }
 
@@ -171,15 +183,15 @@ export class ModelQueue implements ModelTurns {
 
   private async report(line: Line): Promise<void> {
     const { clock, directory } = this.options;
-    const no = ++line.asked;
-    const isOver = (): boolean => this.closed || no !== line.asked;
-    while (!isOver()) {
+    const requestNumber = ++line.asked;
+    const isObsolete = (): boolean => this.closed || requestNumber !== line.asked;
+    while (!isObsolete()) {
       const reply = await untilAnswered<GateReply | undefined>({
         clock,
         whom: (pauses) => directory.leader(pauses),
-        silence: directory.silenceOfLeader(clock, HELD_MS),
+        silence: directory.silenceOfLeader(clock, LONG_POLL_MS),
         ask: async (coordinator) =>
-          isOver() ? { kind: "answer", value: undefined } : this.ask(line, coordinator),
+          isObsolete() ? { kind: "answer", value: undefined } : this.ask(line, coordinator),
       });
       if (reply === undefined) return;
       this.begin(line, reply.begin);
@@ -191,7 +203,7 @@ export class ModelQueue implements ModelTurns {
 
   private async ask(line: Line, coordinator: string): Promise<Attempt<GateReply>> {
     const { tokens, pauseMs } = line;
-    const request = this.requestOf(line);
+    const request = this.buildRequest(line);
     line.tokens = 0;
     line.pauseMs = 0;
     const attempt = await this.options.directory.askLeader(coordinator, request);
@@ -209,15 +221,15 @@ export class ModelQueue implements ModelTurns {
   }
 
   /** Keeps the calls of the last minute. */
-  private forgetOld({ lately }: Line): void {
+  private pruneRecentCalls({ lately }: Line): void {
     const sinceMs = this.options.clock.monotonicMs() - MINUTE_MS;
     while (lately[0] !== undefined && lately[0].atMs < sinceMs) lately.shift();
   }
 
   /** Builds a request with everything that this worker knows about the queue (rule Q2). */
-  private requestOf(line: Line): GateRequest {
+  private buildRequest(line: Line): GateRequest {
     const { model, limits: modelLimits, calls, waiting, tokens, pauseMs, lately } = line;
-    this.forgetOld(line);
+    this.pruneRecentCalls(line);
     const waitingCalls = [...waiting.keys()].slice(0, limits.GATE_CALLS_MAX);
     const getEstimate = (call: number): number => line.estimates.get(call) ?? 0;
     const queueKeys = [...waiting.values()]

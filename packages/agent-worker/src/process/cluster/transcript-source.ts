@@ -31,15 +31,15 @@ export function transcriptSource(
    * All parts of an upload go to the same coordinator.
    */
   async function ask(request: StepRequest): Promise<StepReply> {
-    const only = request.kind === "writeFile" ? request.at : undefined;
+    const pinnedCoordinator = request.kind === "writeFile" ? request.at : undefined;
     // A write is not repeated while it may be under way, unless the leader is replaced.
     const workMs = request.kind === "writeFile" ? limits.LATE_ANSWER_MS : READ_MS;
-    const refusing = new Set<string>();
+    const rejectedBy = new Set<string>();
     return untilAnswered<StepReply>({
       clock,
       withinMs: STEP_REQUEST_MS,
-      whom: only === undefined ? directory.createRotation() : () => only,
-      ...(only === undefined && { silence: directory.silenceOfLeader(clock, workMs, 0) }),
+      whom: pinnedCoordinator === undefined ? directory.createRotation() : () => pinnedCoordinator,
+      ...(pinnedCoordinator === undefined && { silence: directory.silenceOfLeader(clock, workMs, 0) }),
       ask: async (coordinator) => {
         const answer = await bus.request(
           directory.subjects.read(coordinator),
@@ -50,13 +50,15 @@ export function transcriptSource(
         if (reply?.kind === "memory" || reply?.kind === "filePart" || reply?.kind === "fileWritten")
           return { kind: "answer", value: reply };
         const error = reply?.kind === "refused" ? errorFromBody(reply) : undefined;
-        const isOfThisOne =
+        const maySucceedElsewhere =
           error === undefined || error.retryable || error.code === "TRIAD_NOT_AVAILABLE";
-        const isLast =
+        // Give up when a coordinator rejects the request again, which shows in a set that does not
+        // grow.
+        const isSecondRejection =
           error !== undefined &&
           error.code !== "TRIAD_NO_LEADER" &&
-          refusing.size === refusing.add(coordinator).size;
-        if (only !== undefined || !isOfThisOne || isLast)
+          rejectedBy.size === rejectedBy.add(coordinator).size;
+        if (pinnedCoordinator !== undefined || !maySucceedElsewhere || isSecondRejection)
           throw (
             error ?? new TriadError("TRIAD_CLUSTER_UNREACHABLE", `${coordinator} did not answer`)
           );
@@ -72,7 +74,7 @@ export function transcriptSource(
     from: number,
     to: number,
   ): Promise<readonly TranscriptEvent[]> {
-    let last = "no coordinator has answered";
+    let lastProblem = "no coordinator has answered";
     return untilAnswered({
       clock,
       withinMs: () => READ_MS + directory.paceMs,
@@ -87,7 +89,7 @@ export function transcriptSource(
         );
         if (answer.kind === "reply" && answer.message.kind === "transcript")
           return { kind: "answer", value: answer.message.events };
-        last =
+        lastProblem =
           answer.kind === "reply" && answer.message.kind === "refused"
             ? answer.message.message
             : answer.kind;
@@ -96,7 +98,7 @@ export function transcriptSource(
       late: () =>
         new TriadError(
           "TRIAD_CLUSTER_UNREACHABLE",
-          `events ${from} to ${to} of the conversation could not be read: ${last}`,
+          `events ${from} to ${to} of the conversation could not be read: ${lastProblem}`,
         ),
     });
   }

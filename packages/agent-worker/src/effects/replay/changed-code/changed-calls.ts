@@ -90,7 +90,7 @@ interface Replacement {
   readonly blocksActions: boolean;
 }
 
-const WORDED: ReadonlySet<KindName | undefined> = new Set(["model", "agent", "question"] as const);
+const REWORDABLE_KINDS: ReadonlySet<KindName | undefined> = new Set(["model", "agent", "question"] as const);
 const ALL = Number.POSITIVE_INFINITY;
 const NEW = Number.POSITIVE_INFINITY;
 
@@ -99,6 +99,11 @@ const describeReplaced = ({ name }: RecordedEffect): string =>
 const describeSkipped = ({ name }: RecordedEffect): string =>
   `it skips a recorded "${name}", and another call of that name is new or changed`;
 
+/**
+ * When the step stops, an operator may answer "keep" to give the new call the recorded result, or
+ * "redo" to make the new call. A call's position is the result after which the code makes it. A
+ * record is free while no call has claimed it, and `like` is its fingerprint.
+ */
 export class ChangedCalls {
   /** Once this is set, no further call is made. The code runs again, or the step stops. */
   mismatch: "rerun" | Stop | undefined;
@@ -125,7 +130,7 @@ export class ChangedCalls {
   mayMatchByWords(record: RecordedEffect): boolean {
     const { history, answers } = this.parts;
     const isCovered =
-      WORDED.has(record.kind) && record.after !== undefined && history.isOfOtherCode(record);
+      REWORDABLE_KINDS.has(record.kind) && record.after !== undefined && history.isOfOtherCode(record);
     if (!isCovered || !isUsable(record)) return true;
 
     // After "redo" there are no tentative matches, but a reworded call still keeps its result.
@@ -133,12 +138,12 @@ export class ChangedCalls {
   }
 
   /** Takes what the matcher has found for a call, and returns the final match. */
-  review(current: CurrentCall, found: Match): Match {
-    if (typeof found !== "string") {
-      this.noteOwnRecord(current, found);
-      return found;
+  review(current: CurrentCall, match: Match): Match {
+    if (typeof match !== "string") {
+      this.handleMatchedRecord(current, match);
+      return match;
     }
-    if (this.reclaim(current)) return found;
+    if (this.reclaim(current)) return match;
 
     const tentativeRecord = this.matchTentatively(current);
     if (tentativeRecord !== undefined) return tentativeRecord;
@@ -146,7 +151,7 @@ export class ChangedCalls {
     this.checkRepair(current);
     const mayReplace = this.addReplacement(current, NEW);
     // "unsure" marks the call's record, so that later starts know it as a possible replacement too.
-    return mayReplace && current.call.kind === "model" ? "unsure" : found;
+    return mayReplace && current.call.kind === "model" ? "unsure" : match;
   }
 
   /** Applies rules 1 and 4. Call this before anything new is called, and before the start ends. */
@@ -202,7 +207,7 @@ export class ChangedCalls {
     this.rerun();
   }
 
-  private noteOwnRecord(current: CurrentCall, record: RecordedEffect): void {
+  private handleMatchedRecord(current: CurrentCall, record: RecordedEffect): void {
     const { history, answers } = this.parts;
     this.replacements.delete(record);
     for (const [recorded, replacement] of this.replacements) {
@@ -233,13 +238,13 @@ export class ChangedCalls {
    * If another call has taken this call's record, this schedules a rerun and returns true (rule 2).
    */
   private reclaim(current: CurrentCall): boolean {
-    const taken = this.findTentativeMatch(current);
-    if (taken === undefined) return false;
+    const wrongMatch = this.findTentativeMatch(current);
+    if (wrongMatch === undefined) return false;
 
     const { owned, addedEffects } = this.parts.findings;
-    const { name } = taken.current.call;
-    owned.add(taken.recorded.n);
-    if (name !== taken.recorded.name) addedEffects.add(name);
+    const { name } = wrongMatch.current.call;
+    owned.add(wrongMatch.recorded.n);
+    if (name !== wrongMatch.recorded.name) addedEffects.add(name);
     this.mismatch = "rerun";
     return true;
   }
@@ -256,10 +261,10 @@ export class ChangedCalls {
 
     if (call.kind === "effect" && findings.addedEffects.has(call.name)) return undefined;
 
-    const here = this.listHere(current, input.sought.isWorded ? ALL : 1);
-    const edited = here.filter((record) => history.isOfOtherCode(record));
-    const reworded = call.signal === undefined ? findReworded(edited, input.sought) : undefined;
-    const recorded = reworded ?? here[0];
+    const candidates = this.listCandidatesAtPosition(current, input.sought.isWorded ? ALL : 1);
+    const fromOtherVersions = candidates.filter((record) => history.isOfOtherCode(record));
+    const reworded = call.signal === undefined ? findReworded(fromOtherVersions, input.sought) : undefined;
+    const recorded = reworded ?? candidates[0];
     if (recorded === undefined) return undefined;
 
     // Another question is simply asked, unless the step has used the old answer.
@@ -327,9 +332,9 @@ export class ChangedCalls {
     if (ahead === undefined) return false;
 
     const isAction = call.kind === "effect" && call.readOnly !== true;
-    const candidates = isAction ? this.listHere(current, ALL) : this.listCandidates(call);
-    const used = candidates.filter((record) => record.n < n && history.isFollowed(record));
-    for (const record of used) {
+    const candidates = isAction ? this.listCandidatesAtPosition(current, ALL) : this.listCandidates(call);
+    const usedRecords = candidates.filter((record) => record.n < n && history.isFollowed(record));
+    for (const record of usedRecords) {
       const isHere = positions.isAtPosition(record, position);
       if (!isHere && record.name !== call.name) continue;
       this.replacements.set(record, {
@@ -343,7 +348,7 @@ export class ChangedCalls {
     const mayBeMoved = ahead.n < n && (call.kind === "model" || call.kind === "agent");
     const recorded = mayBeMoved ? this.findSkipped(call) : undefined;
     if (recorded) this.stop({ reason: describeSkipped(recorded), recorded, current });
-    return used.length > 0;
+    return usedRecords.length > 0;
   }
 
   private findSkipped(call: EffectCall): RecordedEffect | undefined {
@@ -356,26 +361,26 @@ export class ChangedCalls {
   }
 
   private listCandidates(call: EffectCall): readonly RecordedEffect[] {
-    return [...this.parts.history.listFree(call.kind)].filter((record) => this.mayBe(record, call));
+    return [...this.parts.history.listFree(call.kind)].filter((record) => this.mayBeSameCall(record, call));
   }
 
   /**
    * Lists the candidates at the call's position, without reading the records of later positions.
    */
-  private listHere({ call, position }: CurrentCall, countMax: number): readonly RecordedEffect[] {
+  private listCandidatesAtPosition({ call, position }: CurrentCall, countMax: number): readonly RecordedEffect[] {
     const { history, positions } = this.parts;
-    const here: RecordedEffect[] = [];
-    if (history.findAhead() === undefined) return here;
+    const candidates: RecordedEffect[] = [];
+    if (history.findAhead() === undefined) return candidates;
 
     for (const record of history.listFree(call.kind)) {
-      if (here.length === countMax || (record.after ?? 0) > positions.replayedSeqMax) break;
-      if (this.mayBe(record, call) && positions.isAtPosition(record, position)) here.push(record);
+      if (candidates.length === countMax || (record.after ?? 0) > positions.replayedSeqMax) break;
+      if (this.mayBeSameCall(record, call) && positions.isAtPosition(record, position)) candidates.push(record);
     }
-    return here;
+    return candidates;
   }
 
   /** Whether the call may be a changed form of this unclaimed record. */
-  private mayBe(record: RecordedEffect, call: EffectCall): boolean {
+  private mayBeSameCall(record: RecordedEffect, call: EffectCall): boolean {
     const { history, findings } = this.parts;
     const isTaken = findings.owned.has(record.n) || history.isPassed(record);
     return !isTaken && isUsable(record) && this.isGuarded(record, call);
@@ -398,7 +403,7 @@ export class ChangedCalls {
       return isStrictlyGuarded && history.isEdited && !isReadForWrite;
     }
     return (
-      isSameName && WORDED.has(call.kind) && (isStrictlyGuarded || history.isOfOtherCode(record))
+      isSameName && REWORDABLE_KINDS.has(call.kind) && (isStrictlyGuarded || history.isOfOtherCode(record))
     );
   }
 }

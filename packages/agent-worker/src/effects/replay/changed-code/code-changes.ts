@@ -47,7 +47,7 @@ const READ_ONLY_LEVEL = 9;
 /**
  * What is kept when the code runs again within one start. All those runs have the same dispatch.
  */
-const keptByStart = new WeakMap<Dispatch, { findings: Findings; answers: OperatorAnswers }>();
+const stateByDispatch = new WeakMap<Dispatch, { findings: Findings; answers: OperatorAnswers }>();
 
 export class CodeChanges {
   readonly positions: ResultPositions = new ResultPositions();
@@ -65,7 +65,7 @@ export class CodeChanges {
    * The output that changed code has emitted, held back until the code is known to match its
    * records.
    */
-  private held: (() => void)[] | undefined;
+  private deferredOutput: (() => void)[] | undefined;
 
   constructor(
     dispatch: Dispatch,
@@ -81,11 +81,11 @@ export class CodeChanges {
     // either, because a changed value would otherwise survive a rollback.
     this.recordsDraws = records.every(({ like }) => compareVersion(like, version) !== "unknown");
 
-    const { findings, answers } = keptByStart.get(dispatch) ?? {
+    const { findings, answers } = stateByDispatch.get(dispatch) ?? {
       findings: createFindings(),
       answers: new OperatorAnswers(all, version),
     };
-    if (records.length > 0) keptByStart.set(dispatch, { findings, answers });
+    if (records.length > 0) stateByDispatch.set(dispatch, { findings, answers });
     this.answers = answers;
 
     // A call that is repeated after an error may lead to other calls (rule 4 of the matcher).
@@ -113,7 +113,7 @@ export class CodeChanges {
     this.guard =
       history.isEdited && !isUndoing ? new Guard({ ...parts, changedCalls, progress }) : undefined;
     this.draws = new RecordedDraws(records, { history, positions, findings, changedCalls });
-    this.held = history.isEdited ? [] : undefined;
+    this.deferredOutput = history.isEdited ? [] : undefined;
   }
 
   /** Call this at once when the code makes a call. */
@@ -142,18 +142,18 @@ export class CodeChanges {
     { position, drawn }: CallOrigin,
   ): { match: Match; input: ReadInput } {
     const current: CurrentCall = { call, input, position };
-    const found = typeof matched === "string" ? (this.claimKept(current) ?? matched) : matched;
-    if (this.guard?.isInDryRun === true) return { match: found, input };
+    const candidate = typeof matched === "string" ? (this.claimKept(current) ?? matched) : matched;
+    if (this.guard?.isInDryRun === true) return { match: candidate, input };
     if (typeof matched !== "string") this.checkQuestion(current, matched);
 
-    const match = this.changedCalls.review(current, found);
-    const taken =
-      typeof found === "string" && match === found && this.changedCalls.findTentativeMatch(current);
-    if (taken) this.draws.noteReclaimed(taken.recorded, drawn);
+    const match = this.changedCalls.review(current, candidate);
+    const wrongMatch =
+      typeof candidate === "string" && match === candidate && this.changedCalls.findTentativeMatch(current);
+    if (wrongMatch) this.draws.noteReclaimed(wrongMatch.recorded, drawn);
     const draws = this.draws.noteCall(match, position, drawn);
 
-    const isMade = typeof match === "string" || !isUsable(match);
-    if (isMade) this.check(call);
+    const willRun = typeof match === "string" || !isUsable(match);
+    if (willRun) this.check(call);
     return { match, input: draws === undefined ? input : { ...input, draws } };
   }
 
@@ -164,10 +164,10 @@ export class CodeChanges {
   /** Call this before anything new is called, and before the start ends. */
   check(next?: EffectCall): void {
     this.changedCalls.check(next);
-    if (this.changedCalls.mismatch !== undefined || this.held === undefined) return;
+    if (this.changedCalls.mismatch !== undefined || this.deferredOutput === undefined) return;
 
-    const { held } = this;
-    this.held = undefined;
+    const { deferredOutput: held } = this;
+    this.deferredOutput = undefined;
     for (const show of held) show();
   }
 
@@ -188,9 +188,9 @@ export class CodeChanges {
    */
   whenConfirmed(show: () => void): void {
     if (this.changedCalls.hasTentativeMatches || this.changedCalls.mismatch !== undefined)
-      this.held ??= [];
-    if (this.held === undefined) show();
-    else this.held.push(show);
+      this.deferredOutput ??= [];
+    if (this.deferredOutput === undefined) show();
+    else this.deferredOutput.push(show);
   }
 
   /** The record that an operator's "keep" has given to this call. */

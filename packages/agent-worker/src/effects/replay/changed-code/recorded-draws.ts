@@ -22,6 +22,10 @@ import type { ResultPositions } from "./result-positions.ts";
 /** Two for each effect that a step may make. The dispatch of a replay must hold them all. */
 const STEP_RUNS_MAX = 20_000;
 
+/**
+ * The `count` consecutive values of one `path`, beginning at the index `from`. They were drawn
+ * after the result whose sequence number is `after`.
+ */
 interface RecordedRun extends DrawRun {
   /** The number of the record that stores this run. */
   readonly n: number;
@@ -48,18 +52,18 @@ const hasValues = (drawn: Drawn | undefined): drawn is Drawn =>
 export class RecordedDraws {
   private readonly parts: DrawParts;
   /** The runs with values that are not taken yet, in their order. */
-  private readonly left: Set<RecordedRun>;
+  private readonly remainingRuns: Set<RecordedRun>;
   private readonly byPath: ReadonlyMap<string, RecordedRun[]>;
   private readonly byRecord: ReadonlyMap<number, RecordedRun[]>;
   private readonly bySeq: ReadonlyMap<number | undefined, RecordedEffect>;
   /** The count of the next new value on a recorded path. */
   private readonly nextIndex = new Map<string, number>();
   private drawn: Drawn | undefined;
-  private last: RecordedRun | undefined;
+  private lastRun: RecordedRun | undefined;
   private runCount: number;
-  private hasLeftPath = false;
+  private hasDiverged = false;
   private hasNewValue = false;
-  private lastAddedAt = -1;
+  private lastAddedPosition = -1;
   private hasAddedInParallel = false;
 
   constructor(records: readonly RecordedEffect[], parts: DrawParts) {
@@ -67,7 +71,7 @@ export class RecordedDraws {
       .flatMap(({ n, draws = [] }) => draws.map((run) => ({ ...run, n, taken: 0 })))
       .sort((a, b) => a.n - b.n);
     this.parts = parts;
-    this.left = new Set(runs);
+    this.remainingRuns = new Set(runs);
     this.runCount = runs.length;
     this.byPath = Map.groupBy(runs, ({ path }) => path);
     this.byRecord = Map.groupBy(runs, ({ n }) => n);
@@ -88,9 +92,9 @@ export class RecordedDraws {
     }
 
     const index = run.from + run.taken++;
-    if (run.taken === run.count) this.left.delete(run);
+    if (run.taken === run.count) this.remainingRuns.delete(run);
     this.drawn.recorded.add(run);
-    this.last = run;
+    this.lastRun = run;
     return { path: run.path, index };
   }
 
@@ -114,10 +118,11 @@ export class RecordedDraws {
     }
     if (drawn === undefined || drawn.fresh.length === 0) return undefined;
 
-    const own = isNew ? drawn.fresh.splice(0, DRAW_RUNS_MAX) : undefined;
+    // Only a new record can store new values. The others are carried over to the next call.
+    const runsToRecord = isNew ? drawn.fresh.splice(0, DRAW_RUNS_MAX) : undefined;
     const { fresh = [], recorded = new Set<RecordedRun>() } = this.drawn ?? {};
     this.drawn = { fresh: drawn.fresh.concat(fresh), recorded };
-    return own;
+    return runsToRecord;
   }
 
   /**
@@ -132,22 +137,22 @@ export class RecordedDraws {
   /** Applies rule 1. After an edit, the same path may belong to a later position. */
   private findOnPath(path: string): RecordedRun | undefined {
     const { history, positions } = this.parts;
-    const run = this.byPath.get(path)?.find((one) => this.left.has(one));
+    const run = this.byPath.get(path)?.find((one) => this.remainingRuns.has(one));
     if (run === undefined || !history.isEdited) return run;
 
-    const isUnchangedSoFar = !this.hasLeftPath && positions.numberMax < run.n;
-    return isUnchangedSoFar || this.isHere(run) ? run : undefined;
+    const isUnchangedSoFar = !this.hasDiverged && positions.numberMax < run.n;
+    return isUnchangedSoFar || this.isAtCurrentPosition(run) ? run : undefined;
   }
 
   /** Applies rule 2. */
   private findAtPosition(): RecordedRun | undefined {
     if (!this.parts.history.isEdited) return undefined;
     const run =
-      this.findLeft((one) => this.isHere(one)) ?? this.findLeft((one) => this.mayTakeEarly(one));
+      this.findRemainingRun((one) => this.isAtCurrentPosition(one)) ?? this.findRemainingRun((one) => this.mayTakeEarly(one));
     if (run === undefined) return undefined;
 
-    this.hasLeftPath = true;
-    if (this.hasAddedInParallel && this.left.size > 1) {
+    this.hasDiverged = true;
+    if (this.hasAddedInParallel && this.remainingRuns.size > 1) {
       this.stop("new calls in parallel may have changed the order of its random values", run);
     }
     return run;
@@ -155,11 +160,11 @@ export class RecordedDraws {
 
   private drawNew({ path, index: derivedIndex }: DrawSource, fresh: DrawRun[]): DrawSource {
     const { history, positions } = this.parts;
-    const { last } = this;
+    const { lastRun: last } = this;
     if (
       history.isEdited &&
       last !== undefined &&
-      this.isHere(last) &&
+      this.isAtCurrentPosition(last) &&
       history.findAhead() !== undefined
     ) {
       this.stop("it draws more random values at one place than before", last);
@@ -171,34 +176,34 @@ export class RecordedDraws {
     this.hasNewValue = true;
 
     const after = positions.seqMax;
-    const open = fresh.at(-1);
+    const currentRun = fresh.at(-1);
     const continuesRun =
-      open?.path === path && open.after === after && open.from + open.count === index;
-    if (continuesRun) fresh[fresh.length - 1] = { ...open, count: open.count + 1 };
+      currentRun?.path === path && currentRun.after === after && currentRun.from + currentRun.count === index;
+    if (continuesRun) fresh[fresh.length - 1] = { ...currentRun, count: currentRun.count + 1 };
     else if (this.runCount++ < STEP_RUNS_MAX) fresh.push({ path, from: index, count: 1, after });
     return { path, index };
   }
 
   private noteAddedCall(match: "new" | "unsure", position: number): void {
-    const [unused] = this.left;
+    const [unused] = this.remainingRuns;
     if (match === "unsure" && this.hasNewValue && unused !== undefined)
       this.takeEarlyOrStop(unused);
 
-    this.hasAddedInParallel ||= position <= this.lastAddedAt;
-    this.lastAddedAt = Math.max(this.lastAddedAt, position);
+    this.hasAddedInParallel ||= position <= this.lastAddedPosition;
+    this.lastAddedPosition = Math.max(this.lastAddedPosition, position);
   }
 
   /**
    * Applies rule 3. A call that is reached without its own values must not have got others instead.
    */
   private checkOwnValues(record: RecordedEffect, drawn: Drawn | undefined): void {
-    const own = this.byRecord.get(record.n);
-    if (own === undefined) return;
+    const recordedRuns = this.byRecord.get(record.n);
+    if (recordedRuns === undefined) return;
 
-    const unused = own.find((run) => this.left.has(run));
-    const hasOnlyOthers = hasValues(drawn) && !own.some((run) => drawn.recorded.has(run));
+    const unused = recordedRuns.find((run) => this.remainingRuns.has(run));
+    const hasOnlyOthers = hasValues(drawn) && !recordedRuns.some((run) => drawn.recorded.has(run));
     const isSkipped = unused !== undefined && (hasValues(drawn) || this.hasNewValue);
-    if (isSkipped || (hasOnlyOthers && this.hasNewValue)) this.takeEarlyOrStop(own[0]!);
+    if (isSkipped || (hasOnlyOthers && this.hasNewValue)) this.takeEarlyOrStop(recordedRuns[0]!);
   }
 
   private takeEarlyOrStop(run: RecordedRun): void {
@@ -212,7 +217,7 @@ export class RecordedDraws {
     this.parts.changedCalls.stop({ reason, recorded: this.parts.history.get(n) });
   }
 
-  private isHere(run: RecordedRun): boolean {
+  private isAtCurrentPosition(run: RecordedRun): boolean {
     const { positions } = this.parts;
     return !positions.has(run.n) && positions.isAtPosition(run, positions.position);
   }
@@ -223,8 +228,8 @@ export class RecordedDraws {
     return before !== undefined && this.parts.history.isFree(before);
   }
 
-  private findLeft(fits: (run: RecordedRun) => boolean): RecordedRun | undefined {
-    for (const run of this.left) if (fits(run)) return run;
+  private findRemainingRun(fits: (run: RecordedRun) => boolean): RecordedRun | undefined {
+    for (const run of this.remainingRuns) if (fits(run)) return run;
     return undefined;
   }
 }

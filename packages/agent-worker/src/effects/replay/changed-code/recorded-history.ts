@@ -1,7 +1,10 @@
 /**
  * An index of the records of a step's earlier starts, for changed-calls.ts. It also tracks how far
- * the current code has come through them. A record is free while no call of this start has claimed
- * it.
+ * the current code has come through them.
+ *
+ * A record is free while no call of this start has claimed it. Its `seq` is the sequence number of
+ * its result. Its position, `after`, is the `seq` of the last result that the code had when it made
+ * the call. Its fingerprint, `like`, includes the version of that code.
  */
 import type { KindName } from "@triad/protocol";
 import {
@@ -41,7 +44,7 @@ export class RecordedHistory {
   private readonly last: RecordedEffect | undefined;
   private readonly lastWait: RecordedEffect | undefined;
   /** The latest position among the records that calls have claimed as their own. */
-  private reached = 0;
+  private reachedPosition = 0;
 
   constructor(
     records: readonly RecordedEffect[],
@@ -66,7 +69,7 @@ export class RecordedHistory {
   }
 
   noteReached({ after = 0 }: RecordedEffect): void {
-    this.reached = Math.max(this.reached, after);
+    this.reachedPosition = Math.max(this.reachedPosition, after);
   }
 
   isOfOtherCode({ like }: RecordedEffect): boolean {
@@ -92,14 +95,14 @@ export class RecordedHistory {
   /** The last record that the code has yet to reach. Undefined once it has passed them all. */
   findAhead(): RecordedEffect | undefined {
     const last = this.findLastFree();
-    return last === undefined || this.isPassed(last) || last.after! < this.reached
+    return last === undefined || this.isPassed(last) || last.after! < this.reachedPosition
       ? undefined
       : last;
   }
 
   /** The code has reached a record that followed this one. */
   isPassed({ seq }: RecordedEffect): boolean {
-    return seq !== undefined && this.reached >= seq;
+    return seq !== undefined && this.reachedPosition >= seq;
   }
 
   isFollowed(record: RecordedEffect): boolean {

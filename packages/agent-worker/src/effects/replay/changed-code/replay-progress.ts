@@ -45,6 +45,11 @@ interface ProgressParts {
   hasReadAttempt(): boolean;
 }
 
+/**
+ * A record's `n` numbers the call, and `seq` orders its result. `after` is the `seq` of the last
+ * result that the code had when it made the call. The fingerprint `like` includes the version of
+ * that code. A call claims a record when the replay matches the two.
+ */
 export class ReplayProgress {
   private readonly parts: ProgressParts;
   /**
@@ -60,7 +65,7 @@ export class ReplayProgress {
   /** The names of the new calls whose results have come since the last call of `path`. */
   private readonly newNames = new Set<string>();
   /** The highest `after` of the claimed records of `path`. */
-  private reached = 0;
+  private reachedPosition = 0;
   private hasAwaitedResult = false;
   /**
    * Whether the latest result is from after the last suspension, or follows from such a result. The
@@ -71,11 +76,11 @@ export class ReplayProgress {
 
   constructor(records: readonly RecordedEffect[], parts: ProgressParts) {
     const { dispatch, version } = parts;
-    const isOwn = ({ like }: RecordedEffect): boolean => compareVersion(like, version) === "same";
-    const calls = records.every(isOwn) ? [] : records.filter(isCallOfCode);
+    const isOfThisVersion = ({ like }: RecordedEffect): boolean => compareVersion(like, version) === "same";
+    const calls = records.every(isOfThisVersion) ? [] : records.filter(isCallOfCode);
     calls.sort((a, b) => a.n - b.n);
     const path = omitAddedCalls(calls, dispatch.lastSuspension?.effects ?? 0);
-    const expected = omitAbandonedCalls(path, dispatch.attempt).filter((one) => !isOwn(one));
+    const expected = omitAbandonedCalls(path, dispatch.attempt).filter((one) => !isOfThisVersion(one));
     this.parts = parts;
     this.path = new Set(path);
     this.expected = new Set(expected);
@@ -83,9 +88,9 @@ export class ReplayProgress {
 
     // After a rollback, the version's own last wait counts, unless a write has followed it.
     const lastWriteAfter = findMaxAfter(path.filter(isWrite));
-    const lastAfter = Math.max(lastWriteAfter, findMaxAfter(path.filter(isWait)), this.knownSeq);
+    const lastAfter = Math.max(lastWriteAfter, findMaxAfter(path.filter(isWait)), this.seqAtSuspension);
     const isLast = (wait: RecordedEffect): boolean =>
-      (wait.seq ?? 0) > (isOwn(wait) ? lastWriteAfter : lastAfter);
+      (wait.seq ?? 0) > (isOfThisVersion(wait) ? lastWriteAfter : lastAfter);
     this.lastWaits = new Set(path.filter((one) => isWait(one) && isLast(one)));
   }
 
@@ -117,7 +122,7 @@ export class ReplayProgress {
   /** A call has claimed this record. */
   noteClaim(record: RecordedEffect): void {
     if (!this.path.has(record)) return;
-    this.reached = Math.max(this.reached, record.after ?? 0);
+    this.reachedPosition = Math.max(this.reachedPosition, record.after ?? 0);
     this.newNames.clear();
   }
 
@@ -138,7 +143,7 @@ export class ReplayProgress {
    * @param next the new call that the code is about to make. It may replace a rejected one
    */
   findAhead(
-    fits: (record: RecordedEffect) => boolean = () => true,
+    predicate: (record: RecordedEffect) => boolean = () => true,
     next?: EffectCall,
   ): RecordedEffect | undefined {
     if (this.hasAwaitedResult) return undefined;
@@ -150,16 +155,16 @@ export class ReplayProgress {
       // For example, a reworded question takes the place of the recorded one.
       const hasSameName = this.newNames.has(record.name) || record.name === next?.name;
       const isReplaced = hasSameName && (!isWrite(record) || isReverted(record));
-      if (!isReplaced && fits(record)) return record;
+      if (!isReplaced && predicate(record)) return record;
     }
     return undefined;
   }
 
   /** The oldest write of another version that no call has claimed. */
-  findUnclaimedWrite(fits: (record: RecordedEffect) => boolean): RecordedEffect | undefined {
+  findUnclaimedWrite(predicate: (record: RecordedEffect) => boolean): RecordedEffect | undefined {
     for (const record of this.writes) {
       if (!this.isUnclaimed(record)) this.writes.delete(record);
-      else if (fits(record)) return record;
+      else if (predicate(record)) return record;
     }
     return undefined;
   }
@@ -174,7 +179,7 @@ export class ReplayProgress {
   }
 
   /** The highest `seq` that a result from before the last suspension can have. */
-  private get knownSeq(): number {
+  private get seqAtSuspension(): number {
     const { lastSuspension } = this.parts.dispatch;
     return lastSuspension === undefined ? 0 : seqOfOthers(lastSuspension.start);
   }
@@ -192,7 +197,7 @@ export class ReplayProgress {
   /** The code has claimed a record that was made after this one had ended. */
   private isPassed(record: RecordedEffect): boolean {
     const { seq, after = 0 } = record;
-    return seq !== undefined && isUsable(record) ? seq <= this.reached : after < this.reached;
+    return seq !== undefined && isUsable(record) ? seq <= this.reachedPosition : after < this.reachedPosition;
   }
 
   /** An added read or model call has a new result too, but the step was not waiting for it. */
@@ -201,7 +206,7 @@ export class ReplayProgress {
     if (record === undefined) return isWriteOrWait;
     if (this.lastWaits.has(record)) return true;
 
-    const hasEndedSince = !isUsable(record) || (record.seq ?? Infinity) > this.knownSeq;
+    const hasEndedSince = !isUsable(record) || (record.seq ?? Infinity) > this.seqAtSuspension;
     const wasOpen = record.n <= (this.parts.dispatch.lastSuspension?.effects ?? 0);
     return hasEndedSince && (isWriteOrWait || wasOpen);
   }

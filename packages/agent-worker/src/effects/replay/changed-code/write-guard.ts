@@ -40,6 +40,11 @@ export type Objection = Pick<Stop, "reason" | "recorded">;
 
 const WAITING_POINT = "the point where this task was waiting";
 
+/**
+ * If the guard stops the step, an operator may answer "skip" to leave the new write out, "keep" to
+ * give it the result of a recorded write, or "redo" to make it. The code is "in the past" while it
+ * has not reached the point where the task was waiting.
+ */
 export class WriteGuard {
   /** The number of new calls that the dry run has passed. Undefined outside of a dry run. */
   private dryRunCalls: number | undefined;
@@ -86,16 +91,16 @@ export class WriteGuard {
       return current.found;
     }
 
-    const same = this.findSameWrite(current);
-    if (same !== undefined && answers.covers("keep", current)) return this.keep(current, same);
+    const sameWrite = this.findSameWrite(current);
+    if (sameWrite !== undefined && answers.covers("keep", current)) return this.keep(current, sameWrite);
     if (answers.covers("redo", current)) return this.redo(current);
 
-    const recorded = same ?? stop.recorded ?? this.findRemoved();
+    const recorded = sameWrite ?? stop.recorded ?? this.findRemoved();
     changedCalls.stopDespiteRedo({
       ...stop,
       recorded,
       current,
-      mayKeep: same !== undefined,
+      mayKeep: sameWrite !== undefined,
       maySkip,
     });
     return current.found;
@@ -114,8 +119,8 @@ export class WriteGuard {
     }
 
     findings.owned.add(match.n);
-    const hasMoreToShow = progress.findAhead() !== undefined || this.findRemoved() !== undefined;
-    return hasMoreToShow && isUsable(match);
+    const hasUnclaimedRecords = progress.findAhead() !== undefined || this.findRemoved() !== undefined;
+    return hasUnclaimedRecords && isUsable(match);
   }
 
   /** Stops the step if its code has returned too early, or hands off without a recorded write. */

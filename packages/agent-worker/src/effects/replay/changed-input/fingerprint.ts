@@ -17,13 +17,15 @@ import { combineDigests, hashInputPart, hashJson, serializeInput } from "../inpu
 import { type StepBegin, withoutVolatileValues } from "./volatile-values.ts";
 
 /**
- * A sketch uses only this many characters from the beginning of a text, and as many from its end.
+ * A sketch is a short signature by which similar texts are recognized. It uses only this many
+ * characters from the beginning of a text, and as many from its end.
  */
 const SKETCHED_LENGTH = 8_192;
 
 interface StableInput {
   /** The digest of the input without the values that differ between starts. */
   readonly digest: string;
+  /** The text of a prompt or a question. `particulars` is the digest of its names and numbers. */
   readonly words?: { readonly text: string; readonly particulars: string };
 }
 
@@ -67,15 +69,15 @@ const describedParts = new WeakMap<InputPart, StableInput>();
 
 function describePart(call: EffectCall, part: InputPart, begin: StepBegin): StableInput {
   if (part.isExact === true) return { digest: hashInputPart(call.name, part) };
-  const known =
+  const description =
     describedParts.get(part) ??
     describeInput(
       serializeInput(call.name, part.stableInput ?? part.value).value,
       part.words,
       begin,
     );
-  describedParts.set(part, known);
-  return known;
+  describedParts.set(part, description);
+  return description;
 }
 
 function joinParts(parts: readonly StableInput[]): StableInput {

@@ -8,7 +8,7 @@
 
 /** Maximum time between reading the clock and formatting the result. */
 const READ_MS = 5_000;
-const KEPT = 256;
+const TEXTS_MAX = 256;
 /**
  * Shorter texts, such as the day of the month, are too common to be recognized. Names of weekdays
  * are kept.
@@ -17,7 +17,7 @@ const LENGTH_MIN = 6;
 const NAME = /^\p{L}{3,}$/u;
 
 /** Maps each text to the time at which it was formatted. */
-const written = new Map<string, number>();
+const formattedAt = new Map<string, number>();
 let isWatching = false;
 
 /** Call this before the team's code is loaded. Further calls change nothing. */
@@ -25,19 +25,19 @@ export function watchFormattedTimes(): void {
   if (isWatching) return;
   isWatching = true;
   for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"] as const) {
-    const write = Date.prototype[name] as (this: Date, ...args: unknown[]) => string;
+    const originalFormat = Date.prototype[name] as (this: Date, ...args: unknown[]) => string;
     Date.prototype[name] = function (this: Date, ...args: unknown[]): string {
-      return rememberIfNow(write.apply(this, args), this);
+      return rememberIfNow(originalFormat.apply(this, args), this);
     };
   }
   const { prototype } = Intl.DateTimeFormat;
-  const own = Object.getOwnPropertyDescriptor(prototype, "format");
-  if (own?.get === undefined) return;
-  const formatOf = own.get as (this: Intl.DateTimeFormat) => (date?: Date | number) => string;
+  const descriptor = Object.getOwnPropertyDescriptor(prototype, "format");
+  if (descriptor?.get === undefined) return;
+  const getFormat = descriptor.get as (this: Intl.DateTimeFormat) => (date?: Date | number) => string;
   Object.defineProperty(prototype, "format", {
-    ...own,
+    ...descriptor,
     get(this: Intl.DateTimeFormat) {
-      const format = formatOf.call(this);
+      const format = getFormat.call(this);
       return (date?: Date | number) => rememberIfNow(format(date), date);
     },
   });
@@ -50,7 +50,7 @@ export function watchFormattedTimes(): void {
 export function listFormattedTimes(sinceMs: number): readonly string[] {
   // Replays of other days may run in this thread, each with its own clock.
   const nowMs = Date.now();
-  return [...written]
+  return [...formattedAt]
     .filter(([, atMs]) => atMs >= sinceMs && atMs <= nowMs)
     .map(([text]) => text)
     .sort((a, b) => b.length - a.length);
@@ -60,8 +60,8 @@ function rememberIfNow(text: string, date: Date | number | undefined): string {
   const nowMs = Date.now();
   const isNow = date === undefined || Math.abs(nowMs - Number(date)) <= READ_MS;
   if (!isNow || (text.length < LENGTH_MIN && !NAME.test(text))) return text;
-  written.delete(text);
-  written.set(text, nowMs);
-  if (written.size > KEPT) written.delete(written.keys().next().value as string);
+  formattedAt.delete(text);
+  formattedAt.set(text, nowMs);
+  if (formattedAt.size > TEXTS_MAX) formattedAt.delete(formattedAt.keys().next().value as string);
   return text;
 }

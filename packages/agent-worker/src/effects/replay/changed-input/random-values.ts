@@ -13,12 +13,12 @@ import { journalOfRunningCall } from "../../journal/running-call.ts";
 /**
  * The least number of values to remember: more than a step draws before it passes one to an effect.
  */
-const KEPT = 4096;
+const VALUES_KEPT = 4096;
 /**
  * How many numbers are kept to search for their digits in texts.
  * `Math.random().toString(36).slice(2)` is a common way to make an id.
  */
-const WRITTEN_KEPT = 256;
+const DIGIT_SOURCES_KEPT = 256;
 /** Shorter parts of such a text may occur by chance. */
 const PART_LENGTH_MIN = 6;
 
@@ -33,15 +33,15 @@ const SCALED_MIN = 10_000;
 const ID_BYTES_MAX = 64;
 
 /** Maps each value to the number of values that were drawn before it. */
-const drawn = new Map<string | number, number>();
-/** The latest numbers, newest last. */
+const drawIndexByValue = new Map<string | number, number>();
+/** The latest numbers below 1, newest last. `before` counts the values that were drawn earlier. */
 const latestFractions: { readonly number: number; readonly before: number }[] = [];
 /** The numbers for listDigitsSince, newest last. Each is written when it is first needed. */
 const numbers: { readonly number: number; readonly before: number; text?: string }[] = [];
-let count = 0;
+let drawCount = 0;
 let isWatching = false;
 /** Cache of listDigitsSince: the digits of the numbers drawn since a certain value. */
-let written = { since: 0, until: 0, text: "" };
+let digitsCache = { since: 0, until: 0, text: "" };
 
 /** Call this before the team's code is loaded. Further calls change nothing. */
 export function watchRandomness(): void {
@@ -55,10 +55,10 @@ export function watchRandomness(): void {
     return typeof number === "number" && number >= SCALED_MIN ? rememberValue(number) : number;
   }) as typeof crypto.randomInt;
   // The usual ways to write bytes as an id.
-  crypto.randomBytes = ((size: number, ...then: unknown[]) => {
-    const bytes = Reflect.apply(randomBytes, crypto, [size, ...then]) as Buffer | undefined;
+  crypto.randomBytes = ((size: number, ...rest: unknown[]) => {
+    const bytes = Reflect.apply(randomBytes, crypto, [size, ...rest]) as Buffer | undefined;
     if (bytes !== undefined && size <= ID_BYTES_MAX)
-      for (const form of ["hex", "base64url"] as const) rememberValue(bytes.toString(form));
+      for (const encoding of ["hex", "base64url"] as const) rememberValue(bytes.toString(encoding));
     return bytes;
   }) as typeof crypto.randomBytes;
   const web = Object.getPrototypeOf(globalThis.crypto) as Crypto;
@@ -71,15 +71,15 @@ export function watchRandomness(): void {
 
 /** How many values have been drawn so far. A step keeps this as its starting point. */
 export function drawnSoFar(): number {
-  return count;
+  return drawCount;
 }
 
 /**
  * Whether a number, a UUID or a part of a number's digits was drawn after the first `since` values.
  */
 export function wasDrawn(value: string | number, since: number): boolean {
-  if (count === since) return false;
-  const at = drawn.get(value);
+  if (drawCount === since) return false;
+  const at = drawIndexByValue.get(value);
   if (at !== undefined) return at >= since;
   if (isScaled(Number(value), since)) return true;
   return (
@@ -95,19 +95,19 @@ function isScaled(value: number, since: number): boolean {
   const digits = String(value).length;
   return latestFractions.some(({ number, before }) => {
     if (before < since) return false;
-    const least = 10 ** (digits - 1);
-    const wholes = [number * 10 * least, number * 100 * least, least + number * 9 * least];
-    return wholes.some((whole) => Math.abs(Math.floor(whole) - value) <= 1);
+    const magnitude = 10 ** (digits - 1);
+    const scaledValues = [number * 10 * magnitude, number * 100 * magnitude, magnitude + number * 9 * magnitude];
+    return scaledValues.some((scaled) => Math.abs(Math.floor(scaled) - value) <= 1);
   });
 }
 
 function listDigitsSince(since: number): string {
-  if (written.since !== since || written.until !== count) {
-    const own = numbers.filter(({ number, before }) => before >= since && drawn.has(number));
-    for (const one of own) one.text ??= `${one.number.toString(36)} ${one.number}`;
-    written = { since, until: count, text: own.map(({ text }) => text).join(" ") };
+  if (digitsCache.since !== since || digitsCache.until !== drawCount) {
+    const recentNumbers = numbers.filter(({ number, before }) => before >= since && drawIndexByValue.has(number));
+    for (const one of recentNumbers) one.text ??= `${one.number.toString(36)} ${one.number}`;
+    digitsCache = { since, until: drawCount, text: recentNumbers.map(({ text }) => text).join(" ") };
   }
-  return written.text;
+  return digitsCache.text;
 }
 
 function watchFunction<A extends unknown[], R extends string | number>(
@@ -122,14 +122,14 @@ function rememberValue<R extends string | number>(value: R): R {
   if (
     typeof value === "number" &&
     value < 1 &&
-    latestFractions.push({ number: value, before: count }) > SCALED_KEPT
+    latestFractions.push({ number: value, before: drawCount }) > SCALED_KEPT
   )
     latestFractions.shift();
-  if (typeof value === "number" && numbers.push({ number: value, before: count }) > WRITTEN_KEPT)
+  if (typeof value === "number" && numbers.push({ number: value, before: drawCount }) > DIGIT_SOURCES_KEPT)
     numbers.shift();
-  drawn.set(value, count++);
+  drawIndexByValue.set(value, drawCount++);
   // Old values are removed in batches, because finding a map's first key gets slower with each
   // deletion.
-  if (drawn.size >= 2 * KEPT) for (const old of [...drawn.keys()].slice(0, KEPT)) drawn.delete(old);
+  if (drawIndexByValue.size >= 2 * VALUES_KEPT) for (const old of [...drawIndexByValue.keys()].slice(0, VALUES_KEPT)) drawIndexByValue.delete(old);
   return value;
 }

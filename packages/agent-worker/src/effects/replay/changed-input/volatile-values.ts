@@ -100,10 +100,11 @@ function isNow(value: string | number, beganMs: number, nowMs: number): boolean 
   const atMs = parseTime(value, nowMs);
   if (atMs === undefined) return false;
   // Times written to the second or the minute are rounded down by up to that much.
-  const lengthMs = typeof value === "string" && /[T ]\d\d:\d\d$/.test(value) ? MINUTE_MS : 1_000;
+  const precisionMs = typeof value === "string" && /[T ]\d\d:\d\d$/.test(value) ? MINUTE_MS : 1_000;
   const ageMs = nowMs - atMs;
-  if (ageMs >= -1_000 && ageMs <= Math.max(nowMs - beganMs, READ_MS) + lengthMs) return true;
-  // A time given by a person or a table has whole seconds.
+  if (ageMs >= -1_000 && ageMs <= Math.max(nowMs - beganMs, READ_MS) + precisionMs) return true;
+  // Accept now plus whole minutes only if the value has milliseconds. A time from a person or a
+  // table has whole seconds, and could match by chance.
   return atMs % 1_000 !== 0 && ((ageMs % MINUTE_MS) + MINUTE_MS) % MINUTE_MS <= READ_MS;
 }
 
@@ -113,6 +114,7 @@ const TIME_OF_DAY = /^(\d{1,2}):(\d\d)(?::(\d\d))?(?:[ \u202f]?([AP])M)?$/i;
 function parseTime(value: string | number, nowMs: number): number | undefined {
   const sinceEpoch = typeof value === "number" || /^\d+$/.test(value) ? Number(value) : undefined;
   if (sinceEpoch !== undefined) {
+    // A current Unix time has 10 digits in seconds, and 13 in milliseconds.
     if (sinceEpoch >= 1e9 && sinceEpoch < 1e10) return sinceEpoch * 1_000;
     return sinceEpoch >= 1e12 && sinceEpoch < 1e13 ? sinceEpoch : undefined;
   }
@@ -131,24 +133,24 @@ function parseTime(value: string | number, nowMs: number): number | undefined {
  * Else undefined.
  */
 function parseTimeOfDay(
-  [, hours, minutes, seconds, half]: RegExpExecArray,
+  [, hours, minutes, seconds, meridiem]: RegExpExecArray,
   nowMs: number,
 ): number | undefined {
   const hour =
-    half === undefined
+    meridiem === undefined
       ? Number(hours)
-      : (Number(hours) % 12) + (half.toUpperCase() === "P" ? 12 : 0);
-  const here = new Date(nowMs).setHours(hour, Number(minutes), Number(seconds ?? 0), 0);
+      : (Number(hours) % 12) + (meridiem.toUpperCase() === "P" ? 12 : 0);
+  const local = new Date(nowMs).setHours(hour, Number(minutes), Number(seconds ?? 0), 0);
   const utc = new Date(nowMs).setUTCHours(hour, Number(minutes), Number(seconds ?? 0), 0);
   // Without seconds it stands for a whole minute.
-  const lengthMs = seconds === undefined ? MINUTE_MS : 1_000;
-  return [here, utc].some((atMs) => nowMs - atMs >= 0 && nowMs - atMs < lengthMs + READ_MS)
+  const precisionMs = seconds === undefined ? MINUTE_MS : 1_000;
+  return [local, utc].some((atMs) => nowMs - atMs >= 0 && nowMs - atMs < precisionMs + READ_MS)
     ? nowMs
     : undefined;
 }
 
 /** The unwrapped function, so that these dates are not taken for ones that a step has formatted. */
-const writeDate = Date.prototype.toLocaleDateString;
+const formatDate = Date.prototype.toLocaleDateString;
 let today: { readonly day: string; readonly written: RegExp } | undefined;
 
 /**
@@ -161,9 +163,9 @@ function matchToday(nowMs: number): RegExp {
   const day = `${now.toDateString()} ${utc}`;
   if (today?.day !== day) {
     const local = [undefined, "en-US", "en-GB", "de-DE", "sv-SE"].flatMap((locale) => [
-      writeDate.call(now, locale),
+      formatDate.call(now, locale),
       ...(["medium", "long", "full"] as const).map((dateStyle) =>
-        writeDate.call(now, locale, { dateStyle }),
+        formatDate.call(now, locale, { dateStyle }),
       ),
     ]);
     // Longest first, because a short text may be part of a longer one.
