@@ -7,9 +7,11 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { createRedirectPages, MOVED_PAGES } from "../scripts/site/moved-pages.ts";
 import { collectSiteFiles } from "../scripts/site/pages.ts";
-import { findDeadLinks, listLinks } from "../scripts/suite/page-links.ts";
+import { findDeadLinks, listAnchors, listLinks } from "../scripts/suite/page-links.ts";
 import { readUserBlocks } from "../scripts/suite/page-samples.ts";
+import { ReleasedPrograms } from "./released/programs/released-programs.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const pages = [
@@ -28,6 +30,20 @@ describe("the links", () => {
   it.each(pages)("of %s lead to existing files and headings", (page) => {
     expect(findDeadLinks(join(root, page))).toEqual([]);
   });
+
+  it("to the pages and headings of the manual of 0.9.0 still work", () => {
+    using released = new ReleasedPrograms("b6b20b4d");
+    const releasedPages = globSync(["README.md", "docs/*/*.md"], { cwd: released.folder });
+    expect(releasedPages.length).toBeGreaterThan(50);
+
+    const lost = releasedPages.flatMap((page) => {
+      const anchors = listAnchors(join(root, page));
+      return listAnchors(join(released.folder, page))
+        .filter((anchor) => !anchors.includes(anchor))
+        .map((anchor) => `${page}#${anchor}`);
+    });
+    expect(lost).toEqual([]);
+  });
 });
 
 describe("the index of the manual", () => {
@@ -35,7 +51,7 @@ describe("the index of the manual", () => {
     const listed = new Set(linksOf("docs/README.md"));
     expect(
       globSync(["*.md", "!(internals)/*.md"], { cwd: join(root, "docs") }).filter(
-        (page) => !listed.has(page),
+        (page) => !listed.has(page) && !(page in MOVED_PAGES),
       ),
     ).toEqual(["README.md"]);
   });
@@ -85,7 +101,7 @@ describe("the site", () => {
   }
 
   it("has all that its pages link to", () => {
-    const site = writeFolder(collectSiteFiles(root));
+    const site = writeFolder([...collectSiteFiles(root), ...createRedirectPages()]);
     const sitePages = globSync("**/*.md", { cwd: site });
     expect(sitePages).toContain("project/CHANGELOG.md");
     expect(readFileSync(join(site, "index.md"), "utf8")).toMatch(/dashboard\.png.*defineTeam/s);
@@ -122,11 +138,14 @@ describe("the site", () => {
 });
 
 describe("the decisions", () => {
-  it("are numbered without gaps and listed in their index", () => {
-    expect(decisions.map((file) => Number(/(\d{4})-/.exec(file)?.[1]))).toEqual(
-      decisions.map((_, i) => i + 1),
+  it("are numbered without gaps, counting the removed ones, and listed in their index", () => {
+    const numbers = [...decisions, ...Object.keys(MOVED_PAGES)]
+      .flatMap((file) => /decisions\/(\d{4})-/.exec(file)?.[1] ?? [])
+      .sort();
+    expect(numbers.map(Number)).toEqual(numbers.map((_, i) => i + 1));
+    const index = linksOf("docs/internals/decisions/README.md").filter(
+      (link) => !link.startsWith("../"),
     );
-    const index = linksOf("docs/internals/decisions/README.md");
     expect([...index].sort()).toEqual(
       decisions.map((file) => file.replace("docs/internals/decisions/", "")),
     );

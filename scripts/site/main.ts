@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
+import { createRedirectPages } from "./moved-pages.ts";
 import { collectSiteFiles } from "./pages.ts";
 
 const SITE = import.meta.dirname;
@@ -39,7 +40,7 @@ function loadVitePress(): Promise<VitePress> {
 }
 
 function writeChangedPages(sourceUrl?: string): void {
-  for (const [path, content] of collectSiteFiles(ROOT, sourceUrl)) {
+  for (const [path, content] of [...collectSiteFiles(ROOT, sourceUrl), ...createRedirectPages()]) {
     const file = join(PAGES, path);
     mkdirSync(dirname(file), { recursive: true });
     if (!hasContent(file, content)) writeFileSync(file, content);

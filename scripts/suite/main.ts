@@ -31,7 +31,7 @@ const USAGE = `Usage: scripts/test [${SLOW}] [PART]…
 
 Runs the set-up, and then the named parts. Exits with 0 if all passed, else with 1. CI runs both of these:
 
-  scripts/test        ${namesOf(quickParts)}; takes five to ten minutes
+  scripts/test        ${namesOf(quickParts)}; takes 5 to 15 minutes
   scripts/test ${SLOW}   ${namesOf(slowParts)}
 
 \`scripts/test ${RELEASE}\` runs all parts, or the named ones, one after the other, and keeps their logs in

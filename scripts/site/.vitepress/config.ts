@@ -9,6 +9,9 @@ const contents = parseContents(
   readFileSync(new URL("../../../docs/README.md", import.meta.url), "utf8"),
 );
 
+/** The only HTML in a page, as it looks after escaping. It keeps the anchor of a former heading. */
+const OLD_ANCHOR = /&lt;a id=&quot;([\w-]+)&quot;&gt;&lt;\/a&gt;/g;
+
 export default defineConfig({
   title: "Triad",
   description: "Durable teams of LLM agents",
@@ -32,6 +35,14 @@ export default defineConfig({
         const render = rules[name];
         if (render) rules[name] = (...args) => render(...args).replaceAll("{{", "&#123;&#123;");
       }
+      const { text, fence } = rules;
+      if (text) rules.text = (...args) => text(...args).replaceAll(OLD_ANCHOR, '<a id="$1"></a>');
+      rules.fence = (tokens, index, ...rest) => {
+        const { info, content = "" } = tokens[index] ?? {};
+        return info === "mermaid"
+          ? `<Diagram encoded-source="${encodeURIComponent(content)}" />`
+          : (fence?.(tokens, index, ...rest) ?? "");
+      };
     },
   },
   vite: {

@@ -1,3 +1,9 @@
 import "./style.css";
+import type { Theme } from "vitepress";
+import DefaultTheme from "vitepress/theme";
+import { Diagram } from "./diagram.ts";
 
-export { default } from "vitepress/theme";
+export default {
+  extends: DefaultTheme,
+  enhanceApp: ({ app }) => void app.component("Diagram", Diagram),
+} satisfies Theme;
