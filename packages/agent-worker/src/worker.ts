@@ -128,7 +128,7 @@ export interface RunningWorker {
  * @throws TriadError with a one-line message for the user
  */
 export async function runWorker(options: WorkerOptions): Promise<RunningWorker> {
-  const log = loggerOf(options);
+  const log = createLogger(options);
   const closers: (() => Promise<void> | void)[] = [];
   const aborted = new AbortController();
   try {
@@ -164,11 +164,11 @@ async function start(
   const lag = watchLoopLag();
   closers.push(() => lag.stop());
   const wiring = new Wiring();
-  const threads = threadsOf(options, log, wiring);
+  const threads = createThreads(options, log, wiring);
   closers.push(() => threads.close());
   const loaded = await threads.team;
   for (const warning of [...teamWarnings(loaded.manifest), ...loaded.warnings]) log.warn(warning);
-  const metrics = metricsOf(threads, loaded.manifest, lag);
+  const metrics = createMetrics(threads, loaded.manifest, lag);
   const search = new ServerSearch();
   const connection = (await options.connection) ?? (await connect(options, search));
   void connection.closed().then((cause) => {
@@ -183,7 +183,7 @@ async function start(
   });
   const bus = new NatsBus({ connection, log, search, frameDropped: () => metrics.frameDropped() });
   closers.push(() => bus.close());
-  const directory = await directoryOf(options, bus, signal);
+  const directory = await findCoordinators(options, bus, signal);
   const link = new LeaderLink({
     clock: PROCESS_CLOCK,
     directory,
@@ -205,18 +205,18 @@ async function start(
     storesFacts: () => getDefaults(loaded.manifest).allowsLargeValues,
     settled: (fence) => pool.settled(fence),
   });
-  const pool = poolOf(options, threads, loaded.manifest, sink, metrics, log, () =>
+  const pool = createPool(options, threads, loaded.manifest, sink, metrics, log, () =>
     session.beatSoon(),
   );
-  const line = new ModelQueue({
+  const modelQueue = new ModelQueue({
     clock: PROCESS_CLOCK,
     directory,
     worker: options.id,
     soon: endOfTurn,
   });
-  closers.push(() => line.close());
-  wiring.connect(pool, transcriptSource(bus, PROCESS_CLOCK, directory), line);
-  const http = await httpOf(options, metrics, directory, () => ({
+  closers.push(() => modelQueue.close());
+  wiring.connect(pool, transcriptSource(bus, PROCESS_CLOCK, directory), modelQueue);
+  const http = await startHttpServer(options, metrics, directory, () => ({
     // A worker that waits for its cluster is healthy. One whose NATS credentials keep being
     // rejected is not, because only a restart brings new ones.
     ok: !bus.refusal.isLasting,
@@ -224,7 +224,7 @@ async function start(
     ...(session.isVersionFailing && { versionFails: true }),
   }));
   if (http !== undefined) closers.push(() => http.close());
-  const session = sessionOf(options, {
+  const session = createSession(options, {
     http: http?.url ?? "",
     loaded,
     bus,
@@ -238,7 +238,7 @@ async function start(
   });
   closers.push(() => session.close());
   session.start();
-  const controls = running(
+  const controls = createControls(
     session,
     closers,
     log,
@@ -249,7 +249,7 @@ async function start(
   return { http: http?.url ?? "", files: [...sources.keys()], sources, ...controls };
 }
 
-async function directoryOf(
+async function findCoordinators(
   { cluster, leader }: WorkerOptions,
   bus: NatsBus,
   signal: AbortSignal,
@@ -261,7 +261,7 @@ async function directoryOf(
   return directory;
 }
 
-function running(
+function createControls(
   session: WorkerSession,
   closers: (() => Promise<void> | void)[],
   log: Logger,
@@ -305,21 +305,21 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
   readonly fatal: PromiseWithResolvers<TriadError> = Promise.withResolvers<TriadError>();
   private pool: AgentPool | undefined;
   private reader: TranscriptReader | undefined;
-  private line: ModelQueue | undefined;
+  private modelQueue: ModelQueue | undefined;
 
-  connect(pool: AgentPool, reader: TranscriptReader, line: ModelQueue): void {
+  connect(pool: AgentPool, reader: TranscriptReader, modelQueue: ModelQueue): void {
     this.pool = pool;
     this.reader = reader;
-    this.line = line;
+    this.modelQueue = modelQueue;
   }
 
   enter(...call: Parameters<ModelTurns["enter"]>): ReturnType<ModelTurns["enter"]> {
-    if (this.line === undefined) throw new TriadError("TRIAD_CLUSTER_UNREACHABLE");
-    return this.line.enter(...call);
+    if (this.modelQueue === undefined) throw new TriadError("TRIAD_CLUSTER_UNREACHABLE");
+    return this.modelQueue.enter(...call);
   }
 
   leave(model: string, call: number, end: CallEnd): void {
-    this.line?.leave(model, call, end);
+    this.modelQueue?.leave(model, call, end);
   }
 
   async read(
@@ -366,7 +366,7 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
   }
 }
 
-function threadsOf(options: WorkerOptions, log: Logger, wiring: Wiring): PiscinaThreads {
+function createThreads(options: WorkerOptions, log: Logger, wiring: Wiring): PiscinaThreads {
   const events = wiring.events;
   return new PiscinaThreads({
     count: options.threads ?? threadsByDefault(),
@@ -396,7 +396,7 @@ function threadsOf(options: WorkerOptions, log: Logger, wiring: Wiring): Piscina
   });
 }
 
-function metricsOf(
+function createMetrics(
   threads: PiscinaThreads,
   manifest: TeamManifest,
   lag: LoopLag,
@@ -414,14 +414,14 @@ function metricsOf(
   );
 }
 
-function poolOf(
+function createPool(
   options: WorkerOptions,
   threads: PiscinaThreads,
   manifest: TeamManifest,
   sink: StepSink,
   metrics: PrometheusMetrics,
   log: Logger,
-  lacking: () => void,
+  onIncompleteDispatch: () => void,
 ): AgentPool {
   const timeouts = new Map(manifest.agents.map((agent) => [agent.name, agent.timeoutMs]));
   const timeoutMsOf = (agent: string): number => timeouts.get(agent) ?? limits.TIMEOUT_MS_DEFAULT;
@@ -435,11 +435,11 @@ function poolOf(
     clock: PROCESS_CLOCK,
     fullAgents,
     timeoutMsOf,
-    lacking,
+    lacking: onIncompleteDispatch,
   });
 }
 
-async function httpOf(
+async function startHttpServer(
   options: WorkerOptions,
   metrics: PrometheusMetrics,
   directory: CoordinatorDirectory,
@@ -464,7 +464,7 @@ interface SessionParts {
   readonly lag: LoopLag;
 }
 
-function sessionOf(options: WorkerOptions, parts: SessionParts): WorkerSession {
+function createSession(options: WorkerOptions, parts: SessionParts): WorkerSession {
   const { loaded, threads, lag, ...rest } = parts;
   const pools = choosePools(options, loaded.manifest, parts.log);
   const { checksNewModels } = getDefaults(loaded.manifest);
@@ -505,7 +505,7 @@ function choosePools(
   return pools.every((pool) => pool === DEFAULT_POOL) ? undefined : pools;
 }
 
-function loggerOf(options: WorkerOptions): Logger {
+function createLogger(options: WorkerOptions): Logger {
   if (typeof options.log !== "string") return options.log;
   const hooks = { streamWrite: withUniqueKeys };
   return pino(

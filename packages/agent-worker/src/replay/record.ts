@@ -16,12 +16,13 @@ import type { TeamDefinition } from "../authoring/define.ts";
 import { hasSameInput } from "../core/index.ts";
 import { ASK_AGAIN } from "../effects/effect-call.ts";
 
+/** What a call is looked up by: its name, its input, and digests of the input. */
 export type Sought = Pick<RecordedCall, "name" | "input" | "inputDigest" | "like"> & {
   readonly plainDigest?: string;
 };
 export type AttemptAddress = Pick<Dispatch, "task" | "step" | "attempt">;
 
-const isAlike = (call: RecordedCall, sought: Sought): boolean =>
+const matchesCall = (call: RecordedCall, sought: Sought): boolean =>
   call.name === sought.name &&
   ((call.input === sought.input && isWholeInput(call.input)) || hasSameInput(call, sought));
 
@@ -34,11 +35,14 @@ export class TaskRecord {
    * them as `readOnly`. Tools that a step creates itself are added when it calls them.
    */
   readonly reads: Set<string>;
-  private readonly past: Pick<Recording, "calls" | "earlier" | "later">;
+  /**
+   * `calls` are those of the task. `earlier` and `later` are from other tasks of its conversation.
+   */
+  private readonly recording: Pick<Recording, "calls" | "earlier" | "later">;
   private readonly used = new Map<RecordedCall, AttemptAddress>();
 
   constructor({ agents }: TeamDefinition, past: Pick<Recording, "calls" | "earlier" | "later">) {
-    const tools = agents.flatMap(({ tools: own = {} }) => Object.entries(own));
+    const tools = agents.flatMap(({ tools: agentTools = {} }) => Object.entries(agentTools));
     const names = (readOnly: boolean): Set<string> =>
       new Set(
         tools.flatMap(([name, tool]) =>
@@ -47,9 +51,13 @@ export class TaskRecord {
       );
     const writes = names(false);
     this.reads = new Set([...names(true)].filter((name) => !writes.has(name)));
-    this.past = past;
+    this.recording = past;
   }
 
+  /**
+   * An action is a question to a person, or a call of a tool or an effect (the kind "deed") that
+   * may write.
+   */
   isAction({ kind, name, readOnly }: RecordedCall): boolean {
     return kind === "question" || (kind === "deed" && readOnly !== true && !this.reads.has(name));
   }
@@ -59,7 +67,7 @@ export class TaskRecord {
    * among them, because a record has only the last try of a call.
    */
   get leftOut(): readonly RecordedCall[] {
-    return this.past.calls.filter(
+    return this.recording.calls.filter(
       (call) => this.isAction(call) && !this.used.has(call) && call.name !== ASK_AGAIN,
     );
   }
@@ -68,46 +76,51 @@ export class TaskRecord {
    * The records that may answer this call, the best first. A failure or a model response that ended
    * an attempt is used again in the next attempt.
    */
-  candidates(sought: Sought, place: AttemptAddress): readonly RecordedCall[] {
-    const isHere = ({ task, step }: Omit<AttemptAddress, "attempt">): boolean =>
-      task === place.task && step === place.step;
-    const alike = this.past.calls.filter((call) => isAlike(call, sought));
-    const free = alike.filter((call) => !this.used.has(call));
-    const again = alike.filter((call) => {
+  candidates(sought: Sought, position: AttemptAddress): readonly RecordedCall[] {
+    const isInThisStep = ({ task, step }: Omit<AttemptAddress, "attempt">): boolean =>
+      task === position.task && step === position.step;
+    const matches = this.recording.calls.filter((call) => matchesCall(call, sought));
+    const unused = matches.filter((call) => !this.used.has(call));
+    const reusable = matches.filter((call) => {
       const use = this.used.get(call);
       return (
         use !== undefined &&
-        isHere(use) &&
-        use.attempt < place.attempt &&
+        isInThisStep(use) &&
+        use.attempt < position.attempt &&
         (call.kind === "model" || call.error !== undefined)
       );
     });
-    return [...free.filter(isHere), ...again, ...free.filter((call) => !isHere(call))];
+    return [...unused.filter(isInThisStep), ...reusable, ...unused.filter((call) => !isInThisStep(call))];
   }
 
-  use(call: RecordedCall, place: AttemptAddress): RecordedCall {
-    this.used.set(call, place);
+  use(call: RecordedCall, position: AttemptAddress): RecordedCall {
+    this.used.set(call, position);
     return call;
   }
 
-  take(sought: Sought, place: AttemptAddress): RecordedCall | undefined {
-    const [call] = this.candidates(sought, place);
-    return call && this.use(call, place);
+  take(sought: Sought, position: AttemptAddress): RecordedCall | undefined {
+    const [call] = this.candidates(sought, position);
+    return call && this.use(call, position);
   }
 
-  takeRead(sought: Sought, place: AttemptAddress): RecordedCall | undefined {
-    const { earlier, calls, later } = this.past;
+  /**
+   * Finds a result for a read-only call. Prefers the same step's record, unless the replay has
+   * skipped a write before it. Otherwise takes an equal read that was made after as many writes as
+   * the replay has seen.
+   */
+  takeRead(sought: Sought, position: AttemptAddress): RecordedCall | undefined {
+    const { earlier, calls, later } = this.recording;
     const isWrite = (call: RecordedCall): boolean => call.kind === "deed" && this.isAction(call);
-    const [own] = this.candidates(sought, place);
-    const isAsBefore = own?.task === place.task && own.step === place.step;
-    const skipped = (call: RecordedCall): boolean =>
-      call.task === place.task && call.step < place.step && isWrite(call) && !this.used.has(call);
-    if (own !== undefined && isAsBefore && !calls.some(skipped)) return this.use(own, place);
-    let writes = earlier.filter(isWrite).length + [...this.used.keys()].filter(isWrite).length;
+    const [bestMatch] = this.candidates(sought, position);
+    const isInSameStep = bestMatch?.task === position.task && bestMatch.step === position.step;
+    const isSkippedWrite = (call: RecordedCall): boolean =>
+      call.task === position.task && call.step < position.step && isWrite(call) && !this.used.has(call);
+    if (bestMatch !== undefined && isInSameStep && !calls.some(isSkippedWrite)) return this.use(bestMatch, position);
+    let writesToSkip = earlier.filter(isWrite).length + [...this.used.keys()].filter(isWrite).length;
     const valid: RecordedCall[] = [];
     for (const call of [...earlier, ...calls, ...later]) {
-      if (isWrite(call)) writes--;
-      else if (writes === 0 && hasEnded(call) && isAlike(call, sought)) valid.push(call);
+      if (isWrite(call)) writesToSkip--;
+      else if (writesToSkip === 0 && hasEnded(call) && matchesCall(call, sought)) valid.push(call);
     }
     return (
       valid.find((call) => calls.includes(call)) ??
@@ -118,14 +131,14 @@ export class TaskRecord {
 
   /** What the task's model was last told of omitted calls, up to this step. */
   findOmittedCalls(task: string, step: number): RecordedCall["omittedCalls"] {
-    return this.past.calls.findLast(
+    return this.recording.calls.findLast(
       (call) => call.task === task && call.step <= step && call.omittedCalls !== undefined,
     )?.omittedCalls;
   }
 
   /** The value that the step has noted, such as its time. */
   noted(name: string, { task, step }: AttemptAddress, input?: string): string | undefined {
-    return this.past.calls.find(
+    return this.recording.calls.find(
       (call) =>
         call.name === name &&
         call.task === task &&

@@ -25,6 +25,7 @@ type Invoke = (key: string) => unknown;
 /** What the journals of one replay share. */
 export interface JournalOwner {
   readonly record: TaskRecord;
+  /** Counts the calls that were really made. */
   readonly live: { modelCalls: number; reads: number };
   /** Models are asked even if their request is recorded. */
   readonly asksAlways: boolean;
@@ -35,20 +36,20 @@ export interface JournalOwner {
   stop(verdict: "other actions" | "unknown", why: string): Promise<never>;
 }
 
-const shown = (name: string): string =>
+const describeCall = (name: string): string =>
   name.startsWith(TOOL_PREFIX)
     ? `the tool ${name.slice(TOOL_PREFIX.length)}`
     : `the effect ${name}`;
 
 export class ReplayJournal extends EffectJournal {
-  private readonly place: Dispatch;
+  private readonly replayDispatch: Dispatch;
   private readonly owner: JournalOwner;
   /** Without the rendered prompts, so that a changed template counts as a change. */
   private readonly began: StepBegin;
 
   constructor(dispatch: Dispatch, ports: JournalPorts, owner: JournalOwner) {
     super(dispatch, ports);
-    this.place = dispatch;
+    this.replayDispatch = dispatch;
     this.owner = owner;
     this.began = { ...ports.begin, prompts: new Map() };
   }
@@ -58,31 +59,31 @@ export class ReplayJournal extends EffectJournal {
     // function below.
     if (undoing === null || getCallKind(call).endedBy !== "worker")
       return super.run(call, invoke, undoing);
-    let found: RecordedCall | undefined;
-    const { facts: own, undo } = call;
-    const facts = own && {
-      facts: { keep: own.keep, takeChanges: () => found ?? own.takeChanges() },
+    let recordedCall: RecordedCall | undefined;
+    const { facts: callFacts, undo } = call;
+    const facts = callFacts && {
+      facts: { keep: callFacts.keep, takeChanges: () => recordedCall ?? callFacts.takeChanges() },
     };
-    const answer: Invoke = async (key) => {
+    const invokeFromRecording: Invoke = async (key) => {
       // Keep the record, because a call with an unknown outcome is tried a second time.
-      found ??= await this.find(call);
-      if (found === undefined) return this.unrecorded(call, () => invoke(key));
-      if (!hasEnded(found))
-        return this.owner.stop("unknown", `${shown(call.name)} has no recorded result`);
-      if (found.error !== undefined) throw recordToError(found.error);
-      if (found.modelOutput !== undefined && call.modelOutput !== undefined) {
-        call.modelOutput.record = { text: found.modelOutput, needsLiveValue: true };
+      recordedCall ??= await this.find(call);
+      if (recordedCall === undefined) return this.handleUnrecordedCall(call, () => invoke(key));
+      if (!hasEnded(recordedCall))
+        return this.owner.stop("unknown", `${describeCall(call.name)} has no recorded result`);
+      if (recordedCall.error !== undefined) throw recordToError(recordedCall.error);
+      if (recordedCall.modelOutput !== undefined && call.modelOutput !== undefined) {
+        call.modelOutput.record = { text: recordedCall.modelOutput, needsLiveValue: true };
         call.modelOutput.restore(call.modelOutput.record);
       }
-      return textToValue(found.value ?? "");
+      return textToValue(recordedCall.value ?? "");
     };
     const recordedFailure = {
       // With `onDoubt: "ask"`, the record already has what a person has said about the outcome.
-      wasOutcomeUnknown: () => found?.doubt === true && call.onDoubt !== "ask",
+      wasOutcomeUnknown: () => recordedCall?.doubt === true && call.onDoubt !== "ask",
       ...(call.onDoubt === "ask" && { certain: () => true }),
       // The recorded error already has the prefix.
       prefixUnknownOutcome: (error: unknown) => error,
-      readKeyNotes: () => found?.keyNotes ?? [],
+      readKeyNotes: () => recordedCall?.keyNotes ?? [],
       // The record has only the last try.
       retry: call.retry && { attempts: 1 },
       defaultRetries: undefined,
@@ -95,21 +96,24 @@ export class ReplayJournal extends EffectJournal {
         acquireSlot: undefined,
         undo: undo && (() => undefined),
       },
-      answer,
+      invokeFromRecording,
       undoing,
     );
   }
 
-  override note<T>(name: string, make: (after: number) => T, about?: NoteFields): T {
-    const value = about === undefined ? this.owner.record.noted(name, this.place) : undefined;
-    return super.note(name, value === undefined ? make : () => textToValue(value) as T, about);
+  /**
+   * A note is a recorded local value, such as the time. The replay reuses that of the past task.
+   */
+  override note<T>(name: string, make: (after: number) => T, fields?: NoteFields): T {
+    const value = fields === undefined ? this.owner.record.noted(name, this.replayDispatch) : undefined;
+    return super.note(name, value === undefined ? make : () => textToValue(value) as T, fields);
   }
 
   /**
    * If the recording has no note of the patch, the task passed this point with code that lacked it.
    */
   protected override decidePatch(name: string): boolean {
-    return this.owner.record.noted(PATCHED_NOTE, this.place, JSON.stringify(name)) === "true";
+    return this.owner.record.noted(PATCHED_NOTE, this.replayDispatch, JSON.stringify(name)) === "true";
   }
 
   private async find(call: EffectCall): Promise<RecordedCall | undefined> {
@@ -122,15 +126,15 @@ export class ReplayJournal extends EffectJournal {
     const sought = { ...input.sought, input: input.shown() };
     if (getCallKind(call).work === "model") {
       const earlier = omitCutNoteFromCall(call);
-      const found = await this.findAnswer(call, sought);
-      return found ?? (earlier && this.find(earlier));
+      const response = await this.findModelResponse(call, sought);
+      return response ?? (earlier && this.find(earlier));
     }
-    if (call.readOnly !== true) return record.take(sought, this.place);
+    if (call.readOnly !== true) return record.take(sought, this.replayDispatch);
     record.reads.add(call.name);
-    return record.takeRead(sought, this.place);
+    return record.takeRead(sought, this.replayDispatch);
   }
 
-  private async findAnswer(
+  private async findModelResponse(
     { isAnsweredBy }: EffectCall,
     sought: Sought,
   ): Promise<RecordedCall | undefined> {
@@ -138,7 +142,7 @@ export class ReplayJournal extends EffectJournal {
     // The digests of a round don't cover its model.
     const candidates = (): readonly RecordedCall[] =>
       record
-        .candidates(sought, this.place)
+        .candidates(sought, this.replayDispatch)
         .filter((call) => modelOf(call.input) === modelOf(sought.input));
     // This builds a round's request now, so that the team's own functions, such as `instructions`,
     // run inside the seal (seal.ts).
@@ -148,14 +152,14 @@ export class ReplayJournal extends EffectJournal {
       // the replay has taken the same path as the task.
       const fits =
         call.value === undefined
-          ? live.modelCalls === 0 && call.task === this.place.task && call.step === this.place.step
+          ? live.modelCalls === 0 && call.task === this.replayDispatch.task && call.step === this.replayDispatch.step
           : await (isAnsweredBy?.(textToValue(call.value) as object) ?? true);
-      if (fits && candidates().includes(call)) return record.use(call, this.place);
+      if (fits && candidates().includes(call)) return record.use(call, this.replayDispatch);
     }
     return undefined;
   }
 
-  private async unrecorded(call: EffectCall, invoke: () => unknown): Promise<unknown> {
+  private async handleUnrecordedCall(call: EffectCall, invoke: () => unknown): Promise<unknown> {
     const { owner } = this;
     const { name, readOnly, providerTools = [] } = call;
     const { work } = getCallKind(call);
@@ -171,11 +175,11 @@ export class ReplayJournal extends EffectJournal {
     }
     if (work === "note") return invoke();
     if (readOnly !== true)
-      return owner.stop("other actions", `${shown(name)} was not called like this before`);
+      return owner.stop("other actions", `${describeCall(name)} was not called like this before`);
     if (!owner.liveReads)
       return owner.stop(
         "unknown",
-        `${shown(name)} only reads, but this call is not recorded; --live-reads makes it`,
+        `${describeCall(name)} only reads, but this call is not recorded; --live-reads makes it`,
       );
     owner.live.reads++;
     return unsealed(invoke);

@@ -30,7 +30,7 @@ import { Walls } from "./walls.ts";
 
 const HISTORY_EVENTS = 96;
 /** What a task has only when it has ended. */
-const OF_THE_END: ReadonlySet<unknown> = new Set([
+const END_FIELDS: ReadonlySet<unknown> = new Set([
   "status",
   "output",
   "error",
@@ -51,6 +51,7 @@ export async function withScores(
   if (team.scores === undefined || verdict === "unknown" || verdict === "not replayable")
     return replayed;
   const isRepeated = verdict === "same" && live.modelCalls === 0 && before.input === now.input;
+  // The scores of the recording, then those of the replay.
   const sides: [Record<string, Scored>, Record<string, Scored>] = [{}, {}];
   for (const score of team.scores) {
     const { name } = score;
@@ -59,9 +60,9 @@ export async function withScores(
     const stored = {
       score: Object.hasOwn(past.end.scores, name) ? (past.end.scores[name] ?? null) : null,
     };
-    const fresh = await scoreOf(scoring, now, isRepeated ? stored : undefined);
-    sides[1][name] = fresh;
-    sides[0][name] = isRepeated ? fresh : await scoreOf(scoring, before);
+    const replayScore = await runScore(scoring, now, isRepeated ? stored : undefined);
+    sides[1][name] = replayScore;
+    sides[0][name] = isRepeated ? replayScore : await runScore(scoring, before);
   }
   return {
     ...replayed,
@@ -78,29 +79,29 @@ interface Scoring {
 }
 
 /**
- * Runs a score as a step of the scoring agent, behind the replay's walls (walls.ts).
- * @param unasked if set, the score may not call a model, and gets this result if it tries to
+ * Runs a score as a step of the scoring agent, isolated like the replay itself (walls.ts).
+ * @param fallback if set, the score may not call a model, and gets this result if it tries to
  */
-async function scoreOf(
+async function runScore(
   { team, past, score, setup }: Scoring,
   side: ReplaySide,
-  unasked?: Scored,
+  fallback?: Scored,
 ): Promise<Scored> {
   const { promise: result, resolve } = Promise.withResolvers<Scored>();
-  const instead = (given: Scored): Promise<never> => {
-    resolve(given);
+  const endWith = (scored: Scored): Promise<never> => {
+    resolve(scored);
     return never();
   };
   // A task that was stopped has no end. A score that asks for it does not apply.
-  const task = new Proxy(taskOf(past, side), {
+  const task = new Proxy(buildScoredTask(past, side), {
     get(target, field: keyof ScoredTask) {
-      if (side.status !== "stopped" || !OF_THE_END.has(field)) return target[field];
+      if (side.status !== "stopped" || !END_FIELDS.has(field)) return target[field];
       resolve(NONE);
       throw new Error("the task was stopped");
     },
   });
   const step: AgentDefinition["step"] = async (turn) => {
-    const generate = unasked === undefined ? turn.generate.bind(turn) : () => instead(unasked);
+    const generate = fallback === undefined ? turn.generate.bind(turn) : () => endWith(fallback);
     const tools: ScoreTools = { generate, signal: turn.signal };
     resolve((await runScores({ scores: [score] }, task, () => tools))[score.name] ?? NONE);
     return turn.finish();
@@ -111,7 +112,7 @@ async function scoreOf(
     past.startedAt + past.end.durationMs,
   );
   const scorer = { ...(team.scorer as AgentDefinition), step };
-  const dispatch = dispatchOf(past, scorer.name, score.name);
+  const dispatch = buildDispatch(past, scorer.name, score.name);
   const start = walls.seal(() =>
     startStep({ ...team, scorer }, dispatch, {
       ...walls.dependencies(dispatch),
@@ -135,7 +136,7 @@ async function scoreOf(
     .finally(() => start.leave());
 }
 
-function dispatchOf({ task, conversation }: Recording, agent: string, variant: string): Dispatch {
+function buildDispatch({ task, conversation }: Recording, agent: string, variant: string): Dispatch {
   return {
     no: 1,
     fence: 1,
@@ -160,12 +161,12 @@ function dispatchOf({ task, conversation }: Recording, agent: string, variant: s
   };
 }
 
-function taskOf(
+function buildScoredTask(
   { task, conversation, request, history, end }: Recording,
   side: ReplaySide,
 ): ScoredTask {
   const { input, output, error, refusal, facts, agents, toolCalls, costUsd } = side;
-  const said = spoken(history.map((event, index) => ({ ...event, seq: index + 1 }))).filter(
+  const messages = spoken(history.map((event, index) => ({ ...event, seq: index + 1 }))).filter(
     ({ type, by, text }) => type !== "ended" && text !== "" && by !== CLUSTER_VOICE,
   );
   return {
@@ -181,7 +182,7 @@ function taskOf(
     toolCalls,
     costUsd,
     status: side.status === "completed" ? "completed" : "failed",
-    history: [...said.slice(-HISTORY_EVENTS), ...request.observations].map(({ by, text }) => ({
+    history: [...messages.slice(-HISTORY_EVENTS), ...request.observations].map(({ by, text }) => ({
       by,
       text,
     })),

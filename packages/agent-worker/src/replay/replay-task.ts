@@ -46,6 +46,7 @@ export async function replayRecording(
   )
     throw new TriadError("TRIAD_VARIANT_NOT_FOUND", `no agent has a variant "${variant}"`);
   const record = new TaskRecord(team, past);
+  // The walls block side effects, and stop the replay at a call that it must not make.
   const walls = new Walls(record, setup, past.startedAt);
   const result = (verdict: ReplayVerdict, why: string | undefined, now: ReplaySide): Replayed => {
     return {
@@ -53,22 +54,22 @@ export async function replayRecording(
       conversation: past.conversation,
       verdict,
       why,
-      before: sideOf(past, record),
+      before: summarizeRun(past, record),
       now,
       live: walls.live,
     };
   };
   if (past.obstacle !== undefined)
-    return result("not replayable", past.obstacle, { ...NOTHING, input });
+    return result("not replayable", past.obstacle, { ...EMPTY_SIDE, input });
   const run = new TaskRun(team, past, setup, walls);
   const now = await walls
     .seal(() => run.run())
     .then(
-      (recording) => sideOf(recording, record),
+      (recording) => summarizeRun(recording, record),
       (error: unknown): ReplaySide => {
         if (!(error instanceof TriadError)) throw error;
         return {
-          ...NOTHING,
+          ...EMPTY_SIDE,
           input,
           status: "failed",
           error: { code: error.code, message: error.message },
@@ -78,7 +79,7 @@ export async function replayRecording(
   if (walls.stopped !== undefined)
     return result(walls.stopped.verdict, walls.stopped.why, { ...now, status: "stopped" });
   return result(
-    verdictOf(sideOf(past, record), now, record),
+    decideVerdict(summarizeRun(past, record), now, record),
     now.error && `${now.error.code}: ${now.error.message}`,
     now,
   );
@@ -88,22 +89,22 @@ export async function replayRecording(
  * A new action would already have stopped the replay. So this only has to look for recorded actions
  * that the replay has left out.
  */
-function verdictOf(before: ReplaySide, now: ReplaySide, record: TaskRecord): ReplayVerdict {
+function decideVerdict(before: ReplaySide, now: ReplaySide, record: TaskRecord): ReplayVerdict {
   if (now.status === "failed" && before.status !== "failed") return "failed";
-  const course = ({ status, error, refusal, agents }: ReplaySide): unknown => [
+  const pickBehaviour = ({ status, error, refusal, agents }: ReplaySide): unknown => [
     status,
     error?.code,
     refusal,
     agents,
   ];
-  if (record.leftOut.length > 0 || !isDeepStrictEqual(course(before), course(now)))
+  if (record.leftOut.length > 0 || !isDeepStrictEqual(pickBehaviour(before), pickBehaviour(now)))
     return "other actions";
-  const words = ({ output, facts }: ReplaySide): unknown =>
+  const pickContent = ({ output, facts }: ReplaySide): unknown =>
     JSON.parse(JSON.stringify([output, facts]));
-  return isDeepStrictEqual(words(before), words(now)) ? "same" : "other words";
+  return isDeepStrictEqual(pickContent(before), pickContent(now)) ? "same" : "other words";
 }
 
-const NOTHING: Omit<ReplaySide, "input"> = {
+const EMPTY_SIDE: Omit<ReplaySide, "input"> = {
   status: "stopped",
   output: "",
   error: undefined,
@@ -115,7 +116,8 @@ const NOTHING: Omit<ReplaySide, "input"> = {
   costUsd: 0,
 };
 
-function sideOf({ task, request, steps, calls, end }: Recording, record: TaskRecord): ReplaySide {
+/** Builds one side of the comparison, from the recording of the past task or of its replay. */
+function summarizeRun({ task, request, steps, calls, end }: Recording, record: TaskRecord): ReplaySide {
   const { status, output, error, refusal, facts, costUsd } = end;
   const agents = steps.flatMap((step) => (step.task === task ? [step.agent] : []));
   return {
@@ -127,13 +129,13 @@ function sideOf({ task, request, steps, calls, end }: Recording, record: TaskRec
     status: status === "completed" || status === "failed" ? status : "stopped",
     error: error && { code: error.code, message: error.message },
     agents: agents.filter((agent, i) => agent !== agents[i - 1]),
-    actions: calls.filter((call) => record.isAction(call)).map(actionOf),
+    actions: calls.filter((call) => record.isAction(call)).map(toAction),
     // As in production, the calls of called agents are left out.
-    toolCalls: calls.filter((call) => call.task === task).flatMap(scoredCalls),
+    toolCalls: calls.filter((call) => call.task === task).flatMap(toScoredCalls),
   };
 }
 
-function parsed(text: string): unknown {
+function parseOrKeepText(text: string): unknown {
   try {
     return textToValue(text);
   } catch {
@@ -144,14 +146,14 @@ function parsed(text: string): unknown {
 const plainName = (name: string): string =>
   name.startsWith(TOOL_PREFIX) ? name.slice(TOOL_PREFIX.length) : name;
 
-function actionOf({ kind, name, input }: RecordedCall): ReplayAction {
-  return { name: plainName(name), input: kind === "question" ? input : parsed(input) };
+function toAction({ kind, name, input }: RecordedCall): ReplayAction {
+  return { name: plainName(name), input: kind === "question" ? input : parseOrKeepText(input) };
 }
 
 const NOT_MADE = "it has no result";
 
 /** A call that waits for its approval counts as intended. */
-function scoredCalls({
+function toScoredCalls({
   kind,
   agent,
   name,
@@ -161,9 +163,10 @@ function scoredCalls({
   approves,
 }: RecordedCall): readonly ScoredCall[] {
   if (approves !== undefined && value === undefined && error === undefined)
-    return [{ agent, name: approves.name, input: parsed(approves.input), error: NOT_MADE }];
+    return [{ agent, name: approves.name, input: parseOrKeepText(approves.input), error: NOT_MADE }];
+  // "deed" is the stored kind of a call of a tool or an effect.
   if (kind !== "deed" || hasOnlyAsked(value ?? "")) return [];
-  const ended =
-    value === undefined ? { error: error?.message ?? NOT_MADE } : { result: parsed(value) };
-  return [{ agent, name: plainName(name), input: parsed(input), ...ended }];
+  const outcome =
+    value === undefined ? { error: error?.message ?? NOT_MADE } : { result: parseOrKeepText(value) };
+  return [{ agent, name: plainName(name), input: parseOrKeepText(input), ...outcome }];
 }

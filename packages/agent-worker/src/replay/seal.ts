@@ -45,6 +45,7 @@ interface Guard {
   instead?(self: unknown): unknown;
 }
 
+/** Monkey-patches these methods, so that a call from sealed code is reported and blocked. */
 function guard(
   owner: object,
   names: readonly string[],
@@ -67,14 +68,14 @@ function guard(
     const guarded = new Proxy(real, {
       apply: (target, self, args) =>
         (refuse(self, args) ?? { result: Reflect.apply(target, self, args) }).result,
-      construct: (target, args, made) =>
-        refuse(undefined, args) ?? Reflect.construct(target, args, made),
+      construct: (target, args, newTarget) =>
+        refuse(undefined, args) ?? Reflect.construct(target, args, newTarget),
     });
     Reflect.set(owner, name, guarded);
   }
 }
 
-const CHANGES =
+const MUTATING_FS_METHODS =
   "appendFile chmod chown copyFile cp link mkdir mkdtemp rename rm rmdir symlink truncate unlink utimes writeFile".split(
     " ",
   );
@@ -96,10 +97,10 @@ function install(): void {
     instead: (socket) => Object.assign(socket as Socket, { connecting: true }),
   });
   // Writes are guarded too, because a pool may already hold an open connection.
-  const isOpen = (socket: unknown): boolean => !output.has(socket);
-  guard(Socket.prototype, ["write"], network, { applies: isOpen, instead: () => true });
+  const isNotStdio = (socket: unknown): boolean => !output.has(socket);
+  guard(Socket.prototype, ["write"], network, { applies: isNotStdio, instead: () => true });
   guard(Socket.prototype, ["end"], network, {
-    applies: (socket, [data]) => isOpen(socket) && data != null,
+    applies: (socket, [data]) => isNotStdio(socket) && data != null,
     instead: (socket) => socket,
   });
   guard(dgram.Socket.prototype, ["send"], network, { instead: () => undefined });
@@ -107,10 +108,10 @@ function install(): void {
   guard(childProcess, ["spawnSync", "execSync", "execFileSync"], "start a process");
   guard(threads, ["Worker"], "start a thread");
   const files = "change a file";
-  guard(fs, [...withSync(CHANGES), "createWriteStream"], files);
+  guard(fs, [...withSync(MUTATING_FS_METHODS), "createWriteStream"], files);
   guard(fs, withSync(["open"]), files, { applies: opensToWrite });
   guard(fs, withSync(["write", "writev"]), files, { applies: (_fs, [fd]) => fd !== 1 && fd !== 2 });
-  guard(fs.promises, CHANGES, files);
+  guard(fs.promises, MUTATING_FS_METHODS, files);
   guard(fs.promises, ["open"], files, { applies: opensToWrite });
   syncBuiltinESMExports();
   installClock(() => current.getStore()?.nowMs());

@@ -64,8 +64,8 @@ export class TaskRun {
       wallMs: () => this.nowMs,
       // Run guardrails where the recorded task ran them, so that their calls are found.
       skipsChecks: past.check === undefined,
-      picked: (pick) => this.picked(pick),
-      dispatched: (dispatch) => this.dispatched(dispatch),
+      picked: (pick) => this.withRecordedAgent(pick),
+      dispatched: (dispatch) => this.withRecordedVariant(dispatch),
       intercept: (command) => this.withRecordedIds(command),
     });
     placeHistory(this.cluster.leader, past, (text) => this.cluster.store(text));
@@ -91,7 +91,7 @@ export class TaskRun {
       do await cluster.quiet();
       while (
         cluster.isBusy ||
-        (walls.stopped === undefined && leader.task(past.task).phase !== "ended" && this.goOn())
+        (walls.stopped === undefined && leader.task(past.task).phase !== "ended" && this.resolveNextWait())
       );
     } catch (error) {
       if (error !== STOPPED) throw error;
@@ -100,28 +100,28 @@ export class TaskRun {
   }
 
   /** Ends the wait that ended first in the past. Returns false if the task can't go on. */
-  private goOn(): boolean {
+  private resolveNextWait(): boolean {
     const { leader } = this.cluster;
     // A replay undoes nothing, so an undo's question whether a call has happened is answered here.
-    const ofUndo = leader
+    const undoQuestion = leader
       .waiting()
       .find(
         ({ task, step, member, n }) =>
           leader.state.effect(task, step, member, n)?.undoes !== undefined,
       );
-    if (ofUndo !== undefined) {
-      leader.resolve(ofUndo, { kind: "done", value: "null" });
+    if (undoQuestion !== undefined) {
+      leader.resolve(undoQuestion, { kind: "done", value: "null" });
       return true;
     }
-    const waits = leader.waiting().map((wait) => ({ wait, call: this.recordOf(wait) }));
-    const unasked = waits.find(({ wait, call }) => !wait.isSleep && call === undefined);
-    if (unasked !== undefined) {
+    const waits = leader.waiting().map((wait) => ({ wait, call: this.findRecordedWait(wait) }));
+    const newQuestion = waits.find(({ wait, call }) => !wait.isSleep && call === undefined);
+    if (newQuestion !== undefined) {
       void this.walls.stop("other actions", "a person was not asked this before");
       return false;
     }
-    const unawaited = waits.find(({ wait, call }) => wait.signal && call === undefined)?.wait;
-    if (unawaited !== undefined) {
-      void this.walls.stop("unknown", `the record has no ${unawaited.question}`);
+    const newSignalWait = waits.find(({ wait, call }) => wait.signal && call === undefined)?.wait;
+    if (newSignalWait !== undefined) {
+      void this.walls.stop("unknown", `the record has no ${newSignalWait.question}`);
       return false;
     }
     const [{ wait, call } = {}] = waits.sort(
@@ -138,6 +138,7 @@ export class TaskRun {
       void this.walls.stop("unknown", "it waits for something that the record does not have");
       return false;
     }
+    // `said` is set if the user answered with a chat message.
     if (call.said === undefined) leader.resolve(wait, { kind: "done", value: call.value });
     else
       leader.submit(`answer-${leader.state.meta().seq}`, {
@@ -147,7 +148,7 @@ export class TaskRun {
     return true;
   }
 
-  private recordOf({ task, step, member, n }: Question): RecordedCall | undefined {
+  private findRecordedWait({ task, step, member, n }: Question): RecordedCall | undefined {
     const { state } = this.cluster.leader;
     const effect = state.effect(task, step, member, n);
     if (effect === undefined) return undefined;
@@ -167,41 +168,41 @@ export class TaskRun {
    * The router in memory has no routing feedback. So the recorded choice of an agent is used, as
    * long as the step asks for the same skills.
    */
-  private picked(pick: Assignment): Assignment {
+  private withRecordedAgent(pick: Assignment): Assignment {
     if (this.changes.input !== undefined || NO_CHOICE.has(pick.routing.reason)) return pick;
     const { agent = "" } = this.past.check ?? {};
     if (pick.step === CHECK_STEP)
       return this.team.agents.some(({ name }) => name === agent) ? { ...pick, agent } : pick;
-    const then = this.past.steps.find(({ task, step }) => task === pick.task && step === pick.step);
+    const recordedStep = this.past.steps.find(({ task, step }) => task === pick.task && step === pick.step);
     if (
-      then === undefined ||
-      NO_CHOICE.has(then.routing.reason) ||
-      !isDeepStrictEqual(then.requires, { ...pick.requires })
+      recordedStep === undefined ||
+      NO_CHOICE.has(recordedStep.routing.reason) ||
+      !isDeepStrictEqual(recordedStep.requires, { ...pick.requires })
     )
       return pick;
-    return this.team.agents.some(({ name }) => name === then.agent) ? { ...pick, ...then } : pick;
+    return this.team.agents.some(({ name }) => name === recordedStep.agent) ? { ...pick, ...recordedStep } : pick;
   }
 
   /**
    * Uses the requested or recorded variant instead of a random one, and puts the user's facts in
    * their recorded order.
    */
-  private dispatched(sent: Dispatch): Dispatch {
+  private withRecordedVariant(sent: Dispatch): Dispatch {
     const { agent, variant, userFacts } = sent;
-    const wanted = [
+    const candidates = [
       this.changes.variant,
       Object.hasOwn(this.past.variants, agent) ? this.past.variants[agent] : undefined,
     ];
-    const own = this.team.agents.find(({ name }) => name === agent)?.changes;
+    const agentVariants = this.team.agents.find(({ name }) => name === agent)?.changes;
     const chosen =
-      wanted.find((name) => name === AS_WRITTEN || own?.has(name ?? "") === true) ?? AS_WRITTEN;
-    const known = Object.entries(this.past.userFacts).filter(([name]) =>
+      candidates.find((name) => name === AS_WRITTEN || agentVariants?.has(name ?? "") === true) ?? AS_WRITTEN;
+    const recordedFacts = Object.entries(this.past.userFacts).filter(([name]) =>
       Object.hasOwn(userFacts ?? {}, name),
     );
     return {
       ...sent,
       ...(variant === undefined ? {} : { variant: chosen }),
-      ...(userFacts && { userFacts: { ...Object.fromEntries(known), ...userFacts } }),
+      ...(userFacts && { userFacts: { ...Object.fromEntries(recordedFacts), ...userFacts } }),
     };
   }
 
@@ -214,18 +215,18 @@ export class TaskRun {
     )
       return command;
     const { task, step, name, input = "", inputDigest, like } = command;
-    const then = this.walls.record.take(
+    const recordedCall = this.walls.record.take(
       { name, input, inputDigest, ...(like && { like }) },
       { task, step, attempt: 0 },
     );
-    if (then?.opened !== undefined && then.recalled !== undefined) {
+    if (recordedCall?.opened !== undefined && recordedCall.recalled !== undefined) {
       const past = {
-        conversation: then.opened.conversation,
-        history: then.recalled,
-        inherited: then.inherited ?? 0,
+        conversation: recordedCall.opened.conversation,
+        history: recordedCall.recalled,
+        inherited: recordedCall.inherited ?? 0,
       };
       placeHistory(this.cluster.leader, past, (text) => this.cluster.store(text));
     }
-    return { ...command, call: { ...command.call, ...then?.opened } };
+    return { ...command, call: { ...command.call, ...recordedCall?.opened } };
   }
 }

@@ -28,7 +28,9 @@ export interface Stop {
 /** Both walls, for the steps of one task or for one score. */
 export class Walls implements JournalOwner {
   readonly record: TaskRecord;
+  /** Counts the calls that were really made, and not served from the recording. */
   readonly live: { modelCalls: number; reads: number } = { modelCalls: 0, reads: 0 };
+  /** Whether models are called even if their request is recorded. */
   readonly asksAlways: boolean;
   readonly liveReads: boolean;
   /** Why the code can't go on. */
@@ -55,6 +57,7 @@ export class Walls implements JournalOwner {
     this.pastMs = () => atMs;
   }
 
+  /** Records the verdict. The promise never settles, so the calling code goes no further. */
   stop(verdict: Stop["verdict"], why: string): Promise<never> {
     // A new action is a definite finding, so it overrides the verdict "unknown".
     if (
@@ -66,6 +69,7 @@ export class Walls implements JournalOwner {
     return never();
   }
 
+  /** Resolves if a real model call is allowed. Otherwise stops the replay. */
   async mayAsk(model?: string): Promise<void> {
     const refusal = this.stopped?.why ?? this.setup.allowance.refusal(model);
     if (refusal !== undefined) await this.stop("unknown", refusal);
@@ -88,7 +92,7 @@ export class Walls implements JournalOwner {
     const owner: ClusterOwner = {
       dependencies: (dispatch) => this.dependencies(dispatch),
       warn: () => undefined,
-      ask: (request) => this.answer(request, cluster),
+      ask: (request) => this.interceptRequest(request, cluster),
       ...hooks,
     };
     const cluster: MemoryCluster = this.seal(() => new MemoryCluster(team, owner));
@@ -97,7 +101,7 @@ export class Walls implements JournalOwner {
   }
 
   /** Undefined if the replay's own leader knows the answer. */
-  private answer(request: StepRequest, { leader }: MemoryCluster): Promise<StepReply> | undefined {
+  private interceptRequest(request: StepRequest, { leader }: MemoryCluster): Promise<StepReply> | undefined {
     if (["equalCall", "lessons", "taskEnd"].some((field) => field in request)) return undefined;
     if (!("omittedCalls" in request))
       return this.stop(

@@ -1,26 +1,28 @@
 /**
- * just-bash decodes files and pipes as UTF-8 wherever it likes. That destroys other encodings, and
- * drops a byte order mark. So within the shell, each such byte is a private character from U+EF80
- * on, and the mark is U+EF7F. Where a file has these characters itself, their bytes are escaped.
- * Pure.
+ * Escapes bytes so that they survive just-bash, like Python's `surrogateescape`. just-bash decodes
+ * files and pipes as UTF-8, which destroys other encodings and drops a byte order mark (BOM).
+ *
+ * Within the shell, each invalid byte is the private-use character U+EF00 + byte, and the BOM is
+ * U+EF7F. Where a file has these characters itself, their bytes are escaped. Pure.
  */
 import { isUtf8 } from "node:buffer";
 
 export const ESCAPED_MARK = "\uef7f";
-const MARK = Buffer.from("\ufeff");
-const MARK_BYTES = Buffer.from(ESCAPED_MARK);
+const BOM = Buffer.from("\ufeff");
+const ESCAPED_BOM_BYTES = Buffer.from(ESCAPED_MARK);
 /** How the private characters begin in UTF-8. */
-const BEGINNINGS = [MARK_BYTES, Buffer.from([0xee, 0xbe]), Buffer.from([0xee, 0xbf])];
+const ESCAPE_PREFIXES = [ESCAPED_BOM_BYTES, Buffer.from([0xee, 0xbe]), Buffer.from([0xee, 0xbf])];
 
 export const toBuffer = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 
 const hasEscapes = (bytes: Buffer): boolean =>
-  BEGINNINGS.some((beginning) => bytes.includes(beginning));
+  ESCAPE_PREFIXES.some((beginning) => bytes.includes(beginning));
 
 /** The code point of the three bytes at this place, or 0 if they are not from U+E000 to U+FFFF. */
 function readHighCharacter(bytes: Buffer, at: number): number {
   const [first, second, third] = [bytes[at] ?? 0, bytes[at + 1] ?? 0, bytes[at + 2] ?? 0];
+  // The lead byte must be 0xEE or 0xEF, followed by two continuation bytes (10xxxxxx).
   if (first >> 1 !== 0xee >> 1 || second >> 6 !== 2 || third >> 6 !== 2) return 0;
   return ((first & 0xf) << 12) | ((second & 0x3f) << 6) | (third & 0x3f);
 }
@@ -39,17 +41,18 @@ function measureCharacter(bytes: Buffer, at: number): number {
 
 /** Returns valid UTF-8: the same object if nothing had to change. */
 export function escapeBytes(bytes: Buffer): Buffer {
-  if (isUtf8(bytes) && !hasEscapes(bytes) && !bytes.includes(MARK)) return bytes;
+  if (isUtf8(bytes) && !hasEscapes(bytes) && !bytes.includes(BOM)) return bytes;
   const escaped = Buffer.alloc(3 * bytes.length);
   let end = 0;
   for (let at = 0; at < bytes.length; ) {
     const length = measureCharacter(bytes, at);
     const code = length === 3 ? readHighCharacter(bytes, at) : 0;
     if (code === 0xfeff) {
-      end += MARK_BYTES.copy(escaped, end);
+      end += ESCAPED_BOM_BYTES.copy(escaped, end);
       at += length;
     } else if (length === 0 || isEscape(code)) {
       const byte = bytes[at++] as number;
+      // Write U+EF00 + byte as UTF-8.
       escaped[end++] = 0xee;
       escaped[end++] = 0xbc | (byte >> 6);
       escaped[end++] = 0x80 | (byte & 0x3f);
@@ -65,7 +68,7 @@ export function restoreBytes(escaped: Buffer): Buffer {
   let end = 0;
   for (let at = 0; at < escaped.length; ) {
     const code = escaped[at] === 0xee ? readHighCharacter(escaped, at) : 0;
-    if (code === 0xef7f) end += MARK.copy(bytes, end);
+    if (code === 0xef7f) end += BOM.copy(bytes, end);
     else bytes[end++] = isEscape(code) ? code & 0xff : (escaped[at] as number);
     at += isEscape(code) ? 3 : 1;
   }

@@ -5,10 +5,10 @@ import { PYTHON_MAIN } from "./python-main.ts";
 import { type Correction, fail, resolvePath } from "./tool-run.ts";
 
 /** Options that change nothing here. */
-const IDLE_OPTION = /^-[uBEsSq]+$|^--$/;
+const IGNORED_OPTION = /^-[uBEsSq]+$|^--$/;
 
 export const runPython: Correction = async (args, run) => {
-  const start = args.findIndex((arg) => !IDLE_OPTION.test(arg));
+  const start = args.findIndex((arg) => !IGNORED_OPTION.test(arg));
   const argv = start === -1 ? ["-"] : args.slice(start);
   const [first = "-"] = argv;
   const isProgram = first === "-" || (["-c", "-m"].includes(first) && argv.length > 1);
@@ -17,6 +17,8 @@ export const runPython: Correction = async (args, run) => {
   if (!isProgram && !(await fs.exists(resolvePath(run, first))))
     return fail(run, `can't open file '${first}': [Errno 2] No such file or directory`, 2);
 
+  // The wrapper PYTHON_MAIN reports through this folder: `stdout/` has the output in pieces,
+  // `refusal` names an unsupported feature, and `ended` shows that the wrapper has finished.
   const folder = `/run/${randomUUID()}`;
   await fs.mkdir(`${folder}/stdout`, { recursive: true });
   await fs.writeFile(`${folder}/main.py`, PYTHON_MAIN);

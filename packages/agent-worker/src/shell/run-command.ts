@@ -9,39 +9,40 @@ import { createScriptPlugin } from "./script-plugin.ts";
 import { ShellFiles } from "./shell-files.ts";
 import { createTools, findLacks } from "./shell-tools.ts";
 
-const MANY = 100_000_000;
+const HIGH_LIMIT = 100_000_000;
 /** The limits of the process end a command. Those of just-bash would end it at 100,000 rows. */
 const LIMITS: NonNullable<BashOptions["executionLimits"]> = {
   maxCommandCount: 300_000,
-  maxLoopIterations: MANY,
-  maxAwkIterations: MANY,
-  maxSedIterations: MANY,
-  maxJqIterations: MANY,
-  maxWorkUnits: MANY,
-  maxArrayElements: MANY,
+  maxLoopIterations: HIGH_LIMIT,
+  maxAwkIterations: HIGH_LIMIT,
+  maxSedIterations: HIGH_LIMIT,
+  maxJqIterations: HIGH_LIMIT,
+  maxWorkUnits: HIGH_LIMIT,
+  maxArrayElements: HIGH_LIMIT,
   maxStringLength: 256 * 2 ** 20,
   maxPythonTimeoutMs: 120_000,
   maxSqliteTimeoutMs: 120_000,
 };
 
 export async function runCommand(
-  order: ShellOrder,
+  request: ShellOrder,
   read: (sha256: string) => Promise<Uint8Array>,
 ): Promise<ShellEnd> {
   let refusal: string | undefined;
-  const lacks: string[] = [];
+  // Error lines that say that just-bash lacks a command or a feature.
+  const unsupportedErrors: string[] = [];
   const refuse = (why: string): never => {
     refusal ??= why;
     throw new Error(why);
   };
-  const inputs: Buffer[] = [Buffer.from(order.command)];
+  const inputs: Buffer[] = [Buffer.from(request.command)];
   const readInput = async (sha256: string): Promise<Uint8Array> => {
     const bytes = await read(sha256);
     inputs.push(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
     return bytes;
   };
-  const fs = new ShellFiles(order, readInput, refuse);
-  const customCommands = createTools({ refuse, noteLack: (line) => lacks.push(line) });
+  const fs = new ShellFiles(request, readInput, refuse);
+  const customCommands = createTools({ refuse, noteLack: (line) => unsupportedErrors.push(line) });
   const bash = new Bash({
     fs,
     cwd: HOME,
@@ -52,7 +53,7 @@ export async function runCommand(
   });
   bash.registerTransformPlugin(createScriptPlugin(refuse));
   const result = await bash
-    .exec(order.command, { rawScript: true })
+    .exec(request.command, { rawScript: true })
     .catch((error: unknown): ExecResult => {
       refusal ??= `the shell has failed (${String(error)})`;
       return { stdout: "", stderr: "", exitCode: 1 };
@@ -62,18 +63,18 @@ export async function runCommand(
     stdout: showEscapes(result.stdout),
     stderr: showEscapes(result.stderr),
   });
-  const after = await fs.collect();
+  const workspace = await fs.collect();
 
-  const errors = result.stderr + (order.command.includes("2>&1") ? result.stdout : "");
+  const errors = result.stderr + (request.command.includes("2>&1") ? result.stdout : "");
   // A log that the command prints may have the errors of another shell.
-  const isOwn = (line: string): boolean => !inputs.some((input) => input.includes(line));
-  const lack = lacks[0] ?? findLacks("bash", errors).find(isOwn);
+  const isFromThisShell = (line: string): boolean => !inputs.some((input) => input.includes(line));
+  const unsupportedError = unsupportedErrors[0] ?? findLacks("bash", errors).find(isFromThisShell);
   // A command with a fallback expects the failure.
   const isHandled =
-    /\|\||\bif /.test(order.command) && result.exitCode === 0 && keepsAllFiles(order, after);
-  if (lack !== undefined && !isHandled)
-    refusal ??= `this shell can't do a part of the command (${lack})`;
-  if (refusal === undefined) return { ...output, ...after };
+    /\|\||\bif /.test(request.command) && result.exitCode === 0 && keepsAllFiles(request, workspace);
+  if (unsupportedError !== undefined && !isHandled)
+    refusal ??= `this shell can't do a part of the command (${unsupportedError})`;
+  if (refusal === undefined) return { ...output, ...workspace };
   return { ...output, exitCode: result.exitCode || 1, refusal };
 }
 

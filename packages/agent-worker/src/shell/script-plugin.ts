@@ -114,6 +114,7 @@ function addDecoding(command: SimpleCommandNode, mayFail: boolean): CommandNode 
   // Otherwise `set -e` would end the script within the group.
   const end = mayFail ? " && :" : "";
   const group = parseCommand(`{ : && ${decodeWith(0)} || ${decodeWith(1)}${end}; }`);
+  // Put the command in place of the first `:`.
   if (group.type === "Group") group.body[0]?.pipelines[0]?.commands.fill(command);
   return group;
 }
@@ -142,11 +143,11 @@ function correctCommand(command: CommandNode, mayFail: boolean): CommandNode {
 /** `./a.py x` becomes `$(_interpreter ./a.py) ./a.py x`. */
 function addInterpreter(command: SimpleCommandNode): void {
   const { name } = command;
-  const words = JSON.stringify(name);
+  const nameAstJson = JSON.stringify(name);
   const mayBePath =
-    words.includes("/") ||
-    (words.includes("ParameterExpansion") && !words.includes("Substitution"));
-  if (name === null || !mayBePath || words.includes('"/usr/bin/')) return;
+    nameAstJson.includes("/") ||
+    (nameAstJson.includes("ParameterExpansion") && !nameAstJson.includes("Substitution"));
+  if (name === null || !mayBePath || nameAstJson.includes('"/usr/bin/')) return;
   const body = parse("/bin/_interpreter");
   const lookup = body.statements[0]?.pipelines[0]?.commands[0] as SimpleCommandNode;
   lookup.args = [name];

@@ -12,32 +12,35 @@ import { toolRuns } from "./tool-run.ts";
 
 type Encoding = Parameters<InMemoryFs["readFile"]>[1];
 
-/** A reference is this, and then a SHA-256. */
-const REFERENCE = randomUUID();
-const REFERENCE_BYTES = REFERENCE.length + 64;
+/**
+ * A reference is this prefix and the content's SHA-256 in hex. The prefix is random, so that no
+ * real content is mistaken for a reference.
+ */
+const REFERENCE_PREFIX = randomUUID();
+const REFERENCE_BYTES = REFERENCE_PREFIX.length + 64;
 const OUTPUTS = ["/dev/stdout", "/dev/stderr"];
 /** These skip a byte order mark. */
 export const DATA_TOOLS: readonly string[] = ["jq", "yq", "xan", "rg", "html-to-markdown"];
 
 export class ShellFiles extends InMemoryFs {
-  private readonly order: ShellOrder;
+  private readonly request: ShellOrder;
   private readonly load: (sha256: string) => Promise<Uint8Array>;
   private readonly refuse: (why: string) => never;
   private readonly sizes: ReadonlyMap<string | undefined, number | undefined>;
   private readonly loaded = new Map<string, Uint8Array>();
   private readonly hardLinks = new Set<string>();
 
-  constructor(order: ShellOrder, load: ShellFiles["load"], refuse: ShellFiles["refuse"]) {
+  constructor(request: ShellOrder, load: ShellFiles["load"], refuse: ShellFiles["refuse"]) {
     super();
-    this.order = order;
+    this.request = request;
     this.load = load;
     this.refuse = refuse;
-    this.sizes = new Map(order.files.map(({ sha256, size }) => [sha256, size]));
+    this.sizes = new Map(request.files.map(({ sha256, size }) => [sha256, size]));
     for (const folder of [HOME, "/tmp"]) this.mkdirSync(folder);
-    for (const { path, sha256, isExecutable } of order.files) {
+    for (const { path, sha256, isExecutable } of request.files) {
       const mode = isExecutable === true ? 0o755 : 0o644;
       if (sha256 === undefined) this.mkdirSync(`${HOME}/${path}`, { recursive: true });
-      else this.writeFileSync(`${HOME}/${path}`, REFERENCE + sha256, "utf8", { mode });
+      else this.writeFileSync(`${HOME}/${path}`, REFERENCE_PREFIX + sha256, "utf8", { mode });
     }
   }
 
@@ -50,10 +53,10 @@ export class ShellFiles extends InMemoryFs {
       this.refuse(TOO_LARGE_FOR_PYTHON);
     if (run?.takesBytes) return bytes;
     const escaped = escapeBytes(bytes);
-    const skipsMark =
+    const skipsBom =
       DATA_TOOLS.includes(run?.name ?? "") && escaped.toString("utf8", 0, 3) === ESCAPED_MARK;
     if (run?.name === "awk" || run?.name === "jq") run.texts.set(path, escaped.toString());
-    return skipsMark ? escaped.subarray(3) : escaped;
+    return skipsBom ? escaped.subarray(3) : escaped;
   }
 
   override writeFile(path: string, content: FileContent, options?: Encoding): Promise<void> {
@@ -105,24 +108,24 @@ export class ShellFiles extends InMemoryFs {
   /** The workspace after the command. */
   async collect(): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
     const paths = this.getAllPaths().filter((path) => path.startsWith(`${HOME}/`));
-    if (paths.length > this.order.filesMax) return { files: "too large" };
+    if (paths.length > this.request.filesMax) return { files: "too large" };
     const files: ShellFile[] = [];
     const others: string[] = [];
     const contents = new Map<string, Uint8Array>();
-    for (const whole of paths) {
-      const path = whole.slice(HOME.length + 1);
-      const { isFile, isDirectory, mode } = await super.lstat(whole);
+    for (const absolutePath of paths) {
+      const path = absolutePath.slice(HOME.length + 1);
+      const { isFile, isDirectory, mode } = await super.lstat(absolutePath);
       if (isDirectory) files.push({ path });
       else if (!isFile) others.push(path);
       else {
-        const content = await super.readFileBuffer(whole);
+        const content = await super.readFileBuffer(absolutePath);
         const sha256 = readReference(content) ?? hash("sha256", content, "hex");
         if (!this.sizes.has(sha256)) contents.set(sha256, content);
         files.push({ path, sha256, isExecutable: (mode & 0o100) !== 0 });
       }
     }
     const bytes = [...contents.values()].reduce((sum, { length }) => sum + length, 0);
-    return bytes > this.order.bytesMax ? { files: "too large" } : { files, contents, others };
+    return bytes > this.request.bytesMax ? { files: "too large" } : { files, contents, others };
   }
 
   private async find(path: string): Promise<FsStat | undefined> {
@@ -179,7 +182,7 @@ export class ShellFiles extends InMemoryFs {
 
 function readReference(content: Uint8Array): string | undefined {
   const text = content.length === REFERENCE_BYTES ? toBuffer(content).toString() : "";
-  return text.startsWith(REFERENCE) ? text.slice(REFERENCE.length) : undefined;
+  return text.startsWith(REFERENCE_PREFIX) ? text.slice(REFERENCE_PREFIX.length) : undefined;
 }
 
 function encodeContent(content: FileContent, options: Encoding): Buffer {

@@ -1,5 +1,7 @@
 /**
- * Wraps the tools of just-bash: gives each its bytes and its correction, and notes what it lacks.
+ * Wraps the commands of just-bash, the simulated shell. The wrapper gives binary tools their raw
+ * bytes (escaped-bytes.ts), applies the command's compatibility fix (corrections/), and reports
+ * errors about unsupported features.
  */
 import { randomUUID } from "node:crypto";
 import {
@@ -28,6 +30,7 @@ import { type Correction, type ToolRun, toolRuns } from "./tool-run.ts";
 
 interface ToolPorts {
   readonly refuse: ToolRun["refuse"];
+  /** Records an error line about an unsupported command or feature. */
   noteLack(line: string): void;
 }
 
@@ -50,7 +53,7 @@ const BYTE_TOOLS: ReadonlySet<string> = new Set(
   ),
 );
 /** just-bash has no codes for its errors. */
-const LACK =
+const UNSUPPORTED_ERROR =
   /command not found|(?:invalid|unrecognized|unknown) (?:option|predicate|function|command|date|suffix|number of|regular)|limit exceeded|invalid std\w+ accounting|too many (?:commands|iterations)|maximum .*(?:exceeded|depth)|not (?:supported|implemented|allowed in)|unsupported|unexpected token:|at line \d+:\d+|parse error at \d|error parsing regexp/i;
 
 /** The lines in which this tool says that it lacks something that the real one may have. */
@@ -58,12 +61,15 @@ export function findLacks(tool: string, stderr: string): readonly string[] {
   // A `trap` mostly removes temporary files, which go anyway.
   const lines = stderr.split("\n").filter((line) => !line.startsWith("bash: trap: "));
   return lines
-    .filter((line) => line.startsWith(`${tool}: `) && LACK.test(line))
+    .filter((line) => line.startsWith(`${tool}: `) && UNSUPPORTED_ERROR.test(line))
     .map((line) => line.slice(0, 200));
 }
 
-/** By their only argument: the runs that only serve to give an original tool another input. */
-const detours = new Map<
+/**
+ * `origCommand` takes no stdin. So `callWithStdin` runs the tool again with the new stdin and a
+ * random id as its only argument. That id selects a callback here, which calls the original.
+ */
+const stdinCallbacks = new Map<
   string | undefined,
   (context: ResolvedCommandContext) => Promise<ExecResult>
 >();
@@ -73,7 +79,7 @@ export function createTools(ports: ToolPorts): Command[] {
   const tools = [...names].map((name) =>
     defineCommand(
       name,
-      (args, context) => detours.get(args[0])?.(context) ?? runTool(name, args, context, ports),
+      (args, context) => stdinCallbacks.get(args[0])?.(context) ?? runTool(name, args, context, ports),
     ),
   );
   const reportMissing = defineCommand("_missing", async ([name]) => {
@@ -93,7 +99,9 @@ async function runTool(
   const takesBytes =
     BYTE_TOOLS.has(name) || (name === "cat" && args.some((arg) => /^-./.test(arg)));
   const readPipe = (): Buffer => Buffer.from(latin1FromBytes(context.stdin), "latin1");
-  const findOtherStdin = (): Buffer | undefined => {
+  // Unescapes stdin for a binary tool, or strips its byte order mark for a data tool. Returns
+  // undefined if stdin needs no change.
+  const convertStdin = (): Buffer | undefined => {
     if (!takesBytes && !DATA_TOOLS.includes(name)) return undefined;
     const piped = readPipe();
     const restored = restoreBytes(piped);
@@ -107,16 +115,16 @@ async function runTool(
     refuse,
     texts: new Map(),
     devices: new Map(),
-    readStdin: () => findOtherStdin() ?? readPipe(),
-    runOriginal: (own, stdin = findOtherStdin()) =>
-      stdin === undefined ? callOriginal(own, context) : callWithStdin(own, stdin, run),
+    readStdin: () => convertStdin() ?? readPipe(),
+    runOriginal: (toolArgs, stdin = convertStdin()) =>
+      stdin === undefined ? callOriginal(toolArgs, context) : callWithStdin(toolArgs, stdin, run),
   };
   const result = await toolRuns.run(
     run,
     () => CORRECTIONS[name]?.(args, run) ?? run.runOriginal(args),
   );
-  const lack = result.exitCode === 0 ? undefined : findLacks(name, result.stderr)[0];
-  if (lack !== undefined) noteLack(lack);
+  const unsupportedError = result.exitCode === 0 ? undefined : findLacks(name, result.stderr)[0];
+  if (unsupportedError !== undefined) noteLack(unsupportedError);
   const mixesKinds = stdoutKind(result) === "bytes" && result.stderr !== "";
   return takesBytes || mixesKinds || run.devices.size > 0 ? escapeOutput(result, run) : result;
 }
@@ -136,7 +144,7 @@ async function callWithStdin(
 ): Promise<ExecResult> {
   const id = randomUUID();
   let result: ExecResult | undefined;
-  detours.set(id, async (inner) => {
+  stdinCallbacks.set(id, async (inner) => {
     result = await callOriginal(args, inner);
     return { stdout: "", stderr: "", exitCode: 0 };
   });
@@ -150,15 +158,15 @@ async function callWithStdin(
     stdin: stdin.toString("latin1"),
     stdinKind: "bytes",
   });
-  detours.delete(id);
+  stdinCallbacks.delete(id);
   return result ?? (outer as ExecResult);
 }
 
 function escapeOutput(result: ExecResult, { takesBytes, devices }: ToolRun): ExecResult {
-  const own = Buffer.from(result.stdout, stdoutKind(result) === "bytes" ? "latin1" : "utf8");
+  const toolOutput = Buffer.from(result.stdout, stdoutKind(result) === "bytes" ? "latin1" : "utf8");
   const stdout = Buffer.concat([
     escapeBytes(devices.get("/dev/stdout") ?? Buffer.alloc(0)),
-    takesBytes ? escapeBytes(own) : own,
+    takesBytes ? escapeBytes(toolOutput) : toolOutput,
   ]);
   const stderr = (devices.get("/dev/stderr") ?? "") + result.stderr;
   // Bytes are faster, but just-bash would redirect the errors as bytes too.

@@ -40,12 +40,12 @@ export class ConversationMemory {
   readonly histories: Histories;
   readonly sentFiles: SentFiles = new SentFiles(this);
   /** By conversation: consecutive and verified events, oldest first. */
-  private readonly known = new ExpiringMap<readonly TranscriptEvent[]>(CACHE_BYTES_MAX);
+  private readonly eventCache = new ExpiringMap<readonly TranscriptEvent[]>(CACHE_BYTES_MAX);
   readonly reader: TranscriptReader;
   readonly files: StepFiles;
   private readonly sha256: Sha256Hex;
   /** Stored texts by their hashes. Each step needs its input, and each replay all results so far. */
-  private readonly results: ExpiringMap<string>;
+  private readonly bodyCache: ExpiringMap<string>;
 
   /** @param cacheBytesMax a lower limit for the caches of a thread with little memory */
   constructor(
@@ -54,14 +54,14 @@ export class ConversationMemory {
     cacheBytesMax: number = Number.POSITIVE_INFINITY,
   ) {
     this.histories = new Histories(this, cacheBytesMax);
-    this.results = new ExpiringMap(Math.min(cacheBytesMax, CACHE_BYTES_MAX));
+    this.bodyCache = new ExpiringMap(Math.min(cacheBytesMax, CACHE_BYTES_MAX));
     this.reader = reader;
     this.files = new StepFiles(reader);
     this.sha256 = sha256;
   }
 
   get bytes(): number {
-    return this.known.bytes + this.histories.bytes + this.files.bytes + this.results.bytes;
+    return this.eventCache.bytes + this.histories.bytes + this.files.bytes + this.bodyCache.bytes;
   }
 
   /**
@@ -69,10 +69,10 @@ export class ConversationMemory {
    * dispatch.
    */
   atHand(dispatch: Dispatch): readonly TranscriptEvent[] {
-    const kept = this.known.get(dispatch.conversation) ?? [];
+    const cached = this.eventCache.get(dispatch.conversation) ?? [];
     const first = dispatch.events[0];
-    if (first === undefined) return kept.at(-1)?.id === dispatch.root ? kept : [];
-    const before = kept.filter((event) => event.seq < first.seq);
+    if (first === undefined) return cached.at(-1)?.id === dispatch.root ? cached : [];
+    const before = cached.filter((event) => event.seq < first.seq);
     return before.at(-1)?.id === first.prev ? [...before, ...dispatch.events] : dispatch.events;
   }
 
@@ -91,28 +91,28 @@ export class ConversationMemory {
     while (bytes < RECALL_BYTES_MAX && spoken(events).length < eventsMax) {
       const from = getFirstSeq(events, dispatch.eventsTotal + 1);
       if (from <= 1) break;
-      const next = events[0]?.prev ?? dispatch.root;
-      const page = await this.readBefore(dispatch.conversation, from, next);
+      const expectedHash = events[0]?.prev ?? dispatch.root;
+      const page = await this.readBefore(dispatch.conversation, from, expectedHash);
       events = [...page, ...events];
       bytes += countBytes(page);
     }
-    this.known.set(dispatch.conversation, events, bytes);
+    this.eventCache.set(dispatch.conversation, events, bytes);
     return events;
   }
 
   /** The k events that match the query best, best first. */
   async recall(dispatch: Dispatch, { query, k, cosinesOf }: Search): Promise<readonly Recalled[]> {
-    const events = (await this.searched(dispatch)).filter((event) => textOf(event) !== "");
+    const events = (await this.loadSearchableEvents(dispatch)).filter((event) => buildSearchText(event) !== "");
     // The task's own input often contains the words of the query. That says nothing about the
     // message before it, so the input does not count as its neighbour.
-    const part = ({ task, type }: TranscriptEvent): string =>
+    const getNeighbourGroup = ({ task, type }: TranscriptEvent): string =>
       task === dispatch.task && type === "opened" ? "input" : "";
     const messages = events.map((event) => ({
       by: event.by,
-      text: textOf(event),
-      conversation: part(event),
+      text: buildSearchText(event),
+      conversation: getNeighbourGroup(event),
     }));
-    return this.best(events, recallScores(query, messages, await cosinesOf(messages)), k);
+    return this.selectBest(events, recallScores(query, messages, await cosinesOf(messages)), k);
   }
 
   /**
@@ -125,35 +125,35 @@ export class ConversationMemory {
     k: number,
     meaningOf?: (newestFirst: readonly string[]) => Promise<Meaning>,
   ): Promise<readonly Recalled[]> {
-    const events = await this.searched(dispatch);
-    const texts = events.map(textOf);
+    const events = await this.loadSearchableEvents(dispatch);
+    const texts = events.map(buildSearchText);
     const meaning = await meaningOf?.(texts.map((text) => text || "-"));
     const scores = relevanceOf(
       query,
       events.map(({ by }, i) => `${by} ${texts[i]}`),
       meaning,
     );
-    return this.best(events, scores, k);
+    return this.selectBest(events, scores, k);
   }
 
   /** Newest first. */
-  private async searched(dispatch: Dispatch): Promise<readonly TranscriptEvent[]> {
+  private async loadSearchableEvents(dispatch: Dispatch): Promise<readonly TranscriptEvent[]> {
     return spoken(await this.load(dispatch))
       .filter((event) => event.type !== "ended")
       .reverse();
   }
 
-  private best(
+  private selectBest(
     events: readonly TranscriptEvent[],
     scores: readonly number[],
     k: number,
   ): Promise<readonly Recalled[]> {
-    const found = events
+    const hits = events
       .map((event, index) => ({ event, score: scores[index] ?? 0 }))
       .filter((found) => found.score > 0)
       .sort((a, b) => b.score - a.score || b.event.seq - a.event.seq)
       .slice(0, k);
-    return this.withWholeTexts(found);
+    return this.withWholeTexts(hits);
   }
 
   /**
@@ -182,8 +182,8 @@ export class ConversationMemory {
 
   /** Loads a text that is stored in chunks. @throws TriadError if it can't be loaded in time */
   async readBody(body: StoredBody): Promise<string> {
-    const text = this.results.get(body.ref) ?? (await this.reader.readBody(body));
-    if (body.bytes <= limits.VALUE_BYTES_MAX) this.results.set(body.ref, text, body.bytes);
+    const text = this.bodyCache.get(body.ref) ?? (await this.reader.readBody(body));
+    if (body.bytes <= limits.VALUE_BYTES_MAX) this.bodyCache.set(body.ref, text, body.bytes);
     return text;
   }
 
@@ -199,21 +199,21 @@ export class ConversationMemory {
    * Search sees only the beginning of a large output. The results get their full texts, best match
    * first, up to RECALL_BODIES_BYTES_MAX.
    */
-  private async withWholeTexts(found: readonly Recalled[]): Promise<readonly Recalled[]> {
-    let room = limits.RECALL_BODIES_BYTES_MAX;
-    const whole: Recalled[] = [];
-    for (const recalled of found) {
+  private async withWholeTexts(hits: readonly Recalled[]): Promise<readonly Recalled[]> {
+    let remainingBytes = limits.RECALL_BODIES_BYTES_MAX;
+    const fullHits: Recalled[] = [];
+    for (const recalled of hits) {
       const { event, score } = recalled;
       const bytes = event.body?.bytes ?? 0;
-      const fits = bytes <= room;
-      if (fits) room -= bytes;
-      whole.push(
+      const fits = bytes <= remainingBytes;
+      if (fits) remainingBytes -= bytes;
+      fullHits.push(
         bytes > 0 && fits
           ? { event: { ...event, text: await this.textOf(event) }, score }
           : recalled,
       );
     }
-    return whole;
+    return fullHits;
   }
 
   /**
@@ -224,10 +224,10 @@ export class ConversationMemory {
   async readBefore(
     conversation: string,
     before: number,
-    next: string,
-    most: number = PAGE_EVENTS,
+    expectedHash: string,
+    eventsMax: number = PAGE_EVENTS,
   ): Promise<readonly TranscriptEvent[]> {
-    let from = Math.max(1, before - Math.min(most, PAGE_EVENTS));
+    let from = Math.max(1, before - Math.min(eventsMax, PAGE_EVENTS));
     let events: readonly TranscriptEvent[] = [];
     for (;;) {
       const page = await this.reader.read(conversation, from, before - 1);
@@ -242,7 +242,7 @@ export class ConversationMemory {
       events = [...events, ...page];
       const missing = before - 1 - last.seq;
       if (missing <= 0) {
-        verifyEvents(events, next, this.sha256);
+        verifyEvents(events, expectedHash, this.sha256);
         return events;
       }
       if (missing <= FURTHER_PAGES_MAX * page.length) from += page.length;
@@ -269,7 +269,7 @@ function countBytes(events: readonly TranscriptEvent[]): number {
   );
 }
 
-const textOf = (event: TranscriptEvent): string =>
+const buildSearchText = (event: TranscriptEvent): string =>
   [event.text, formatFact(event), ...(event.files ?? []).map(({ name }) => name)].join(" ").trim();
 
 function formatFact(event: TranscriptEvent): string {

@@ -23,29 +23,29 @@ export function createChoiceSchema(
   names: readonly string[],
   answers: () => Promise<readonly Answer[]>,
 ): AnswerSchema<unknown> {
-  const described = JSON.parse(stringifySchema(schema) ?? "{}") as ChoiceFields;
-  const { answer, why } = described.properties ?? {};
+  const originalJsonSchema = JSON.parse(stringifySchema(schema) ?? "{}") as ChoiceFields;
+  const { answer, why } = originalJsonSchema.properties ?? {};
   if (why === undefined || answer?.type !== "string" || answer.enum !== undefined) return schema;
   const json = {
-    ...described,
-    properties: { ...described.properties, answer: { ...answer, enum: names } },
+    ...originalJsonSchema,
+    properties: { ...originalJsonSchema.properties, answer: { ...answer, enum: names } },
   };
   const { validate } = schema["~standard"];
   return {
     "~standard": {
       version: 1,
       vendor: "triad",
-      validate: async (given) => {
+      validate: async (value) => {
         const choice =
-          typeof given === "object" && given !== null && "answer" in given
-            ? given.answer
+          typeof value === "object" && value !== null && "answer" in value
+            ? value.answer
             : undefined;
         const name =
           typeof choice === "string" ? findChosenMember(choice, names, await answers()) : undefined;
-        const checked = await validate(
-          name === undefined ? given : { ...(given as object), answer: name },
+        const result = await validate(
+          name === undefined ? value : { ...(value as object), answer: name },
         );
-        if (checked.issues !== undefined || name !== undefined) return checked;
+        if (result.issues !== undefined || name !== undefined) return result;
         return {
           issues: [
             { path: ["answer"], message: `must be the name of an agent: ${names.join(", ")}` },
@@ -92,8 +92,8 @@ function findChosenMember(
       mentioned.length === 1 && mentioned[0] === name && text.startsWith(normalizeText(name)),
   ];
   for (const fits of rules) {
-    const meant = names.filter(fits);
-    if (meant.length > 0) return meant.length === 1 ? meant[0] : undefined;
+    const matches = names.filter(fits);
+    if (matches.length > 0) return matches.length === 1 ? matches[0] : undefined;
   }
   return undefined;
 }

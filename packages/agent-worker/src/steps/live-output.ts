@@ -38,7 +38,7 @@ export const holdsText = ({ holdsText }: AgentDefinition, { called }: Dispatch):
 /**
  * The chat UI gets data as the part `data-NAME`. These names are reserved for Triad's own parts.
  */
-const TAKEN = ["file", "agent"];
+const RESERVED_NAMES = ["file", "agent"];
 
 export class LiveOutput {
   private readonly ports: Ports;
@@ -75,19 +75,22 @@ export class LiveOutput {
     this.emit(`${JSON.stringify(part)}\n`, "parts", false);
   }
 
-  /** @throws TriadError TRIAD_STEP_INVALID */
+  /**
+   * Implements `turn.show`: sends data to the chat UI, and records it unless it is transient.
+   * @throws TriadError TRIAD_STEP_INVALID
+   */
   show(name: string, data: unknown, { id, transient }: ShowOptions): void {
-    if (typeof name !== "string" || !/^[\w.-]{1,64}$/.test(name) || TAKEN.includes(name))
+    if (typeof name !== "string" || !/^[\w.-]{1,64}$/.test(name) || RESERVED_NAMES.includes(name))
       throw invalid(
         'the name must have 1 to 64 letters, digits, "_", "." or "-", and can\'t be "file" or "agent"',
       );
     if (id !== undefined && typeof id !== "string") throw invalid("`id` must be a text");
-    const shown: ShownData = { name, data: asJson(data), ...(id === undefined ? {} : { key: id }) };
-    if (transient === true) this.part({ type: "data", ...shown });
+    const payload: ShownData = { name, data: asJson(data), ...(id === undefined ? {} : { key: id }) };
+    if (transient === true) this.part({ type: "data", ...payload });
     else {
       // The record's id is a digest of its content, so a replay shows nothing twice.
-      const digest = sha256(Buffer.from(JSON.stringify(shown)));
-      this.ports.effects().note("turn.show", (after): RecordedData => ({ ...shown, after }), {
+      const digest = sha256(Buffer.from(JSON.stringify(payload)));
+      this.ports.effects().note("turn.show", (after): RecordedData => ({ ...payload, after }), {
         kind: "data",
         id: digest,
       });

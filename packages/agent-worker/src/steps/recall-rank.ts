@@ -20,9 +20,9 @@ const NEIGHBOUR_SHARE = 0.4;
 const COSINE_MIN = 0.2;
 
 /** The stems are English. Words of other languages mostly stay as they are. */
-function stemsOf(text: string, known: Map<string, string>): string {
+function stemText(text: string, stemCache: Map<string, string>): string {
   const stemOf = (word: string): string =>
-    known.get(word) ?? (known.set(word, stemmer(word)).get(word) as string);
+    stemCache.get(word) ?? (stemCache.set(word, stemmer(word)).get(word) as string);
   return wordsOf(text)
     .filter((word) => !STOP_WORDS.has(word))
     .map(stemOf)
@@ -38,20 +38,20 @@ export function recallScores(
   messages: readonly Rankable[],
   cosines: readonly number[],
 ): readonly number[] {
-  const known = new Map<string, string>();
-  const words = bm25Scores(
-    stemsOf(query, known),
-    messages.map(({ by, text }) => stemsOf(`${by} ${text}`, known)),
+  const stemCache = new Map<string, string>();
+  const keywordScores = bm25Scores(
+    stemText(query, stemCache),
+    messages.map(({ by, text }) => stemText(`${by} ${text}`, stemCache)),
   );
-  const best = words.reduce((most, score) => Math.max(most, score), 0) || 1;
-  const own = words.map((score, i) => score / best + Math.max(0, cosines[i] ?? 0));
+  const keywordScoreMax = keywordScores.reduce((most, score) => Math.max(most, score), 0) || 1;
+  const hybridScores = keywordScores.map((score, i) => score / keywordScoreMax + Math.max(0, cosines[i] ?? 0));
   return messages.map(({ conversation }, i) => {
-    const beside = [i - 1, i + 1].filter((at) => messages[at]?.conversation === conversation);
-    const isRelated = [i, ...beside].some(
-      (at) => (words[at] ?? 0) > 0 || (cosines[at] ?? 0) > COSINE_MIN,
+    const neighbours = [i - 1, i + 1].filter((at) => messages[at]?.conversation === conversation);
+    const isRelated = [i, ...neighbours].some(
+      (at) => (keywordScores[at] ?? 0) > 0 || (cosines[at] ?? 0) > COSINE_MIN,
     );
     return isRelated
-      ? (own[i] ?? 0) + NEIGHBOUR_SHARE * Math.max(0, ...beside.map((at) => own[at] ?? 0))
+      ? (hybridScores[i] ?? 0) + NEIGHBOUR_SHARE * Math.max(0, ...neighbours.map((at) => hybridScores[at] ?? 0))
       : 0;
   });
 }

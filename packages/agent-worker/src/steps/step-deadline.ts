@@ -34,6 +34,10 @@ export class StepDeadline {
     return fromMs + this.timeoutMs + this.extensionMs + this.turn.pausedMs;
   }
 
+  /**
+   * The time of the latest result, or Infinity while a tool or an effect runs. Never later than the
+   * start of a pending model request, so that this request can time out.
+   */
   private get progressAtMs(): number {
     const { callTimeoutsSoFar: calls, modelsSoFar: models } = this.turn;
     const resultAtMs = calls?.hasRunningCalls ? Infinity : (calls?.progressAtMs ?? -Infinity);

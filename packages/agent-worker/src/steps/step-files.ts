@@ -25,8 +25,8 @@ const TRIES = 3;
 /** Files for models are cached, because each round sends the same pictures again. */
 const CACHE_BYTES_MAX = 48 * 1024 * 1024;
 
-type Asker = Pick<Dispatch, "task" | "conversation">;
-type Attaching = Pick<WriteFile, "attach" | "atCommit">;
+type Requester = Pick<Dispatch, "task" | "conversation">;
+type AttachOptions = Pick<WriteFile, "attach" | "atCommit">;
 
 /** Makes one access to the store, perhaps several times. */
 type Retry = <T>(access: () => Promise<T>) => Promise<T>;
@@ -35,7 +35,7 @@ export class StepFiles {
   readonly workspaceContents: ContentCache = new ContentCache();
   private readonly retry: Retry;
   private readonly reader: TranscriptReader;
-  private readonly kept = new ExpiringMap<WholeFile>(CACHE_BYTES_MAX);
+  private readonly fileCache = new ExpiringMap<WholeFile>(CACHE_BYTES_MAX);
   private readonly readings = new FileReadings();
 
   constructor(reader: TranscriptReader, retry: Retry = (access) => access()) {
@@ -44,10 +44,10 @@ export class StepFiles {
   }
 
   get bytes(): number {
-    return this.kept.bytes + this.readings.bytes + this.workspaceContents.bytes;
+    return this.fileCache.bytes + this.readings.bytes + this.workspaceContents.bytes;
   }
 
-  private async part({ task }: Asker, id: string, from: number) {
+  private async readPart({ task }: Requester, id: string, from: number) {
     if (!isFileId(id))
       throw new TriadError("TRIAD_FILE_NOT_FOUND", `"${id.slice(0, 80)}" is not the id of a file`);
     const reply = await this.retry(() =>
@@ -64,12 +64,12 @@ export class StepFiles {
   }
 
   /** @throws TriadError if the conversation has no such file, or it can't be read */
-  async stream(asker: Asker, id: string): Promise<ReadableStream<Uint8Array>> {
-    return ReadableStream.from(this.parts(asker, id, await this.part(asker, id, 0)));
+  async stream(asker: Requester, id: string): Promise<ReadableStream<Uint8Array>> {
+    return ReadableStream.from(this.readParts(asker, id, await this.readPart(asker, id, 0)));
   }
 
-  private async *parts(
-    asker: Asker,
+  private async *readParts(
+    asker: Requester,
     id: string,
     first: { readonly bytes: Uint8Array; readonly total: number },
   ): AsyncGenerator<Uint8Array> {
@@ -81,18 +81,18 @@ export class StepFiles {
         );
       yield bytes;
       if (read >= first.total) return;
-      ({ bytes } = await this.part(asker, id, read));
+      ({ bytes } = await this.readPart(asker, id, read));
     }
   }
 
-  /** @throws TriadError */
-  async all(asker: Asker, id: string): Promise<Buffer> {
+  /** Reads all bytes of a file. @throws TriadError */
+  async all(asker: Requester, id: string): Promise<Buffer> {
     return buffer(await this.stream(asker, id));
   }
 
   /** The conversation's files in the forms that a model takes. */
   readable(
-    asker: Asker,
+    asker: Requester,
     contextTokens: number,
     ports: Pick<FileSource, "convert" | "warn">,
   ): ReadableFiles {
@@ -100,7 +100,7 @@ export class StepFiles {
     const source: FileSource = {
       ...ports,
       conversation,
-      part: (id, from) => this.part(asker, id, from),
+      part: (id, from) => this.readPart(asker, id, from),
       bytes: (id) => this.all(asker, id),
     };
     return {
@@ -115,26 +115,26 @@ export class StepFiles {
    * Reads a whole file for a model. Returns undefined if it has more bytes than `bytesMax`.
    * @throws TriadError
    */
-  async whole(asker: Asker, id: string, bytesMax: number): Promise<WholeFile | undefined> {
+  async whole(asker: Requester, id: string, bytesMax: number): Promise<WholeFile | undefined> {
     const key = `${asker.conversation} ${id}`;
-    let file = this.kept.get(key);
+    let file = this.fileCache.get(key);
     if (file === undefined) {
-      const first = await this.part(asker, id, 0);
+      const first = await this.readPart(asker, id, 0);
       if (first.total > bytesMax) return undefined;
       const parts: Uint8Array[] = [];
-      for await (const part of this.parts(asker, id, first)) parts.push(part);
+      for await (const part of this.readParts(asker, id, first)) parts.push(part);
       file = { type: first.type, base64: Buffer.concat(parts).toString("base64") };
     }
-    this.kept.set(key, file, file.base64.length);
+    this.fileCache.set(key, file, file.base64.length);
     return file;
   }
 
   /** @throws TriadError */
   async write(
-    { task }: Asker,
+    { task }: Requester,
     content: FileContent,
     name: string,
-    how: Attaching,
+    attachOptions: AttachOptions,
   ): Promise<FileView> {
     const isContent =
       typeof content === "string" || content instanceof Uint8Array || content instanceof Blob;
@@ -145,24 +145,24 @@ export class StepFiles {
       );
     const blob = content instanceof Blob ? content : new Blob([content as Uint8Array<ArrayBuffer>]);
     if (blob.size > limits.FILE_BYTES_MAX) throw new TriadError("TRIAD_FILE_TOO_LARGE");
-    return this.retry(() => this.upload({ task, name: fileNameOf(name), ...how }, blob));
+    return this.retry(() => this.upload({ task, name: fileNameOf(name), ...attachOptions }, blob));
   }
 
   private async upload(
-    about: Pick<WriteFile, "task" | "name"> & Attaching,
+    metadata: Pick<WriteFile, "task" | "name"> & AttachOptions,
     blob: Blob,
   ): Promise<FileView> {
     for (let tries = 1; ; tries++) {
       try {
-        return await this.send({ ...about, upload: randomUUID() }, blob);
+        return await this.sendParts({ ...metadata, upload: randomUUID() }, blob);
       } catch (error) {
         if (tries === TRIES || !(error instanceof TriadError && error.retryable)) throw error;
       }
     }
   }
 
-  private async send(
-    about: Pick<WriteFile, "task" | "upload" | "name"> & Attaching,
+  private async sendParts(
+    metadata: Pick<WriteFile, "task" | "upload" | "name"> & AttachOptions,
     blob: Blob,
   ): Promise<FileView> {
     for (let from = 0, at = {}; ; from += limits.FILE_PART_BYTES) {
@@ -170,7 +170,7 @@ export class StepFiles {
       const bytes = new Uint8Array(await blob.slice(from, to).arrayBuffer());
       const reply = await this.reader.ask({
         kind: "writeFile",
-        ...about,
+        ...metadata,
         ...at,
         from,
         bytes,

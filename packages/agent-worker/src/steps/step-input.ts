@@ -40,6 +40,7 @@ interface InputRecord {
   /** The digests of the names of the schema's fields. */
   readonly names: readonly string[];
   readonly version: string | undefined;
+  /** How the parsed value differs from the raw input. */
   readonly diff: ValueDiff;
 }
 
@@ -78,19 +79,19 @@ export class StepInput implements OpenInput {
 
   async read(): Promise<unknown> {
     const { dispatch, notes } = this.parts;
-    const own = await this.loadRecords(notes.listParsed());
-    const records = own.length > 0 ? own : await this.loadRecords([dispatch.parsedInput]);
+    const stepRecords = await this.loadRecords(notes.listParsed());
+    const records = stepRecords.length > 0 ? stepRecords : await this.loadRecords([dispatch.parsedInput]);
     const last = records.at(-1);
-    if (last === undefined) return this.readFirst();
+    if (last === undefined) return this.parseFirstTime();
 
     // After a rollback, the record of the old schema counts again.
     const record = records.findLast((one) => this.isOfThisSchema(one));
-    if (record === undefined) return this.readChanged(last);
+    if (record === undefined) return this.readWithChangedSchema(last);
 
-    await this.checkHandoffOutput(own.length === 0, () => this.applyDiff(record.diff));
+    await this.checkHandoffOutput(stepRecords.length === 0, () => this.applyDiff(record.diff));
     const value = await this.restore(record.diff);
     // The agent's next step gets the last record of this one.
-    if (record !== own.at(-1)) notes.deferParsed(JSON.stringify(record));
+    if (record !== stepRecords.at(-1)) notes.deferParsed(JSON.stringify(record));
     return value;
   }
 
@@ -99,7 +100,7 @@ export class StepInput implements OpenInput {
     if (!this.parts.notes.hasRecordedCalls) this.parts.notes.deferParsed(undefined);
   }
 
-  private async readFirst(): Promise<unknown> {
+  private async parseFirstTime(): Promise<unknown> {
     const { dispatch, schema, dependencies } = this.parts;
     const parsed = await parseInput(dispatch.input, schema);
     if ("problem" in parsed) {
@@ -117,18 +118,18 @@ export class StepInput implements OpenInput {
     return this.record(isReplay ? this.merge(past, parsed.value).changed : parsed.value);
   }
 
-  private async readChanged(last: InputRecord): Promise<unknown> {
+  private async readWithChangedSchema(last: InputRecord): Promise<unknown> {
     const { dispatch, schema, notes, dependencies } = this.parts;
     // Decide whether the schema has really changed. Within one version it has not, although a
     // schema that reads the clock looks different in each process. And without a JSON Schema, no
     // change can be seen.
     const isSameCode = last.version !== undefined && last.version === dependencies.version;
-    const isChangeShown = !isSameCode && (last.schema ?? this.digest) !== undefined;
+    const hasSchemaChanged = !isSameCode && (last.schema ?? this.digest) !== undefined;
     const mayStop = dispatch.undoes !== true;
 
     const parsed = await reparseInput(dispatch.input, schema, this.applyDiff(last.diff));
     if ("problem" in parsed) {
-      if (mayStop && (isChangeShown || (!isSameCode && this.lacksField(last, parsed))))
+      if (mayStop && (hasSchemaChanged || (!isSameCode && this.lacksField(last, parsed))))
         await this.stopAsInvalid(parsed.problem, true);
       const value = await this.restore(last.diff);
       // An undo saves nothing, so that it does not decide for a later retry of its task.
@@ -136,13 +137,15 @@ export class StepInput implements OpenInput {
       return value;
     }
 
+    // `changed` follows the new schema, and `kept` preserves the recorded values. `conflict` is the
+    // path of a field in which they disagree, so that an operator has to choose.
     const { changed, kept, conflict } = this.merge(last, parsed.value);
     if (conflict === undefined) return this.record(changed);
     if (!mayStop) return kept;
 
     const field = conflict.length === 0 ? "its input" : `the field "${conflict.join(".")}"`;
     const reason = `the new \`input\` of agent "${dispatch.agent}" would change ${field}`;
-    const answer = isChangeShown
+    const answer = hasSchemaChanged
       ? await notes.stop({ reason, mayKeep: true, input: describeInputChange(kept, changed) })
       : "keep";
     return this.record(answer === "keep" ? kept : changed);
@@ -157,8 +160,8 @@ export class StepInput implements OpenInput {
   /** Returns the value as later starts will get it. */
   private async record(value: unknown): Promise<unknown> {
     const raw = readRawInput(this.parts.dispatch.input);
-    const whole = createDiff(value, raw);
-    const diff = utf8Length(JSON.stringify(whole)) <= DIFF_BYTES_MAX ? whole : UNSTORABLE_DIFF;
+    const fullDiff = createDiff(value, raw);
+    const diff = utf8Length(JSON.stringify(fullDiff)) <= DIFF_BYTES_MAX ? fullDiff : UNSTORABLE_DIFF;
     const stored = applyDiff(diff, raw);
     await this.save(diff);
     if (!hasUnstorableParts(diff)) return stored;

@@ -18,12 +18,16 @@ export type CosinesOf = (
   newestFirst: readonly { readonly by: string; readonly text: string }[],
 ) => Promise<readonly number[]>;
 
-/** @param what needs it, as the beginning of a sentence @throws TriadError TRIAD_USER_MISSING */
-export function needsMemory({ user, userFacts }: Dispatch, what: string): void {
+/**
+ * Throws unless the task has a user and the team has memory.
+ * @param feature begins the error's message
+ * @throws TriadError TRIAD_USER_MISSING or TRIAD_STEP_INVALID
+ */
+export function needsMemory({ user, userFacts }: Dispatch, feature: string): void {
   if (user === undefined)
-    throw new TriadError("TRIAD_USER_MISSING", `${what} needs a task with a \`user\``);
+    throw new TriadError("TRIAD_USER_MISSING", `${feature} needs a task with a \`user\``);
   if (userFacts === undefined)
-    throw new TriadError("TRIAD_STEP_INVALID", `${what} needs a team with \`memory: true\``);
+    throw new TriadError("TRIAD_STEP_INVALID", `${feature} needs a team with \`memory: true\``);
 }
 
 /** Throws unless the tool `remember` may change the user's memory. The model reads the error. */
@@ -40,7 +44,11 @@ interface Page {
   readonly begunAt?: number;
 }
 
-async function page(
+/**
+ * Reads up to `most` exchanges (a message and its answer) with numbers below `before`, newest
+ * first.
+ */
+async function fetchPage(
   reader: TranscriptReader,
   { task }: Dispatch,
   before: number,
@@ -64,16 +72,16 @@ export async function findHits(
   dispatch: Dispatch,
   { query, k, cosinesOf }: Search,
 ): Promise<readonly HitPosition[]> {
-  const all: Exchange[] = [];
+  const searchable: Exchange[] = [];
   for (let before: number | undefined = Number.MAX_SAFE_INTEGER; before !== undefined; ) {
-    const { exchanges, begunAt = 0 }: Page = await page(
+    const { exchanges, begunAt = 0 }: Page = await fetchPage(
       reader,
       dispatch,
       before,
       limits.EXCHANGES_MAX,
     );
     // Skip the exchanges that this conversation's own transcript already has.
-    all.push(
+    searchable.push(
       ...exchanges.filter(
         ({ conversation, at }) => conversation !== dispatch.conversation || at < begunAt,
       ),
@@ -81,7 +89,7 @@ export async function findHits(
     before = exchanges.at(-1)?.n;
   }
   // The messages of a conversation stand together, so that they are neighbours.
-  const conversations = Map.groupBy(all, ({ conversation }) => conversation);
+  const conversations = Map.groupBy(searchable, ({ conversation }) => conversation);
   const messages = [...conversations.values()]
     .flat()
     .flatMap(({ n, task, conversation, input, agent, output }) => [
@@ -104,20 +112,20 @@ export async function readHits(
   dispatch: Dispatch,
   hits: readonly HitPosition[],
 ): Promise<readonly Recalled[]> {
-  const found = hits.map(async ([n, task, isAnswer, score]): Promise<Recalled[]> => {
-    const [exchange] = (await page(reader, dispatch, n + 1, 1)).exchanges;
+  const lookups = hits.map(async ([n, task, isAnswer, score]): Promise<Recalled[]> => {
+    const [exchange] = (await fetchPage(reader, dispatch, n + 1, 1)).exchanges;
     if (exchange?.task !== task) return [];
     const { at, agent, input, output, conversation } = exchange;
-    const said = isAnswer
+    const message = isAnswer
       ? ({ type: "step", by: agent, text: output } as const)
       : ({ type: "opened", by: "user", text: input } as const);
     return [
       {
-        event: { seq: 0, prev: "", id: "", at, task, step: 0, facts: {}, ...said },
+        event: { seq: 0, prev: "", id: "", at, task, step: 0, facts: {}, ...message },
         score,
         conversation,
       },
     ];
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(lookups)).flat();
 }

@@ -28,7 +28,9 @@ export interface Job {
   readonly signal?: AbortSignal;
 }
 
-/** `stopped` follows a subject, such as "the command". */
+/**
+ * `stopped` says why the job has no result, as the end of a sentence: "took more than 5 seconds".
+ */
 export type JobEnd<T> = { readonly result: T } | { readonly stopped: string };
 
 const STDERR_LENGTH_MAX = 2_000;
@@ -39,23 +41,23 @@ export const beside = (moduleUrl: string, name: string): URL =>
 
 /** Lets only so many jobs of a thread run at a time. */
 export class JobQueue {
-  private free: number;
+  private freeSlots: number;
   private readonly waiting: (() => void)[] = [];
 
-  constructor(atOnce: number) {
-    this.free = atOnce;
+  constructor(concurrency: number) {
+    this.freeSlots = concurrency;
   }
 
   /** @throws the reason of the signal, what `read` throws, and why no process could be started */
   async run<T>(job: Job): Promise<JobEnd<T>> {
-    if (this.free > 0) this.free--;
+    if (this.freeSlots > 0) this.freeSlots--;
     else await new Promise<void>((resolve) => this.waiting.push(resolve));
     try {
       job.signal?.throwIfAborted();
       return await runInSubprocess<T>(job);
     } finally {
       const next = this.waiting.shift();
-      if (next === undefined) this.free++;
+      if (next === undefined) this.freeSlots++;
       else next();
     }
   }
@@ -89,11 +91,11 @@ async function runInSubprocess<T>({
     stderr = (stderr + piece.toString()).slice(0, STDERR_LENGTH_MAX);
   });
   child.on("error", reject);
-  child.on("close", (code, killer) => {
-    const isFull = killer === "SIGKILL" || /out of memory/i.test(stderr);
-    const cause = /^\w*Error\b.*/m.exec(stderr)?.[0] ?? killer ?? `exit code ${code}`;
+  child.on("close", (code, exitSignal) => {
+    const isOutOfMemory = exitSignal === "SIGKILL" || /out of memory/i.test(stderr);
+    const cause = /^\w*Error\b.*/m.exec(stderr)?.[0] ?? exitSignal ?? `exit code ${code}`;
     resolve({
-      stopped: isFull ? `needed more than ${limits.memoryMib} MiB of memory` : `crashed (${cause})`,
+      stopped: isOutOfMemory ? `needed more than ${limits.memoryMib} MiB of memory` : `crashed (${cause})`,
     });
   });
   child.on("message", (message: FromJob) => {

@@ -50,7 +50,7 @@ export class TestChatUi {
       throw new TriadError("TRIAD_BAD_REQUEST", describeUnoffered(`\`${unknown}\``));
     }
 
-    const { files = {}, messages = this.messages, ...lasting } = options;
+    const { files = {}, messages = this.messages, ...reusedOptions } = options;
     const parts: UIMessage["parts"] = [];
     for (const [name, content] of Object.entries(files)) {
       const bytes = Buffer.from(content);
@@ -59,7 +59,7 @@ export class TestChatUi {
       parts.push({ type: "file", filename: name, mediaType: type, url });
     }
     parts.push({ type: "text", text });
-    this.options = lasting;
+    this.options = reusedOptions;
     this.messages = [
       ...(messages as UIMessage[]),
       { id: `message-${messages.length + 1}`, role: "user", parts },
@@ -94,19 +94,19 @@ export class TestChatUi {
     const { lines } = await readChatAnswer(state, reply.task, async (one) => cluster.textOf(one));
     const decoder = new ChunkLines();
     const chunks = lines.flatMap((line) => decoder.decode(line) ?? []);
-    await this.show(chunks);
+    await this.applyChunks(chunks);
     this.reply = { ...reply, chunks };
     return this.addQuestion(this.reply);
   }
 
-  private async show(chunks: readonly UiChunk[]): Promise<void> {
+  private async applyChunks(chunks: readonly UiChunk[]): Promise<void> {
     const { readUIMessageStream } = await import("ai");
     const { messages } = this;
-    const at = messages.length - Number(messages.at(-1)?.role === "assistant");
-    const message = messages[at] ?? { id: `message-${at + 1}`, role: "assistant", parts: [] };
+    const answerIndex = messages.length - Number(messages.at(-1)?.role === "assistant");
+    const message = messages[answerIndex] ?? { id: `message-${answerIndex + 1}`, role: "assistant", parts: [] };
     const stream = ReadableStream.from(structuredClone(chunks) as UIMessageChunk[]);
-    for await (const grown of readUIMessageStream({ message, stream })) {
-      messages[at] = grown;
+    for await (const updatedMessage of readUIMessageStream({ message, stream })) {
+      messages[answerIndex] = updatedMessage;
     }
   }
 

@@ -15,18 +15,18 @@ const CONVERSATION = "conversation-of-a-test";
 /** Earlier messages come first, then the beginning of the task itself. */
 export function givenStep(
   { name: agent, instructed }: AgentDefinition,
-  given: StepGiven,
+  options: StepGiven,
 ): GivenStep {
-  const { input, attempt = 1, after, joins, user, transcript = [] } = given;
-  const facts: Record<string, Json> = { ...given.facts };
+  const { input, attempt = 1, after, joins, user, transcript = [] } = options;
+  const facts: Record<string, Json> = { ...options.facts };
   const events: GivenEvent[] = [];
   const add = (
     type: GivenEvent["type"],
     task: string,
-    { by, text, facts: set = {} }: TranscriptMessage,
+    { by, text, facts: factChanges = {} }: TranscriptMessage,
     step?: number,
   ): void => {
-    for (const [name, value] of Object.entries(set)) {
+    for (const [name, value] of Object.entries(factChanges)) {
       if (value === null) delete facts[name];
       else facts[name] = value;
     }
@@ -36,23 +36,23 @@ export function givenStep(
       step: step ?? (type === "step" ? events.length + 1 : 0),
       by,
       text,
-      facts: set,
+      facts: factChanges,
     });
   };
-  for (const [i, said] of transcript.entries()) {
-    add(said.by === "user" ? "opened" : "step", TASK_BEFORE, said);
+  for (const [i, message] of transcript.entries()) {
+    add(message.by === "user" ? "opened" : "step", TASK_BEFORE, message);
     // A history shows an agent's text as an answer only if a task has ended with it.
-    const isAnswer = said.by !== "user" && (transcript[i + 1]?.by ?? "user") === "user";
+    const isAnswer = message.by !== "user" && (transcript[i + 1]?.by ?? "user") === "user";
     if (isAnswer && instructed !== undefined)
       add("ended", TASK_BEFORE, { by: "", text: "completed" });
   }
   add("opened", TASK, { by: "user", text: input });
-  for (const said of given.handedOn ?? []) add("step", TASK, said);
+  for (const message of options.handedOn ?? []) add("step", TASK, message);
   // The answers to join are those of the step before. No other event of the task has the number 1.
   for (const [by, text] of Object.entries(joins?.answers ?? {})) add("step", TASK, { by, text }, 1);
   const rounds = after?.rounds ?? [];
-  for (const [i, { round: text, facts: set }] of rounds.entries())
-    add("round", TASK, { by: agent, text, facts: set }, i + 1);
+  for (const [i, { round: text, facts: factChanges }] of rounds.entries())
+    add("round", TASK, { by: agent, text, facts: factChanges }, i + 1);
   return {
     task: TASK,
     conversation: CONVERSATION,

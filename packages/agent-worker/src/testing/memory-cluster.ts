@@ -85,13 +85,13 @@ export class MemoryCluster {
   /** By fence. */
   private readonly running = new Map<number, Running>();
   /** By task and member. */
-  private readonly kept = new Map<string, StepStart>();
-  private readonly lost = new Set<number>();
+  private readonly suspendedSteps = new Map<string, StepStart>();
+  private readonly lostFences = new Set<number>();
   /**
    * Steps start in this async context. A mock may send a message, and the step for that message
    * must not count as a part of the mock's call.
    */
-  private readonly outside = AsyncLocalStorage.snapshot();
+  private readonly runInRootContext = AsyncLocalStorage.snapshot();
   private changed: PromiseWithResolvers<void> = Promise.withResolvers();
   private failure: { readonly error: unknown } | undefined;
 
@@ -145,14 +145,14 @@ export class MemoryCluster {
   /** Stops the cluster, because the test itself is wrong. No step learns of it. */
   fail(error: unknown): void {
     this.failure ??= { error };
-    for (const fence of [...this.running.keys()]) this.silence(fence);
+    for (const fence of [...this.running.keys()]) this.abandonStep(fence);
   }
 
   /** Simulates the loss of the worker with all its steps. Whatever they still send is ignored. */
   lose(): void {
     for (const [fence, { dispatch }] of [...this.running]) {
       const { task, step, member } = dispatch;
-      this.silence(fence);
+      this.abandonStep(fence);
       this.leader.propose({
         type: "StepLost",
         task,
@@ -172,9 +172,9 @@ export class MemoryCluster {
     warn: ClusterOwner["warn"] = () => undefined,
     kept?: KeptSteps,
   ): StepStart {
-    const { team = this.team, ...own } = this.owner.dependencies(dispatch);
+    const { team = this.team, ...ownerDependencies } = this.owner.dependencies(dispatch);
     const dependencies = {
-      ...own,
+      ...ownerDependencies,
       memory: this.memory,
       effects,
       log: this.logger(warn),
@@ -204,17 +204,17 @@ export class MemoryCluster {
     if (dispatch === undefined || this.failure !== undefined) return;
     const changes = owner.isStillKept && this.leader.buildDispatch(sent.task, sent.member, true);
     const running: Running = {
-      dispatch: this.receive(dispatch),
-      changes: changes?.resumes && this.receive(changes),
+      dispatch: this.toWorkerDispatch(dispatch),
+      changes: changes?.resumes && this.toWorkerDispatch(changes),
     };
     this.running.set(dispatch.fence, running);
-    this.outside(
+    this.runInRootContext(
       queueMicrotask,
       () => void this.perform(running).catch((error: unknown) => this.fail(error)),
     );
   }
 
-  private receive(dispatch: Dispatch): Dispatch {
+  private toWorkerDispatch(dispatch: Dispatch): Dispatch {
     // The log's time is ahead by what the test has skipped. The worker ends sleeps by its own
     // clock, so the times are converted.
     const { aheadMs } = this;
@@ -240,10 +240,10 @@ export class MemoryCluster {
     const key = `${dispatch.task} ${dispatch.member}`;
     const cache = owner.isStillKept && new KeptSteps(1, () => 0);
     const resumed =
-      changes && owner.isStillKept?.() ? this.kept.get(key)?.resume?.(changes) : undefined;
+      changes && owner.isStillKept?.() ? this.suspendedSteps.get(key)?.resume?.(changes) : undefined;
     const start =
       resumed ?? this.startUntracked(dispatch, this.sink, (text) => owner.warn(text), cache);
-    if (cache !== undefined) this.kept.set(key, start);
+    if (cache !== undefined) this.suspendedSteps.set(key, start);
     return start;
   }
 
@@ -253,7 +253,7 @@ export class MemoryCluster {
     if (!this.running.has(fence)) return;
     running.start = this.resumeOrStart(running);
     const outcome = await running.start.outcome;
-    if (this.lost.has(fence)) return;
+    if (this.lostFences.has(fence)) return;
     const end =
       this.owner.ended?.(dispatch, outcome) === false
         ? undefined
@@ -269,14 +269,14 @@ export class MemoryCluster {
   }
 
   private async propose(command: Command): Promise<CommandResult> {
-    const isHeard = (): boolean => !("fence" in command && this.lost.has(command.fence));
+    const isWorkerAlive = (): boolean => !("fence" in command && this.lostFences.has(command.fence));
     try {
-      const sent = (isHeard() ? await this.owner.intercept?.(command) : undefined) ?? command;
-      if (isHeard()) return "type" in sent ? this.leader.propose(this.inLogTime(sent)) : sent;
+      const sent = (isWorkerAlive() ? await this.owner.intercept?.(command) : undefined) ?? command;
+      if (isWorkerAlive()) return "type" in sent ? this.leader.propose(this.inLogTime(sent)) : sent;
     } catch (error) {
       this.fail(error);
     } finally {
-      this.moved();
+      this.notifyChange();
     }
     return new Promise<never>(() => undefined);
   }
@@ -307,18 +307,18 @@ export class MemoryCluster {
     return this.leader.store(text);
   }
 
-  private silence(fence: number): void {
-    this.lost.add(fence);
+  private abandonStep(fence: number): void {
+    this.lostFences.add(fence);
     this.running.get(fence)?.start?.leave();
     this.release(fence);
   }
 
   private release(fence: number): void {
     this.running.delete(fence);
-    this.moved();
+    this.notifyChange();
   }
 
-  private moved(): void {
+  private notifyChange(): void {
     this.changed.resolve();
     this.changed = Promise.withResolvers();
   }

@@ -25,7 +25,7 @@ export class Mocks {
   /** The names of the effects of all tools that the test has met. */
   private readonly tools = new Set<string>();
   /** The calls whose real code has run. */
-  private readonly real = new Set<string>();
+  private readonly unmockedCalls = new Set<string>();
   private readonly refusesTypos: boolean;
 
   /**
@@ -65,10 +65,11 @@ export class Mocks {
     const unknown = this.unusedEffects.filter(
       (name) => !isKnown(name.startsWith(UNDO) ? name.slice(UNDO.length) : name),
     );
-    if (unknown.length === 0 || this.real.size === 0) return undefined;
-    return `no call has used the stand-ins ${quoted(unknown)}, and ${quoted([...this.real])} ran as written; check the names`;
+    if (unknown.length === 0 || this.unmockedCalls.size === 0) return undefined;
+    return `no call has used the stand-ins ${quoted(unknown)}, and ${quoted([...this.unmockedCalls])} ran as written; check the names`;
   }
 
+  /** Registers the names of tools that exist, so that their mocks don't count as misspelt. */
   met(tools: readonly string[]): void {
     for (const name of tools) this.tools.add(TOOL_PREFIX + name);
   }
@@ -80,9 +81,9 @@ export class Mocks {
   named(name: string): EffectMock | undefined {
     const mock = this.effects.get(name);
     if (mock === undefined) return undefined;
-    return (...given) => {
+    return (...args) => {
       this.use(name);
-      return mock(...given);
+      return mock(...args);
     };
   }
 
@@ -112,27 +113,27 @@ export class Mocks {
    */
   objection(
     name: string,
-    is: "tool" | "unrecorded tool" | "effect" | "address",
+    callKind: "tool" | "unrecorded tool" | "effect" | "address",
   ): TriadError | undefined {
-    if (is === "tool" || is === "unrecorded tool") this.tools.add(name);
-    const meant =
-      is === "address"
+    if (callKind === "tool" || callKind === "unrecorded tool") this.tools.add(name);
+    const suspectedMocks =
+      callKind === "address"
         ? this.unused.filter(isAddress)
-        : this.unusedEffects.filter((one) => this.mayMean(one, name, is));
-    if (meant.length === 0) return void this.real.add(name);
+        : this.unusedEffects.filter((one) => this.mayBeMeantFor(one, name, callKind));
+    if (suspectedMocks.length === 0) return void this.unmockedCalls.add(name);
     const advice = `Correct the name, or give "${name}" a stand-in too`;
-    const message = `"${name}" was about to run as written, but no call has matched the stand-in ${quoted(meant)}. ${advice}`;
+    const message = `"${name}" was about to run as written, but no call has matched the stand-in ${quoted(suspectedMocks)}. ${advice}`;
     return new TriadError("TRIAD_STAND_IN_UNKNOWN", message, {
       call: name,
-      standIns: meant as Json,
+      standIns: suspectedMocks as Json,
     });
   }
 
-  private mayMean(mock: string, name: string, is: "tool" | "unrecorded tool" | "effect"): boolean {
+  private mayBeMeantFor(mock: string, name: string, callKind: "tool" | "unrecorded tool" | "effect"): boolean {
     if (name.startsWith(UNDO + TOOL_PREFIX)) return this.isUnknownTool(mock, UNDO);
-    if (is === "effect") return this.refusesTypos && isTypo(mock, name);
+    if (callKind === "effect") return this.refusesTypos && isTypo(mock, name);
     // A tool that is not recorded may call `turn.effect` under its own name.
-    return this.isUnknownTool(mock, "") || (is === "tool" && TOOL_PREFIX + mock === name);
+    return this.isUnknownTool(mock, "") || (callKind === "tool" && TOOL_PREFIX + mock === name);
   }
 
   private isUnknownTool(mock: string, prefix: string): boolean {

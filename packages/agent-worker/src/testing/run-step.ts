@@ -37,7 +37,7 @@ import { questionText, TestCluster } from "./test-cluster.ts";
 import type { TestAdapters } from "./test-models.ts";
 
 /** The latest start of the step. */
-interface Last {
+interface LatestStart {
   readonly dispatch: Dispatch;
   readonly begin: StepBegin;
   outcome: StepOutcome;
@@ -48,26 +48,26 @@ export async function runStepWith(
   adapters: TestAdapters,
   team: TeamDefinition,
   agent: string,
-  given: StepGiven,
+  options: StepGiven,
 ): Promise<StepRun> {
   const definition = team.agents.find(({ name }) => name === agent);
   if (definition === undefined)
     return {
-      ...NOTHING,
-      ...endOf(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)),
+      ...EMPTY_RUN,
+      ...describeOutcome(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)),
     };
   if (definition.isChat) {
     const message = `test the chat agent "${agent}" with \`testConversation\`; \`runStep\` is for an agent of \`defineAgent\``;
-    return { ...NOTHING, ...endOf(failure("TRIAD_AGENT_UNKNOWN", message)) };
+    return { ...EMPTY_RUN, ...describeOutcome(failure("TRIAD_AGENT_UNKNOWN", message)) };
   }
   watchVolatileValues();
-  const attempt = new Attempt(adapters, team, given, definition.instructed === "rounds");
+  const attempt = new Attempt(adapters, team, options, definition.instructed === "rounds");
   const { cluster, mocks, warnings } = attempt.test;
-  placeStep(cluster.leader, givenStep(definition, given));
+  placeStep(cluster.leader, givenStep(definition, options));
   const { dispatch, begin, outcome } = await attempt.run();
   const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
   attempt.test.reportMocks();
-  const ended = { ...NOTHING, ...endOf(checkedHandoff(team, outcome), attempt.question) };
+  const ended = { ...EMPTY_RUN, ...describeOutcome(validateHandoff(team, outcome), attempt.question) };
   const journal = effects.map((entry) => withWholeText(cluster, entry));
   const run: StepRun = {
     ...readHandoffInput(outcome, journal),
@@ -79,7 +79,7 @@ export async function runStepWith(
     journal,
     openEffects,
   };
-  if (given.secondRun === false || effects.every(isInputNote)) return run;
+  if (options.secondRun === false || effects.every(isInputNote)) return run;
   // A call that has ended this attempt is made again only in the next one.
   const second = await replayed(cluster, {
     ...dispatch,
@@ -89,32 +89,32 @@ export async function runStepWith(
   const problem = typeof second === "string" ? second : differenceOf(outcome, second, begin);
   return problem === undefined
     ? run
-    : { ...run, ...endOf(failure("TRIAD_EFFECT_MISMATCH", problem)) };
+    : { ...run, ...describeOutcome(failure("TRIAD_EFFECT_MISMATCH", problem)) };
 }
 
 class Attempt {
   readonly test: TestCluster;
   readonly rounds: RoundRun[];
-  private readonly given: StepGiven;
+  private readonly options: StepGiven;
   private readonly isInRounds: boolean;
-  private last: Last | undefined;
+  private latestStart: LatestStart | undefined;
   private isOver = false;
 
-  constructor(adapters: TestAdapters, team: TeamDefinition, given: StepGiven, isInRounds: boolean) {
-    this.given = given;
+  constructor(adapters: TestAdapters, team: TeamDefinition, options: StepGiven, isInRounds: boolean) {
+    this.options = options;
     this.isInRounds = isInRounds;
-    this.rounds = [...(given.after?.rounds ?? [])];
-    this.test = new TestCluster(adapters, team, given, {
+    this.rounds = [...(options.after?.rounds ?? [])];
+    this.test = new TestCluster(adapters, team, options, {
       isAlone: true,
       declared: { negotiation: withoutStatistics(team.negotiation) },
-      dispatched: (dispatch) => (this.isOver ? undefined : this.dispatched(dispatch)),
-      ended: (dispatch, outcome) => this.ended(dispatch, outcome),
+      dispatched: (dispatch) => (this.isOver ? undefined : this.completeDispatch(dispatch)),
+      ended: (dispatch, outcome) => this.handleOutcome(dispatch, outcome),
     });
   }
 
   get question(): string | undefined {
-    const asked = this.test.cluster.leader.waiting().find(({ isSleep }) => !isSleep);
-    return asked && questionText(asked);
+    const question = this.test.cluster.leader.waiting().find(({ isSleep }) => !isSleep);
+    return question && questionText(question);
   }
 
   /**
@@ -123,46 +123,46 @@ class Attempt {
    */
   get seen(): Pick<StepRun, "prompts" | "modelRequests" | "effects" | "toolCalls" | "deltas"> {
     const { starts } = this.test;
-    const last = starts.filter(({ dispatch }, i) => starts[i + 1]?.dispatch.step !== dispatch.step);
+    const lastStarts = starts.filter(({ dispatch }, i) => starts[i + 1]?.dispatch.step !== dispatch.step);
     return {
-      prompts: last.flatMap(({ prompts }) => prompts),
-      modelRequests: (this.isInRounds ? starts : last).flatMap(
+      prompts: lastStarts.flatMap(({ prompts }) => prompts),
+      modelRequests: (this.isInRounds ? starts : lastStarts).flatMap(
         ({ modelRequests }) => modelRequests,
       ),
-      effects: last.flatMap(({ effects }) => effects),
+      effects: lastStarts.flatMap(({ effects }) => effects),
       toolCalls: starts.flatMap(({ toolCalls }) => toolCalls),
-      deltas: last.flatMap(({ deltas }) => deltas),
+      deltas: lastStarts.flatMap(({ deltas }) => deltas),
     };
   }
 
-  async run(): Promise<Last> {
+  async run(): Promise<LatestStart> {
     const { cluster } = this.test;
     const { leader } = cluster;
-    const answers = [...(this.given.answers ?? [])];
-    for (const [name, data] of Object.entries(this.given.signals ?? {})) leader.signal(name, data);
+    const answers = [...(this.options.answers ?? [])];
+    for (const [name, data] of Object.entries(this.options.signals ?? {})) leader.signal(name, data);
     for (leader.assign(); ; ) {
       await cluster.quiet();
       const waiting = this.isOver ? [] : leader.waiting();
-      const asked = waiting.find(({ isSleep }) => !isSleep);
+      const question = waiting.find(({ isSleep }) => !isSleep);
       // Answers are given before time passes.
-      if (asked !== undefined && answers.length > 0)
-        leader.resolve(asked, { kind: "done", value: valueToText(answers.shift(), "answer") });
+      if (question !== undefined && answers.length > 0)
+        leader.resolve(question, { kind: "done", value: valueToText(answers.shift(), "answer") });
       else if (
         !waiting.some(({ isSleep, signal }) => isSleep && signal === undefined) ||
         !leader.skip()
       )
         break;
     }
-    if (this.last === undefined) throw new Error("the step has not started");
-    return this.last;
+    if (this.latestStart === undefined) throw new Error("the step has not started");
+    return this.latestStart;
   }
 
   /**
    * Adds the skills and the answers to join, which a test gives directly. In a cluster they come
    * from the router and the ensemble.
    */
-  private dispatched(sent: Dispatch): Dispatch {
-    const { requires = {}, joins, runtimeContext } = this.given;
+  private completeDispatch(sent: Dispatch): Dispatch {
+    const { requires = {}, joins, runtimeContext } = this.options;
     const joined =
       joins === undefined
         ? {}
@@ -182,7 +182,7 @@ class Attempt {
       ...(runtimeContext && { runtimeContext: JSON.stringify(runtimeContext) }),
       ensemble: this.isInRounds && joins !== undefined,
     };
-    this.last = {
+    this.latestStart = {
       dispatch,
       begin: { atMs: Date.now(), drawn: drawnSoFar() },
       outcome: { kind: "aborted", serviceMs: 0 },
@@ -194,8 +194,9 @@ class Attempt {
    * The leader must learn of a failure, because it marks the calls that the next attempt makes
    * again.
    */
-  private ended({ fence }: Dispatch, outcome: StepOutcome): boolean {
-    if (this.last?.dispatch.fence === fence) this.last.outcome = outcome;
+  private handleOutcome({ fence }: Dispatch, outcome: StepOutcome): boolean {
+    if (this.latestStart?.dispatch.fence === fence) this.latestStart.outcome = outcome;
+    // `goesOn` marks a step after which the same agent continues.
     if (outcome.kind === "finished" && outcome.goesOn !== undefined) {
       const { round = "", goesOn, facts, usage } = outcome;
       this.rounds.push({ round: releasedText(round), goesOn, facts, usage });
@@ -263,7 +264,7 @@ function failure(code: ErrorCode, message: string): StepOutcome {
  * A test's team may hold only the agents under test. So unlike in a cluster, a skill counts as
  * available if the team names it.
  */
-function checkedHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcome): StepOutcome {
+function validateHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcome): StepOutcome {
   if (outcome.kind !== "finished" || outcome.next.kind !== "handoff") return outcome;
   const { to, requires = {} } = outcome.next;
   if (to !== undefined)
@@ -278,7 +279,7 @@ function checkedHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcome
     : failure("TRIAD_HANDOFF_NO_CANDIDATE", `no agent has all of: ${unknown.join(", ")}`);
 }
 
-const NOTHING: Omit<StepRun, "outcome"> = {
+const EMPTY_RUN: Omit<StepRun, "outcome"> = {
   output: "",
   facts: {},
   quality: undefined,
@@ -301,7 +302,7 @@ const NOTHING: Omit<StepRun, "outcome"> = {
   openEffects: [],
 };
 
-function endOf(
+function describeOutcome(
   outcome: StepOutcome,
   question?: string,
 ): Pick<StepRun, "outcome"> & Partial<StepRun> {

@@ -42,8 +42,8 @@ export function modelsOf(
   return async ({ name: agent }) =>
     answeringModel(
       "scripted",
-      inOnePiece(async (asked) => {
-        const request = getScriptRequest(asked);
+      inOnePiece(async (modelCall) => {
+        const request = getScriptRequest(modelCall);
         const n = ++calls;
         const scripted =
           typeof script === "function" ? await script(request, { agent }) : script[n - 1];
@@ -53,10 +53,10 @@ export function modelsOf(
         }
         const {
           text = "",
-          calls: wanted,
+          calls: scriptedCalls,
           ...rest
         } = typeof scripted === "string" ? { text: scripted } : scripted;
-        const tools = wanted?.map((call, i) => ({ id: `call-${n}-${i + 1}`, input: {}, ...call }));
+        const tools = scriptedCalls?.map((call, i) => ({ id: `call-${n}-${i + 1}`, input: {}, ...call }));
         return {
           tokensIn: countTokens(request.prompt),
           tokensOut: countTokens(text),
@@ -75,12 +75,12 @@ const embedSimulated: Embed = async (texts) => ({
   tokensOut: 0,
 });
 
-/** Wraps the model so that `asked` gets each of its requests. */
-export function watchedModel(model: Model, asked: (request: ModelRequest) => void): Model {
+/** Wraps the model in a spy, so that `onRequest` gets each of its requests. */
+export function watchedModel(model: Model, onRequest: (request: ModelRequest) => void): Model {
   const { sdk } = model;
-  const watched = (options: CallOptions): CallOptions => {
+  const reportRequest = (options: CallOptions): CallOptions => {
     if (options.asked !== undefined || sdk.provider === OWN_PROVIDER)
-      asked(getScriptRequest(getModelCall(options)));
+      onRequest(getScriptRequest(getModelCall(options)));
     return options;
   };
   return {
@@ -88,8 +88,8 @@ export function watchedModel(model: Model, asked: (request: ModelRequest) => voi
     ...model,
     sdk: {
       ...sdk,
-      doGenerate: (options) => sdk.doGenerate(watched(options)),
-      doStream: (options) => sdk.doStream(watched(options)),
+      doGenerate: (options) => sdk.doGenerate(reportRequest(options)),
+      doStream: (options) => sdk.doStream(reportRequest(options)),
     },
   };
 }

@@ -64,25 +64,26 @@ export class WatchedJournal extends EffectJournal {
     if (call.kind === "message" || call.kind === "poll") return super.run(call, invoke);
     const { mocks } = this.watch;
     mocks.use(name);
+    // "deed" is the work of a tool or a `turn.effect`. Only such calls fall back to the mock `*`.
     const isAction = kind.work === "deed";
     const mock = isAction ? mocks.ofAction(name) : mocks.named(name);
     const undo =
-      call.undo && isAction ? { undo: this.undoOf(name, call.undo, mock !== undefined) } : {};
+      call.undo && isAction ? { undo: this.wrapUndo(name, call.undo, mock !== undefined) } : {};
     if (kind.operation === "execute_tool") return super.run({ ...call, ...undo }, invoke);
-    const seen: Writable<EffectRun> = {
+    const effectRun: Writable<EffectRun> = {
       name,
       input,
       key: undefined,
       result: undefined,
       error: undefined,
     };
-    if (call.kind === "effect") this.watch.effects.push(seen);
+    if (call.kind === "effect") this.watch.effects.push(effectRun);
     const replaced: Invoke = (key) => {
-      seen.key = key;
+      effectRun.key = key;
       if (mock !== undefined) return mock(input, key);
-      return isAction ? this.asWritten(name, "effect", () => invoke(key)) : invoke(key);
+      return isAction ? this.runUnmocked(name, "effect", () => invoke(key)) : invoke(key);
     };
-    return noted(super.run({ ...call, ...undo }, replaced), seen);
+    return captureOutcome(super.run({ ...call, ...undo }, replaced), effectRun);
   }
 
   override aroundTool(
@@ -101,7 +102,7 @@ export class WatchedJournal extends EffectJournal {
         )
       : -1;
     const [earlier] = at === -1 ? [] : this.replayed.splice(at, 1);
-    const seen: Writable<ToolRun> = earlier ?? {
+    const toolRun: Writable<ToolRun> = earlier ?? {
       agent: this.agent,
       name: tool.name,
       input,
@@ -109,13 +110,13 @@ export class WatchedJournal extends EffectJournal {
       error: undefined,
     };
     const call = async (): Promise<unknown> => {
-      if (earlier === undefined) this.watch.toolCalls.push(seen);
-      if (earlier === undefined && isUnrecorded) this.watch.unrecorded.push(seen);
+      if (earlier === undefined) this.watch.toolCalls.push(toolRun);
+      if (earlier === undefined && isUnrecorded) this.watch.unrecorded.push(toolRun);
       return mock === undefined ? execute() : mock(input, options.key, options as ToolContext);
     };
-    const run = (): Promise<unknown> => noted(call(), seen);
+    const run = (): Promise<unknown> => captureOutcome(call(), toolRun);
     return mock === undefined
-      ? this.asWritten(name, isUnrecorded ? "unrecorded tool" : "tool", run)
+      ? this.runUnmocked(name, isUnrecorded ? "unrecorded tool" : "tool", run)
       : run();
   }
 
@@ -124,7 +125,7 @@ export class WatchedJournal extends EffectJournal {
   }
 
   /** Replaces a call's `undo`. The real function never undoes what a mock has done. */
-  private undoOf(
+  private wrapUndo(
     name: string,
     undo: NonNullable<EffectCall["undo"]>,
     isReplaced: boolean,
@@ -136,30 +137,31 @@ export class WatchedJournal extends EffectJournal {
       if (mock !== undefined) return mock(result, key);
       return isReplaced
         ? undefined
-        : this.asWritten(UNDO + name, "effect", () => undo(result, key));
+        : this.runUnmocked(UNDO + name, "effect", () => undo(result, key));
     };
   }
 
-  private asWritten(
+  /** Runs the real code, or stops the test if a misspelt mock seems meant for this call. */
+  private runUnmocked(
     name: string,
-    is: Parameters<Mocks["objection"]>[1],
+    callKind: Parameters<Mocks["objection"]>[1],
     call: () => unknown,
   ): unknown {
-    const objection = this.watch.mocks.objection(name, is);
-    if (objection === undefined) return call();
-    this.watch.fail(objection);
+    const mockNameError = this.watch.mocks.objection(name, callKind);
+    if (mockNameError === undefined) return call();
+    this.watch.fail(mockNameError);
     return never();
   }
 }
 
-function noted(
-  ended: Promise<unknown>,
-  seen: { result: unknown; error: unknown },
+function captureOutcome(
+  promise: Promise<unknown>,
+  target: { result: unknown; error: unknown },
 ): Promise<unknown> {
   // The caller gets the same promise, and with it the error.
-  ended.then(
-    (result) => Object.assign(seen, { result, error: undefined }),
-    (error: unknown) => Object.assign(seen, { result: undefined, error }),
+  promise.then(
+    (result) => Object.assign(target, { result, error: undefined }),
+    (error: unknown) => Object.assign(target, { result: undefined, error }),
   );
-  return ended;
+  return promise;
 }

@@ -86,13 +86,13 @@ function checkCall(
 async function makeCall(call: CheckedCall, ports: CallPorts): Promise<Called<unknown>> {
   const { options, input, deadlineMs, address } = call;
   const { id, schema, headers = {} } = options;
-  const called =
+  const result =
     address === undefined
-      ? ((await ports.journal.run(callInTeam(call, ports), notCalled)) as Called)
+      ? ((await ports.journal.run(buildSubagentCall(call, ports), notCalled)) as Called)
       : await new RemoteCall({ address, input, headers, id, deadlineMs }, ports).run();
   return schema === undefined
-    ? called
-    : { ...called, output: await parseCalledOutput(called, schema) };
+    ? result
+    : { ...result, output: await parseCalledOutput(result, schema) };
 }
 
 /** Returns the address of a remote agent, or undefined for an agent of the team. */
@@ -111,7 +111,7 @@ function parseAddress(
   return address;
 }
 
-function callInTeam(
+function buildSubagentCall(
   { callee, input, options, deadlineMs, isFanOut }: CheckedCall,
   ports: CallPorts,
 ): EffectCall {
@@ -148,11 +148,11 @@ async function parseCalledOutput(
   { agent, task, output }: Called,
   schema: NonNullable<AnyCall["schema"]>,
 ): Promise<unknown> {
-  const read = await parseOutput(output, schema);
+  const parsed = await parseOutput(output, schema);
   // If the output does not fit as JSON, the schema may describe a plain string.
-  const checked = "value" in read ? read : await checkBySchema(output, schema);
+  const checked = "value" in parsed ? parsed : await checkBySchema(output, schema);
   if ("value" in checked) return checked.value;
-  const message = `the answer of agent "${agent}" (task ${task}) does not fit the schema: ${"problem" in read ? read.problem : checked.problem}`;
+  const message = `the answer of agent "${agent}" (task ${task}) does not fit the schema: ${"problem" in parsed ? parsed.problem : checked.problem}`;
   throw new TriadError("TRIAD_OUTPUT_INVALID", message, {
     agent,
     task,
@@ -207,9 +207,9 @@ export async function fanOut(
   for (const [at, call] of calls.entries()) {
     const { to, requires = {}, ...rest } = call as FanOutCall;
     try {
-      const own = schema === undefined ? rest : { ...rest, schema };
+      const callOptions = schema === undefined ? rest : { ...rest, schema };
       queue.push({
-        ...checkCall(to ?? { requires }, own, "turn.fanOut", ports),
+        ...checkCall(to ?? { requires }, callOptions, "turn.fanOut", ports),
         at,
         isFanOut: true,
       });
@@ -244,18 +244,18 @@ function reserveCalls(
   { callCount, countOtherEffects }: CallPorts,
 ): void {
   const max = limits.EFFECTS_MAX;
-  const inTeam = countTeamCalls(calls);
-  const elsewhere = calls.length - inTeam;
-  if (elsewhere > max)
+  const teamCalls = countTeamCalls(calls);
+  const remoteCalls = calls.length - teamCalls;
+  if (remoteCalls > max)
     throw invalid(
       "turn.fanOut",
-      `at most ${max} calls of agents elsewhere are allowed, not ${elsewhere}`,
+      `at most ${max} calls of agents elsewhere are allowed, not ${remoteCalls}`,
     );
-  if (inTeam > max) throw invalid("turn.fanOut", `at most ${max} calls are allowed, not ${inTeam}`);
-  const made = callCount.planned + countOtherEffects();
-  if (made + inTeam > max) {
-    const message = `turn.fanOut: a step may make ${max} effects and calls. This one has made ${made}, so hand off before it calls ${inTeam} more`;
+  if (teamCalls > max) throw invalid("turn.fanOut", `at most ${max} calls are allowed, not ${teamCalls}`);
+  const callsSoFar = callCount.planned + countOtherEffects();
+  if (callsSoFar + teamCalls > max) {
+    const message = `turn.fanOut: a step may make ${max} effects and calls. This one has made ${callsSoFar}, so hand off before it calls ${teamCalls} more`;
     throw new TriadError("TRIAD_EFFECTS_TOO_MANY", message);
   }
-  callCount.planned += inTeam;
+  callCount.planned += teamCalls;
 }

@@ -43,6 +43,7 @@ export interface WantedCall {
 export interface QuestionPorts {
   readonly effects: StepJournal;
   readonly stepTurn: Turn;
+  /** An operator runs the step as a trial, and so answers all approvals. */
   readonly isStaffTry?: boolean;
 }
 
@@ -63,17 +64,17 @@ export async function requestApproval<T extends WantedCall>(
   isRepeat = false,
 ): Promise<T> {
   const turn = stepTurn as LoopTurn;
-  const { name, input, known = input, toolCallId, id } = use;
+  const { name, input, known: recordedInput = input, toolCallId, id } = use;
   const { userMayEdit } = use.tool;
   const answeredBy = isStaffTry ? "staff" : use.tool.answeredBy;
   const onlyStaffEdits = !turn.defaults.usersEditCalls && userMayEdit !== true;
-  const text = JSON.stringify(known) ?? "";
+  const text = JSON.stringify(recordedInput) ?? "";
   const sizeLimits = getSizeLimits(turn.defaults);
-  const shown =
+  const preview =
     text.length <= sizeLimits.approvalTextLengthMax
       ? text
       : `${text.slice(0, sizeLimits.approvalTextLengthMax)}… (${text.length} characters)`;
-  const about = {
+  const questionOptions = {
     ...(id === undefined ? {} : { id }),
     kind: "approval" as const,
     approves: {
@@ -81,7 +82,7 @@ export async function requestApproval<T extends WantedCall>(
       arguments: truncateToBytes(text, sizeLimits.approvalArgumentsBytesMax),
     },
     ...(isRepeat ? { name: ASK_AGAIN } : { toolCall: toolCallId }),
-    equality: { digest: digestCall(name, known) },
+    equality: { digest: digestCall(name, recordedInput) },
     answer: {
       choices: CHOICES,
       ...(answeredBy && { answeredBy }),
@@ -91,10 +92,10 @@ export async function requestApproval<T extends WantedCall>(
         : await describeEditableInput(use, text, sizeLimits.editableArgumentsLengthMax)),
     },
   };
-  const question = `May the tool "${name}" be called with ${shown}?`;
+  const question = `May the tool "${name}" be called with ${preview}?`;
   return (await askUntilFits(
     question,
-    about,
+    questionOptions,
     (given) => readDecision(given, use, turn),
     effects,
   )) as T;
@@ -110,11 +111,11 @@ export async function applyApprovalRule(
   decide: () => Promise<ApprovalVerdict>,
   effects: StepJournal,
 ): Promise<boolean> {
-  const { name, input, known = input, toolCallId, id } = use;
+  const { name, input, known: recordedInput = input, toolCallId, id } = use;
   const note = {
     kind: "note",
     name: "toolApproval",
-    input: { tool: name, input: known },
+    input: { tool: name, input: recordedInput },
     onDoubt: "sameKey",
     ...(id !== undefined && { id }),
   } as const;
@@ -171,10 +172,10 @@ async function describeEditableInput(
   if (onChanged === undefined || text.length > lengthMax) return {};
   // The shown arguments may have been transformed already, such as from euros to cents. The schema
   // may reject such values, or transform them a second time.
-  const again = await parseBySchema(tool.inputSchema, parsedJson(text) ?? null).catch(
+  const reparsed = await parseBySchema(tool.inputSchema, parsedJson(text) ?? null).catch(
     () => undefined,
   );
-  if (!isDeepStrictEqual(again, { value: input })) return {};
+  if (!isDeepStrictEqual(reparsed, { value: input })) return {};
   const schema = await stringifyInputSchema(tool.inputSchema);
   return schema === undefined || utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX
     ? {}
@@ -192,12 +193,12 @@ async function readDecision(given: unknown, use: WantedCall, turn: LoopTurn): Pr
       `${refusal}. The reason: ${needsCheck ? await turn.checkTyped(reason) : reason}`,
     );
   }
-  const known = changedArguments(given);
-  if (known === undefined) return { problem: `it must be one of ${CHOICES.join(", ")}` };
+  const editedInput = changedArguments(given);
+  if (editedInput === undefined) return { problem: `it must be one of ${CHOICES.join(", ")}` };
   // This call can't be edited. The cluster has checked that the answer has the same arguments.
   if (use.onChanged === undefined) return { value: use };
-  const checked = await parseBySchema(use.tool.inputSchema, known);
-  if ("problem" in checked) return checked;
-  use.onChanged(known);
-  return { value: { ...use, input: checked.value, known } };
+  const parsed = await parseBySchema(use.tool.inputSchema, editedInput);
+  if ("problem" in parsed) return parsed;
+  use.onChanged(editedInput);
+  return { value: { ...use, input: parsed.value, known: editedInput } };
 }

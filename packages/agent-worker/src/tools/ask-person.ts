@@ -32,12 +32,12 @@ export async function askPerson(
   if (typeof text !== "string") throw invalid("the question must be a text");
   const answer = buildAnswerRules(options);
   const { id } = options;
-  const about = {
+  const questionOptions = {
     kind,
     ...(id === undefined ? {} : { id }),
     ...(answer === undefined ? {} : { answer }),
   };
-  return askUntilFits(text, about, (given) => check(given, options, answer), journal);
+  return askUntilFits(text, questionOptions, (given) => validateAnswer(given, options, answer), journal);
 }
 
 /**
@@ -56,7 +56,7 @@ export function fitQuestion(text: string, allowsLargeValues: boolean): string {
  */
 export async function askUntilFits(
   text: string,
-  about: Pick<
+  questionOptions: Pick<
     EffectCall,
     "kind" | "id" | "answer" | "toolCall" | "approves" | "equality" | "isExact" | "sharing"
   > & { readonly name?: string },
@@ -70,16 +70,16 @@ export async function askUntilFits(
       input: question,
       words: question,
       onDoubt: "ask",
-      ...about,
+      ...questionOptions,
       question: question + complaint,
     };
-    const checked = await read((await (askFromTool(call) ?? askOnce(call, journal))) ?? null);
-    if ("value" in checked) return checked.value;
+    const result = await read((await (askFromTool(call) ?? askOnce(call, journal))) ?? null);
+    if ("value" in result) return result.value;
     // A question that fits the log must still fit it with the complaint.
-    const room = limits.QUESTION_LENGTH_MAX - question.length;
-    complaint = `\n\nThe last answer did not fit: ${checked.problem}`.slice(
+    const remainingLength = limits.QUESTION_LENGTH_MAX - question.length;
+    complaint = `\n\nThe last answer did not fit: ${result.problem}`.slice(
       0,
-      room < 0 ? limits.QUESTION_LENGTH_MAX : room,
+      remainingLength < 0 ? limits.QUESTION_LENGTH_MAX : remainingLength,
     );
   }
 }
@@ -142,22 +142,23 @@ function parseWaitTime(deadline: number | string): number {
 function describeAnswerSchema(schema: AnswerSchema<unknown>): { readonly schema?: string } {
   if (!isSchema(schema)) throw invalid("`schema` must be a zod schema or another Standard Schema");
   const text = stringifySchema(schema);
+  // One UTF-16 unit takes at most three bytes in UTF-8.
   return text === undefined || text.length * 3 > limits.ANSWER_SCHEMA_BYTES_MAX
     ? {}
     : { schema: text };
 }
 
-async function check(
-  given: unknown,
+async function validateAnswer(
+  answer: unknown,
   { schema, choices }: AskOptions,
   rules: AnswerRules | undefined,
 ): Promise<Checked> {
   // The author's `otherwise` value need not fit the schema.
-  if (rules?.otherwise !== undefined && valueToText(given, "answer") === rules.otherwise)
-    return { value: given };
-  if (choices !== undefined && !choices.includes(given as string))
+  if (rules?.otherwise !== undefined && valueToText(answer, "answer") === rules.otherwise)
+    return { value: answer };
+  if (choices !== undefined && !choices.includes(answer as string))
     return { problem: `it must be one of ${choices.join(", ")}` };
-  return schema === undefined ? { value: given } : checkBySchema(given, schema);
+  return schema === undefined ? { value: answer } : checkBySchema(answer, schema);
 }
 
 const invalid = (message: string): TriadError =>

@@ -13,36 +13,37 @@ import { notCalled } from "./tool-question.ts";
  * fit the schema, or if the user writes a message instead
  */
 export async function callInBrowser(
-  { name, tool, known, toolCallId, id }: WantedCall,
+  { name, tool, known: recordedInput, toolCallId, id }: WantedCall,
   { effects, stepTurn }: QuestionPorts,
 ): Promise<unknown> {
   const question = `The page must run the tool "${name}".`;
   const call = {
     kind: "browser",
     name: TOOL_PREFIX + name,
-    input: known,
+    input: recordedInput,
     onDoubt: "ask",
     question,
     toolCall: toolCallId,
   } as const;
-  const given = await effects.run(
+  const response = await effects.run(
     { ...call, answer: { inChat: true }, ...(id === undefined ? {} : { id }) },
     notCalled,
   );
-  const answer = typeof given === "object" && given !== null ? given : {};
+  const answer = typeof response === "object" && response !== null ? response : {};
   if ("error" in answer) throw new Error(String(answer.error));
   if (!("output" in answer)) {
-    const typed = typeof given === "string" ? given : JSON.stringify(given);
-    const checked = await (stepTurn as LoopTurn).checkTyped(typed);
+    const userText = typeof response === "string" ? response : JSON.stringify(response);
+    // The model will read the user's text, so it must pass the input guardrails.
+    const guardedText = await (stepTurn as LoopTurn).checkTyped(userText);
     throw new Error(
-      `The page has not answered this call. The user wrote instead: ${JSON.stringify(checked)}`,
+      `The page has not answered this call. The user wrote instead: ${JSON.stringify(guardedText)}`,
     );
   }
-  const read =
+  const parsed =
     tool.outputSchema === undefined
       ? { value: answer.output }
       : await parseBySchema(tool.outputSchema, answer.output as never);
-  if ("problem" in read)
-    throw new Error(`The page's result does not fit the tool's \`outputSchema\`: ${read.problem}`);
-  return read.value;
+  if ("problem" in parsed)
+    throw new Error(`The page's result does not fit the tool's \`outputSchema\`: ${parsed.problem}`);
+  return parsed.value;
 }

@@ -10,7 +10,10 @@ export interface LinePorts {
   signal(): AbortSignal;
   /** Stops the step's clock until the returned function is called. */
   pause(): () => void;
-  /** Undefined without a cluster. Then no call waits. */
+  /**
+   * Waits for a slot in the queue named `line`, and returns the function that releases it.
+   * Undefined without a cluster. Then no call waits.
+   */
   readonly turn:
     | ((
         line: string,
@@ -24,39 +27,39 @@ const KEY_LENGTH_MAX = 200;
 
 /**
  * @param name of the effect or the tool, which is the default key
- * @param given a `CallLimits` from code whose types were perhaps not checked
+ * @param options a `CallLimits` from code whose types were perhaps not checked
  * @throws TriadError TRIAD_STEP_INVALID
  */
 export function createCallLimiter(
   name: string,
-  given: unknown,
+  options: unknown,
   ports: LinePorts,
 ): EffectCall["acquireSlot"] {
-  const { key, ...limits } = validateLimits(name, given);
-  const { turn } = ports;
-  if (turn === undefined) return undefined;
-  return async (over) => {
-    const goOn = ports.pause();
+  const { key, ...limits } = validateLimits(name, options);
+  const { turn: acquireSlot } = ports;
+  if (acquireSlot === undefined) return undefined;
+  return async (callSignal) => {
+    const resumeClock = ports.pause();
     try {
-      const end = await turn(`key ${key}`, AbortSignal.any([ports.signal(), over]), { limits });
-      return () => end({});
+      const release = await acquireSlot(`key ${key}`, AbortSignal.any([ports.signal(), callSignal]), { limits });
+      return () => release({});
     } finally {
-      goOn();
+      resumeClock();
     }
   };
 }
 
-function validateLimits(name: string, given: unknown): ModelLimits & { readonly key: string } {
+function validateLimits(name: string, options: unknown): ModelLimits & { readonly key: string } {
   const invalid = (problem: string): TriadError =>
     new TriadError("TRIAD_STEP_INVALID", `"${name}": \`limits\` ${problem}`);
-  if (typeof given !== "object" || given === null)
+  if (typeof options !== "object" || options === null)
     throw invalid('must be an object such as { key: "shop", concurrency: 2 }');
   const {
     key = name,
     concurrency,
     perMinute,
     ...rest
-  } = given as Readonly<Record<string, unknown>>;
+  } = options as Readonly<Record<string, unknown>>;
   const [unknown] = Object.keys(rest);
   if (unknown !== undefined)
     throw invalid(`has no field \`${unknown}\`, only \`key\`, \`concurrency\` and \`perMinute\``);

@@ -123,6 +123,7 @@ export class EqualCalls {
   private async awaitOtherSteps(digest: string, signal: AbortSignal): Promise<StepReply> {
     const { task, step, member } = this.dispatch;
     for (let pauseMs = POLL_FIRST_MS; ; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
+      // The lookup piggybacks on a `readMemory` request that asks for no messages.
       const reply = await this.reader.ask({
         kind: "readMemory",
         task,

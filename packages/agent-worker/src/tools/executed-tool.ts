@@ -28,10 +28,10 @@ export function isExecuted(name: string, tool: Tool): boolean {
   if (typeof tool?.execute === "function") return true;
   if (typeof tool === "object" && tool !== null) {
     if (String(tool.type).startsWith("provider") || tool.type === "hosted_tool") return false;
-    const own = Object.entries(tool).find(
+    const unknownMethod = Object.entries(tool).find(
       ([option, value]) => typeof value === "function" && !HELPERS.has(option),
     );
-    if ("inputSchema" in tool && own === undefined) return false;
+    if ("inputSchema" in tool && unknownMethod === undefined) return false;
   }
   const advice =
     "its calls can't be recorded. Use a tool of the AI SDK, or leave it out of `turn.tools` and call `turn.effect` in it";

@@ -21,9 +21,9 @@ export class FactCopy {
   private readonly base: Record<string, Json> = Object.create(null);
   private readonly unused = new Set<string>();
 
-  constructor(first: Facts) {
-    Object.assign(this.base, first);
-    for (const [name, value] of Object.entries(first)) this.offer(name, value);
+  constructor(initialFacts: Facts) {
+    Object.assign(this.base, initialFacts);
+    for (const [name, value] of Object.entries(initialFacts)) this.defineLazyFact(name, value);
     Object.defineProperty(this.facts, inspect.custom, { value: () => ({ ...this.facts }) });
   }
 
@@ -36,7 +36,7 @@ export class FactCopy {
       if (!isAbsent && !this.isUnused(name)) continue;
 
       if (Object.hasOwn(newest, name)) {
-        this.offer(name, newest[name] as Json);
+        this.defineLazyFact(name, newest[name] as Json);
       } else {
         this.unused.delete(name);
         delete facts[name];
@@ -50,6 +50,8 @@ export class FactCopy {
     const names = new Set([...Object.keys(base), ...Object.keys(facts), ...this.unused]);
     const isChanged = (name: string): boolean =>
       this.unused.has(name) ? !this.isUnused(name) : this.differsFromBase(name, facts);
+    // These reads are not the tool's own, so they must not mark the call as having used the user's
+    // memory.
     return runUnmarked(() =>
       Object.fromEntries([...names].filter(isChanged).map((name) => [name, getField(facts, name)])),
     );
@@ -65,7 +67,7 @@ export class FactCopy {
     return get !== undefined && this.unused.has(name);
   }
 
-  private offer(name: string, newest: Json): void {
+  private defineLazyFact(name: string, newest: Json): void {
     const { facts, base, unused } = this;
     let value = newest;
     unused.add(name);
@@ -81,9 +83,9 @@ export class FactCopy {
         }
         return value;
       },
-      set(given: Json): void {
+      set(newValue: Json): void {
         unused.delete(name);
-        value = given;
+        value = newValue;
       },
     });
   }

@@ -61,7 +61,7 @@ interface LangChainTool {
 export function wrapForeignTool(
   name: string,
   tool: unknown,
-  use: (use: ToolUse) => Promise<unknown>,
+  callTool: (use: ToolUse) => Promise<unknown>,
 ): object | undefined {
   if (typeof tool !== "object" || tool === null) return undefined;
   const record: Recorder = ({ input, id = name, context, needsApproval, run }) => {
@@ -71,7 +71,7 @@ export function wrapForeignTool(
     };
     // Triad's own options on the tool apply, such as `onDoubt`. But Mastra's `id` names the tool
     // and not a call, and the OpenAI Agents SDK enforces `timeoutMs` itself.
-    return use({
+    return callTool({
       name,
       input,
       toolCallId: id,
@@ -132,14 +132,14 @@ function wrapMastraTool(name: string, tool: MastraTool, record: Recorder): Mastr
     needsApprovalFn: undefined,
     needsApproval: undefined,
     execute(input, context = {}) {
-      const about = {
+      const approvalContext = {
         ...context,
         requestContext: Object.fromEntries(context.requestContext?.entries() ?? []),
       };
       const needsApproval = bindApproval(
         tool.needsApproval ?? tool.needsApprovalFn ?? tool.requireApproval,
         input,
-        about,
+        approvalContext,
       );
       return record({
         input,
@@ -157,7 +157,7 @@ function wrapLangChainTool(name: string, tool: LangChainTool, record: Recorder):
    * Rejects Commands, ToolMessages and interrupts. A replay could return them only as plain data,
    * which the graph would not understand.
    */
-  const plain = async (call: () => unknown): Promise<unknown> => {
+  const requirePlainResult = async (call: () => unknown): Promise<unknown> => {
     const advice = "Set `effect: false` on it, and call `turn.effect` in it";
     if (tool.effect === false) return call();
     try {
@@ -179,7 +179,7 @@ function wrapLangChainTool(name: string, tool: LangChainTool, record: Recorder):
         id: context.toolCall?.id,
         context,
         needsApproval,
-        run: () => plain(() => tool._call(input, manager, context)),
+        run: () => requirePlainResult(() => tool._call(input, manager, context)),
       }),
   };
 }

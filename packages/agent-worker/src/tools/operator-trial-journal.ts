@@ -12,14 +12,14 @@ import { serializeInput } from "../effects/replay/input-digest.ts";
 import { askPerson, fitQuestion } from "./ask-person.ts";
 
 export class OperatorTrialJournal extends EffectJournal {
-  override async run(...given: Parameters<EffectJournal["run"]>): Promise<unknown> {
-    const [call, , undoing] = given;
+  override async run(...args: Parameters<EffectJournal["run"]>): Promise<unknown> {
+    const [call, , undoing] = args;
     // An undo only takes back what the operator has allowed. And a tool that writes has already
     // been approved, together with the effects inside it.
     const isAllowed = undoing === null || enclosingTool.getStore()?.isReadOnly === false;
     const question = isAllowed ? undefined : writeQuestion(call);
     if (question !== undefined) await this.askOperator(call, question);
-    return super.run(...given);
+    return super.run(...args);
   }
 
   private async askOperator(call: EffectCall, question: string): Promise<void> {

@@ -28,10 +28,10 @@ export async function callAsEffect(
   facts: CallFacts,
   ports: ToolPorts,
 ): Promise<unknown> {
-  const { tool, input, known = input } = use;
+  const { tool, input, known: recordedInput = input } = use;
   // Provider tools of the AI SDK have an `id` with another meaning.
-  const ownId = tool.type === "provider" ? undefined : tool.id;
-  const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
+  const toolId = tool.type === "provider" ? undefined : tool.id;
+  const id = (typeof toolId === "function" ? toolId(input as never) : toolId) ?? use.id;
   const common = { ...describeEffect(use, ports), facts };
   const explain = (error: unknown): never => {
     const isReported =
@@ -40,29 +40,31 @@ export async function callAsEffect(
     throw isForModel ? explainUnknownOutcome(tool, error) : error;
   };
 
-  const given: GivenAnswer[] = [];
+  const answers: GivenAnswer[] = [];
   for (let firstKey: string | undefined; ; ) {
     let isRepeat = false;
     const effect: EffectCall = {
       ...common,
       input:
-        given.length === 0 ? known : { input: known, answers: given.map(({ value }) => value) },
-      ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
+        answers.length === 0 ? recordedInput : { input: recordedInput, answers: answers.map(({ value }) => value) },
+      ...(id === undefined ? {} : { id: answers.length === 0 ? id : `${id} ${answers.length}` }),
       onRepeat() {
         isRepeat = true;
       },
     };
-    const returned = await ports.effects.run(effect, (ownKey) => {
-      const key = effect.onDoubt === "repeat" ? ownKey : (firstKey ?? ownKey);
+    const returned = await ports.effects.run(effect, (effectKey) => {
+      // The runs after a question reuse the first run's idempotency key, unless the policy is
+      // "repeat".
+      const key = effect.onDoubt === "repeat" ? effectKey : (firstKey ?? effectKey);
       const run = (): Promise<unknown> =>
-        runUntilQuestion(given, key, call, isRepeat, ports.effects);
+        runUntilQuestion(answers, key, call, isRepeat, ports.effects);
       return runAndPublish(use, facts, run).catch(explain);
     });
-    const asked = findToolQuestion(returned);
-    if (asked === undefined) return returned;
-    firstKey = asked.key;
-    const { question, like } = asked;
-    given.push({ question, like, value: await askOnce(question, ports.effects) });
+    const toolQuestion = findToolQuestion(returned);
+    if (toolQuestion === undefined) return returned;
+    firstKey = toolQuestion.key;
+    const { question, like } = toolQuestion;
+    answers.push({ question, like, value: await askOnce(question, ports.effects) });
   }
 }
 
@@ -139,6 +141,10 @@ export function sharesKey(use: ToolUse): boolean {
   return tool.readOnly !== true && onDoubt !== "repeat" && !isServerCall(tool.execute);
 }
 
+/**
+ * Describes how later calls with the same input are deduplicated: "once" reuses this call's result,
+ * and "sameKey" reuses its idempotency key after an unknown outcome.
+ */
 function describeEquality(use: ToolUse): EffectCall["equality"] {
   const { tool } = use;
   const rule = tool.once === true ? "once" : sharesKey(use) ? "sameKey" : undefined;
@@ -151,16 +157,16 @@ function describeEquality(use: ToolUse): EffectCall["equality"] {
 }
 
 function createLimiter(
-  { name, tool: { limits: given }, input }: ToolUse,
+  { name, tool: { limits: toolLimits }, input }: ToolUse,
   ports: ToolPorts,
 ): EffectCall["acquireSlot"] {
-  if (given === undefined) return undefined;
+  if (toolLimits === undefined) return undefined;
   const { facts, user } = ports.stepTurn;
   return createCallLimiter(
     name,
-    typeof given?.key === "function"
-      ? { ...given, key: given.key(input as never, { facts, user } as never) ?? "" }
-      : given,
+    typeof toolLimits?.key === "function"
+      ? { ...toolLimits, key: toolLimits.key(input as never, { facts, user } as never) ?? "" }
+      : toolLimits,
     ports,
   );
 }

@@ -45,35 +45,35 @@ export interface RemoteOrder {
 }
 
 /** The remote task as it was at the time `at`. */
-type Seen = RemoteTask & { readonly at: number };
+type TaskSnapshot = RemoteTask & { readonly at: number };
 
 const WATCH_MS = 30_000;
-const LOOK_MS_MIN = 25;
-const LOOK_MS_MAX = 2_000;
+const POLL_MS_MIN = 25;
+const POLL_MS_MAX = 2_000;
 /** Each sleep lasts this share of the wait so far. A day of waiting then needs about 60 effects. */
 const PAUSE_SHARE = 0.25;
 const REASON_LENGTH_MAX = 2_000;
 
-const ASKS = "input-required";
-const OPEN: ReadonlySet<string> = new Set(["submitted", "working", ASKS]);
+const INPUT_REQUIRED = "input-required";
+const OPEN_STATES: ReadonlySet<string> = new Set(["submitted", "working", INPUT_REQUIRED]);
 
 export class RemoteCall {
-  private readonly order: RemoteOrder;
+  private readonly request: RemoteOrder;
   private readonly ports: CallPorts;
   private link: Promise<RemoteAgent> | undefined;
-  /** The marks of the questions that are answered. A task may go on showing one for a moment. */
-  private readonly marks = new Set<string>();
+  /** The ids (`mark`) of the answered questions. A task may go on showing one for a moment. */
+  private readonly answeredQuestions = new Set<string>();
   private key = "";
-  private count = 0;
-  private endAt: number = Number.POSITIVE_INFINITY;
+  private effectCount = 0;
+  private deadlineAt: number = Number.POSITIVE_INFINITY;
 
-  constructor(order: RemoteOrder, ports: CallPorts) {
-    this.order = order;
+  constructor(request: RemoteOrder, ports: CallPorts) {
+    this.request = request;
     this.ports = ports;
   }
 
   async run(): Promise<Called> {
-    const { address, input, id, deadlineMs = Number.POSITIVE_INFINITY } = this.order;
+    const { address, input, id, deadlineMs = Number.POSITIVE_INFINITY } = this.request;
     const call = {
       kind: "message" as const,
       name: "a2a.send",
@@ -86,43 +86,43 @@ export class RemoteCall {
       ...(await agent.send(key, input)),
     })); // R1
     this.key = first.key;
-    this.endAt = first.at + deadlineMs;
-    const undo = async (): Promise<void> => (await this.agent()).cancel(first.id);
-    if (OPEN.has(first.state))
-      await this.effect({ ...this.next("poll", "a2a.open", first), undo }, async () => null); // R4
-    let seen: Seen = first;
-    for (let since = seen.at; seen.state !== "completed"; ) {
-      const last = seen;
-      if (this.asks(last)) {
-        seen = await this.relay(last);
-        since = seen.at;
+    this.deadlineAt = first.at + deadlineMs;
+    const undo = async (): Promise<void> => (await this.connect()).cancel(first.id);
+    if (OPEN_STATES.has(first.state))
+      await this.effect({ ...this.describeNextEffect("poll", "a2a.open", first), undo }, async () => null); // R4
+    let snapshot: TaskSnapshot = first;
+    for (let since = snapshot.at; snapshot.state !== "completed"; ) {
+      const last = snapshot;
+      if (this.hasNewQuestion(last)) {
+        snapshot = await this.relay(last);
+        since = snapshot.at;
         continue;
       }
       const sleepMs = Math.min(
         Math.max(WATCH_MS, (last.at - since) * PAUSE_SHARE),
-        this.endAt - last.at,
+        this.deadlineAt - last.at,
       );
       if (last.at > since) await sleep(Math.max(1, Math.ceil(sleepMs)), this.ports.journal); // R2
-      seen = await this.effect(this.next("poll", "a2a.wait", last), (agent) =>
+      snapshot = await this.effect(this.describeNextEffect("poll", "a2a.wait", last), (agent) =>
         this.watch(agent, last).finally(this.ports.pauseClock()),
       );
     }
-    return { output: seen.text, facts: {}, agent: address.href, task: seen.id, costUsd: 0 };
+    return { output: snapshot.text, facts: {}, agent: address.href, task: snapshot.id, costUsd: 0 };
   }
 
-  private asks({ state, mark }: RemoteTask): boolean {
-    return state === ASKS && !this.marks.has(mark);
+  private hasNewQuestion({ state, mark }: RemoteTask): boolean {
+    return state === INPUT_REQUIRED && !this.answeredQuestions.has(mark);
   }
 
   /** Passes the remote agent's question on to a person, and sends the answer back. */
-  private async relay(asked: Seen): Promise<Seen> {
+  private async relay(snapshot: TaskSnapshot): Promise<TaskSnapshot> {
     const { journal } = this.ports;
-    const call = this.next("message", "a2a.answer", asked);
-    const limit = Number.isFinite(this.endAt)
-      ? { deadline: Math.max(1, this.endAt - asked.at), otherwise: null }
+    const call = this.describeNextEffect("message", "a2a.answer", snapshot);
+    const limit = Number.isFinite(this.deadlineAt)
+      ? { deadline: Math.max(1, this.deadlineAt - snapshot.at), otherwise: null }
       : {};
     const question = fitQuestion(
-      `${this.order.address.host} asks: ${asked.text}`,
+      `${this.request.address.host} asks: ${snapshot.text}`,
       this.ports.defaults.allowsLargeValues,
     );
     // A2A has no message type for approvals. A remote Triad is recognized by its usual wording.
@@ -130,15 +130,15 @@ export class RemoteCall {
       question,
       { id: call.id, ...limit },
       journal,
-      approvalIn(asked.text) === undefined ? "question" : "approval",
+      approvalIn(snapshot.text) === undefined ? "question" : "approval",
     );
-    this.marks.add(asked.mark);
+    this.answeredQuestions.add(snapshot.mark);
     return this.effect(call, async (agent, key) => {
-      const now = await agent.get(asked.id);
+      const current = await agent.get(snapshot.id);
       // Send the answer only if its question is still open (rule R3).
-      const isOpen = now.state === ASKS && this.marks.has(now.mark) && Date.now() < this.endAt;
+      const isOpen = current.state === INPUT_REQUIRED && this.answeredQuestions.has(current.mark) && Date.now() < this.deadlineAt;
       return {
-        ...(isOpen ? await agent.send(key, textOf(answer as never), now) : now),
+        ...(isOpen ? await agent.send(key, textOf(answer as never), current) : current),
         at: Date.now(),
       };
     });
@@ -148,38 +148,38 @@ export class RemoteCall {
    * Returns when the task has completed or asks, or after WATCH_MS.
    * @throws TriadError TRIAD_CALL_FAILED
    */
-  private async watch(agent: RemoteAgent, { id }: RemoteTask): Promise<Seen> {
+  private async watch(agent: RemoteAgent, { id }: RemoteTask): Promise<TaskSnapshot> {
     for (const began = Date.now(); ; ) {
       const watchedMs = Date.now() - began;
-      const isLast = watchedMs >= WATCH_MS || Date.now() >= this.endAt;
+      const isLast = watchedMs >= WATCH_MS || Date.now() >= this.deadlineAt;
       // Only the last poll may fail the call, because the agent may be restarting.
       const task = await agent
         .get(id)
         .catch((error: unknown) => (isLast ? Promise.reject(error) : undefined));
-      if (task !== undefined) await this.check(agent, task);
-      if (task !== undefined && (isLast || task.state === "completed" || this.asks(task)))
+      if (task !== undefined) await this.throwIfFailedOrLate(agent, task);
+      if (task !== undefined && (isLast || task.state === "completed" || this.hasNewQuestion(task)))
         return { ...task, at: Date.now() };
-      await pause(Math.min(LOOK_MS_MAX, LOOK_MS_MIN + watchedMs * PAUSE_SHARE), undefined, {
+      await pause(Math.min(POLL_MS_MAX, POLL_MS_MIN + watchedMs * PAUSE_SHARE), undefined, {
         signal: this.ports.signal(),
       });
     }
   }
 
-  private async check(agent: RemoteAgent, { id, state, text }: RemoteTask): Promise<void> {
-    if (state === "completed" || (OPEN.has(state) && Date.now() < this.endAt)) return;
-    if (OPEN.has(state)) await agent.cancel(id);
-    const how =
-      Date.now() >= this.endAt
+  private async throwIfFailedOrLate(agent: RemoteAgent, { id, state, text }: RemoteTask): Promise<void> {
+    if (state === "completed" || (OPEN_STATES.has(state) && Date.now() < this.deadlineAt)) return;
+    if (OPEN_STATES.has(state)) await agent.cancel(id);
+    const reason =
+      Date.now() >= this.deadlineAt
         ? "has missed its deadline"
         : `has the state ${state}: ${text.slice(0, REASON_LENGTH_MAX)}`;
-    const { href } = this.order.address;
-    throw new TriadError("TRIAD_CALL_FAILED", `task ${id} of the agent at ${href} ${how}`, {
+    const { href } = this.request.address;
+    throw new TriadError("TRIAD_CALL_FAILED", `task ${id} of the agent at ${href} ${reason}`, {
       agent: href,
       task: id,
     });
   }
 
-  private next(
+  private describeNextEffect(
     kind: "poll" | "message",
     name: string,
     { id: task }: RemoteTask,
@@ -187,8 +187,8 @@ export class RemoteCall {
     return {
       kind,
       name,
-      input: { to: this.order.address.href, task },
-      id: `${this.key} ${++this.count}`,
+      input: { to: this.request.address.href, task },
+      id: `${this.key} ${++this.effectCount}`,
     };
   }
 
@@ -196,16 +196,16 @@ export class RemoteCall {
     call: Omit<EffectCall, "onDoubt">,
     run: (agent: RemoteAgent, key: string) => Promise<T>,
   ): Promise<T> {
-    const { address, deadlineMs = Number.POSITIVE_INFINITY } = this.order;
-    const until = Math.min(this.endAt, Date.now() + deadlineMs);
+    const { address, deadlineMs = Number.POSITIVE_INFINITY } = this.request;
+    const until = Math.min(this.deadlineAt, Date.now() + deadlineMs);
     const defaultRetries = { of: "remoteCall", address: address.href, until } as const;
     return this.ports.journal.run({ ...call, onDoubt: "sameKey", defaultRetries }, async (key) =>
-      run(await this.agent(), key),
+      run(await this.connect(), key),
     ) as Promise<T>;
   }
 
-  private agent(): Promise<RemoteAgent> {
-    this.link ??= this.ports.remote(this.order.address, this.order.headers);
+  private connect(): Promise<RemoteAgent> {
+    this.link ??= this.ports.remote(this.request.address, this.request.headers);
     return this.link;
   }
 }

@@ -19,15 +19,15 @@ const bytesSchema = z.union([
   z.instanceof(Uint8Array),
   z.string().transform((base64) => Buffer.from(base64, "base64")),
 ]);
-const about = { mediaType: z.string(), filename: z.string().optional() };
+const fileFields = { mediaType: z.string(), filename: z.string().optional() };
 /** The AI SDK has today's form, and two earlier ones. */
 const fileSchema = z.union([
   z.object({
-    ...about,
+    ...fileFields,
     type: z.literal("file"),
     data: z.object({ type: z.literal("data"), data: bytesSchema }).transform(({ data }) => data),
   }),
-  z.object({ ...about, type: z.enum(["file-data", "image-data"]), data: bytesSchema }),
+  z.object({ ...fileFields, type: z.enum(["file-data", "image-data"]), data: bytesSchema }),
 ]);
 const outputSchema = z.object({
   type: z.literal("content"),
@@ -36,10 +36,10 @@ const outputSchema = z.object({
 
 type InlineFile = z.output<typeof fileSchema>;
 
-const isTakenAsItIs = ({ mediaType }: InlineFile): boolean =>
+const isAcceptedByProviders = ({ mediaType }: InlineFile): boolean =>
   ["image", "image/*", "application/pdf", ...PICTURE_TYPES].includes(mediaType);
 /** Audio and video are not stored, because a model never gets such files from the store. */
-const isPlayed = ({ mediaType }: InlineFile): boolean => /^(?:audio|video)\b/.test(mediaType);
+const isAudioOrVideo = ({ mediaType }: InlineFile): boolean => /^(?:audio|video)\b/.test(mediaType);
 
 /**
  * @param output of `toModelOutput`
@@ -54,8 +54,8 @@ export async function storeResultFiles(
   const parts = outputSchema.safeParse(output).data?.value ?? [];
   const inline = parts.filter((part) => part.type !== "text");
   // With older defaults, a file that providers accept as it is stays in the result.
-  const isWanted = inline.some((file) => defaults.storesToolPictures || !isTakenAsItIs(file));
-  if (!isWanted || inline.some(isPlayed)) return output;
+  const shouldStore = inline.some((file) => defaults.storesToolPictures || !isAcceptedByProviders(file));
+  if (!shouldStore || inline.some(isAudioOrVideo)) return output;
 
   const textBytes = parts.reduce(
     (sum, part) => sum + (part.type === "text" ? Buffer.byteLength(part.text) : 0),

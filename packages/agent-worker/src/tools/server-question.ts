@@ -35,7 +35,7 @@ export async function askForServer(
 ): Promise<ElicitResult> {
   const { type: _, ...form } = isObject(requestedSchema) ? requestedSchema : {};
   const fields = Object.entries(isObject(form["properties"]) ? form["properties"] : {});
-  const about = {
+  const questionOptions = {
     kind: "question",
     answer: { ...buildRules(form, fields), inChat: true },
     isExact: true,
@@ -43,7 +43,7 @@ export async function askForServer(
   } as const;
   return (await askUntilFits(
     toQuestionText(message, journal.defaults?.allowsLargeValues),
-    about,
+    questionOptions,
     async (given) => ({ value: readAnswer(given, fields) }),
     journal,
   )) as ElicitResult;
@@ -61,19 +61,19 @@ function buildRules(form: object, fields: Fields): AnswerRules {
   return schema === undefined ? {} : { schema };
 }
 
-function readAnswer(given: unknown, fields: Fields): ElicitResult {
+function readAnswer(answer: unknown, fields: Fields): ElicitResult {
   const [first] = fields;
   if (first === undefined)
-    return given === "yes" ? { action: "accept", content: {} } : { action: "decline" };
-  if (isObject(given)) return { action: "accept", content: given };
+    return answer === "yes" ? { action: "accept", content: {} } : { action: "decline" };
+  if (isObject(answer)) return { action: "accept", content: answer };
   const [name, field] = first;
-  const text = typeof given === "string" ? given : "";
+  const text = typeof answer === "string" ? answer : "";
   // "Decline" may be one of the server's own choices.
   const isChoice = isObject(field) && ["enum", "oneOf", "anyOf"].some((key) => key in field);
   if ((isChoice ? text : text.trim().toLowerCase()) === DECLINE) return { action: "decline" };
   // JSON that is not the form counts as the text of the field.
-  const typed = parsedJson(text);
+  const parsed = parsedJson(text);
   const isForm =
-    isObject(typed) && (fields.length > 1 || name in typed || Object.keys(typed).length === 0);
-  return { action: "accept", content: isForm ? typed : { [name]: given } };
+    isObject(parsed) && (fields.length > 1 || name in parsed || Object.keys(parsed).length === 0);
+  return { action: "accept", content: isForm ? parsed : { [name]: answer } };
 }

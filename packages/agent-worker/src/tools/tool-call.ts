@@ -35,25 +35,27 @@ import { createToolEnd, runUnrecorded } from "./unrecorded-call.ts";
  * Returns the tool's result, recorded or new.
  * @throws ToolRefused, what the tool threw, and the journal's own errors
  */
-export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
+export async function callTool(request: ToolUse, ports: ToolPorts): Promise<unknown> {
+  // Marks collect metadata while the call runs. `isPrivate` means that it has used the user's
+  // memory.
   const marks = createMarks();
-  const result = await callMarks.run(marks, () => callInOrder(wanted, ports));
-  if (marks.isPrivate) ports.toolFacts.privateCalls.add(wanted.toolCallId);
+  const result = await callMarks.run(marks, () => callInOrder(request, ports));
+  if (marks.isPrivate) ports.toolFacts.privateCalls.add(request.toolCallId);
   return result;
 }
 
-function callInOrder(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
+function callInOrder(request: ToolUse, ports: ToolPorts): Promise<unknown> {
   const { order } = ports.toolFacts;
-  if (order === undefined) return checkAndCall(wanted, ports);
+  if (order === undefined) return checkAndCall(request, ports);
   const ordered =
-    wanted.ordered ?? addToOrder(orderedCall.getStore()?.nested ?? order, wanted.tool);
+    request.ordered ?? addToOrder(orderedCall.getStore()?.nested ?? order, request.tool);
   return orderedCall
-    .run(ordered, () => checkAndCall({ ...wanted, ordered }, ports))
+    .run(ordered, () => checkAndCall({ ...request, ordered }, ports))
     .finally(() => ordered.end());
 }
 
-async function checkAndCall(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
-  const { name, tool } = wanted;
+async function checkAndCall(request: ToolUse, ports: ToolPorts): Promise<unknown> {
+  const { name, tool } = request;
   const problem = checkToolOptions(name, tool);
   if (problem !== undefined) throw new TriadError("TRIAD_STEP_INVALID", problem);
   if (tool.execute === undefined)
@@ -61,35 +63,35 @@ async function checkAndCall(wanted: ToolUse, ports: ToolPorts): Promise<unknown>
       "TRIAD_STEP_INVALID",
       `the tool "${name}" has no \`execute\`, so it can't be called`,
     );
-  const ofEffects = (["undo", "limits"] as const).find((field) => tool[field] !== undefined);
-  if (ofEffects !== undefined && tool.effect === false)
+  const effectOnlyOption = (["undo", "limits"] as const).find((field) => tool[field] !== undefined);
+  if (effectOnlyOption !== undefined && tool.effect === false)
     throw new TriadError(
       "TRIAD_STEP_INVALID",
-      `the tool "${name}" has \`${ofEffects}\`, but with \`effect: false\` its calls are not recorded; remove one of them`,
+      `the tool "${name}" has \`${effectOnlyOption}\`, but with \`effect: false\` its calls are not recorded; remove one of them`,
     );
   const facts = ports.toolFacts.next({
     name,
-    input: wanted.input,
+    input: request.input,
     isReadOnly: tool.readOnly === true,
     isRecorded: tool.effect !== false,
-    onRead: () => wanted.ordered?.noteRead(),
-    onLost: wanted.onFactsLost,
+    onRead: () => request.ordered?.noteRead(),
+    onLost: request.onFactsLost,
   });
-  if (tool.once === true) return callOnce(wanted, facts, ports);
-  return makeCall(await approveIfNeeded(wanted, ports), facts, ports);
+  if (tool.once === true) return callOnce(request, facts, ports);
+  return makeCall(await approveIfNeeded(request, ports), facts, ports);
 }
 
 const asksOperator = ({ tool }: ToolUse, { isStaffTry }: ToolPorts): boolean =>
   isStaffTry && tool.readOnly !== true;
 
-async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolUse> {
+async function approveIfNeeded(request: ToolUse, ports: ToolPorts): Promise<ToolUse> {
   // `needsApproval` runs first, because the agent's `toolApproval` may forbid the call.
-  if (!(await needsApproval(wanted, ports)) && !asksOperator(wanted, ports)) return wanted;
-  const approved = await requestApproval(wanted, ports);
-  if (approved === wanted) return { ...wanted, isApproved: true };
+  if (!(await needsApproval(request, ports)) && !asksOperator(request, ports)) return request;
+  const approved = await requestApproval(request, ports);
+  if (approved === request) return { ...request, isApproved: true };
   const text = JSON.stringify(approved.known);
   const edit = {
-    proposedDigest: digestUse(wanted),
+    proposedDigest: digestUse(request),
     digest: digestUse(approved),
     ...(text.length <= limits.ARGUMENTS_LENGTH_MAX && { arguments: text }),
   };
@@ -101,7 +103,7 @@ async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolU
  * that nobody is asked in vain. It looks again after the approval, because a person may have
  * changed the input, or another agent may have made the call in the meantime.
  */
-function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
+function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
   const { equalCalls, effects } = ports;
   const reuseOr = (stage: string, use: ToolUse, work: () => Promise<unknown>): Promise<unknown> =>
     equalCalls.enqueue(`${stage} ${digestUse(use)}`, async () => {
@@ -116,7 +118,7 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
   const call = (use: ToolUse): Promise<unknown> =>
     reuseOr("call", use, async () => {
       const result = await makeCall(use, facts, ports);
-      for (const equal of new Set([wanted, use]))
+      for (const equal of new Set([request, use]))
         equalCalls.keep(digestUse(equal), result, use.modelOutput?.record);
       return result;
     }).catch(async (error: unknown) => {
@@ -128,15 +130,15 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
         return call(use);
       return reuseOr("call", use, () => Promise.reject(error));
     });
-  if (!wanted.tool.needsApproval && !asksOperator(wanted, ports)) return call(wanted);
-  return reuseOr("approval", wanted, async () => call(await approveIfNeeded(wanted, ports)));
+  if (!request.tool.needsApproval && !asksOperator(request, ports)) return call(request);
+  return reuseOr("approval", request, async () => call(await approveIfNeeded(request, ports)));
 }
 
 async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
-  const { name, tool, input, known = input, toolCallId } = use;
+  const { name, tool, input, known: recordedInput = input, toolCallId } = use;
   const { execute } = tool;
   const call = async (key: string): Promise<unknown> => {
-    const result = await ports.observeCall(name, known, () =>
+    const result = await ports.observeCall(name, recordedInput, () =>
       runWithinLimit(use, key, ports, (signal) => runExecute(key, signal)),
     );
     if (isResult(result)) ports.warn(DROPPED_RESULT);
@@ -149,19 +151,19 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
   };
   const runExecute = async (key: string, abortSignal: AbortSignal): Promise<unknown> => {
     const { stepTurn: turn } = ports;
-    const given = createToolOptions(use, { abortSignal, key, user: turn.user });
-    watchKey(given);
+    const toolOptions = createToolOptions(use, { abortSignal, key, user: turn.user });
+    watchKey(toolOptions);
     // Not enumerable, so that a tool can still log or copy its options.
-    Object.defineProperties(given, {
+    Object.defineProperties(toolOptions, {
       facts: { get: facts.begin() },
       turn: { value: turn },
       runtimeContext: { get: () => turn.runtimeContext },
     });
     const run = (): Promise<unknown> =>
-      readFinalResult(execute.call(tool, input as never, given), (output) =>
+      readFinalResult(execute.call(tool, input as never, toolOptions), (output) =>
         ports.progress(toolCallId, output),
       );
-    const running = ports.effects.aroundTool?.(use, given, run) ?? run();
+    const running = ports.effects.aroundTool?.(use, toolOptions, run) ?? run();
     use.ordered?.noteStart();
     return running;
   };
@@ -196,8 +198,8 @@ function watchKey(options: { key: string }): void {
       markKeyRead();
       return key;
     },
-    set(given: string): void {
-      key = given;
+    set(newKey: string): void {
+      key = newKey;
     },
   });
 }
@@ -225,24 +227,24 @@ function createToolOptions<Extra extends object>(
  * for every start.
  */
 async function needsApproval(use: ToolUse, ports: ToolPorts): Promise<boolean> {
-  const { name, tool, input, known = input, id } = use;
-  const { needsApproval: wanted, approvalRule } = tool as RuledTool;
+  const { name, tool, input, known: recordedInput = input, id } = use;
+  const { needsApproval: approvalOption, approvalRule } = tool as RuledTool;
   if (approvalRule !== undefined) {
     const call = createToolOptions(use, { turn: ports.stepTurn });
     return applyApprovalRule(use, () => approvalRule(input, call), ports.effects);
   }
-  if (typeof wanted !== "function") return wanted === true;
+  if (typeof approvalOption !== "function") return approvalOption === true;
   const effect = {
     kind: "note",
     name: "needsApproval",
-    input: { tool: name, input: known },
+    input: { tool: name, input: recordedInput },
     onDoubt: "sameKey",
     ...(id === undefined ? {} : { id }),
   } as const;
   const { facts, user } = ports.stepTurn;
-  const given = createToolOptions(use, { facts, user }) as never;
+  const toolOptions = createToolOptions(use, { facts, user }) as never;
   return (
-    (await ports.effects.run(effect, async () => Boolean(await wanted(input as never, given)))) ===
+    (await ports.effects.run(effect, async () => Boolean(await approvalOption(input as never, toolOptions)))) ===
     true
   );
 }

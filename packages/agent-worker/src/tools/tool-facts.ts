@@ -34,7 +34,7 @@ export interface CallFacts extends RecordedFacts {
   publish(): void;
 }
 
-interface FactUser {
+interface CallInfo {
   readonly name: string;
   readonly input: unknown;
   readonly isReadOnly: boolean;
@@ -63,12 +63,16 @@ export class ToolFacts {
   private readonly ports: FactPorts;
   /** The changes under older `defaults`, including those recorded before the team got new ones. */
   private readonly merged: MergedFacts;
-  private kept: FactsDelta = {};
+  /**
+   * The changes of the calls whose results the step has got. A change moves from `proposed` (only
+   * for a `readOnly` tool) to `published`, and then here.
+   */
+  private appliedChanges: FactsDelta = {};
   /** The changes of the tools that have returned, but whose results the step has not got yet. */
-  private readonly published = new Map<FactUser, FactsDelta>();
-  private readonly proposed = new Map<FactUser, FactsDelta>();
+  private readonly published = new Map<CallInfo, FactsDelta>();
+  private readonly proposed = new Map<CallInfo, FactsDelta>();
   /** For each running call: updates its copy. */
-  private readonly followers = new Map<FactUser, () => void>();
+  private readonly copyUpdaters = new Map<CallInfo, () => void>();
 
   constructor(ports: FactPorts) {
     this.ports = ports;
@@ -78,57 +82,57 @@ export class ToolFacts {
 
   /** The changes of all calls. */
   get changed(): FactsDelta {
-    return { ...this.merged.changed, ...this.kept };
+    return { ...this.merged.changed, ...this.appliedChanges };
   }
 
   /** For a call that begins now. */
-  next(call: FactUser): CallFacts {
+  next(call: CallInfo): CallFacts {
     const { ordersCalls } = this.ports.defaults;
     const { changed: changedBefore } = this;
     const merge = this.merged.addCall(call, () => this.readWith(changedBefore));
-    let latest: Try = {};
+    let latestTry: Try = {};
     let readsProposals = call.isReadOnly && call.isRecorded;
     const readNewest = (): Facts => this.readCurrent(readsProposals ? this.proposed.values() : []);
-    const readChanges = (): FactsDelta => latest.copy?.readChanges() ?? {};
+    const readChanges = (): FactsDelta => latestTry.copy?.readChanges() ?? {};
     const findCollisions = (): readonly string[] => {
       const newest = readNewest();
       return Object.keys(readChanges()).filter(
-        (name) => !isWorkspaceFact(name) && latest.copy?.differsFromBase(name, newest),
+        (name) => !isWorkspaceFact(name) && latestTry.copy?.differsFromBase(name, newest),
       );
     };
     return {
       begin: () => {
-        const own: Try = {};
-        latest = own;
+        const thisTry: Try = {};
+        latestTry = thisTry;
         if (this.proposed.delete(call)) this.updateCopies();
         return () => {
-          if (own.copy !== undefined) return own.copy.facts;
+          if (thisTry.copy !== undefined) return thisTry.copy.facts;
           call.onRead();
-          own.copy = new FactCopy(ordersCalls ? readNewest() : this.readWith(changedBefore));
-          if (ordersCalls && own === latest) this.addFollower(call, own.copy, readNewest);
-          return own.copy.facts;
+          thisTry.copy = new FactCopy(ordersCalls ? readNewest() : this.readWith(changedBefore));
+          if (ordersCalls && thisTry === latestTry) this.addFollower(call, thisTry.copy, readNewest);
+          return thisTry.copy.facts;
         };
       },
       hasChanges: () => Object.keys(readChanges()).length > 0,
       findCollisions,
       propose: () => {
-        this.followers.delete(call);
+        this.copyUpdaters.delete(call);
         if (findCollisions().length === 0) this.proposed.set(call, readChanges());
         readsProposals = false;
         this.updateCopies();
       },
       publish: () => {
-        if (!ordersCalls || latest.copy === undefined) return;
+        if (!ordersCalls || latestTry.copy === undefined) return;
         const changes = readChanges();
-        latest.overwritten = findCollisions();
-        this.followers.delete(call);
+        latestTry.overwritten = findCollisions();
+        this.copyUpdaters.delete(call);
         this.proposed.delete(call);
         this.published.set(call, changes);
         if (Object.keys(changes).length > 0) this.updateCopies();
       },
       takeChanges: () => {
         this.published.delete(call);
-        const { overwritten } = latest;
+        const { overwritten } = latestTry;
         const changes = readChanges();
         // A tool that has only asked a person runs again from its beginning.
         const isUnfinished = ordersCalls && overwritten === undefined;
@@ -139,8 +143,8 @@ export class ToolFacts {
         const names = Object.keys(changes);
         // Changes that were recorded without call ordering can be merged only with others of that
         // kind.
-        const isInOrder = overwritten !== undefined || names.some((name) => name in this.kept);
-        if (isInOrder) this.kept = { ...this.kept, ...changes };
+        const isInOrder = overwritten !== undefined || names.some((name) => name in this.appliedChanges);
+        if (isInOrder) this.appliedChanges = { ...this.appliedChanges, ...changes };
         this.updateCopies();
         this.reportLosses(call, isInOrder ? (overwritten ?? []) : merge(changes));
         if (names.some((name) => name.startsWith(limits.USER_FACT_PREFIX))) markPrivate();
@@ -148,18 +152,18 @@ export class ToolFacts {
     };
   }
 
-  private addFollower(call: FactUser, copy: FactCopy, readNewest: () => Facts): void {
+  private addFollower(call: CallInfo, copy: FactCopy, readNewest: () => Facts): void {
     if (call.isRecorded) {
-      this.followers.set(call, () => copy.follow(readNewest()));
+      this.copyUpdaters.set(call, () => copy.follow(readNewest()));
     } else if (this.ports.defaults.overtakesWaitingCalls) {
       // A replay runs this tool again. So the tool sees only the changes of results that the step
       // has got, because only those arrive at the same point in a replay.
-      this.followers.set(call, () => copy.follow(this.readWith(this.changed)));
+      this.copyUpdaters.set(call, () => copy.follow(this.readWith(this.changed)));
     }
   }
 
   private updateCopies(): void {
-    for (const update of this.followers.values()) update();
+    for (const update of this.copyUpdaters.values()) update();
   }
 
   private readCurrent(proposals: Iterable<FactsDelta>): Facts {
@@ -171,7 +175,7 @@ export class ToolFacts {
     return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== null));
   }
 
-  private reportLosses({ name, onLost }: FactUser, lost: readonly string[]): void {
+  private reportLosses({ name, onLost }: CallInfo, lost: readonly string[]): void {
     if (lost.length === 0) return;
     this.ports.warn(
       `the tool "${name}" and a parallel call changed the same facts, and only the later call's change is kept: ${lost.join(", ")}`,

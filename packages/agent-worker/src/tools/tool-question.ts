@@ -13,15 +13,20 @@ import { hasSameStableInput, hasSameVersion } from "../core/effects/effect-match
 import { type EffectCall, never, type StepJournal } from "../effects/effect-call.ts";
 import { StepStorage } from "../step-storage.ts";
 
-interface Asked {
+interface QuestionResult {
   readonly [ASKED]: EffectCall;
   readonly key: string;
   /**
-   * See StepJournal.readLike. Results that release 0.9.0 or earlier has recorded lack this field.
+   * The question's fingerprint: digests of its input, and the team's version. Results that release
+   * 0.9.0 or earlier has recorded lack this field.
    */
   readonly like?: string;
 }
 
+/**
+ * `words` is the question's text. `sharing` is set for a question of an MCP server, which parallel
+ * calls may share. Its `mayBeOwn` says whether this call may have caused the question.
+ */
 type Question = Pick<EffectCall, "id" | "words" | "isExact" | "sharing" | "signal">;
 
 export interface GivenAnswer {
@@ -60,22 +65,22 @@ function listCandidates({ signal }: Question): readonly GivenAnswer[] {
  * answers also match by their order, because the tool runs from its beginning and may put a new
  * link or id into its question each time.
  */
-function findToolsAnswer(asked: EffectCall, like: string): GivenAnswer | undefined {
+function findToolsAnswer(asked: EffectCall, fingerprint: string): GivenAnswer | undefined {
   const answers = listCandidates(asked).filter(({ question }) => question.isExact !== true);
-  const isSame = ({ question, like: before }: GivenAnswer): boolean =>
+  const isSame = ({ question, like: recordedFingerprint }: GivenAnswer): boolean =>
     asked.id !== undefined && question.id !== undefined
       ? asked.id === question.id
-      : question.words === asked.words || hasSameStableInput(before, like);
-  return answers.find(isSame) ?? answers.find((one) => hasSameVersion(one.like, like));
+      : question.words === asked.words || hasSameStableInput(recordedFingerprint, fingerprint);
+  return answers.find(isSame) ?? answers.find((one) => hasSameVersion(one.like, fingerprint));
 }
 
-/** For a question with `isExact`. */
+/** For a question with `isExact`, which accepts only an answer that was given to the same text. */
 function findExactAnswer(asked: Question): GivenAnswer | undefined {
   const { words, sharing } = asked;
   const answers = listCandidates(asked);
   const toSameText = answers.filter(({ question }) => question.words === words);
-  const own = toSameText.find(({ question }) => question.sharing?.id === sharing?.id);
-  if (own !== undefined || sharing?.mayBeOwn === false) return own;
+  const sameIdAnswer = toSameText.find(({ question }) => question.sharing?.id === sharing?.id);
+  if (sameIdAnswer !== undefined || sharing?.mayBeOwn === false) return sameIdAnswer;
   return toSameText.find(({ question }) => question.sharing?.mayBeOwn !== false);
 }
 
@@ -111,22 +116,22 @@ export function askFromTool(question: EffectCall): Promise<unknown> | undefined 
 }
 
 /**
- * Returns the tool's result, or its first question that has no answer in `given`.
+ * Returns the tool's result, or its first question that has no answer in `answers`.
  * @param key idempotency key for the tool
  * @param isRepeat the journal or a person has decided that the call is made again
  */
 export function runUntilQuestion(
-  given: readonly GivenAnswer[],
+  answers: readonly GivenAnswer[],
   key: string,
   call: (key: string) => unknown,
   isRepeat: boolean,
   journal: StepJournal,
 ): Promise<unknown> {
-  const asked = Promise.withResolvers<Asked>();
+  const asked = Promise.withResolvers<QuestionResult>();
   const run: ToolRun = {
-    answers: [...given],
-    resumesCall: !isRepeat && given.at(-1)?.question.sharing?.leavesCallRunning === true,
-    followsServerQuestion: given.some(({ question }) => question.sharing !== undefined),
+    answers: [...answers],
+    resumesCall: !isRepeat && answers.at(-1)?.question.sharing?.leavesCallRunning === true,
+    followsServerQuestion: answers.some(({ question }) => question.sharing !== undefined),
     isRepeat,
     asked: asked.promise,
     endWith: (question) =>
@@ -151,7 +156,7 @@ export function findToolQuestion(
   | { readonly question: EffectCall; readonly key: string; readonly like: string | undefined }
   | undefined {
   if (typeof returned !== "object" || returned === null || !(ASKED in returned)) return undefined;
-  const { [ASKED]: question, key, like } = returned as Asked;
+  const { [ASKED]: question, key, like } = returned as QuestionResult;
   return { question, key, like };
 }
 

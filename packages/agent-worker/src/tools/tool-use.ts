@@ -33,12 +33,16 @@ export interface ToolPorts extends LinePorts, ResultFilePorts {
 export interface ToolUse extends WantedCall {
   /** Options that the AI SDK passes to the tool with its input. */
   readonly options?: Partial<ToolCallOptions>;
+  /** The policy for a call whose outcome is unknown. */
   readonly onDoubt?: OnDoubt | undefined;
   /** The tool's `messages`, unless `options` has them. Few tools read them. */
   readonly getMessages?: () => ModelMessage[];
   readonly modelOutput?: ModelOutput | undefined;
   /** Called if the result is that of an earlier call, to tell the model. */
   readonly onReused?: () => void;
+  /**
+   * Gets notes for the model, such as that the call has shared an earlier call's idempotency key.
+   */
   readonly onKeyNotes?: EffectCall["onKeyNotes"];
   readonly onRun?: EffectCall["onRun"];
   readonly key?: EffectCall["key"];
@@ -77,11 +81,12 @@ export function describeApproval(use: ToolUse, hasPolicy = false): EffectCall["a
   return hasPolicy || onDoubt !== undefined || tool.readOnly === true ? "allTries" : "oneTry";
 }
 
+/** Identifies a call by its tool's name and its input as the log records it (`known`). */
 export const digestUse = ({ name, input, known = input }: ToolUse): string =>
   digestCall(name, known);
 
 /** Codes of errors of the journal, of the end of the step, and of wrong use by the author. */
-const OF_THE_STEP: ReadonlySet<string> = new Set([
+const STEP_ENDING_CODES: ReadonlySet<string> = new Set([
   "TRIAD_STEP_INVALID",
   "TRIAD_CANCELLED",
   "TRIAD_STEP_TIMEOUT",
@@ -102,7 +107,7 @@ export function endsStep(error: unknown, { effects }: ToolPorts): boolean {
     error !== null &&
     "code" in error &&
     isErrorCode(error.code) &&
-    OF_THE_STEP.has(error.code)
+    STEP_ENDING_CODES.has(error.code)
   );
 }
 

@@ -23,10 +23,10 @@ export async function parseOutput(text: string, schema: AnswerSchema<unknown>): 
       problem ||= `it is not JSON: ${error instanceof Error ? error.message : String(error)}`;
       continue;
     }
-    const checked = await checkBySchema(content, schema);
-    const within = "value" in checked ? undefined : unwrapOutput(content);
-    const inner = within === undefined ? checked : await checkBySchema(within, schema);
-    return "value" in inner ? inner : checked;
+    const result = await checkBySchema(content, schema);
+    const unwrapped = "value" in result ? undefined : unwrapOutput(content);
+    const unwrappedResult = unwrapped === undefined ? result : await checkBySchema(unwrapped, schema);
+    return "value" in unwrappedResult ? unwrappedResult : result;
   }
   return { problem };
 }

@@ -34,31 +34,33 @@ export async function runUnrecorded(
   execute: () => Promise<unknown>,
   { reportsUnknownOutcome, secondApproval, endsStep }: InnerRules,
 ): Promise<unknown> {
-  const { name, tool, input, known = input, toolCallId, edit, onKeyNotes } = use;
+  const { name, tool, input, known: recordedInput = input, toolCallId, edit, onKeyNotes } = use;
   // The effects of a nested tool count for the outermost one.
   if (enclosingTool.getStore() !== undefined) return execute();
   const digestEffect = (call: EffectCall): string =>
-    digestCall(name, [known, call.name, call.id ?? serializeInput(call.name, call.input).value]);
+    digestCall(name, [recordedInput, call.name, call.id ?? serializeInput(call.name, call.input).value]);
   const enclosing: EnclosingTool = {
     name,
-    input: asJson(known),
+    input: asJson(recordedInput),
     toolCallId,
-    digest: tool.needsApproval ? digestCall(name, known) : undefined,
+    digest: tool.needsApproval ? digestCall(name, recordedInput) : undefined,
     callsSkill: skillTools.has(tool),
     isReadOnly: tool.readOnly === true,
     hasUnknownOutcome: false,
-    applyRules(own, hasPolicy) {
-      const approval = describeApproval(use, hasPolicy || own.readOnly === true);
-      const call = { ...own, approval, onKeyNotes };
+    // Gives an effect inside the tool the tool's approval and rules. `hasPolicy` says that the
+    // effect has its own `onDoubt`, the policy for an unknown outcome.
+    applyRules(innerCall, hasPolicy) {
+      const approval = describeApproval(use, hasPolicy || innerCall.readOnly === true);
+      const call = { ...innerCall, approval, onKeyNotes };
       if (tool.readOnly === true || call.readOnly === true || call.onDoubt === "repeat")
         return { ...call, edit, isUnwatched: tool.readOnly === true };
-      const consent =
+      const retryApproval =
         secondApproval && !hasPolicy
           ? { ...secondApproval, isNeverRepeated: !secondApproval.repeatsAfterCrash }
           : {};
       return {
         ...call,
-        ...consent,
+        ...retryApproval,
         edit,
         equality: { digest: digestEffect(call), rule: "sameKey" },
       };
@@ -75,11 +77,11 @@ export async function runUnrecorded(
 }
 
 export function createToolEnd(result: unknown): EffectOutcome {
-  const whole = stringifyResult(result);
-  const beginning = `${whole.slice(0, RESULT_LENGTH_MAX).toWellFormed()}…`;
+  const json = stringifyResult(result);
+  const truncated = `${json.slice(0, RESULT_LENGTH_MAX).toWellFormed()}…`;
   return {
     kind: "returned",
-    value: whole.length <= RESULT_LENGTH_MAX ? whole : JSON.stringify(beginning),
+    value: json.length <= RESULT_LENGTH_MAX ? json : JSON.stringify(truncated),
   };
 }
 

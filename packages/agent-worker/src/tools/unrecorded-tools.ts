@@ -10,12 +10,12 @@ const HAND_OFF = /^transfer_(?:back_)?to_/;
 export class UnrecordedTools {
   /** The tools of the AI SDK that `turn.tools` runs. */
   readonly executable: Set<string> = new Set();
-  private readonly known = new Set<string>();
+  private readonly exemptTools = new Set<string>();
 
-  private readonly run = new Set<string>();
+  private readonly executedCallIds = new Set<string>();
 
   noteRun(toolCallId: string): void {
-    this.run.add(toolCallId);
+    this.executedCallIds.add(toolCallId);
   }
 
   /**
@@ -28,13 +28,13 @@ export class UnrecordedTools {
       if (
         part.type === "tool-call" &&
         this.executable.has(part.toolName) &&
-        !this.run.has(part.toolCallId)
+        !this.executedCallIds.has(part.toolCallId)
       )
         yield `the step has ended, but the model's call of "${part.toolName}" has not run. In a step, \`toolApproval\` asks nobody: give the tool \`needsApproval\`, or pass the agent's settings to defineAgent`;
   }
 
   exempt(name: string): void {
-    this.known.add(name);
+    this.exemptTools.add(name);
   }
 
   /**
@@ -46,11 +46,11 @@ export class UnrecordedTools {
       if (
         part.type !== "tool-call" ||
         part.providerExecuted === true ||
-        this.known.has(part.toolName) ||
+        this.exemptTools.has(part.toolName) ||
         HAND_OFF.test(part.toolName)
       )
         continue;
-      this.known.add(part.toolName);
+      this.exemptTools.add(part.toolName);
       yield `the tool "${part.toolName}" is not in turn.tools, so it runs again whenever the step starts again; if that is intended, pass it with \`effect: false\``;
     }
   }

@@ -15,6 +15,10 @@ export interface LoadedMap extends Omit<StoredMap, "bases"> {
   readonly layers: readonly Layer[];
 }
 
+/**
+ * Merges the maps of all heads with the base layers that they build on. A head points to a latest
+ * map, and steps that ran in parallel leave several.
+ */
 export async function loadWorkspace(heads: readonly Head[], read: ReadFile): Promise<LoadedMap> {
   const maps: (StoredMap & Layer)[] = [];
   const missing: string[] = [];

@@ -34,7 +34,7 @@ export interface StepWorkspacePorts extends WorkspacePorts {
   effects(): StepJournal;
 }
 
-const PATHS_NAMED = 30;
+const PATHS_IN_ERROR_MAX = 30;
 
 export class StepWorkspace implements Workspace {
   private readonly ports: StepWorkspacePorts;
@@ -43,7 +43,7 @@ export class StepWorkspace implements Workspace {
    * The step's own calls run one after the other, so that a recorded call never builds on one that
    * may run again.
    */
-  private last: Promise<unknown> = Promise.resolve();
+  private queue: Promise<unknown> = Promise.resolve();
 
   constructor(ports: StepWorkspacePorts) {
     this.ports = ports;
@@ -58,7 +58,7 @@ export class StepWorkspace implements Workspace {
     return this.files.warning;
   }
 
-  private async recorded<T>(
+  private async runAsEffect<T>(
     name: string,
     input: object,
     work: () => Promise<T>,
@@ -74,24 +74,24 @@ export class StepWorkspace implements Workspace {
       onDoubt: "sameKey",
       readOnly: kind === "note",
     } as const;
-    const done = this.last.then(() => effects.run(call, work));
+    const done = this.queue.then(() => effects.run(call, work));
     // The caller gets the error.
-    this.last = done.catch(() => undefined);
+    this.queue = done.catch(() => undefined);
     return (await done) as T;
   }
 
   list(): ReturnType<Workspace["list"]> {
-    return this.recorded("list", {}, async () =>
+    return this.runAsEffect("list", {}, async () =>
       [...(await this.files.list())].map(([path, { bytes }]) => ({ path, bytes })),
     );
   }
 
-  private async fileAt(path: string): Promise<StoredFile> {
-    const { file, paths } = await this.recorded("read", { path }, async () => {
+  private async findFile(path: string): Promise<StoredFile> {
+    const { file, paths } = await this.runAsEffect("read", { path }, async () => {
       const all = await this.files.list();
       return all.has(path)
         ? { file: all.get(path) }
-        : { paths: [...all.keys()].slice(0, PATHS_NAMED) };
+        : { paths: [...all.keys()].slice(0, PATHS_IN_ERROR_MAX) };
     });
     if (file !== undefined) return file;
     throw new TriadError(
@@ -100,11 +100,11 @@ export class StepWorkspace implements Workspace {
     );
   }
 
-  async read(given: string): Promise<Buffer> {
-    const path = pathOf(given);
+  async read(rawPath: string): Promise<Buffer> {
+    const path = pathOf(rawPath);
     const skill = this.files.skill(path);
     return skill === undefined
-      ? this.files.bytesOf(await this.fileAt(path))
+      ? this.files.bytesOf(await this.findFile(path))
       : Buffer.from(skill.content);
   }
 
@@ -115,7 +115,7 @@ export class StepWorkspace implements Workspace {
     const path = pathOf(name);
     const { content } = this.files.skill(path) ?? {};
     if (content === undefined) {
-      const { id, type, bytes } = await this.fileAt(path);
+      const { id, type, bytes } = await this.findFile(path);
       return bytes === 0
         ? { from: 0, end: 0, text: "" }
         : readPage({ id, name: path, type, bytes }, from, readable);
@@ -130,8 +130,8 @@ export class StepWorkspace implements Workspace {
     };
   }
 
-  async write(given: string, content: FileContent): Promise<void> {
-    const path = pathOf(given);
+  async write(rawPath: string, content: FileContent): Promise<void> {
+    const path = pathOf(rawPath);
     if (
       typeof content !== "string" &&
       !(content instanceof Uint8Array) &&
@@ -149,11 +149,11 @@ export class StepWorkspace implements Workspace {
       await this.files.write(path, await blob.bytes());
       return { attempt, sha256: await sha256() };
     };
-    const written = await this.recorded("write", { path }, write);
+    const written = await this.runAsEffect("write", { path }, write);
     // A failed attempt has written other content, so the file is written anew. Within one attempt
     // the recorded content is kept even if the new one differs, for example by a timestamp.
     if (written.attempt < attempt && written.sha256 !== (await sha256()))
-      await this.recorded("write anew", { path, attempt }, write);
+      await this.runAsEffect("write anew", { path, attempt }, write);
   }
 
   /** For a file of the running tool's result. Returns it with its name in the workspace. */
@@ -161,9 +161,9 @@ export class StepWorkspace implements Workspace {
     return { ...file, name: await this.files.add(file) };
   }
 
-  async remove(given: string): Promise<void> {
-    const path = pathOf(given);
-    await this.recorded("remove", { path }, () => this.files.remove(path));
+  async remove(rawPath: string): Promise<void> {
+    const path = pathOf(rawPath);
+    await this.runAsEffect("remove", { path }, () => this.files.remove(path));
   }
 
   async run(command: string): Promise<CommandRun> {
@@ -180,6 +180,6 @@ export class StepWorkspace implements Workspace {
           : sandboxShell(typeof commands === "function" ? await commands(turn) : commands, warn);
       return this.files.run(command, shell, turn.signal);
     };
-    return this.recorded("run", { command }, run, "effect");
+    return this.runAsEffect("run", { command }, run, "effect");
   }
 }

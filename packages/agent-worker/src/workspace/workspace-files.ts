@@ -1,5 +1,6 @@
 /**
- * The workspace of one start of a step: reads it, and changes it one call at a time. A change
+ * Reads and changes the workspace in one start of a step, one call at a time. Contents are stored
+ * by their hash, and a *map* is the manifest from paths to contents (workspace-map.ts). A change
  * counts once its contents and its map are stored.
  */
 import { hash } from "node:crypto";
@@ -49,14 +50,14 @@ export interface WorkspacePorts {
 }
 
 /** A file whose content is not stored yet. */
-interface Fresh extends StoredFile {
+interface UnstoredFile extends StoredFile {
   readonly content: Uint8Array;
 }
 
-const sha256Of = (content: Uint8Array): string => hash("sha256", content, "hex");
-const EMPTY = sha256Of(new Uint8Array());
-const shaOf = ({ id }: StoredFile): string => (id === "" ? EMPTY : nameIn(id));
-const fresh = (content: Uint8Array): Fresh => ({
+const hashContent = (content: Uint8Array): string => hash("sha256", content, "hex");
+const EMPTY_HASH = hashContent(new Uint8Array());
+const getFileHash = ({ id }: StoredFile): string => (id === "" ? EMPTY_HASH : nameIn(id));
+const createUnstoredFile = (content: Uint8Array): UnstoredFile => ({
   kind: "file",
   id: "",
   type: "text/plain",
@@ -89,7 +90,7 @@ export class WorkspaceFiles {
     return this.head === undefined ? headsOf(this.ports.dispatch) : [this.head];
   }
 
-  private alone<T>(work: (map: WorkspaceMap) => T | Promise<T>): Promise<T> {
+  private runExclusive<T>(work: (map: WorkspaceMap) => T | Promise<T>): Promise<T> {
     const done = this.queue.then(async () => {
       this.map ??= await this.load();
       return work(withUploads(this.map, await this.ports.uploads()));
@@ -116,13 +117,13 @@ export class WorkspaceFiles {
     return "Earlier files of the workspace can't be read, and may be lost. Tell the user if they are needed.";
   }
 
-  private isOfSkills(path: string): boolean {
+  private isInSkillsFolder(path: string): boolean {
     return this.ports.skills !== undefined && `${path}/`.startsWith(`${SKILLS_FOLDER}/`);
   }
 
   /** The skills hide what another agent has put into their folder. */
-  private visible(map: WorkspaceMap): ReadonlyMap<string, Content> {
-    return new Map([...contentsOf(map)].filter(([path]) => !this.isOfSkills(path)));
+  private listVisible(map: WorkspaceMap): ReadonlyMap<string, Content> {
+    return new Map([...contentsOf(map)].filter(([path]) => !this.isInSkillsFolder(path)));
   }
 
   skill(path: string): SkillFile | undefined {
@@ -131,10 +132,10 @@ export class WorkspaceFiles {
 
   /** Without the skills. */
   list(): Promise<ReadonlyMap<string, StoredFile>> {
-    return this.alone(
+    return this.runExclusive(
       (map) =>
         new Map(
-          [...this.visible(map)].flatMap(([path, one]) =>
+          [...this.listVisible(map)].flatMap(([path, one]) =>
             one.kind === "file" ? [[path, one]] : [],
           ),
         ),
@@ -146,9 +147,9 @@ export class WorkspaceFiles {
   }
 
   write(path: string, content: Uint8Array): Promise<void> {
-    return this.alone((map) => {
+    return this.runExclusive((map) => {
       this.checkWritable(path);
-      const all = this.visible(map);
+      const all = this.listVisible(map);
       const file = foldersOf(path).find((folder) => all.get(folder)?.kind === "file");
       if (file !== undefined)
         throw new TriadError("TRIAD_WORKSPACE_PATH", `${file} is a file, so it can't be a folder`);
@@ -160,49 +161,49 @@ export class WorkspaceFiles {
         before?.kind === "file" && before.isExecutable === true
           ? { isExecutable: true as const }
           : {};
-      return this.change(
+      return this.storeChanges(
         map,
-        new Map<string, Content>([...folders, [path, { ...fresh(content), ...mode }]]),
+        new Map<string, Content>([...folders, [path, { ...createUnstoredFile(content), ...mode }]]),
       );
     });
   }
 
   /** Adds a stored file beside those that are there. Returns its path. */
   add({ id, name, type, bytes }: FileView): Promise<string> {
-    return this.alone(async (map) => {
+    return this.runExclusive(async (map) => {
       const isFree = (path: string): boolean => {
         const content = map.entries.get(path)?.content ?? REMOVED;
         return (
-          !this.isOfSkills(path) &&
+          !this.isInSkillsFolder(path) &&
           (content.kind === "file" ? content.id === id : content.kind === "removed")
         );
       };
-      const wanted = isPath(name) ? name : "file";
-      const path = isFree(wanted) ? wanted : findNumberedPath(wanted, isFree);
-      await this.change(map, new Map([[path, { kind: "file", id, type, bytes, isUpload: true }]]));
+      const preferredPath = isPath(name) ? name : "file";
+      const path = isFree(preferredPath) ? preferredPath : findNumberedPath(preferredPath, isFree);
+      await this.storeChanges(map, new Map([[path, { kind: "file", id, type, bytes, isUpload: true }]]));
       return path;
     });
   }
 
   remove(path: string): Promise<void> {
-    return this.alone((map) => {
+    return this.runExclusive((map) => {
       this.checkWritable(path);
-      const paths = [...this.visible(map).keys()].filter((one) => `${one}/`.startsWith(`${path}/`));
-      return this.change(map, new Map(paths.map((one) => [one, REMOVED])));
+      const paths = [...this.listVisible(map).keys()].filter((one) => `${one}/`.startsWith(`${path}/`));
+      return this.storeChanges(map, new Map(paths.map((one) => [one, REMOVED])));
     });
   }
 
   private checkWritable(path: string): void {
-    if (this.isOfSkills(path))
+    if (this.isInSkillsFolder(path))
       throw new TriadError("TRIAD_WORKSPACE_PATH", `the folder ${SKILLS_FOLDER} is read-only`);
   }
 
   run(command: string, shell: Shell, signal: AbortSignal): Promise<CommandRun> {
-    return this.alone(async (map) => {
-      const before = this.visible(map);
+    return this.runExclusive(async (map) => {
+      const before = this.listVisible(map);
       const skills = this.ports.skills?.files ?? [];
       const stored = new Map(
-        [...before.values()].flatMap((one) => (one.kind === "file" ? [[shaOf(one), one]] : [])),
+        [...before.values()].flatMap((one) => (one.kind === "file" ? [[getFileHash(one), one]] : [])),
       );
       const read = async (sha256: string): Promise<Uint8Array> =>
         skills.find((file) => file.sha256 === sha256)?.content ??
@@ -210,7 +211,7 @@ export class WorkspaceFiles {
       const files: readonly ShellFile[] = [
         ...[...before].map(([path, one]) =>
           one.kind === "file"
-            ? { path, sha256: shaOf(one), size: one.bytes, isExecutable: one.isExecutable === true }
+            ? { path, sha256: getFileHash(one), size: one.bytes, isExecutable: one.isExecutable === true }
             : { path },
         ),
         ...skills.map(({ path, sha256, content }) => ({
@@ -220,7 +221,7 @@ export class WorkspaceFiles {
           isExecutable: content.subarray(0, 2).toString() === "#!",
         })),
       ];
-      const room = {
+      const sizeLimits = {
         bytesMax: limits.WORKSPACE_BYTES_MAX,
         filesMax: 2 * files.length + limits.WORKSPACE_FILES_MAX,
       };
@@ -232,51 +233,51 @@ export class WorkspaceFiles {
         stdout,
         stderr,
         exitCode,
-      } = await shell({ command, files, ...room }, read, signal);
+      } = await shell({ command, files, ...sizeLimits }, read, signal);
       const output = { stdout, stderr, exitCode };
-      const nothing = (why: string): CommandRun => ({
+      const discardChanges = (why: string): CommandRun => ({
         ...output,
         changed: [],
         removed: [],
         notKept: `No change was kept, because ${why}.`,
       });
       if (after === undefined || after === "too large")
-        return nothing(after === undefined ? refusal : FULL);
-      const kept = after.filter(({ path }) => isPath(path) && !this.isOfSkills(path));
-      const changes = await changesOf(
+        return discardChanges(after === undefined ? refusal : FULL);
+      const storableFiles = after.filter(({ path }) => isPath(path) && !this.isInSkillsFolder(path));
+      const changes = await diffFiles(
         before,
-        kept,
+        storableFiles,
         async (sha256) =>
-          stored.get(sha256) ?? fresh(contents?.get(sha256) ?? (await read(sha256))),
+          stored.get(sha256) ?? createUnstoredFile(contents?.get(sha256) ?? (await read(sha256))),
       );
       try {
-        await this.change(map, changes);
+        await this.storeChanges(map, changes);
       } catch (error) {
         if (error instanceof TriadError && error.code === "TRIAD_WORKSPACE_FULL")
-          return nothing(FULL);
+          return discardChanges(FULL);
         throw error;
       }
       const isLost = ({ path, sha256 }: ShellFile): boolean =>
-        !isPath(path) || (this.isOfSkills(path) && sha256 !== this.skill(path)?.sha256);
+        !isPath(path) || (this.isInSkillsFolder(path) && sha256 !== this.skill(path)?.sha256);
       return {
         ...output,
-        ...pathsOf(before, changes),
-        ...notKept([...others, ...after.filter(isLost).map(({ path }) => path)]),
+        ...listChangedPaths(before, changes),
+        ...describeDiscarded([...others, ...after.filter(isLost).map(({ path }) => path)]),
       };
     });
   }
 
-  private async change(
+  private async storeChanges(
     map: WorkspaceMap,
-    wanted: ReadonlyMap<string, Content | Fresh>,
+    requestedChanges: ReadonlyMap<string, Content | UnstoredFile>,
   ): Promise<void> {
-    if (wanted.size === 0) return;
-    checkSize(map, withChanges(map, wanted, 0));
-    const changes = new Map(wanted);
-    const unstored = [...wanted].flatMap(([path, one]) =>
+    if (requestedChanges.size === 0) return;
+    checkSize(map, withChanges(map, requestedChanges, 0));
+    const changes = new Map(requestedChanges);
+    const unstored = [...requestedChanges].flatMap(([path, one]) =>
       "content" in one ? [[path, one] as const] : [],
     );
-    const store = async ([path, { content, ...file }]: readonly [string, Fresh]): Promise<void> => {
+    const store = async ([path, { content, ...file }]: readonly [string, UnstoredFile]): Promise<void> => {
       const { id, type } = content.length === 0 ? file : await this.ports.store(content, path);
       changes.set(path, { ...file, id, type });
     };
@@ -297,13 +298,14 @@ export class WorkspaceFiles {
     );
     this.layers = [...bases, { ...top, id }];
     [this.map, this.head] = [next, { map: id, version }];
+    // The facts that point to the new map are recorded with the running call's result.
     const marks = callMarks.getStore();
     if (marks !== undefined) marks.facts = this.facts;
   }
 }
 
 /** @param fileOf finds a content among the stored ones, or prepares it */
-async function changesOf(
+async function diffFiles(
   before: ReadonlyMap<string, Content>,
   after: readonly ShellFile[],
   fileOf: (sha256: string) => Promise<StoredFile>,
@@ -313,7 +315,7 @@ async function changesOf(
     const old = before.get(path);
     const isSame =
       old?.kind === "file"
-        ? shaOf(old) === sha256 && (old.isExecutable === true) === isExecutable
+        ? getFileHash(old) === sha256 && (old.isExecutable === true) === isExecutable
         : old !== undefined && sha256 === undefined;
     if (isSame) changes.delete(path);
     else if (sha256 === undefined) changes.set(path, { kind: "folder" });
@@ -325,7 +327,7 @@ async function changesOf(
   return changes;
 }
 
-function pathsOf(
+function listChangedPaths(
   before: ReadonlyMap<string, Content>,
   changes: ReadonlyMap<string, Content>,
 ): Pick<CommandRun, "changed" | "removed"> {
@@ -337,7 +339,7 @@ function pathsOf(
   };
 }
 
-function notKept(paths: readonly string[]): Pick<CommandRun, "notKept"> {
+function describeDiscarded(paths: readonly string[]): Pick<CommandRun, "notKept"> {
   if (paths.length === 0) return {};
   const why = `The folder ${SKILLS_FOLDER} is read-only, and a workspace has no links and no odd names`;
   return {

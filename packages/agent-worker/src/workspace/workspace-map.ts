@@ -13,6 +13,10 @@ import { HOME } from "./shell.ts";
 
 const PATH_LENGTH_MAX = 512;
 
+/**
+ * Prevents path traversal: no segment may be empty, `.` or `..`. Control characters are rejected
+ * too.
+ */
 export const isPath = (path: string): boolean =>
   path.length <= PATH_LENGTH_MAX &&
   path.isWellFormed() &&
@@ -83,7 +87,10 @@ export const mapText = (
     ...(bases.length > 0 && { bases }),
   });
 
-/** Undefined if this is no map. Any request can set a fact, so its paths are checked too. */
+/**
+ * Parses a stored map, or returns undefined. Its paths are untrusted, because any request can set
+ * the fact that points to the map.
+ */
 export function mapOf(json: unknown): StoredMap | undefined {
   const { data } = storedSchema.safeParse(json);
   return data && { ...data, entries: new Map(data.entries), taken: new Map(data.taken) };
@@ -144,7 +151,7 @@ export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): Wo
   };
   const isFree = (path: string): boolean =>
     !folders.has(path) && (entries.get(path)?.content ?? REMOVED).kind === "removed";
-  const setAside = (path: string, content: Content): void =>
+  const putUnderNumberedName = (path: string, content: Content): void =>
     put(findNumberedPath(path, isFree), content);
   for (const { id, name, type, bytes } of uploads) {
     const key = `${id} ${name}`;
@@ -154,14 +161,14 @@ export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): Wo
     taken.set(key, times);
     const path = isPath(name) ? name : "file";
     const before = entries.get(path)?.content;
-    if (before?.kind === "file" && before.id !== id) setAside(path, before);
+    if (before?.kind === "file" && before.id !== id) putUnderNumberedName(path, before);
     put(path, { kind: "file", id, type, bytes, isUpload: true });
   }
   // A user, or one of two steps, may have put a file where the other has a folder.
   for (const path of folders) {
     const content = entries.get(path)?.content;
     if (content?.kind !== "file") continue;
-    setAside(path, content);
+    putUnderNumberedName(path, content);
     put(path, { kind: "folder" });
   }
   return { entries, taken };
@@ -186,13 +193,13 @@ export const FULL: string = `a workspace may have ${limits.WORKSPACE_BYTES_MAX /
  * @throws TriadError TRIAD_WORKSPACE_FULL
  */
 export function checkSize(before: WorkspaceMap, after: WorkspaceMap): void {
-  const sizeOf = (map: WorkspaceMap): readonly [bytes: number, count: number] => {
-    const own = [...contentsOf(map).values()].filter(
+  const measure = (map: WorkspaceMap): readonly [bytes: number, count: number] => {
+    const countedEntries = [...contentsOf(map).values()].filter(
       (one) => one.kind !== "file" || one.isUpload !== true,
     );
-    return [own.reduce((sum, one) => sum + (one.kind === "file" ? one.bytes : 0), 0), own.length];
+    return [countedEntries.reduce((sum, one) => sum + (one.kind === "file" ? one.bytes : 0), 0), countedEntries.length];
   };
-  const [[bytes, files], [bytesBefore, filesBefore]] = [sizeOf(after), sizeOf(before)];
+  const [[bytes, files], [bytesBefore, filesBefore]] = [measure(after), measure(before)];
   if (
     bytes > Math.max(bytesBefore, limits.WORKSPACE_BYTES_MAX) ||
     files > Math.max(filesBefore, limits.WORKSPACE_FILES_MAX)
@@ -201,12 +208,12 @@ export function checkSize(before: WorkspaceMap, after: WorkspaceMap): void {
 }
 
 /** @throws TriadError TRIAD_WORKSPACE_PATH */
-export function pathOf(given: string): string {
-  const path = typeof given === "string" ? posix.relative(HOME, posix.resolve(HOME, given)) : "";
+export function pathOf(rawPath: string): string {
+  const path = typeof rawPath === "string" ? posix.relative(HOME, posix.resolve(HOME, rawPath)) : "";
   if (isPath(path)) return path;
-  const wanted = `a path is relative, stays in the workspace, and has at most ${PATH_LENGTH_MAX} characters`;
+  const rule = `a path is relative, stays in the workspace, and has at most ${PATH_LENGTH_MAX} characters`;
   throw new TriadError(
     "TRIAD_WORKSPACE_PATH",
-    `${JSON.stringify(String(given).slice(0, 80))} is not possible: ${wanted}`,
+    `${JSON.stringify(String(rawPath).slice(0, 80))} is not possible: ${rule}`,
   );
 }

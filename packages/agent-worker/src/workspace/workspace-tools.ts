@@ -51,7 +51,7 @@ const FILE_TOOLS: Tools = {
   }),
 };
 
-const RUNS =
+const BASH_DESCRIPTION =
   "Runs a shell command in the workspace. Use relative paths. Only the files there last until the next command, not variables and not /tmp.";
 const SIMULATED =
   "There is no network, and nothing can be installed. It has the usual Unix tools, awk, jq, yq, xan, sqlite3, and python3 with its standard library. " +
@@ -62,7 +62,7 @@ const LIMITS =
   "Python has zipfile and codecs, but no sqlite3, subprocess or threads. It opens files of up to 8 MiB: pass larger ones through stdin and stdout. " +
   "A command that needs something missing fails, and changes no file.";
 
-const bashOf = (description: string): Tool =>
+const createBashTool = (description: string): Tool =>
   defineTool({
     description,
     inputSchema: z.object({ command: z.string().min(1) }),
@@ -86,23 +86,23 @@ const bashOf = (description: string): Tool =>
       });
     },
   });
-const [SIMULATED_BASH, REAL_BASH] = [bashOf(`${RUNS} ${SIMULATED}`), bashOf(RUNS)];
-const SIMULATED_BASH_WITH_LIMITS = bashOf(`${RUNS} ${SIMULATED} ${LIMITS}`);
+const [SIMULATED_BASH, REAL_BASH] = [createBashTool(`${BASH_DESCRIPTION} ${SIMULATED}`), createBashTool(BASH_DESCRIPTION)];
+const SIMULATED_BASH_WITH_LIMITS = createBashTool(`${BASH_DESCRIPTION} ${SIMULATED} ${LIMITS}`);
 
 /** An author's tool of the same name wins. */
-export function withWorkspaceTools(own: Tools, agent: AgentDefinition): Tools {
+export function withWorkspaceTools(authorTools: Tools, agent: AgentDefinition): Tools {
   const { workspace } = agent;
-  if (workspace === undefined) return own;
+  if (workspace === undefined) return authorTools;
   const { commands } = workspace;
   const simulated = getDefaults(agent).describesShellLimits
     ? SIMULATED_BASH_WITH_LIMITS
     : SIMULATED_BASH;
-  const ready: Tools = {
+  const builtInTools: Tools = {
     ...FILE_TOOLS,
     ...(commands === undefined ? {} : { bash: commands === true ? simulated : REAL_BASH }),
   };
-  const tools = { ...ready, ...own };
-  for (const tool of Object.keys(ready)) runInOrder(tools[tool] as Tool);
+  const tools = { ...builtInTools, ...authorTools };
+  for (const tool of Object.keys(builtInTools)) runInOrder(tools[tool] as Tool);
   return tools;
 }
 
@@ -117,8 +117,8 @@ export function withWorkspaceInstructions(
     workspace.skills?.list.map(
       (skill) => `- ${skill.name} (${skill.path}): ${skill.description}`,
     ) ?? [];
-  const about =
+  const skillsIntroduction =
     `Its read-only folder ${SKILLS_FOLDER} has these skills. If one fits the task, read its SKILL.md first, and follow it. ` +
     "The paths in a skill start at its own folder.";
-  return `${instructions}\n\n${[files, ...(skills.length === 0 ? [] : [about, ...skills])].join("\n")}`;
+  return `${instructions}\n\n${[files, ...(skills.length === 0 ? [] : [skillsIntroduction, ...skills])].join("\n")}`;
 }

@@ -23,23 +23,23 @@ export interface Readings {
 
 export class PrometheusMetrics implements WorkerMetrics {
   readonly registry: Registry = new Registry();
-  private readonly steps = this.renamed(
+  private readonly steps = this.withDeprecatedAlias(
     "triad_worker_steps_total",
     "triad_steps_total",
-    (name, renamed) =>
+    (name, helpSuffix) =>
       this.counter(
         name,
-        `Steps that ended in this worker, by outcome. A step that starts again counts again.${renamed}`,
+        `Steps that ended in this worker, by outcome. A step that starts again counts again.${helpSuffix}`,
         ["agent", "outcome"],
       ),
   );
-  private readonly stepSeconds = this.renamed(
+  private readonly stepSeconds = this.withDeprecatedAlias(
     "triad_worker_step_seconds",
     "triad_step_seconds",
-    (name, renamed) =>
+    (name, helpSuffix) =>
       this.histogram(
         name,
-        `Time from a step's start in its thread to its end, whatever the outcome.${renamed}`,
+        `Time from a step's start in its thread to its end, whatever the outcome.${helpSuffix}`,
         STEP_SECONDS,
         ["agent"],
       ),
@@ -47,13 +47,13 @@ export class PrometheusMetrics implements WorkerMetrics {
   /** Each step changes these several times, so their gauges are set only for a scrape. */
   private queuedMessages = 0;
   private stepsInFlight = 0;
-  private readonly fenced = this.renamed(
+  private readonly fenced = this.withDeprecatedAlias(
     "triad_worker_fenced_writes_total",
     "triad_fenced_writes_total",
-    (name, renamed) =>
+    (name, helpSuffix) =>
       this.counter(
         name,
-        `Writes of this worker that did not count: another worker owned the step, or the worker's registration had expired.${renamed}`,
+        `Writes of this worker that did not count: another worker owned the step, or the worker's registration had expired.${helpSuffix}`,
       ),
   );
   private readonly dropped = this.counter(
@@ -75,7 +75,7 @@ export class PrometheusMetrics implements WorkerMetrics {
     "Cost of model calls in US dollars, by the prices that agents declare.",
     ["model"],
   );
-  private readonly reduced = this.counter(
+  private readonly reducedRequests = this.counter(
     "triad_model_reduced_requests_total",
     "Requests that a model has answered with a part of the conversation left out, after it had refused the whole one or its summary had failed.",
     ["model"],
@@ -106,15 +106,15 @@ export class PrometheusMetrics implements WorkerMetrics {
 
   private readonly toolLabels = new Set<string>();
   private readonly modelLabels = new Set<string>();
-  private readonly labels: ReadonlySet<string>;
+  private readonly agentLabels: ReadonlySet<string>;
 
   /**
    * @param agents in the order of the team. The first ones have their own series, as in the
    *   coordinators' metrics.
    */
   constructor(readings: Readings, agents: readonly string[]) {
-    this.labels = new Set(agents.slice(0, limits.AGENT_LABELS_MAX));
-    const read = (name: string, help: string, value: () => number): void => {
+    this.agentLabels = new Set(agents.slice(0, limits.AGENT_LABELS_MAX));
+    const registerGauge = (name: string, help: string, value: () => number): void => {
       const gauge: Gauge = new Gauge({
         name,
         help,
@@ -122,27 +122,27 @@ export class PrometheusMetrics implements WorkerMetrics {
         collect: () => gauge.set(value()),
       });
     };
-    read(
+    registerGauge(
       "triad_mailbox_depth",
       "Steps that wait in the mailboxes of this worker's actors.",
       () => this.queuedMessages,
     );
-    read("triad_worker_in_flight", "Steps that run in this worker.", () => this.stepsInFlight);
-    read("triad_worker_threads", "Threads that run steps.", readings.threads);
-    read(
+    registerGauge("triad_worker_in_flight", "Steps that run in this worker.", () => this.stepsInFlight);
+    registerGauge("triad_worker_threads", "Threads that run steps.", readings.threads);
+    registerGauge(
       "triad_worker_busy_ratio",
       "Share of the time since the last scrape in which the step threads computed. Waiting for a model does not count. Above about 0.7, more workers help. Take the mean over workers.",
       readings.busyRatio,
     );
-    read("triad_worker_agents", "Agents that this worker hosts.", readings.agents);
-    this.renamed("triad_worker_state_bytes", "triad_agent_state_bytes", (name, renamed) =>
-      read(
+    registerGauge("triad_worker_agents", "Agents that this worker hosts.", readings.agents);
+    this.withDeprecatedAlias("triad_worker_state_bytes", "triad_agent_state_bytes", (name, helpSuffix) =>
+      registerGauge(
         name,
-        `Memory that the threads use for their agents' triples and transcripts.${renamed}`,
+        `Memory that the threads use for their agents' triples and transcripts.${helpSuffix}`,
         readings.stateBytes,
       ),
     );
-    read(
+    registerGauge(
       "triad_event_loop_lag_seconds",
       "Longest lag of the main thread's event loop in the last minute.",
       readings.lagSeconds,
@@ -150,7 +150,7 @@ export class PrometheusMetrics implements WorkerMetrics {
   }
 
   stepEnded(name: string, outcome: string, seconds: number): void {
-    const agent = this.labels.has(name) ? name : "other";
+    const agent = this.agentLabels.has(name) ? name : "other";
     for (const steps of this.steps) steps.inc({ agent, outcome });
     for (const histogram of this.stepSeconds) histogram.observe({ agent }, seconds);
   }
@@ -186,7 +186,7 @@ export class PrometheusMetrics implements WorkerMetrics {
     if (call.isCancelled !== true) countOutcome(this.modelCalls, { model }, call.ok);
     this.modelTokens.inc({ model, direction: "in" }, call.tokensIn);
     this.modelTokens.inc({ model, direction: "out" }, call.tokensOut);
-    if (call.ok && call.isReduced === true) this.reduced.inc({ model });
+    if (call.ok && call.isReduced === true) this.reducedRequests.inc({ model });
     this.modelCost.inc({ model }, call.costUsd);
     this.modelSeconds.observe({ model, outcome: call.ok ? "ok" : "failed" }, call.seconds);
   }
@@ -195,14 +195,14 @@ export class PrometheusMetrics implements WorkerMetrics {
    * M1: creates the metric under its own name and under the deprecated one that coordinators use
    * differently.
    */
-  private renamed<T>(
+  private withDeprecatedAlias<T>(
     name: string,
-    before: string,
+    deprecatedName: string,
     make: (name: string, help: string) => T,
   ): readonly [T, T] {
     return [
       make(name, ""),
-      make(before, ` Deprecated: use ${name}; coordinators use this name for another metric.`),
+      make(deprecatedName, ` Deprecated: use ${name}; coordinators use this name for another metric.`),
     ];
   }
 
@@ -220,7 +220,10 @@ export class PrometheusMetrics implements WorkerMetrics {
   }
 }
 
-/** Steps can make up names. Only the first ones get a series of their own. */
+/**
+ * Limits label cardinality, because steps can make up names. Only the first ones get a series of
+ * their own.
+ */
 function chooseLabel(known: Set<string>, name: string): string {
   if (known.size < limits.CALL_LABELS_MAX) known.add(name);
   return known.has(name) ? name : "other";

@@ -52,20 +52,21 @@ function rewriteStatement(
   if (format === "module" || format === "other")
     return replaceTypes(statement, options, (name) => hasExport(target, name));
 
-  const whole = `__module${start}`;
+  // The target is CommonJS or JSON. Import its default export, and read each binding from that.
+  const moduleVariable = `__module${start}`;
   const readValue = ({ imported, local }: Binding): string => {
     const readsDefault = code.includes(`${local}.default`);
-    const namespace = `Object.setPrototypeOf({ default: ${whole}, ...${whole} }, Object(${whole}))`;
+    const namespace = `Object.setPrototypeOf({ default: ${moduleVariable}, ...${moduleVariable} }, Object(${moduleVariable}))`;
     // Without `esModuleInterop`, tsc lets code call a namespace: `import * as dayjs from "dayjs"`.
     if (imported === "*")
-      return readsDefault ? namespace : `typeof ${whole} === "function" ? ${whole} : ${namespace}`;
-    if (imported !== "default") return `${whole}[${quote(imported)}]`;
-    if (options.hasNodeInterop || readsDefault) return whole;
-    return `${whole}?.__esModule && "default" in ${whole} ? ${whole}.default : ${whole}`;
+      return readsDefault ? namespace : `typeof ${moduleVariable} === "function" ? ${moduleVariable} : ${namespace}`;
+    if (imported !== "default") return `${moduleVariable}[${quote(imported)}]`;
+    if (options.hasNodeInterop || readsDefault) return moduleVariable;
+    return `${moduleVariable}?.__esModule && "default" in ${moduleVariable} ? ${moduleVariable}.default : ${moduleVariable}`;
   };
   const attributes = format === "json" ? ' with { type: "json" }' : "";
   return {
-    code: `import ${whole} from ${quote(specifier)}${attributes};`,
+    code: `import ${moduleVariable} from ${quote(specifier)}${attributes};`,
     declarations: bindings.map((binding) => declareBinding(statement, binding, readValue(binding))),
   };
 }

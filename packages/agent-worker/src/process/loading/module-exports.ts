@@ -11,13 +11,13 @@ import { loadCommonJsLexer } from "./libraries.ts";
 import { ModuleSyntax } from "./module-syntax.ts";
 import { REQUIRE_CONDITIONS, resolveLikeBundler, resolveLikeNode } from "./resolve-import.ts";
 
-const parsed = new Map<string, { readonly source: string; readonly syntax: ModuleSyntax }>();
+const syntaxCache = new Map<string, { readonly source: string; readonly syntax: ModuleSyntax }>();
 
 export function readSyntax(path: string, source: string = readSource(path)): ModuleSyntax {
-  const known = parsed.get(path);
-  if (known?.source === source) return known.syntax;
+  const cached = syntaxCache.get(path);
+  if (cached?.source === source) return cached.syntax;
   const syntax = new ModuleSyntax(path, source);
-  parsed.set(path, { source, syntax });
+  syntaxCache.set(path, { source, syntax });
   return syntax;
 }
 
@@ -42,12 +42,12 @@ interface LexedFile {
   readonly reexports: readonly string[];
 }
 
-const lexed = new Map<string, LexedFile>();
+const lexerCache = new Map<string, LexedFile>();
 
 /** Files of packages can be large, so they are not parsed. Node uses the same lexer. */
 function lexFile(path: string): LexedFile {
-  const file = lexed.get(path) ?? lexSource(readSource(path));
-  lexed.set(path, file);
+  const file = lexerCache.get(path) ?? lexSource(readSource(path));
+  lexerCache.set(path, file);
   return file;
 }
 
@@ -70,14 +70,14 @@ export function hasExport(url: string, name: string, seen: Set<string> = new Set
   if (name === "default" && format !== "module") return true;
   if (format === "json") return false;
   const path = fileURLToPath(url);
-  const isIn = (other: string | undefined): boolean =>
+  const isExportedBy = (other: string | undefined): boolean =>
     other === undefined || hasExport(other, name, seen);
   if (format === "module") {
     const { exports, starExports } = readSyntax(path);
     return (
       exports.has(name) ||
       starExports.some((from) =>
-        isIn(resolveLikeNode(from, path) ?? resolveLikeBundler(from, [path])),
+        isExportedBy(resolveLikeNode(from, path) ?? resolveLikeBundler(from, [path])),
       )
     );
   }
@@ -87,6 +87,6 @@ export function hasExport(url: string, name: string, seen: Set<string> = new Set
     exports.includes(name) ||
     reexports
       .flatMap((from) => resolveLikeNode(from, path, REQUIRE_CONDITIONS) ?? [])
-      .some((other) => detectFormat(other) === "commonjs" && isIn(other))
+      .some((other) => detectFormat(other) === "commonjs" && isExportedBy(other))
   );
 }

@@ -43,7 +43,7 @@ const SERVER_ONLY = "file:///node_modules/server-only/empty.cjs";
 export class ProjectLoader {
   private readonly modules: Map<string, CodeFile>;
   /** Files that count for the version, but are not served: settings, and code with mistakes. */
-  private readonly others = new Map<string, CodeFile>();
+  private readonly versionOnlyFiles = new Map<string, CodeFile>();
   /** The first import of each file. */
   private readonly importers = new Map<string, { parentUrl: string; specifier: string }>();
   /** Node loads one of these again only if it has left `require.cache`. */
@@ -77,11 +77,11 @@ export class ProjectLoader {
           ? readSyntax(path, source)
           : new ModuleSyntax("compiled.js", compiled);
       // If a file uses `require.cache`, what it loads later may change before its first use (L4).
-      const later = source.includes("require.cache") ? [] : calledImports;
-      for (const specifier of [...imports.map((one) => one.specifier), ...later])
+      const lazyImports = source.includes("require.cache") ? [] : calledImports;
+      for (const specifier of [...imports.map((one) => one.specifier), ...lazyImports])
         this.readAhead(specifier, url);
     }
-    return [...this.modules.values(), ...this.others.values()].filter(({ url }) => isAuthors(url));
+    return [...this.modules.values(), ...this.versionOnlyFiles.values()].filter(({ url }) => isAuthors(url));
   }
 
   private readAhead(specifier: string, parentUrl: string): void {
@@ -90,14 +90,14 @@ export class ProjectLoader {
       if (!this.isCompiled(parentUrl)) url ??= resolveLikeNode(specifier, fileURLToPath(parentUrl));
       url ??= this.search(specifier, parentUrl);
       if (url === undefined || !isAuthors(url)) return;
-      this.noteImport(specifier, parentUrl, url);
+      this.recordImport(specifier, parentUrl, url);
       const file = this.modules.get(url) ?? this.read(url);
       if (file !== undefined) this.modules.set(url, file);
     } catch (error) {
       if (!(error instanceof Error) || getProblem(error) === undefined) throw error;
       // The team may never import this file. If it does, that import fails in the same way.
       if (url !== undefined)
-        this.others.set(url, { url, format: "broken", source: readSource(fileURLToPath(url)) });
+        this.versionOnlyFiles.set(url, { url, format: "broken", source: readSource(fileURLToPath(url)) });
     }
   }
 
@@ -109,7 +109,7 @@ export class ProjectLoader {
     if (!parentUrl?.startsWith("file:")) return next(specifier, context);
     const conditions = [...context.conditions];
     const accept = (url: string): nodeModule.ResolveFnOutput => {
-      this.noteImport(specifier, parentUrl, url);
+      this.recordImport(specifier, parentUrl, url);
       return { url, shortCircuit: true };
     };
     if (this.isCompiled(parentUrl)) {
@@ -117,9 +117,9 @@ export class ProjectLoader {
       if (url !== undefined && isAuthors(url)) return accept(url);
     }
     try {
-      const found = next(specifier, context);
-      this.noteImport(specifier, parentUrl, found.url);
-      return found;
+      const resolved = next(specifier, context);
+      this.recordImport(specifier, parentUrl, resolved.url);
+      return resolved;
     } catch (error) {
       // Packages use a failing `require` to see what is installed.
       if (!isAuthors(parentUrl) && conditions.includes("require")) throw error;
@@ -150,7 +150,7 @@ export class ProjectLoader {
     return resolveLikeBundler(specifier, [importer, this.entry ?? importer], conditions);
   }
 
-  private noteImport(specifier: string, parentUrl: string, url: string): void {
+  private recordImport(specifier: string, parentUrl: string, url: string): void {
     if (!this.importers.has(url)) this.importers.set(url, { parentUrl, specifier });
     const parent = this.modules.get(parentUrl);
     if (parent !== undefined && isAuthors(url))
@@ -259,7 +259,7 @@ export class ProjectLoader {
     if (tsconfig !== undefined) {
       const { href } = pathToFileURL(tsconfig.path);
       const settings = JSON.stringify(translateOptions(options));
-      this.others.set(href, { url: href, format: "tsconfig", source: settings });
+      this.versionOnlyFiles.set(href, { url: href, format: "tsconfig", source: settings });
     }
     const format = detectFormat(url);
     const syntax = readSyntax(path, source);

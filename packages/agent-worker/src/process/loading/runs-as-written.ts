@@ -13,12 +13,12 @@ export function runsAsWritten(url: string, syntax: ModuleSyntax): boolean {
   const path = fileURLToPath(url);
   if (syntax.needsCompiler || /\.[jt]sx$/.test(path)) return false;
   if (detectFormat(url) === "commonjs")
-    return !syntax.hasModuleSyntax && !syntax.calledImports.some((name) => needsSearch(name, path));
+    return !syntax.hasModuleSyntax && !syntax.calledImports.some((name) => needsBundlerResolution(name, path));
   if (readDeclaredFormat(path) === "commonjs" || syntax.commonJsNames.length > 0) return false;
   return syntax.imports.every((statement) => canLink(statement, path, syntax));
 }
 
-function needsSearch(specifier: string, path: string): boolean {
+function needsBundlerResolution(specifier: string, path: string): boolean {
   const isPathOrAlias = /^[.@~#]/.test(specifier) && !ALWAYS_FOUND.test(specifier);
   return (
     isPathOrAlias &&
@@ -27,6 +27,10 @@ function needsSearch(specifier: string, path: string): boolean {
   );
 }
 
+/**
+ * Whether Node can resolve the import, and finds its names. A name that is never used as a value
+ * may be a type, which has no export at run time.
+ */
 function canLink(statement: ImportStatement, path: string, { values }: ModuleSyntax): boolean {
   const { specifier, bindings, hasAttributes } = statement;
   const perhapsTypes = bindings.filter(({ local }) => !values.has(local));
@@ -37,8 +41,8 @@ function canLink(statement: ImportStatement, path: string, { values }: ModuleSyn
     return ALWAYS_FOUND.test(specifier) && (statement.isExport || perhapsTypes.length === 0);
   const format = detectFormat(target);
   if (format === "json" && !hasAttributes) return false;
-  const doubtful = format === "module" ? perhapsTypes : bindings;
-  return doubtful.every(({ imported }) => hasExport(target, imported));
+  const bindingsToCheck = format === "module" ? perhapsTypes : bindings;
+  return bindingsToCheck.every(({ imported }) => hasExport(target, imported));
 }
 
 export const hasBuiltinExport = (specifier: string, name: string): boolean =>

@@ -30,19 +30,21 @@ export interface NatsBusOptions {
 export class NatsBus implements Bus {
   private readonly connection: NatsConnection;
   private readonly options: NatsBusOptions;
+  /** Detects that the server rejects this worker's credentials. */
   readonly refusal: RefusalWatch = new RefusalWatch(() => performance.now());
   private up = true;
   /** Where the server reports that nobody listens to the heartbeats. */
-  private readonly unheardInbox: string;
+  private readonly noRespondersInbox: string;
+  /** False if NATS has reported "no responders" since the last heartbeat was sent. */
   private isHeard = true;
 
   constructor(options: NatsBusOptions) {
     this.connection = options.connection;
     this.options = options;
-    this.unheardInbox = newInbox(options.connection);
+    this.noRespondersInbox = newInbox(options.connection);
     void this.watch();
     if (options.search === undefined) return;
-    this.connection.subscribe(this.unheardInbox, {
+    this.connection.subscribe(this.noRespondersInbox, {
       callback: () => {
         this.isHeard = false;
       },
@@ -57,23 +59,27 @@ export class NatsBus implements Bus {
 
   publish(subject: string, message: Message): void {
     if (!this.connected) return;
-    const isBeat = message.kind === "heartbeat" && this.options.search !== undefined;
-    if (isBeat) {
-      this.seek(this.isHeard);
+    const isHeartbeat = message.kind === "heartbeat" && this.options.search !== undefined;
+    if (isHeartbeat) {
+      this.reportReachability(this.isHeard);
       this.isHeard = true;
     }
     this.connection.publish(
       subject,
       frameFor(this.connection, message),
-      isBeat ? { reply: this.unheardInbox } : {},
+      isHeartbeat ? { reply: this.noRespondersInbox } : {},
     );
   }
 
-  private seek(isReached: boolean): void {
-    const left = this.options.search?.turn(isReached, performance.now());
-    if (left !== undefined)
+  /**
+   * Lets `search` fail over to another NATS server if no coordinator can be reached through this
+   * one.
+   */
+  private reportReachability(isReached: boolean): void {
+    const abandonedServer = this.options.search?.turn(isReached, performance.now());
+    if (abandonedServer !== undefined)
       this.options.log.warn(
-        { server: left },
+        { server: abandonedServer },
         "no coordinator is reached through this nats-server; trying the others",
       );
   }
@@ -105,31 +111,35 @@ export class NatsBus implements Bus {
     }
   }
 
+  /**
+   * Scatter-gather: returns the replies that arrive within `waitMs`, and passes later ones to
+   * `onLateReply`.
+   */
   async gather(
     subject: string,
     message: Message,
     waitMs: number,
-    late: (reply: Message) => void,
+    onLateReply: (reply: Message) => void,
   ): Promise<readonly Message[]> {
     if (!this.connected) return [];
-    const found: Message[] = [];
-    let take = (reply: Message): void => void found.push(reply);
+    const replies: Message[] = [];
+    let onReply = (reply: Message): void => void replies.push(reply);
     const inbox = newInbox(this.connection);
     const subscription = this.connection.subscribe(inbox, {
       callback: (error, received) => {
         const decoded = error ? undefined : this.decode(received);
-        if (decoded !== undefined) take(decoded);
+        if (decoded !== undefined) onReply(decoded);
       },
     });
     this.connection.publish(subject, encodeMessage(message), { reply: inbox });
     await new Promise((resolve) => setTimeout(resolve, waitMs));
-    take = (reply) => {
-      this.seek(true);
-      late(reply);
+    onReply = (reply) => {
+      this.reportReachability(true);
+      onLateReply(reply);
     };
     setTimeout(() => subscription.unsubscribe(), limits.LATE_ANSWER_MS).unref();
-    this.seek(found.length > 0);
-    return found;
+    this.reportReachability(replies.length > 0);
+    return replies;
   }
 
   subscribe(subject: string, receive: (message: Message) => void): () => void {

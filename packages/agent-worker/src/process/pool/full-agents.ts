@@ -13,7 +13,7 @@ export class FullAgents {
   private readonly watched: Set<string>;
   private readonly warn: (agent: string, message: string) => void;
   /** The number of a step's latest call of a model, while it has no answer. */
-  private readonly waiting = new WeakMap<HeldStep, number>();
+  private readonly pendingModelCalls = new WeakMap<HeldStep, number>();
 
   constructor(
     { agents }: Pick<TeamManifest, "agents">,
@@ -26,24 +26,24 @@ export class FullAgents {
     this.warn = warn;
   }
 
-  /** @param held all steps of the worker */
-  recorded(command: EffectCommand, step: HeldStep, held: ReadonlyMap<number, HeldStep>): void {
+  /** Call this for each command that records an effect of a step. */
+  recorded(command: EffectCommand, step: HeldStep, workerSteps: ReadonlyMap<number, HeldStep>): void {
     const { agent } = step.dispatch;
     if (!this.watched.has(agent)) return;
     if (command.type === "EffectDone") {
-      if (this.waiting.get(step) === command.n) this.waiting.delete(step);
+      if (this.pendingModelCalls.get(step) === command.n) this.pendingModelCalls.delete(step);
       return;
     }
     if (command.type !== "EffectIntended" || effectKind(command).operation !== "chat") return;
-    this.waiting.set(step, command.n);
-    const own = [...held.values()].filter(({ dispatch }) => dispatch.agent === agent);
-    const waiting = own.filter((other) => this.waiting.has(other)).length;
-    if (own.length < SLOTS || waiting <= SLOTS / 2) return;
+    this.pendingModelCalls.set(step, command.n);
+    const agentSteps = [...workerSteps.values()].filter(({ dispatch }) => dispatch.agent === agent);
+    const waiting = agentSteps.filter((other) => this.pendingModelCalls.has(other)).length;
+    if (agentSteps.length < SLOTS || waiting <= SLOTS / 2) return;
     this.watched.delete(agent);
     this.warn(
       agent,
       `the agent "${agent}" runs ${SLOTS} steps on this worker, which is its \`concurrency\`, and most of them only wait for a model. Further tasks wait for ` +
-        `a place. Raise \`concurrency\`, or give the agent \`instructions\` instead of a \`step\`: it then serves ${limits.CONCURRENCY_MAX} conversations at once (docs/agents/agents.md)`,
+        `a slot. Raise \`concurrency\`, or give the agent \`instructions\` instead of a \`step\`: it then serves ${limits.CONCURRENCY_MAX} conversations at once (docs/steps/hand-written-steps.md)`,
     );
   }
 }

@@ -81,13 +81,13 @@ export function mayRunOwnCode({ runningCalls }: HeldStep): boolean {
 
 /** Builds the step's next live event, and keeps it. */
 export function createLiveEvent(
-  held: HeldStep,
+  heldStep: HeldStep,
   worker: string,
   channel: "started" | LiveChannel,
   text: string,
 ): LiveEvent {
-  const { task, fence, step, member, attempt, start, agent } = held.dispatch;
-  const after = held.lastEffect === 0 ? {} : { after: held.lastEffect };
+  const { task, fence, step, member, attempt, start, agent } = heldStep.dispatch;
+  const after = heldStep.lastEffect === 0 ? {} : { after: heldStep.lastEffect };
   const live: LiveEvent = {
     kind: "live",
     task,
@@ -96,17 +96,18 @@ export function createLiveEvent(
     member,
     attempt,
     start,
-    n: held.nextLive++,
+    n: heldStep.nextLive++,
     agent,
     worker,
-    ...placeText(channel, text),
+    ...buildTextFields(channel, text),
     ...after,
   };
-  keep(held, live);
+  bufferEvent(heldStep, live);
   return live;
 }
 
-function placeText(
+/** Only the answer's text goes into `text`. Other channels, such as reasoning, go into `beside`. */
+function buildTextFields(
   channel: "started" | LiveChannel,
   text: string,
 ): Pick<LiveEvent, "event" | "text" | "beside"> {
@@ -127,10 +128,10 @@ export function listSentEvents(
   to: string,
 ): readonly LiveEvent[] {
   const { fence, step, member, attempt, start, agent } = dispatch;
-  const whole = emitted.map(({ text }) => text).join("");
+  const fullText = emitted.map(({ text }) => text).join("");
   const pieces =
-    whole === "" ? [""] : [...splitDelta(whole.slice(0, SHOWN_LENGTH_MAX).toWellFormed())];
-  const about = {
+    fullText === "" ? [""] : [...splitDelta(fullText.slice(0, SHOWN_LENGTH_MAX).toWellFormed())];
+  const commonFields = {
     kind: "live",
     task: to,
     fence,
@@ -142,25 +143,30 @@ export function listSentEvents(
     agent,
     worker,
   } as const;
-  return pieces.map((text, i) => ({ ...about, n: pieces.length - 1 - i, text }));
+  // `n` counts down, so 0 marks the last piece.
+  return pieces.map((text, i) => ({ ...commonFields, n: pieces.length - 1 - i, text }));
 }
 
-function keep(held: HeldStep, live: LiveEvent): void {
-  held.emittedLength += (live.beside ?? live).text.length;
-  if (held.emittedLength > KEPT_LENGTH_MAX) held.emitted = undefined;
-  if (held.emitted === undefined) return;
-  const last = held.emitted.at(-1);
+/**
+ * Buffers an event for late readers, and merges consecutive deltas of one channel. A buffered event
+ * covers the event numbers `from` to `n`.
+ */
+function bufferEvent(step: HeldStep, live: LiveEvent): void {
+  step.emittedLength += (live.beside ?? live).text.length;
+  if (step.emittedLength > KEPT_LENGTH_MAX) step.emitted = undefined;
+  if (step.emitted === undefined) return;
+  const last = step.emitted.at(-1);
   const text = `${(last?.beside ?? last)?.text ?? ""}${(live.beside ?? live).text}`;
-  const goesOn =
+  const canMerge =
     last?.event === "delta" &&
     last.beside?.of === live.beside?.of &&
     last.after === live.after &&
     text.length <= PIECE_LENGTH_MAX;
-  if (goesOn)
-    held.emitted[held.emitted.length - 1] = {
+  if (canMerge)
+    step.emitted[step.emitted.length - 1] = {
       ...last,
       n: live.n,
       ...(live.beside ? { beside: { ...live.beside, text } } : { text }),
     };
-  else held.emitted.push({ ...live, from: live.n });
+  else step.emitted.push({ ...live, from: live.n });
 }

@@ -50,7 +50,7 @@ type StepCommand = Exclude<Extract<Command, { fence: number }>, EffectCommand>;
  */
 const COMMANDS_AT_ONCE = 64;
 
-interface Unrecorded {
+interface PendingCommands {
   readonly answers: Set<Promise<CommandResult>>;
   readonly window: Semaphore;
 }
@@ -59,7 +59,7 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
   const { bus, link, uploader, metrics, log } = options;
   const subjects = subjectsOf(options.cluster);
   /** Unanswered commands of effects, by the fence of their step. */
-  const unrecorded = new Map<number, Unrecorded>();
+  const pendingByFence = new Map<number, PendingCommands>();
   /** Outputs and results that are being stored, by the fence of their step. */
   const uploads = new Map<number, Set<AbortController>>();
   const logOutage = createOutageLog(log);
@@ -84,22 +84,22 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
     isLarge = false,
   ): Promise<CommandResult> {
     const { fence } = command;
-    const open: Unrecorded = unrecorded.get(fence) ?? {
+    const pending: PendingCommands = pendingByFence.get(fence) ?? {
       answers: new Set(),
       window: new Semaphore(COMMANDS_AT_ONCE),
     };
-    unrecorded.set(fence, open);
+    pendingByFence.set(fence, pending);
     // Intents must keep their order, so one that has to be stored first takes the whole window.
-    const answer =
+    const reply =
       listLargeValues(command).length > 0
-        ? open.window.run(() => recordLarge(command), COMMANDS_AT_ONCE)
-        : open.window.run(() =>
+        ? pending.window.run(() => recordWithLargeValues(command), COMMANDS_AT_ONCE)
+        : pending.window.run(() =>
             isLarge ? recordLargeResult(command, bytes) : link.propose(command, bytes),
           );
-    open.answers.add(answer);
-    const result = await answer;
-    open.answers.delete(answer);
-    if (open.answers.size === 0) unrecorded.delete(fence);
+    pending.answers.add(reply);
+    const result = await reply;
+    pending.answers.delete(reply);
+    if (pending.answers.size === 0) pendingByFence.delete(fence);
     if (result.outcome === "fenced") metrics.fencedWrites(1);
     return result;
   }
@@ -134,7 +134,7 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
     return link.propose(smaller, measure(smaller));
   }
 
-  async function recordLarge(command: EffectCommand): Promise<CommandResult> {
+  async function recordWithLargeValues(command: EffectCommand): Promise<CommandResult> {
     const smaller = await storeLargeValues(command);
     return smaller === undefined ? { outcome: "fenced" } : link.propose(smaller, measure(smaller));
   }
@@ -153,9 +153,9 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
 
   async function settle(command: StepCommand, bytes: number): Promise<void> {
     // Results that still wait, or are being stored, belong to this step's history.
-    const open = unrecorded.get(command.fence);
-    if (command.type !== "StepFinished" || uploads.has(command.fence) || open?.window.waiting)
-      await Promise.all(open?.answers ?? []);
+    const pending = pendingByFence.get(command.fence);
+    if (command.type !== "StepFinished" || uploads.has(command.fence) || pending?.window.waiting)
+      await Promise.all(pending?.answers ?? []);
     const stored = await withStoredOutput(command, bytes);
     if (stored === undefined) return options.settled(command.fence);
     const result = await link.propose(stored.command, stored.bytes);
@@ -206,6 +206,8 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
     }
     if (command.type !== "StepFinished" || bytes <= COMMAND_BYTES + limits.INLINE_BODY_BYTES_MAX)
       return { command, bytes };
+    // Move the record of the model's round out of the command first, then the output if the command
+    // is still too large.
     const field = typeof command.round === "string" ? "round" : "output";
     const text = command[field];
     if (typeof text !== "string" || text === "") return { command, bytes };
@@ -222,16 +224,16 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
   /** Undefined if the step was ended before the whole text was stored. */
   async function upload(fence: number, text: string): Promise<BodyRef | undefined> {
     const controller = new AbortController();
-    const open = uploads.get(fence) ?? new Set();
-    uploads.set(fence, open.add(controller));
+    const controllers = uploads.get(fence) ?? new Set();
+    uploads.set(fence, controllers.add(controller));
     try {
       return await uploader.upload(text, controller.signal);
     } catch (error) {
       if (controller.signal.aborted) return undefined;
       throw error;
     } finally {
-      open.delete(controller);
-      if (open.size === 0) uploads.delete(fence);
+      controllers.delete(controller);
+      if (controllers.size === 0) uploads.delete(fence);
     }
   }
 }

@@ -11,7 +11,7 @@ const ACTORS_KEPT = 16_384;
 
 export class ThreadChoice {
   private readonly threads: Threads;
-  private readonly lastOf = new Map<string, number>();
+  private readonly lastThreadByActor = new Map<string, number>();
   /** Conversations with a session of an MCP server, which a move could lose. */
   private readonly pinned = new Set<string>();
   private readonly load: number[];
@@ -23,26 +23,26 @@ export class ThreadChoice {
 
   /** Undefined if the actor must wait until a thread is ready. */
   for(actor: string): number | undefined {
-    const last = this.lastOf.get(actor);
+    const last = this.lastThreadByActor.get(actor);
     if (last !== undefined && this.threads.isReady(last)) return last;
     if (last !== undefined && this.threads.isStalled(last) && this.pinned.has(actor))
       return undefined;
     const best = this.leastLoaded();
     if (best === undefined) return undefined;
     this.forget(actor);
-    this.lastOf.set(actor, best);
-    const [oldest] = this.lastOf.keys();
-    if (this.lastOf.size > ACTORS_KEPT && oldest !== undefined) this.forget(oldest);
+    this.lastThreadByActor.set(actor, best);
+    const [oldest] = this.lastThreadByActor.keys();
+    if (this.lastThreadByActor.size > ACTORS_KEPT && oldest !== undefined) this.forget(oldest);
     return best;
   }
 
   /** From now on, the conversation waits for its thread while that is stalled. */
   pin(conversation: string): void {
-    if (this.lastOf.has(conversation)) this.pinned.add(conversation);
+    if (this.lastThreadByActor.has(conversation)) this.pinned.add(conversation);
   }
 
   private forget(actor: string): void {
-    this.lastOf.delete(actor);
+    this.lastThreadByActor.delete(actor);
     this.pinned.delete(actor);
   }
 

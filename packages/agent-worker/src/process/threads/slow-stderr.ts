@@ -24,7 +24,7 @@ const REAL: StderrPorts = {
 
 export class SlowStderr {
   private readonly ports: StderrPorts;
-  private leftMs = WAIT_MS_MAX;
+  private remainingWaitMs = WAIT_MS_MAX;
   private dropped = 0;
   /** The last line was written only in part. */
   private isCut = false;
@@ -40,7 +40,7 @@ export class SlowStderr {
         ? ""
         : `${this.isCut ? "\n" : ""}[${this.dropped} lines of the log were dropped, because nobody read them]\n`;
     const bytes = Buffer.from(note + line);
-    const written = this.put(bytes);
+    const written = this.writeWithRetries(bytes);
     if (written === bytes.length) {
       this.dropped = 0;
       this.isCut = false;
@@ -50,24 +50,24 @@ export class SlowStderr {
     this.isCut ||= written > 0;
   }
 
-  private put(bytes: Uint8Array): number {
-    let at = 0;
-    while (at < bytes.length) {
-      const taken = this.take(bytes.subarray(at));
-      if (taken === undefined) return at;
-      at += taken;
-      if (taken > 0) this.leftMs = WAIT_MS_MAX;
-      else if (this.leftMs <= 0) return at;
+  private writeWithRetries(bytes: Uint8Array): number {
+    let offset = 0;
+    while (offset < bytes.length) {
+      const bytesWritten = this.tryWrite(bytes.subarray(offset));
+      if (bytesWritten === undefined) return offset;
+      offset += bytesWritten;
+      if (bytesWritten > 0) this.remainingWaitMs = WAIT_MS_MAX;
+      else if (this.remainingWaitMs <= 0) return offset;
       else {
-        this.leftMs -= PAUSE_MS;
+        this.remainingWaitMs -= PAUSE_MS;
         this.ports.pause(PAUSE_MS);
       }
     }
-    return at;
+    return offset;
   }
 
   /** Undefined if nobody can read any more. */
-  private take(bytes: Uint8Array): number | undefined {
+  private tryWrite(bytes: Uint8Array): number | undefined {
     try {
       return this.ports.write(bytes);
     } catch (error) {

@@ -38,8 +38,8 @@ export function versionOf(digest: string, { files, packages }: TeamCode, teamUrl
     const targets = Object.entries(imports).map(([name, target]) => `${name} ${toPath(target)}`);
     return [toPath(url), source, ...(compiled === undefined ? [] : targets.sort())];
   });
-  const all = [digest, sources.sort(([a = ""], [b = ""]) => (a < b ? -1 : 1)), packages];
-  return hash("sha256", encodeCanonical(all as unknown as Canonical), "hex").slice(
+  const hashInput = [digest, sources.sort(([a = ""], [b = ""]) => (a < b ? -1 : 1)), packages];
+  return hash("sha256", encodeCanonical(hashInput as unknown as Canonical), "hex").slice(
     0,
     VERSION_LENGTH,
   );
@@ -57,30 +57,34 @@ export class CodeKeeper {
   private readonly dataFiles = new Map<string, CodeFile>();
   private readonly packages = new Set<string>();
   private readonly code: TeamCode | undefined;
-  private isOver = false;
+  private isStopped = false;
 
   constructor(code: TeamCode | undefined) {
     this.code = code;
     this.loader = new ProjectLoader(code?.files);
-    keepFoldersWith((folder, read) => this.keepFolder(folder, read));
+    keepFoldersWith((folder, read) => this.snapshotFolder(folder, read));
     registerHooks({
       resolve: (specifier, context, next) => {
         const { parentURL } = context;
-        const found = next(specifier, context);
+        const resolved = next(specifier, context);
         if (
-          !this.isOver &&
+          !this.isStopped &&
           parentURL !== undefined &&
           isAuthors(parentURL) &&
-          isPackaged(found.url)
+          isPackaged(resolved.url)
         )
-          this.note(specifier, found.url);
-        return found;
+          this.recordPackage(specifier, resolved.url);
+        return resolved;
       },
     });
   }
 
-  private keepFolder(folder: string, read: () => readonly KeptFile[]): readonly KeptFile[] {
-    if (this.isOver) return read();
+  /**
+   * Returns the data files of a folder: from the saved code if there is any, or else from the disk,
+   * and then saves them.
+   */
+  private snapshotFolder(folder: string, read: () => readonly KeptFile[]): readonly KeptFile[] {
+    if (this.isStopped) return read();
     if (this.code !== undefined)
       return this.code.files.filter(({ url, format }) => format === DATA && url.startsWith(folder));
     const files = read();
@@ -88,7 +92,7 @@ export class CodeKeeper {
     return files;
   }
 
-  private note(specifier: string, url: string): void {
+  private recordPackage(specifier: string, url: string): void {
     if (specifier.startsWith("@triad/")) return;
     // Uses the file that was found, because the specifier may be a path.
     const [folder = "", folderName = specifier] = PACKAGE.exec(url) ?? [];
@@ -103,7 +107,7 @@ export class CodeKeeper {
    * The team is loaded. What it imports later by a computed name does not belong to its version.
    */
   stop(): TeamCode {
-    this.isOver = true;
+    this.isStopped = true;
     if (this.code !== undefined) return this.code;
     const files = [...this.loader.collectFiles(), ...this.dataFiles.values()];
     return { files, packages: [...this.packages].sort() };

@@ -22,7 +22,7 @@ import { FrameChannel, type FromThread, type ToThread } from "./frames.ts";
 const PING_GRACE_MS = 500;
 /** After this time without an answer, the thread gets no new steps until it answers. */
 const STALLED_MS = 2_000;
-const IDLE_LOOKS_A_PING = 8;
+const IDLE_TICKS_PER_PING = 8;
 /**
  * Time for a thread to start and load the team. A module that never finishes loading is reported.
  */
@@ -32,7 +32,7 @@ const STEP_GRACE_MS = 1_000;
 
 const NO_USE: MemoryUse = { steps: 0, bytes: 0 };
 
-interface Held {
+interface SentStep {
   readonly seq: number;
   readonly dispatch: DispatchItem;
   readonly timeoutMs: number;
@@ -43,9 +43,14 @@ interface Held {
 type Phase =
   | { readonly kind: "down" }
   | {
+      /** "resting" means that an idle thread was told to stop, and has not exited yet. */
       readonly kind: "starting" | "ready" | "resting";
       readonly channel: FrameChannel<ToThread, FromThread>;
       readonly controller: AbortController;
+      /**
+       * Memory shared with the thread. Index 0 has the `seq` of the last step begun, and index 1
+       * the thread's id. The rest belongs to call-deadlines.ts.
+       */
       readonly begun: Int32Array;
       readonly sinceMs: number;
     }
@@ -66,21 +71,25 @@ export class ThreadSlot {
   use: MemoryUse = NO_USE;
   /** The thread lives, but has not answered for STALLED_MS. */
   isStalled = false;
+  /**
+   * Whether this slot runs steps in isolation. Its thread is started on demand, not after each
+   * death.
+   */
   private readonly alone: boolean;
   private readonly owner: SlotOwner;
-  private readonly held = new Map<number, Held>();
+  private readonly stepsByFence = new Map<number, SentStep>();
   private phase: Phase = { kind: "down" };
   private lastSeq = 0;
   private pings = 0;
   /** Calls of `watch` since the last step. */
-  private idleLooks = 0;
+  private idleTicks = 0;
   private unansweredSinceMs: number | undefined;
-  private answeredAtMs: number = Number.NEGATIVE_INFINITY;
+  private lastPongAtMs: number = Number.NEGATIVE_INFINITY;
   private deathsInRow = 0;
   private notBeforeMs = 0;
   private killedBecause: string | undefined;
   private restart: NodeJS.Timeout | undefined;
-  private gone: Promise<void> = Promise.resolve();
+  private threadExit: Promise<void> = Promise.resolve();
 
   constructor(alone: boolean, owner: SlotOwner) {
     this.alone = alone;
@@ -97,7 +106,7 @@ export class ThreadSlot {
   }
 
   get inFlight(): number {
-    return this.held.size;
+    return this.stepsByFence.size;
   }
 
   /** Id of the current thread. Undefined before it has begun. */
@@ -106,7 +115,7 @@ export class ThreadSlot {
   }
 
   has(fence: number): boolean {
-    return this.held.has(fence);
+    return this.stepsByFence.has(fence);
   }
 
   start(): void {
@@ -125,9 +134,9 @@ export class ThreadSlot {
       begun: new Int32Array(begun),
       sinceMs: this.owner.nowMs(),
     };
-    this.gone = this.owner.launch(port2, begun, controller.signal).then(
-      () => this.ended("it stopped"),
-      (error: unknown) => this.ended(error instanceof Error ? error.message : String(error)),
+    this.threadExit = this.owner.launch(port2, begun, controller.signal).then(
+      () => this.handleExit("it stopped"),
+      (error: unknown) => this.handleExit(error instanceof Error ? error.message : String(error)),
     );
   }
 
@@ -143,7 +152,7 @@ export class ThreadSlot {
     if (this.phase.kind !== "ready" && this.phase.kind !== "starting")
       throw new Error("a step was sent to a thread that is down");
     const seq = ++this.lastSeq;
-    this.held.set(dispatch.fence, { seq, dispatch, timeoutMs, begunAtMs: undefined });
+    this.stepsByFence.set(dispatch.fence, { seq, dispatch, timeoutMs, begunAtMs: undefined });
     // A view would take its whole buffer along.
     this.phase.channel.sendStep({
       kind: "run",
@@ -156,8 +165,8 @@ export class ThreadSlot {
   recallSteps(): readonly number[] {
     if (this.phase.kind !== "ready") return [];
     const lastBegun = Atomics.exchange(this.phase.begun, 0, this.lastSeq);
-    const fences = [...this.held].filter(([, { seq }]) => seq > lastBegun).map(([fence]) => fence);
-    for (const fence of fences) this.held.delete(fence);
+    const fences = [...this.stepsByFence].filter(([, { seq }]) => seq > lastBegun).map(([fence]) => fence);
+    for (const fence of fences) this.stepsByFence.delete(fence);
     return fences;
   }
 
@@ -190,10 +199,10 @@ export class ThreadSlot {
     const silentMs = nowMs - (this.unansweredSinceMs ?? nowMs);
     if (this.isReady && silentMs >= STALLED_MS) this.setStalled(true);
     // Without a step, the answer only tells the size of the state, which then changes slowly.
-    this.idleLooks = this.held.size === 0 ? this.idleLooks + 1 : 0;
+    this.idleTicks = this.stepsByFence.size === 0 ? this.idleTicks + 1 : 0;
     if (
       this.unansweredSinceMs !== undefined ||
-      (this.idleLooks > 1 && this.idleLooks % IDLE_LOOKS_A_PING !== 0)
+      (this.idleTicks > 1 && this.idleTicks % IDLE_TICKS_PER_PING !== 0)
     )
       return;
     this.unansweredSinceMs = nowMs;
@@ -205,12 +214,12 @@ export class ThreadSlot {
     const callEndsAtMs = nowMs + untilMs - Date.now();
     const deadlines: number[] = [];
     // A step that is alone on its thread waits for its calls, so one of these must be what blocks.
-    const isCallBlocking = isKnown || (untilMs > 0 && this.held.size === 1);
-    for (const step of this.held.values()) {
+    const isCallBlocking = isKnown || (untilMs > 0 && this.stepsByFence.size === 1);
+    for (const step of this.stepsByFence.values()) {
       if (step.begunAtMs === undefined && this.hasBegun(step)) step.begunAtMs = nowMs;
       if (step.begunAtMs === undefined) continue;
       // While the thread responds, it enforces the timeouts itself, and a result may renew them.
-      const stepEndsAtMs = Math.max(step.begunAtMs, this.answeredAtMs) + step.timeoutMs;
+      const stepEndsAtMs = Math.max(step.begunAtMs, this.lastPongAtMs) + step.timeoutMs;
       deadlines.push(isCallBlocking ? callEndsAtMs : Math.max(stepEndsAtMs, callEndsAtMs));
     }
     return deadlines;
@@ -247,10 +256,10 @@ export class ThreadSlot {
     if ("controller" in phase) {
       phase.channel.send({ kind: "stop" });
       phase.channel.close();
-      if (graceMs > 0) await Promise.race([this.gone, sleep(graceMs, undefined, { ref: false })]);
+      if (graceMs > 0) await Promise.race([this.threadExit, sleep(graceMs, undefined, { ref: false })]);
       phase.controller.abort();
     }
-    await this.gone;
+    await this.threadExit;
   }
 
   /** Lets an idle thread end (T3). */
@@ -263,21 +272,21 @@ export class ThreadSlot {
   private receive(frame: FromThread): void {
     switch (frame.kind) {
       case "pong":
-        this.answeredAtMs = this.owner.nowMs();
+        this.lastPongAtMs = this.owner.nowMs();
         this.unansweredSinceMs = undefined;
         this.stateBytes = frame.stateBytes;
         this.use = frame.use;
         this.setStalled(false);
         return;
       case "started": {
-        const step = this.held.get(frame.fence);
+        const step = this.stepsByFence.get(frame.fence);
         if (step !== undefined) step.begunAtMs ??= this.owner.nowMs();
         break;
       }
       case "lacking":
       case "ended":
-        this.held.delete(frame.fence);
-        this.idleLooks = 0;
+        this.stepsByFence.delete(frame.fence);
+        this.idleTicks = 0;
         break;
     }
     this.owner.received(frame);
@@ -289,27 +298,27 @@ export class ThreadSlot {
     this.owner.stallChanged(isStalled);
   }
 
-  private hasBegun(step: Held): boolean {
+  private hasBegun(step: SentStep): boolean {
     return (
       (this.phase.kind === "ready" || this.phase.kind === "starting") &&
       Atomics.load(this.phase.begun, 0) >= step.seq
     );
   }
 
-  private ended(reason: string): void {
+  private handleExit(reason: string): void {
     const phase = this.phase;
     if (!("controller" in phase)) return;
     this.isStalled = false;
     phase.channel.drain(); // T2
     phase.channel.close();
     const verdicts = judgeDeath(
-      [...this.held].map(([fence, step]) => ({
+      [...this.stepsByFence].map(([fence, step]) => ({
         fence,
         begun: step.begunAtMs !== undefined || this.hasBegun(step),
       })),
       this.alone,
     );
-    this.held.clear();
+    this.stepsByFence.clear();
     this.stateBytes = 0;
     this.use = NO_USE;
     this.phase = { kind: "down" };

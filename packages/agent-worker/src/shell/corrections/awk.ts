@@ -13,6 +13,7 @@ const OPTIONS = {
 } as const;
 /** Strings, regular expressions and comments. */
 const LITERAL = /"(?:\\.|[^\\"])*"|(?<=(?:^|[~(,!&|;{}\n])\s*)\/(?:\\.|[^\\/\n])+\/|#.*/g;
+/** The built-in variables and patterns that just-bash would silently ignore. */
 const IGNORED =
   /\b(?:RS|FPAT|FIELDWIDTHS|IGNORECASE|CONVFMT)(?=\s*=)|\b(?:PROCINFO|ARGIND|BEGINFILE|ENDFILE)\b/;
 const FUNCTIONS =
@@ -22,7 +23,8 @@ const FUNCTIONS =
   );
 /** `print > $1 ".csv"`, of which just-bash takes only the first part for the name. */
 const JOINED_TARGET = /(\bprintf?\b(?:[^;{}\n>()]|\([^()]*\))*>>?)([^;}\n]+)/g;
-// These three take a literal only if it is the whole operand.
+// These three match code in which each literal is replaced by its index, such as `"0"`. They take a
+// literal only if it is the whole operand.
 const ASSIGNMENTS = /((?:\b\w+\s*=(?!=)\s*)+)(?:"(\d+)"(?=[ \t]*(?:[;})\n]|$)))?/g;
 const SPLIT_SEPARATOR = /(\bsplit\([^()"]*,\s*)"(\d+)"(?=\s*\))/g;
 const COMPARISON = /([=!])=\s*"(\d+)"(?=[ \t]*(?:[;,{})&|?:\n]|$))/g;
@@ -55,19 +57,20 @@ export const correctAwk: Correction = async (args, run) => {
   while (isAssignment(positionals[0])) assignments.push(positionals.shift() as string);
   if (positionals.some(isAssignment)) run.refuse("this awk takes no variable between its files");
   // `-v` sets none of awk's own variables.
-  const own = assignments.filter(
+  const builtinAssignments = assignments.filter(
     (one) => /^(?:O?FS|ORS|OFMT|SUBSEP)=/.test(one) || IGNORED.test(one),
   );
-  const begin = own
+  const begin = builtinAssignments
     .map((one) => `BEGIN {${one.replace(/\\?"/g, '\\"').replace("=", '="')}"}\n`)
     .join("");
-  const options = assignments.filter((one) => !own.includes(one)).flatMap((one) => ["-v", one]);
+  const options = assignments.filter((one) => !builtinAssignments.includes(one)).flatMap((one) => ["-v", one]);
   const files = positionals.map((file) => (file === "-" ? "/dev/stdin" : file));
   const result = await run.runOriginal([
     ...options,
     correctProgram(begin + program, run),
     ...files,
   ]);
+  // Don't round the output if the program asks for a high or custom precision.
   if (/%[-+ #\d*]*\.(?:\d\d|\*)|OFMT/.test(begin + program)) return result;
   if (!ARITHMETIC.test(program.replace(LITERAL, '""'))) return result;
   const stdout = roundComputed(result.stdout, () => `${args} ${readInputs(run)}`);
@@ -76,6 +79,10 @@ export const correctAwk: Correction = async (args, run) => {
   return { ...result, stdout };
 };
 
+/**
+ * Replaces each literal by its quoted index, rewrites the remaining code, and puts the literals
+ * back.
+ */
 function correctProgram(program: string, run: ToolRun): string {
   const literals: string[] = [];
   const code = program.replace(LITERAL, (literal) =>
@@ -84,8 +91,8 @@ function correctProgram(program: string, run: ToolRun): string {
   const called = [...code.matchAll(/\b([a-z_]\w*)\(/gi)].map(([, name = ""]) => name);
   const isKnown = (name: string): boolean =>
     FUNCTIONS.includes(name) || new RegExp(`func(?:tion)?\\s+${name}\\b`).test(code);
-  const lacking = IGNORED.exec(code)?.[0] ?? called.find((name) => !isKnown(name));
-  if (lacking !== undefined) run.refuse(`this awk lacks ${lacking}. Use python3`);
+  const unsupportedName = IGNORED.exec(code)?.[0] ?? called.find((name) => !isKnown(name));
+  if (unsupportedName !== undefined) run.refuse(`this awk lacks ${unsupportedName}. Use python3`);
   if (/\bmatch\([^(),]*,[^(),]*,/.test(code))
     run.refuse("this awk lacks the third argument of match. Use python3");
   return correctLength(correctConstants(correctSeparator(code, literals), literals))
@@ -148,11 +155,11 @@ function correctLength(code: string): string {
 }
 
 /** Real awk prints a computed number with 6 significant digits. just-bash's prints up to 17. */
-function roundComputed(output: string, readGiven: () => string): string {
-  let given: ReadonlySet<string> | undefined;
+function roundComputed(output: string, readInputText: () => string): string {
+  let inputDigits: ReadonlySet<string> | undefined;
   return output.replace(/\b\d{1,6}\.(\d{10,})\b/g, (number, fraction: string) => {
-    given ??= new Set(readGiven().match(/\d{10,}/g));
-    return number.length < 16 || given.has(fraction)
+    inputDigits ??= new Set(readInputText().match(/\d{10,}/g));
+    return number.length < 16 || inputDigits.has(fraction)
       ? number
       : String(Number(Number(number).toPrecision(6)));
   });

@@ -4,13 +4,15 @@
  */
 import { type Correction, readInputs, type ToolRun } from "../tool-run.ts";
 
-/** jq quotes each string. */
+/** A filter that replaces `@csv`, and quotes each string as real jq does. */
 const CSV = String.raw`(map(if type == "string" then "\"" + (split("\"") | join("\"\"")) + "\"" elif . == null then "" else tostring end) | join(","))`;
 const STRING = /"(?:\\.|[^\\"])*"/g;
 const ASSIGN = String.raw`\s*(?:[|+*%-]|//?)?=(?!=)`;
-/** After parentheses or a slice. */
+/** An assignment whose target has parentheses or a slice, such as `(.a, .b) = 1`. */
 const COMPLEX_ASSIGNMENT = new RegExp(String.raw`(?:\)|:-?\d*\])[\w.[\]"?]*${ASSIGN}`);
+/** `del`, `path` or `pick` with more than a plain path, such as `del(.[] | select(.a))`. */
 const COMPLEX_PATH = /\b(?:del|path|pick)\([^()]*(?:\(|\[\]\??\s*[^\s)]|\.\.)|\bdel\([^()]*[,|:]/;
+/** An assignment such as `.a.b = 1`. Captures the parent path. */
 const NESTED_ASSIGNMENT = new RegExp(
   String.raw`(?<=(?:^|[|(]|\bthen|\belse)\s*)((?:\.\w+)+)\.\w+${ASSIGN}`,
   "g",
@@ -21,7 +23,7 @@ const NOT_ONE_VALUE = "not_one_value";
 /** `.[($row.id | tostring)]` is a plain path, although it has parentheses. */
 const COMPUTED_KEY = /(?<=[\w.\])])\[\(*\$[^[\]:=,]*\]|(?<=\.)\[[^[\]:=,]*\]/g;
 const RARE_TIME_FORMAT = /\bstrftime\(\s*"[^"]*%[^YmdHMSABZ%]/;
-/** For jq, null is below each number. */
+/** A comparison such as `.a < 5`. In real jq it is true for null, which sorts below each number. */
 const BELOW_NUMBER =
   /(?<=(?:^|[|(]|\b(?:if|elif|and|or))\s*)(\.[\w.]*|null)\s*<=?\s*-?[\d.]+(?=\s*(?:$|[|)]|then|and|or))/g;
 
@@ -31,9 +33,10 @@ export const correctJq: Correction = async (args, run) => {
     args.map((arg, i) => (isValue(i) ? arg : guardInterpolations(correctFilter(arg, run), run))),
   );
   if (result.stderr.includes(NOT_ONE_VALUE)) refuseInterpolation(run);
-  const long = new Set(result.stdout.match(/(?<![\d.])\d{16,}/g));
-  const given = long.size === 0 ? [] : (readInputs(run).match(/(?<![\d."])\d{16,}/g) ?? []);
-  if (given.some((digits) => !long.has(digits) && long.has(String(Number(digits)))))
+  // Detect long integers of the input that have lost precision as doubles.
+  const outputNumbers = new Set(result.stdout.match(/(?<![\d.])\d{16,}/g));
+  const inputNumbers = outputNumbers.size === 0 ? [] : (readInputs(run).match(/(?<![\d."])\d{16,}/g) ?? []);
+  if (inputNumbers.some((digits) => !outputNumbers.has(digits) && outputNumbers.has(String(Number(digits)))))
     run.refuse(`this ${run.name} rounds numbers of more than 15 digits. Use python3`);
   return result;
 };
@@ -41,6 +44,8 @@ export const correctJq: Correction = async (args, run) => {
 function correctFilter(filter: string, { name, refuse }: ToolRun): string {
   if (RARE_TIME_FORMAT.test(filter)) refuse(`this ${name} lacks that format of time. Use date`);
   const strings: string[] = [];
+  // Mask the strings by their indexes, so that the rewrites can't change them. Then split `del(.a,
+  // .b)` into two calls, and turn `del(.a[].b)` into `.a[] |= del(.b)`.
   const code = filter
     .replace(STRING, (text) => `"${strings.push(text) - 1}"`)
     .replace(

@@ -10,19 +10,22 @@ const OPTIONS = {
   expression: { type: "string", short: "e" },
   file: { type: "string", short: "f" },
 } as const;
+/** An `s/pattern/replacement/` command. Captures the delimiter, the pattern and the replacement. */
 const SUBSTITUTION =
   /(?<![a-zA-Z\\])s([^\w\s\\])((?:\\.|(?!\1)[^\\\n])*)\1((?:\\.|(?!\1)[^\\\n])*)\1/gs;
 const ADDRESS = String.raw`(?:\+?\d+|\$|/(?:\\.|[^\\/\n])*/)`;
+/** A `c` command on a range, such as `/a/,/b/c`. */
 const RANGE_CHANGE = new RegExp(String.raw`(?:^|[;{\n])\s*${ADDRESS}\s*,\s*${ADDRESS}\s*c`);
 /** Each part of such a pattern is optional, as in `[^,]*`. */
 const MAY_MATCH_NOTHING = /^(?:\\?[()]|(?:\[\^?(?:\[:\w+:\]|[^\]])+\]|\\.|[^\\[])(?:\*|\\?\?))+$/;
+/** A range whose block reuses the last pattern, such as `/a/,/b/{//d}`. */
 const RANGE_WITH_LAST_PATTERN = new RegExp(String.raw`${ADDRESS}\s*,\s*${ADDRESS}\s*\{\s*//`);
 
-export const correctSed: Correction = async (given, run) => {
-  let suffix = "";
-  const args = given.map((arg) => {
+export const correctSed: Correction = async (originalArgs, run) => {
+  let backupSuffix = "";
+  const args = originalArgs.map((arg) => {
     const [, flags = "", rest] = /^(?:-([nErsz]*)i|--in-place=)(.*)$/s.exec(arg) ?? [];
-    suffix = rest ?? suffix;
+    backupSuffix = rest ?? backupSuffix;
     return rest === undefined ? arg : `-${flags}i`;
   });
   const {
@@ -38,8 +41,8 @@ export const correctSed: Correction = async (given, run) => {
   const script = (values.expression ?? values.file) === undefined ? files.shift() : undefined;
   if (script !== undefined) options.push("-e", correctScript(script, run));
   const { fs } = run.context;
-  for (const path of suffix === "" ? [] : files.map((file) => resolvePath(run, file)))
-    if (await fs.exists(path)) await fs.cp(path, path + suffix);
+  for (const path of backupSuffix === "" ? [] : files.map((file) => resolvePath(run, file)))
+    if (await fs.exists(path)) await fs.cp(path, path + backupSuffix);
   return run.runOriginal([...options, ...files]);
 };
 
@@ -67,5 +70,6 @@ function correctScript(script: string, run: ToolRun): string {
 function countsEmptyMatches(match: RegExpExecArray): boolean {
   const [whole, , pattern = ""] = match;
   const [flags = ""] = /^\w*/.exec(match.input.slice(match.index + whole.length)) ?? [];
+  // A numeric flag above 1 selects the nth match.
   return /[2-9]|\d\d/.test(flags) && MAY_MATCH_NOTHING.test(pattern);
 }

@@ -12,6 +12,7 @@ const OPTIONS = {
   "field-separator": { type: "string", short: "t" },
   output: { type: "string", short: "o" },
 } as const;
+/** The value of `-k`: `FIELD[.CHAR][FLAGS][,FIELD[.CHAR][FLAGS]]`. */
 const KEY = /^([1-9]\d*)(?:\.(\d+))?[bfgnr]*(?:,(\d+)(?:\.(\d+))?[bfgnr]*)?$/;
 
 interface Key {
@@ -28,11 +29,12 @@ export const correctSort: Correction = async (args, run) => {
   const hasLanguage = (env.get("LC_ALL") ?? env.get("LC_COLLATE") ?? env.get("LANG"))?.includes(
     "_",
   );
-  const isKnown = /^[bfgnrsu]*$/.test(flags) && key.every((one) => KEY.test(String(one)));
-  const lines = isKnown && !hasLanguage ? await readLines(positionals, run) : undefined;
+  const isSupported = /^[bfgnrsu]*$/.test(flags) && key.every((one) => KEY.test(String(one)));
+  const lines = isSupported && !hasLanguage ? await readLines(positionals, run) : undefined;
   if (lines === undefined) return run.runOriginal(args);
 
   const keys = key.map((one) => parseKey(String(one), flags, separator?.toString()));
+  // Like GNU sort, break ties by the whole line, except with `-s` or `-u`.
   if (!/[su]/.test(flags)) keys.push({ sign: flags.includes("r") ? -1 : 1, read: (line) => line });
   const sorted = sortLines(lines, keys, flags.includes("u"))
     .map((line) => `${line}\n`)

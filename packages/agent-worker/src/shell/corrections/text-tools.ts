@@ -16,9 +16,9 @@ const correctCut: Correction = async (args, run) => {
     strict: false,
   });
   const { delimiter = "\t", fields, complement = false, s: onlyDelimited, ...others } = values;
-  const isKnown =
+  const isSupported =
     typeof fields === "string" && /^[\d,-]+$/.test(fields) && Object.keys(others).length === 0;
-  const lines = isKnown ? await readLines(positionals, run) : undefined;
+  const lines = isSupported ? await readLines(positionals, run) : undefined;
   if (lines === undefined) return run.runOriginal(args);
   const ranges = String(fields)
     .split(",")
@@ -35,6 +35,9 @@ const correctCut: Correction = async (args, run) => {
   return succeed(cut.join(""));
 };
 
+/**
+ * Supports an output file as the second operand, and pads the counts of `-c` to GNU's 7 columns.
+ */
 const correctUniq: Correction = async (args, run) => {
   const [, output] = args.filter((arg) => !/^-./.test(arg));
   const result = await run.runOriginal(
@@ -74,6 +77,7 @@ const correctColumn: Correction = async (args, run) => {
   );
 };
 
+/** Pads an unnumbered empty line with a space instead of a tab. */
 const correctNl: Correction = async (args, run) => {
   const result = await run.runOriginal(args);
   return { ...result, stdout: result.stdout.replace(/^( +)\t$/gm, "$1 ") };
@@ -81,6 +85,7 @@ const correctNl: Correction = async (args, run) => {
 
 const CONTROLS: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f", v: "\v" };
 
+/** Expands octal and control escapes in the character sets. */
 const correctTr: Correction = (args, run) => {
   const expand = (set: string): string =>
     set.replace(/\\(?:([0-7]{1,3})|(.))/g, (whole, octal?: string, letter = "") => {
@@ -160,6 +165,7 @@ const correctXargs: Correction = async (args, run) => {
   );
   const runsBare =
     items.length === 0 && command.length > 1 && !has("-I", "-r", "--no-run-if-empty");
+  // To run the command once without input, pass its last argument as the only item.
   if (runsBare) items.push(...command.splice(-1));
   return run.runOriginal(["-0", ...options, ...command], Buffer.from(items.join("\0")));
 };

@@ -59,6 +59,10 @@ export class ModelPicker {
     }));
   }
 
+  /**
+   * Completes a model that code has chosen. A missing price or limit comes from the team's
+   * declaration of that model, or of one with the same name.
+   */
   private describePicked(picked: PickedModel): ListedModel {
     const { definition, dispatch, team, stepTurn, model: load } = this.ports;
     const label = getModelLabel(picked.model);
@@ -77,13 +81,13 @@ export class ModelPicker {
     ];
     const limits = picked.limits ?? sources.find((one) => one.limits !== undefined)?.limits;
     const queueKey = [spaceOf(dispatch.task), stepTurn.user ?? dispatch.conversation] as const;
-    const isOperators = listed !== undefined && picked.keyOwner === undefined;
+    const usesOperatorKey = listed !== undefined && picked.keyOwner === undefined;
     return {
       declared: label,
       price: picked.price ?? this.findPrice(label, sources),
       isPicked: true,
       limits,
-      key: isOperators ? undefined : identifyKey(picked, limits, queueKey),
+      key: usesOperatorKey ? undefined : identifyKey(picked, limits, queueKey),
       withinMs: picked.withinMs ?? listed?.withinMs,
       load: () => load(definition, listed?.modelObject ?? picked.model),
     };

@@ -68,24 +68,25 @@ export abstract class TurnBase {
   protected readonly dependencies: TurnInTeam;
   private controller: AbortController | undefined;
   protected abortReason: unknown;
-  private plainFacts: Readonly<Record<string, Json>> | undefined;
+  private frozenFacts: Readonly<Record<string, Json>> | undefined;
   /**
    * The facts that an ensemble's member has changed in its earlier rounds. The agents that it calls
    * get these too.
    */
   protected memberFacts: FactsDelta = {};
-  private wanted: Requirements | undefined;
+  private sortedRequirements: Requirements | undefined;
   private events: readonly TranscriptEvent[] | undefined;
   private contextVector: Float32Array | undefined;
   private hasReadAttempt = false;
   private key: string | undefined;
   private logger: Logger | undefined;
   private journal: EffectJournal | undefined;
-  private derived: DerivedRandomness | undefined;
-  private firstBegan: number | undefined;
+  private derivedRandomness: DerivedRandomness | undefined;
+  private firstStartMs: number | undefined;
   protected readonly prompts: Map<string, string> = new Map();
   private readonly begin: StepBegin;
   private readonly halt: JournalPorts["halt"];
+  /** Tracks what the step reads, to warn of likely mistakes. */
   protected readonly traps: StepTraps = new StepTraps();
 
   constructor(
@@ -139,17 +140,17 @@ export abstract class TurnBase {
   }
 
   get facts(): Readonly<Record<string, Json>> {
-    this.plainFacts ??= freezeFacts(this.dispatch.facts);
-    return this.plainFacts;
+    this.frozenFacts ??= freezeFacts(this.dispatch.facts);
+    return this.frozenFacts;
   }
 
   protected applyFacts(changes: FactsDelta): void {
-    const ofConversation = Object.entries(changes).filter(
+    const conversationFacts = Object.entries(changes).filter(
       ([name]) => !name.startsWith(limits.USER_FACT_PREFIX),
     );
-    this.memberFacts = Object.fromEntries(ofConversation);
+    this.memberFacts = Object.fromEntries(conversationFacts);
     const facts = Object.entries({ ...this.dispatch.facts, ...changes });
-    this.plainFacts = freezeFacts(Object.fromEntries(facts.filter(([, value]) => value !== null)));
+    this.frozenFacts = freezeFacts(Object.fromEntries(facts.filter(([, value]) => value !== null)));
   }
 
   async latestFacts(): Promise<Readonly<Record<string, Json>>> {
@@ -167,10 +168,10 @@ export abstract class TurnBase {
 
   /** Sorted by name, like the facts. */
   get requires(): Requirements {
-    this.wanted ??= Object.fromEntries(
+    this.sortedRequirements ??= Object.fromEntries(
       Object.entries(this.dispatch.requires).sort(([a], [b]) => (a < b ? -1 : 1)),
     );
-    return this.wanted;
+    return this.sortedRequirements;
   }
 
   get transcript(): readonly TranscriptEvent[] {
@@ -336,10 +337,10 @@ export abstract class TurnBase {
   }
 
   protected get randomness(): DerivedRandomness {
-    this.derived ??= new DerivedRandomness(this.idempotencyKey, (source) =>
+    this.derivedRandomness ??= new DerivedRandomness(this.idempotencyKey, (source) =>
       this.effects.recallDraw(source),
     );
-    return this.derived;
+    return this.derivedRandomness;
   }
 
   protected checkNames(method: Parameters<typeof findMisspeltOptions>[0], options: unknown): void {
@@ -368,6 +369,7 @@ export abstract class TurnBase {
     return (await askPerson(question, options, this.effects)) as never;
   }
 
+  /** What a call needs to wait in the queue of a rate limit. */
   protected abstract get linePorts(): LinePorts;
 
   async effect<T>(
@@ -400,17 +402,18 @@ export abstract class TurnBase {
       defaultRetries: enclosingTool.getStore() === undefined ? { of: "effect" } : undefined,
       ...(id === undefined ? {} : { id }),
     };
-    const inTool = enclosingTool.getStore()?.applyRules(call, options.onDoubt !== undefined);
+    const nestedCall = enclosingTool.getStore()?.applyRules(call, options.onDoubt !== undefined);
     const runTimed = (key: string): Promise<unknown> => {
       const listIdentities = (): string[] => [
         key,
         `${this.task} ${name} ${id ?? hashJson(serializeInput(name, input).value)}`,
       ];
+      // A function that declares a parameter is assumed to use the idempotency key.
       if (run.length > 0) markKeyRead();
       const timed = { name, timeoutMs, listIdentities, signal: this.stepSignal };
       return this.callTimeouts.run({ kind: "effect", ...timed }, () => run(key));
     };
-    return (await this.effects.run(inTool ?? call, runTimed)) as T;
+    return (await this.effects.run(nestedCall ?? call, runTimed)) as T;
   }
 
   now(): number {
@@ -418,11 +421,15 @@ export abstract class TurnBase {
     return this.stepTime();
   }
 
+  /**
+   * The deterministic time: the recorded time of the step's first start, until a delivered result
+   * moves it forward.
+   */
   private stepTime(): number {
     const { movedTo } = this.effects.delivered;
-    if (movedTo !== undefined) return Math.max(movedTo, this.firstBegan ?? 0);
-    this.firstBegan ??= this.effects.note("turn.now", () => this.begin.atMs);
-    return this.firstBegan;
+    if (movedTo !== undefined) return Math.max(movedTo, this.firstStartMs ?? 0);
+    this.firstStartMs ??= this.effects.note("turn.now", () => this.begin.atMs);
+    return this.firstStartMs;
   }
 
   lastResultAt(): number {

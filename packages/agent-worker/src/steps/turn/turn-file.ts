@@ -47,21 +47,22 @@ async function storeFile(
   attach: boolean,
   { dispatch, files, effects }: FilePorts,
 ): Promise<FileView> {
-  const marks = attach ? callMarks.getStore() : undefined;
-  if (marks === undefined)
+  // An attachment is recorded with the result of the call that has made it.
+  const callMetadata = attach ? callMarks.getStore() : undefined;
+  if (callMetadata === undefined)
     return orderFileFields(await files.write(dispatch, content, name, { attach }));
-  const check = (): unknown =>
+  const assertWithinLimit = (): unknown =>
     effects.files.listWithinLimit([
-      ...marks.files.map((file) => file.name),
+      ...callMetadata.files.map((file) => file.name),
       fileNameOf(String(name)),
     ]);
-  check();
+  assertWithinLimit();
   const file = orderFileFields(
     await files.write(dispatch, content, name, { attach, atCommit: true }),
   );
   // The call may have made other files meanwhile.
-  check();
-  marks.files = addOrReplaceFile(marks.files, file);
+  assertWithinLimit();
+  callMetadata.files = addOrReplaceFile(callMetadata.files, file);
   return file;
 }
 

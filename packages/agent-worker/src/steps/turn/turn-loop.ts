@@ -35,7 +35,7 @@ export interface TurnLoopPorts {
 }
 
 /** How many tokens of a conversation without a summary the loop reads, and then summarizes. */
-const UNSUMMED_TOKENS_MAX = 400_000;
+const UNSUMMARIZED_TOKENS_MAX = 400_000;
 const CHOICE = z.object({ answer: z.string(), why: z.string() });
 
 export class TurnLoop {
@@ -54,7 +54,7 @@ export class TurnLoop {
     return this.gathered?.instructions ?? "";
   }
 
-  /** Returns undefined if nothing has to be loaded. */
+  /** Preloads the instructions and the history. Returns undefined if nothing has to be loaded. */
   gather(): Promise<void> | undefined {
     const { definition, dispatch, dependencies } = this.ports;
     if (definition.instructed === "rounds" && !dispatch.ensemble) return undefined;
@@ -83,7 +83,7 @@ export class TurnLoop {
       ...answered().map((event) => createEntry(event, event.text)),
     ];
     // The rest is for the tools, and for their results in this step.
-    const room = Math.floor((getContextTokens(definition) - countTokens(instructions)) / 2);
+    const historyTokensMax = Math.floor((getContextTokens(definition) - countTokens(instructions)) / 2);
     // If the agent has fallbacks, it is not known yet which model will read the messages.
     const model =
       definition.fallbacks === undefined && definition.model !== undefined
@@ -101,28 +101,29 @@ export class TurnLoop {
         { ...history, entries },
         dispatch,
         undefined,
-        Math.max(room, 1),
+        Math.max(historyTokensMax, 1),
       ) as ModelMessage[];
     return buildStepMessages(
       { ...history, entries },
-      createReader(dispatch, model, tools, Math.max(room, 1)),
+      createReader(dispatch, model, tools, Math.max(historyTokensMax, 1)),
     );
   }
 
   /** The options of `turn.generate`, with the instructions and the history where they name none. */
   withDefaults(options: GenerateOptions): GenerateOptions {
     if (this.gathered === undefined) return options;
-    const hasOwn = options.prompt !== undefined || options.messages !== undefined;
+    const hasPrompt = options.prompt !== undefined || options.messages !== undefined;
     return {
       system: this.instructions,
-      ...(hasOwn ? {} : { messages: this.messages(options.tools) ?? [] }),
+      ...(hasPrompt ? {} : { messages: this.messages(options.tools) ?? [] }),
       ...options,
     };
   }
 
+  /** Runs one step of the built-in agent loop (`instructed: "rounds"`). */
   async round(): Promise<StepResult> {
     const { turn, dispatch, definition, dependencies, generation } = this.ports;
-    const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * getContextTokens(definition));
+    const tokensMax = Math.max(UNSUMMARIZED_TOKENS_MAX, 4 * getContextTokens(definition));
     let history: Promise<History> | undefined;
     const context: RoundContext = {
       turn,

@@ -98,6 +98,7 @@ export interface TurnModelsPorts {
   readonly sdk: SdkPorts;
   modelCalled(call: ModelCall): void;
   readonly toolCalled?: ((run: ToolRun) => void) | undefined;
+  /** Acquires a slot in a model's rate limiter. */
   readonly turnAtModel?: TurnAtModel | undefined;
   readonly sleep?: Sleep | undefined;
 }
@@ -111,12 +112,12 @@ export class TurnModels {
   private readonly ports: TurnModelsPorts;
   private readonly picker: ModelPicker;
   private spent: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
-  private readonly unrecorded = new UnrecordedTools();
+  private readonly unrecordedTools = new UnrecordedTools();
   private readonly prompts = new SdkPrompts();
   /** An error of a tool that must end the step, even though the AI SDK reports it to the model. */
-  private ended: { readonly error: unknown } | undefined;
+  private fatalToolError: { readonly error: unknown } | undefined;
   /** The last answer that the AI SDK got. */
-  private last:
+  private lastResponse:
     | { readonly model: string; readonly answer: LanguageModelV4GenerateResult }
     | undefined;
 
@@ -173,6 +174,7 @@ export class TurnModels {
     return embed(text, definition.embedding, (of) => model(definition, of), this.modelPorts);
   }
 
+  /** Returns a function that compares texts by their embeddings. */
   byVectors(embedding: NonNullable<AgentDefinition["embedding"]>): ByVectors {
     const { definition, model, log } = this.ports;
     return createVectorComparer(
@@ -185,21 +187,21 @@ export class TurnModels {
 
   /** @throws the error of a tool that must end the step, even if the AI SDK caught it */
   checkTools(): void {
-    if (this.ended !== undefined) throw this.ended.error;
+    if (this.fatalToolError !== undefined) throw this.fatalToolError.error;
   }
 
   /** What really ended the step, if the AI SDK's error does not say it. */
   reasonFor(thrown: unknown): unknown {
     return (
-      (this.last === undefined
+      (this.lastResponse === undefined
         ? undefined
-        : explainEarlyEnd(thrown, this.last.model, this.last.answer)) ?? thrown
+        : explainEarlyEnd(thrown, this.lastResponse.model, this.lastResponse.answer)) ?? thrown
     );
   }
 
   /** For the end of the step. */
   warnOfSkippedCalls(): void {
-    for (const warning of this.unrecorded.warnOfSkipped(this.last?.answer))
+    for (const warning of this.unrecordedTools.warnOfSkipped(this.lastResponse?.answer))
       this.ports.log().warn(warning);
   }
 
@@ -218,9 +220,9 @@ export class TurnModels {
     const { definition } = ports;
     const price = getDefaults(definition).asksPickedModel ? undefined : definition.price;
     const picked = other === undefined ? undefined : { model: other, price, ...options };
-    const about = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
+    const modelInfo = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
     return createRecordedModel(
-      { provider: about.provider, modelId: about.modelId, supportedUrls: about.supportedUrls },
+      { provider: modelInfo.provider, modelId: modelInfo.modelId, supportedUrls: modelInfo.supportedUrls },
       {
         ...this.modelPorts,
         label: getModelLabel(chosen),
@@ -229,9 +231,9 @@ export class TurnModels {
         listModels: () => this.picker.listModels(picked),
         answered: (answer) => {
           this.hasAsked = true;
-          for (const warning of this.unrecorded.warnings(this.last?.answer))
+          for (const warning of this.unrecordedTools.warnings(this.lastResponse?.answer))
             ports.log().warn(warning);
-          this.last = { model: getModelLabel(chosen), answer };
+          this.lastResponse = { model: getModelLabel(chosen), answer };
         },
         checkTools: () => this.checkTools(),
       },
@@ -244,30 +246,30 @@ export class TurnModels {
    */
   tools<T extends ToolGroup>(tools: T): T {
     if (Array.isArray(tools))
-      return tools.map((tool) => this.tool(readToolName(tool), tool)) as unknown as T;
+      return tools.map((tool) => this.wrapTool(readToolName(tool), tool)) as unknown as T;
     return Object.fromEntries(
-      Object.entries(tools).map(([name, tool]) => [name, this.tool(name, tool as Tool)]),
+      Object.entries(tools).map(([name, tool]) => [name, this.wrapTool(name, tool as Tool)]),
     ) as T;
   }
 
-  private tool(name: string, tool: Tool): object {
-    this.unrecorded.exempt(name);
+  private wrapTool(name: string, tool: Tool): object {
+    this.unrecordedTools.exempt(name);
     if (tool?.readOnly === true) this.prompts.readOnlyTools.add(name);
-    const foreign = wrapForeignTool(name, tool, (use) => this.use(use));
+    const foreign = wrapForeignTool(name, tool, (use) => this.runTool(use));
     if (foreign === undefined && !isExecuted(name, tool)) return tool;
     if (foreign !== undefined) return foreign;
-    this.unrecorded.executable.add(name);
+    this.unrecordedTools.executable.add(name);
     const { needsApproval: _, toModelOutput: convert = toDefaultModelOutput, ...rest } = tool;
     /** By the id of the call. */
     const calls = new Map<string, CallChanges & { modelOutput?: ModelOutput }>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
       const { toolCallId } = options;
-      this.unrecorded.noteRun(toolCallId);
+      this.unrecordedTools.noteRun(toolCallId);
       const call: CallChanges & { modelOutput?: ModelOutput } =
         tool.toModelOutput === undefined ? {} : { modelOutput: new ModelOutput(tool, toolCallId) };
       calls.set(toolCallId, call); // Some models use an id again.
       const use = { name, tool, input, toolCallId, options, ...collectChanges(call), ...call };
-      return this.use(use).catch((error: unknown) => {
+      return this.runTool(use).catch((error: unknown) => {
         const note = describeChanges(call, "threw");
         throw note === undefined ? error : prefixError(`${note} `, error);
       });
@@ -293,12 +295,12 @@ export class TurnModels {
     return { ...rest, execute, toModelOutput: toModelOutput as typeof toDefaultModelOutput };
   }
 
-  private async use(use: ToolUse): Promise<unknown> {
+  private async runTool(use: ToolUse): Promise<unknown> {
     const ports = this.modelPorts;
     try {
       return await callTool({ ...use, name: shortenToolName(use.name) }, ports);
     } catch (error) {
-      if (!isForModel(error, use.tool, ports)) this.ended ??= { error };
+      if (!isForModel(error, use.tool, ports)) this.fatalToolError ??= { error };
       throw error;
     }
   }
@@ -391,10 +393,10 @@ function buildRequest(options: GenerateOptions, renderPrompt: () => string): Mod
   const serialized = messages === undefined ? undefined : serializeMessages(messages);
   const prompt =
     options.prompt ?? (messages === undefined ? renderPrompt() : findLastUserText(messages));
-  const asked = serialized === undefined ? prompt : JSON.stringify(serialized);
+  const requestText = serialized === undefined ? prompt : JSON.stringify(serialized);
   return {
     prompt,
-    key: options.key ?? hash("sha256", asked, "hex"),
+    key: options.key ?? hash("sha256", requestText, "hex"),
     ...(serialized === undefined ? {} : { messages: serialized }),
     ...(options.system === undefined ? {} : { system: options.system }),
     ...(options.temperature === undefined ? {} : { temperature: options.temperature }),

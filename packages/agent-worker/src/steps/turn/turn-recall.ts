@@ -32,18 +32,19 @@ export async function recall(
   ports: RecallPorts,
 ): Promise<readonly Recalled[]> {
   const { dispatch, memory, byVectors } = ports;
-  const { k: wanted = RECALL_DEFAULT, of = "conversation" } =
+  const { k: requestedCount = RECALL_DEFAULT, of = "conversation" } =
     typeof options === "number" ? { k: options } : (options ?? {});
-  const k = Math.max(1, Math.min(wanted, RECALL_MAX));
+  const k = Math.max(1, Math.min(requestedCount, RECALL_MAX));
   const isEmpty = query.trim() === "";
-  const builtIn: CosinesOf = async (messages) =>
-    isEmpty ? [] : scoreByBuiltInVectors(query, textsOf(messages)).cosines;
-  if (of === "user") return recallOfUser(query, k, builtIn, ports);
+  const builtInCosines: CosinesOf = async (messages) =>
+    isEmpty ? [] : scoreByBuiltInVectors(query, toEmbeddableTexts(messages)).cosines;
+  if (of === "user") return recallOfUser(query, k, builtInCosines, ports);
   if (of !== "conversation")
     throw new TriadError(
       "TRIAD_STEP_INVALID",
       'turn.recall: `of` must be "conversation" or "user"',
     );
+  // Only a step that began before feature level 3 is unpinned. It keeps the old ranking.
   if (!isPinned(dispatch))
     return memory.recallAsBefore(
       dispatch,
@@ -53,15 +54,15 @@ export async function recall(
     );
   // An embedding model finds better matches if each text names its speaker.
   const cosinesOf: CosinesOf = async (messages) => {
-    const named = messages.map(({ by, text }) => `${by}: ${text}`);
+    const textsWithSpeakers = messages.map(({ by, text }) => `${by}: ${text}`);
     return isEmpty
       ? []
-      : (await scoreByEmbedding(query, textsOf(messages), byVectors, named)).cosines;
+      : (await scoreByEmbedding(query, toEmbeddableTexts(messages), byVectors, textsWithSpeakers)).cosines;
   };
   return memory.recall(dispatch, { query, k, cosinesOf });
 }
 
-const textsOf = (messages: readonly { readonly text: string }[]): readonly string[] =>
+const toEmbeddableTexts = (messages: readonly { readonly text: string }[]): readonly string[] =>
   messages.map(({ text }) => text || "-");
 
 async function recallOfUser(

@@ -100,7 +100,7 @@ export class TurnView {
   report: ViewReport | undefined;
   private readonly ports: TurnViewPorts;
   /** Full texts of events whose text in the transcript is cut, by event number. */
-  private readonly wholeTexts = new Map<number, string>();
+  private readonly fullTexts = new Map<number, string>();
 
   private speakers: ReadonlySet<string> | undefined;
 
@@ -115,20 +115,20 @@ export class TurnView {
   gather(): Promise<void> | undefined {
     const { dispatch, definition, memory } = this.ports;
     if (definition.model === undefined) return undefined;
-    const isCut = this.elsewhere > 0 && spoken(memory.atHand(dispatch)).length < this.eventsMax;
-    if (!isCut && this.listWantedWhole().every(({ body }) => body === undefined)) return undefined;
-    const missing = (error: unknown): void =>
+    const needsOlderEvents = this.unloadedEventCount > 0 && spoken(memory.atHand(dispatch)).length < this.eventsMax;
+    if (!needsOlderEvents && this.listEventsToShowInFull().every(({ body }) => body === undefined)) return undefined;
+    const warnOfLoadError = (error: unknown): void =>
       this.ports.warn(
         `a part of the conversation could not be loaded, so the model does not see it: ${String(error)}`,
       );
-    const readWhole = async (): Promise<void> => {
-      for (const { seq, body } of this.listWantedWhole())
-        if (body !== undefined) this.wholeTexts.set(seq, await memory.readBody(body));
+    const loadFullTexts = async (): Promise<void> => {
+      for (const { seq, body } of this.listEventsToShowInFull())
+        if (body !== undefined) this.fullTexts.set(seq, await memory.readBody(body));
     };
-    const loaded = isCut
-      ? memory.load(dispatch, this.eventsMax).then(() => undefined, missing)
+    const loaded = needsOlderEvents
+      ? memory.load(dispatch, this.eventsMax).then(() => undefined, warnOfLoadError)
       : Promise.resolve();
-    return loaded.then(() => readWhole().catch(missing));
+    return loaded.then(() => loadFullTexts().catch(warnOfLoadError));
   }
 
   private get fillsContext(): boolean {
@@ -137,16 +137,16 @@ export class TurnView {
 
   private get eventsMax(): number {
     const fitting = Math.ceil(getContextTokens(this.ports.definition) / MESSAGE_TOKENS_MIN);
-    return this.fillsContext && !this.isAsked({})
+    return this.fillsContext && !this.hasExplicitTextBudget({})
       ? Math.max(VIEW_EVENTS_MAX, fitting)
       : VIEW_EVENTS_MAX;
   }
 
   /** What was handed on, and the newest messages as far as a prompt could show them. */
-  private listWantedWhole(): readonly TranscriptEvent[] {
-    const wanted = new Set(this.handedOn);
+  private listEventsToShowInFull(): readonly TranscriptEvent[] {
+    const wanted = new Set(this.handoffEvents);
     let bytesLeft = getContextTokens(this.ports.definition) * TOKEN_BYTES_MAX;
-    for (const event of this.fillsContext ? this.talk.toReversed() : []) {
+    for (const event of this.fillsContext ? this.visibleEvents.toReversed() : []) {
       if (bytesLeft <= 0) break;
       wanted.add(event);
       bytesLeft -= event.body?.bytes ?? event.text.length;
@@ -162,17 +162,17 @@ export class TurnView {
         definition,
         Math.max(getContextTokens(definition), this.promptTokens(options)),
       );
-    const isBesideLines =
+    const hasTranscript =
       Object.hasOwn(values, "transcript") ||
       template.parts.some((part) => typeof part !== "string" && part.name === "transcript");
     const input = withFileLines(
-      isBesideLines ? this.escapeUserText(dispatch.input) : dispatch.input,
+      hasTranscript ? this.escapeUserText(dispatch.input) : dispatch.input,
       dispatch.files,
     );
     const slots = { input, agent: dispatch.agent, ...values };
     const prompt = renderPrompt(
       template,
-      this.view(options, this.budget(values, options)),
+      this.createView(options, this.computeBudget(values, options)),
       slots,
       this.promptTokens(options),
     );
@@ -184,21 +184,21 @@ export class TurnView {
   messages(values: Values, options: PromptOptions, upTo: number): ModelMessage[] {
     const { dispatch } = this.ports;
     const prompt = this.prompt({ transcript: ABOVE, ...values }, options);
-    const events = this.talk.filter(({ seq }) => seq <= upTo);
-    const budget = this.budget(values, options);
-    const room = Math.min(budget.textTokens, this.promptTokens(options) - countTokens(prompt));
-    const handedOn = this.handedOnWithin(options, budget);
+    const events = this.visibleEvents.filter(({ seq }) => seq <= upTo);
+    const budget = this.computeBudget(values, options);
+    const remainingTokens = Math.min(budget.textTokens, this.promptTokens(options) - countTokens(prompt));
+    const handedOn = this.budgetHandoff(options, budget);
     const { shown, leftOut, note } = chooseNewest(
       events.map(toViewEvent),
-      this.elsewhere,
-      Math.max(0, room),
+      this.unloadedEventCount,
+      Math.max(0, remainingTokens),
       handedOn,
       this.isSteady,
       this.eventsMax,
     );
-    const roles = new Map(events.map((event) => [event.seq, event]));
+    const eventsBySeq = new Map(events.map((event) => [event.seq, event]));
     const conversation = shown.flatMap(({ event: { seq, by }, text }): ModelMessage[] => {
-      const { type, task, step = 0 } = roles.get(seq) ?? {};
+      const { type, task, step = 0 } = eventsBySeq.get(seq) ?? {};
       if (text === "") return [];
       // An agent's question in the chat.
       if (type === "observed" && step > 0 && by !== "user" && by !== CLUSTER_VOICE)
@@ -211,44 +211,44 @@ export class TurnView {
         return [{ role: "user", content: this.escapeUserText(text) }];
       // In this task, a step's text is one agent talking to others. In earlier tasks, it is what
       // the user was answered.
-      const isLine = task === dispatch.task || by === CLUSTER_VOICE;
-      return isLine
-        ? [{ role: "user", content: `${by}: ${this.afterName(text)}` }]
+      const needsSpeakerName = task === dispatch.task || by === CLUSTER_VOICE;
+      return needsSpeakerName
+        ? [{ role: "user", content: `${by}: ${this.escapeSpeakerText(text)}` }]
         : [{ role: "assistant", content: text }];
     });
-    const first: ModelMessage[] = note === undefined ? [] : [{ role: "user", content: note }];
+    const omissionNote: ModelMessage[] = note === undefined ? [] : [{ role: "user", content: note }];
     const { report } = this;
     if (report !== undefined) {
       const textTokens = shown.reduce((sum, { text }) => sum + countTokens(text), 0);
       this.report = { ...report, textTokens, eventsShown: shown.length, eventsLeftOut: leftOut };
     }
-    return mergeMessages([...first, ...conversation, { role: "user", content: prompt }]);
+    return mergeMessages([...omissionNote, ...conversation, { role: "user", content: prompt }]);
   }
 
-  private view(options: PromptOptions, budget: Budget): View {
+  private createView(options: PromptOptions, budget: Budget): View {
     const { dispatch } = this.ports;
     const input = {
       facts: this.facts,
-      events: this.talk
+      events: this.visibleEvents
         .map(toViewEvent)
-        .map((event) => ({ ...event, text: this.afterName(event.text) })),
-      eventsElsewhere: this.elsewhere,
+        .map((event) => ({ ...event, text: this.escapeSpeakerText(event.text) })),
+      eventsElsewhere: this.unloadedEventCount,
       query: dispatch.input,
       isSteady: this.isSteady,
       eventsMax: this.eventsMax,
       meaningOf: scoreByBuiltInVectors,
       ...budget,
     };
-    const handedOn = this.handedOnWithin(options, budget);
+    const handedOn = this.budgetHandoff(options, budget);
     return buildView({
       ...input,
-      isNewestFirst: !this.isAsked(options),
+      isNewestFirst: !this.hasExplicitTextBudget(options),
       ...(handedOn === undefined ? {} : { handedOn }),
     });
   }
 
   /** Keeps a text that follows its speaker's name from imitating another speaker (rule W3). */
-  private afterName(text: string): string {
+  private escapeSpeakerText(text: string): string {
     return isPinned(this.ports.dispatch) ? afterName(text, (name) => this.isSpeaker(name)) : text;
   }
 
@@ -271,8 +271,9 @@ export class TurnView {
   }
 
   /**
-   * False for a step with results of an older feature level. It keeps its old prompts, so that it
-   * finds their recorded responses.
+   * Whether old messages are dropped in rare, large cuts, which suits prompt caching. False for a
+   * step with results of an older feature level. It keeps its old prompts, so that it finds their
+   * recorded responses.
    */
   private get isSteady(): boolean {
     const { effects = [] } = this.ports.dispatch;
@@ -280,7 +281,7 @@ export class TurnView {
   }
 
   /** Whether the author has set a budget for text. */
-  private isAsked({ textTokens }: PromptOptions): boolean {
+  private hasExplicitTextBudget({ textTokens }: PromptOptions): boolean {
     return (textTokens ?? this.ports.definition.viewAsked?.textTokens) !== undefined;
   }
 
@@ -301,7 +302,7 @@ export class TurnView {
     };
   }
 
-  private budget(values: Values, options: PromptOptions): Budget {
+  private computeBudget(values: Values, options: PromptOptions): Budget {
     const { viewAsked = {} } = this.ports.definition;
     const tokens = this.promptTokens(options);
     const { factTokens, textTokens, handedOnTokens } = this.fillsContext
@@ -318,7 +319,7 @@ export class TurnView {
    * The text that the previous agent of this task handed on, or the answers that this step judges
    * or merges.
    */
-  private get handedOn(): readonly TranscriptEvent[] {
+  private get handoffEvents(): readonly TranscriptEvent[] {
     const { dispatch, memory } = this.ports;
     const events = memory.atHand(dispatch);
     if (dispatch.joins !== undefined) return events.filter((event) => isJoined(event, dispatch));
@@ -328,14 +329,14 @@ export class TurnView {
     return last === undefined ? [] : [last];
   }
 
-  private handedOnWithin(options: PromptOptions, budget: Budget): HandedOn | undefined {
-    const { handedOn } = this;
+  private budgetHandoff(options: PromptOptions, budget: Budget): HandedOn | undefined {
+    const { handoffEvents: handedOn } = this;
     if (handedOn.length === 0) return undefined;
-    const tokensMax = this.isAsked(options) ? budget.textTokens : budget.handedOnTokens;
+    const tokensMax = this.hasExplicitTextBudget(options) ? budget.textTokens : budget.handedOnTokens;
     return { seqs: handedOn.map(({ seq }) => seq), tokensMax };
   }
 
-  private get elsewhere(): number {
+  private get unloadedEventCount(): number {
     const { dispatch, memory } = this.ports;
     return Math.max(0, (memory.atHand(dispatch)[0]?.seq ?? dispatch.eventsTotal + 1) - 1);
   }
@@ -344,18 +345,18 @@ export class TurnView {
    * The events to show. The task's own input has its own slot in the template, and `ended` events
    * have no message, so both are left out.
    */
-  private get talk(): readonly TranscriptEvent[] {
+  private get visibleEvents(): readonly TranscriptEvent[] {
     const { dispatch, memory } = this.ports;
     const shown = omitHiddenEvents(memory.atHand(dispatch), dispatch.task);
     const all = [...spoken(shown), ...this.ports.answered()];
     const events = all.filter(
       ({ type, task }) => type !== "ended" && !(type === "opened" && task === dispatch.task),
     );
-    const wholes = this.wholeTexts;
-    if (wholes.size === 0) return events;
+    const fullTexts = this.fullTexts;
+    if (fullTexts.size === 0) return events;
     return events.map((event) => {
-      const whole = wholes.get(event.seq);
-      return whole === undefined ? event : withText(event, whole);
+      const fullText = fullTexts.get(event.seq);
+      return fullText === undefined ? event : withText(event, fullText);
     });
   }
 
@@ -366,6 +367,8 @@ export class TurnView {
   private get facts(): readonly ViewFact[] {
     const { dispatch, memory } = this.ports;
     const names = Object.keys(dispatch.facts);
+    // `setBy` ranks facts by age: the number of the event that set the fact, or a negative number
+    // if that event is not loaded.
     const setBy = new Map(names.map((name, i) => [name, i - names.length]));
     for (const event of memory.atHand(dispatch))
       for (const name of Object.keys(event.facts)) setBy.set(name, event.seq);
@@ -386,15 +389,15 @@ function toViewEvent({ seq, by, text, body, facts, files }: TranscriptEvent): Vi
 
 /** Some providers reject two consecutive messages of the same role. */
 function mergeMessages(messages: readonly ModelMessage[]): ModelMessage[] {
-  const all: ModelMessage[] = [];
+  const merged: ModelMessage[] = [];
   for (const message of messages) {
-    const last = all.at(-1);
+    const last = merged.at(-1);
     if (last?.role === message.role)
-      all[all.length - 1] = {
+      merged[merged.length - 1] = {
         role: last.role,
         content: `${last.content}\n\n${message.content}`,
       } as ModelMessage;
-    else all.push(message);
+    else merged.push(message);
   }
-  return all;
+  return merged;
 }

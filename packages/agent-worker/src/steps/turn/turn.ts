@@ -100,16 +100,16 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   private callCount: CallPorts["callCount"] | undefined;
   /** Calls of agents that have not ended, each with the number of waits that had ended before. */
   private readonly openCalls = new Map<Promise<unknown>, number>();
-  private modelsMade: TurnModels | undefined;
-  private viewMade: TurnView | undefined;
-  private workspaceMade: StepWorkspace | undefined;
-  private serversMade: TurnServers | undefined;
-  private writerMade: Turn["writer"] | undefined;
-  private liveMade: LiveOutput | undefined;
+  private lazyModels: TurnModels | undefined;
+  private lazyView: TurnView | undefined;
+  private lazyWorkspace: StepWorkspace | undefined;
+  private lazyServers: TurnServers | undefined;
+  private lazyWriter: Turn["writer"] | undefined;
+  private lazyLiveOutput: LiveOutput | undefined;
   private readonly loop: TurnLoop | undefined;
 
-  constructor(...given: ConstructorParameters<typeof TurnBase>) {
-    super(...given);
+  constructor(...args: ConstructorParameters<typeof TurnBase>) {
+    super(...args);
     const { dispatch, definition, dependencies } = this;
     if (definition.instructed === undefined) return;
     const generation = () => this.models.generationPorts;
@@ -133,15 +133,18 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return this.dispatch;
   }
 
+  /**
+   * The turn as guardrails see it. Its `generate` uses neither the agent's prompt nor its tools.
+   */
   forGuardrails(message?: Message): Turn {
     const generate = (options: GenerateOptions = {}): Promise<never> =>
       this.generateWith(options, () => (message ?? this.dispatch).input);
-    const changed: Partial<StepTurn> = { ...message, generate, step: Math.max(1, this.step) };
-    const own = (name: keyof StepTurn): unknown =>
+    const overrides: Partial<StepTurn> = { ...message, generate, step: Math.max(1, this.step) };
+    const getMember = (name: keyof StepTurn): unknown =>
       typeof this[name] === "function" ? this[name].bind(this) : this[name];
     return new Proxy(this, {
       get: (_turn, name: keyof StepTurn) =>
-        Object.hasOwn(changed, name) ? changed[name] : own(name),
+        Object.hasOwn(overrides, name) ? overrides[name] : getMember(name),
     });
   }
 
@@ -149,6 +152,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return getDefaults(this.definition);
   }
 
+  /** Runs the input guardrails on a text that a person has typed during the step. */
   checkTyped(text: string): Promise<string> {
     const { teamGuardrails = [], guardrails = [] } = this.definition;
     return checkTypedText(this, [...teamGuardrails, ...guardrails], text);
@@ -192,7 +196,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   get viewReport(): ViewReport | undefined {
-    return this.viewMade?.report;
+    return this.lazyView?.report;
   }
 
   /**
@@ -219,7 +223,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   private get view(): TurnView {
     const { dispatch, definition, dependencies } = this;
-    this.viewMade ??= new TurnView({
+    this.lazyView ??= new TurnView({
       dispatch,
       definition,
       template: this.triple.prompt,
@@ -228,18 +232,19 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       isAgent: (name) => dependencies.team.has(name),
       warn: (message) => this.log.warn(message),
     });
-    return this.viewMade;
+    return this.lazyView;
   }
 
   /** How long the step's clock was paused. 0 if the step has not used a model yet. */
   get pausedMs(): number {
-    return this.modelsMade?.clock.pausedMs ?? 0;
+    return this.lazyModels?.clock.pausedMs ?? 0;
   }
 
   get modelsSoFar(): TurnModels | undefined {
-    return this.modelsMade;
+    return this.lazyModels;
   }
 
+  /** What a call needs to wait in the queue of a rate limit. */
   protected get linePorts(): LinePorts {
     return this.models.modelPorts;
   }
@@ -265,7 +270,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   private get models(): TurnModels {
     const { dispatch, definition, dependencies } = this;
-    this.modelsMade ??= new TurnModels({
+    this.lazyModels ??= new TurnModels({
       ...dependencies,
       dispatch,
       definition,
@@ -282,7 +287,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       log: () => this.log,
       live: this.live,
     });
-    return this.modelsMade;
+    return this.lazyModels;
   }
 
   private async storeResultFile(content: Uint8Array, name: string): Promise<FileView> {
@@ -292,7 +297,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   private get servers(): TurnServers {
     const { dispatch, definition, dependencies } = this;
-    this.serversMade ??= new TurnServers({
+    this.lazyServers ??= new TurnServers({
       dispatch,
       definition,
       dependencies,
@@ -301,7 +306,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       // An idle session keeps this function, which therefore must not refer to the turn.
       warn: this.log.warn.bind(this.log),
     });
-    return this.serversMade;
+    return this.lazyServers;
   }
 
   /**
@@ -312,7 +317,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     // The readers of a chat agent's answer need all chunks from each start.
     if (this.definition.isChat) return false;
     const { alone } = this.dispatch;
-    const holdsNothing = !alone && (this.serversMade?.used.length ?? 0) === 0;
+    const holdsNothing = !alone && (this.lazyServers?.used.length ?? 0) === 0;
     return holdsNothing && this.effectsSoFar?.canBeKept === true;
   }
 
@@ -330,17 +335,17 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   repeatText(): void {
-    this.liveMade?.repeatText();
+    this.lazyLiveOutput?.repeatText();
   }
 
   /** Called when the step is over. */
   endServers(): void {
-    this.serversMade?.end();
+    this.lazyServers?.end();
   }
 
   private get live(): LiveOutput {
     const { dispatch, definition, dependencies } = this;
-    this.liveMade ??= new LiveOutput({
+    this.lazyLiveOutput ??= new LiveOutput({
       dispatch,
       definition,
       isOver: () => this.abortReason !== undefined,
@@ -353,7 +358,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
         else journal.whenConfirmed(emit);
       },
     });
-    return this.liveMade;
+    return this.lazyLiveOutput;
   }
 
   prompt(
@@ -385,7 +390,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   async recall(query: string, options: number | RecallOptions = {}): Promise<readonly Recalled[]> {
     const { dispatch, dependencies } = this;
     this.traps.read("history");
-    const byVectors: RoutingTurn["byVectors"] = (...given) => this.byVectors(...given);
+    const byVectors: RoutingTurn["byVectors"] = (...args) => this.byVectors(...args);
     return recall(query, options, {
       dispatch,
       memory: dependencies.memory,
@@ -415,24 +420,24 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   get workspace(): StepWorkspace {
-    const own = {
+    const turnPorts = {
       turn: this,
       effects: () => this.callEffects("workspace"),
       answered: () => this.answered,
     };
-    this.workspaceMade ??= createStepWorkspace(this.dispatch, this.definition, this.dependencies, {
-      ...own,
+    this.lazyWorkspace ??= createStepWorkspace(this.dispatch, this.definition, this.dependencies, {
+      ...turnPorts,
       readable: this.readableFiles,
       files: this.storedFiles,
     });
-    return this.workspaceMade;
+    return this.lazyWorkspace;
   }
 
   /**
    * The facts that name the workspace, if this start of the step or an earlier one has changed it.
    */
   get workspaceFacts(): FactsDelta | undefined {
-    return this.workspaceMade?.facts ?? factsOfHead(this.dispatch, recordedHead(this.dispatch));
+    return this.lazyWorkspace?.facts ?? factsOfHead(this.dispatch, recordedHead(this.dispatch));
   }
 
   get choice(): RoutingTurn["choice"] {
@@ -465,21 +470,21 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return loadMemberAnswers(this.dispatch, this.dependencies.memory);
   }
 
-  async read(what: TranscriptEvent | FileView | string): Promise<never> {
+  async read(source: TranscriptEvent | FileView | string): Promise<never> {
     const { memory } = this.dependencies;
     // The type follows from the argument.
-    if (typeof what !== "string" && "text" in what) return (await memory.textOf(what)) as never;
+    if (typeof source !== "string" && "text" in source) return (await memory.textOf(source)) as never;
     return (await this.storedFiles.stream(
       this.dispatch,
-      typeof what === "string" ? what : what.id,
+      typeof source === "string" ? source : source.id,
     )) as never;
   }
 
-  async generate(given: GenerateOptions = {}): Promise<never> {
-    const { tools: own, workspace } = this.definition;
-    const tools = workspace === undefined ? own : withWorkspaceTools(own ?? {}, this.definition);
-    const options = tools === undefined ? given : { tools, ...given };
-    return this.generateWith(this.forJudge(this.loop?.withDefaults(options) ?? options), () =>
+  async generate(callOptions: GenerateOptions = {}): Promise<never> {
+    const { tools: agentTools, workspace } = this.definition;
+    const tools = workspace === undefined ? agentTools : withWorkspaceTools(agentTools ?? {}, this.definition);
+    const options = tools === undefined ? callOptions : { tools, ...callOptions };
+    return this.generateWith(this.withJudgeSchema(this.loop?.withDefaults(options) ?? options), () =>
       this.prompt(options.values, options),
     );
   }
@@ -495,7 +500,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return this.models.embed(text);
   }
 
-  private forJudge(options: GenerateOptions): GenerateOptions {
+  private withJudgeSchema(options: GenerateOptions): GenerateOptions {
     const { joins } = this.dispatch;
     const { schema } = options;
     if (joins?.aggregate !== "judge" || schema === undefined || !isSchema(schema)) return options;
@@ -524,16 +529,19 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   get writer(): Turn["writer"] {
-    this.writerMade ??= createPageWriter(this);
-    return this.writerMade;
+    this.lazyWriter ??= createPageWriter(this);
+    return this.lazyWriter;
   }
 
-  /** @param handsOff whether the step has returned a hand-off */
+  /**
+   * Warns of likely mistakes in the step's code, once per agent.
+   * @param handsOff whether the step has returned a hand-off
+   */
   warnOfTraps(handsOff: boolean): void {
-    this.modelsMade?.warnOfSkippedCalls();
+    this.lazyModels?.warnOfSkippedCalls();
     const { warned } = this.dependencies;
     const askedModel =
-      this.modelsMade?.hasAsked === true &&
+      this.lazyModels?.hasAsked === true &&
       this.loop === undefined &&
       this.dispatch.scored === undefined;
     for (const warning of this.traps.warnings(this.dispatch, { askedModel, handsOff })) {
@@ -592,7 +600,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     );
   }
 
-  private callPorts(what: string): CallPorts {
+  private callPorts(method: string): CallPorts {
     const { definition, dispatch } = this;
     // An agent with instructions records this setting with its model's response instead.
     const showsCalls = definition.show?.calls && definition.instructed !== "rounds";
@@ -603,7 +611,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       callCount: this.callCount,
       defaults: this.defaults,
       countOtherEffects: () => this.effects.otherEffects,
-      journal: this.callEffects(what),
+      journal: this.callEffects(method),
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
       remote: (address, headers) => this.dependencies.sdk.a2a(address, headers, this.stepSignal),
       signal: () => this.stepSignal,

@@ -32,7 +32,9 @@ const json = z.json() as z.ZodType<Json>;
 const count = z.number().int().min(0).default(0);
 const entrySchema = z.strictObject({
   system: z.string().optional(),
+  /** The prompt, or the messages as JSON. */
   asked: z.string(),
+  /** The tool calls that came before this request, with their results. */
   after: z.array(z.strictObject({ tool: z.string(), input: json, result: json })).optional(),
   answer: z.string().default(""),
   calls: z
@@ -67,36 +69,36 @@ export function modelOfAnswers(
   real: (asked: Asked, signal: AbortSignal) => Promise<ModelResponse>,
 ): Model {
   const answerTo = async (
-    { request, released }: Asked,
+    { request, released: buildLegacyRequest }: Asked,
     signal: AbortSignal,
   ): Promise<ModelAnswer> => {
-    const question = questionOf(request);
+    const question = toRequestKey(request);
     const entries = readEntries(answersFile);
-    const entryFor = (sought: Question): Entry | undefined =>
-      entries.find((entry) => sameQuestion(entry, sought)) ??
-      entries.find((entry) => sameQuestion(plain(entry), plain(sought)));
-    const found = entryFor(question) ?? (released && entryFor(questionOf(released())));
-    if (found !== undefined) return answerOf(found);
+    const findEntry = (sought: RequestKey): Entry | undefined =>
+      entries.find((entry) => isSameRequest(entry, sought)) ??
+      entries.find((entry) => isSameRequest(normalize(entry), normalize(sought)));
+    const match = findEntry(question) ?? (buildLegacyRequest && findEntry(toRequestKey(buildLegacyRequest())));
+    if (match !== undefined) return entryToAnswer(match);
     // While answers are recorded, a request that differs only in a note gets its own.
     if (!process.env[RECORD]) {
       const similar =
         findWithoutNotes(entries, question) ??
-        (released && findWithoutNotes(entries, questionOf(released()))) ??
-        findAcrossSummaries(entries.map(plain), plain(question));
-      if (similar === undefined) throw missing(answersFile, question);
-      return answerOf(similar);
+        (buildLegacyRequest && findWithoutNotes(entries, toRequestKey(buildLegacyRequest()))) ??
+        findAcrossSummaries(entries.map(normalize), normalize(question));
+      if (similar === undefined) throw createMissError(answersFile, question);
+      return entryToAnswer(similar);
     }
     const answer = encodeModelResponse(await real({ request }, signal));
     // Read again, because other calls may have been recorded in the meantime.
-    write(answersFile, [...readEntries(answersFile), { ...question, ...entryOf(answer) }]);
+    write(answersFile, [...readEntries(answersFile), { ...question, ...answerToEntry(answer) }]);
     return answer;
   };
   return { ...answeringModel("recorded answers", inOnePiece(answerTo)), findsByResults: true };
 }
 
-type Question = Pick<Entry, "system" | "asked" | "after">;
+type RequestKey = Pick<Entry, "system" | "asked" | "after">;
 
-function questionOf({ system, prompt, messages, rounds = [] }: ModelRequest): Question {
+function toRequestKey({ system, prompt, messages, rounds = [] }: ModelRequest): RequestKey {
   const after = rounds.flatMap(({ calls, results }) =>
     calls.map(({ name, input }, i) => ({ tool: name, input, result: results[i] ?? null })),
   );
@@ -108,23 +110,23 @@ function questionOf({ system, prompt, messages, rounds = [] }: ModelRequest): Qu
   };
 }
 
-const sameQuestion = (a: Question, b: Question): boolean =>
+const isSameRequest = (a: RequestKey, b: RequestKey): boolean =>
   JSON.stringify([a.system, a.asked, a.after]) === JSON.stringify([b.system, b.asked, b.after]);
 
-const UNKEPT: ReadonlySet<string> = new Set(["providerOptions", "toolCallId", "input"]);
+const IGNORED_FIELDS: ReadonlySet<string> = new Set(["providerOptions", "toolCallId", "input"]);
 
 /**
  * Normalizes a request for comparison. A file keeps only the text and the calls of an answer, so a
  * replayed history lacks the reasoning that the recorded one had. Files of release 0.8.0 and
  * earlier also lack the ids of calls.
  */
-function plain<T extends Question>(question: T): T {
+function normalize<T extends RequestKey>(question: T): T {
   const messages = parsedJson(question.asked);
   if (!Array.isArray(messages)) return question;
   const asked = JSON.stringify(
     messages,
     function (this: { readonly type?: string }, name, field: unknown) {
-      if (UNKEPT.has(name) && /^(text|tool-call|tool-result)$/.test(this.type ?? ""))
+      if (IGNORED_FIELDS.has(name) && /^(text|tool-call|tool-result)$/.test(this.type ?? ""))
         return undefined;
       // An answer with reasoning is a list of parts, and the same answer without it is a string.
       if (name === "content" && typeof field === "string") return [{ type: "text", text: field }];
@@ -139,24 +141,24 @@ function plain<T extends Question>(question: T): T {
 /**
  * Of several entries that differ only in their notes, returns the one with the most similar words.
  */
-function findWithoutNotes(entries: readonly Entry[], sought: Question): Entry | undefined {
-  const identify = (question: Question): string => {
-    const { system = null, asked, after = null } = plain(question);
+function findWithoutNotes(entries: readonly Entry[], sought: RequestKey): Entry | undefined {
+  const identify = (question: RequestKey): string => {
+    const { system = null, asked, after = null } = normalize(question);
     return JSON.stringify(removeTriadTexts([system, asked, after]));
   };
-  const listWords = (question: Question): Set<string> =>
-    new Set(JSON.stringify([plain(question).asked, question.after]).match(/[\p{L}\p{N}]+/gu));
+  const listWords = (question: RequestKey): Set<string> =>
+    new Set(JSON.stringify([normalize(question).asked, question.after]).match(/[\p{L}\p{N}]+/gu));
   const [identity, words] = [identify(sought), listWords(sought)];
   const countOtherWords = (entry: Entry): number => {
-    const own = listWords(entry);
-    return [...own, ...words].filter((word) => own.has(word) !== words.has(word)).length;
+    const entryWords = listWords(entry);
+    return [...entryWords, ...words].filter((word) => entryWords.has(word) !== words.has(word)).length;
   };
   return entries
     .filter((entry) => identify(entry) === identity)
     .sort((a, b) => countOtherWords(a) - countOtherWords(b))[0];
 }
 
-function answerOf({ answer, calls = [], cutShort, tokensIn, tokensOut }: Entry): ModelAnswer {
+function entryToAnswer({ answer, calls = [], cutShort, tokensIn, tokensOut }: Entry): ModelAnswer {
   return {
     text: answer,
     tokensIn,
@@ -174,13 +176,13 @@ function answerOf({ answer, calls = [], cutShort, tokensIn, tokensOut }: Entry):
   };
 }
 
-function entryOf({
+function answerToEntry({
   text,
   calls,
   cutShort,
   tokensIn,
   tokensOut,
-}: ModelAnswer): Omit<Entry, keyof Question> {
+}: ModelAnswer): Omit<Entry, keyof RequestKey> {
   return {
     answer: text,
     ...(calls === undefined
@@ -213,7 +215,7 @@ function write(file: string, entries: readonly Entry[]): void {
   writeFileSync(file, HEAD + stringify(entries, { lineWidth: 0, blockQuote: "literal" }));
 }
 
-function missing(file: string, { asked, after }: Question): TriadError {
+function createMissError(file: string, { asked, after }: RequestKey): TriadError {
   const what = `${JSON.stringify(asked.slice(0, SHOWN_LENGTH))}${after === undefined ? "" : `, after ${after.length} tool calls`}`;
   return new TriadError(
     "TRIAD_REPLAY_MISS",

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { FactsDelta, Json } from "@triad/protocol";
 import { getField, isWorkspaceFact, mergeFact } from "@triad/protocol/internal";
 
-interface KeptChanges {
+interface CallChanges {
   readonly call: { readonly name: string; readonly input: unknown };
   readonly changes: FactsDelta;
   /** The facts as the call got them. */
@@ -18,7 +18,7 @@ export class MergedFacts {
   changed: FactsDelta = {};
   private readonly mergesFacts: boolean;
   /** In the order of the calls. */
-  private readonly kept: (KeptChanges | undefined)[] = [];
+  private readonly changesByCall: (CallChanges | undefined)[] = [];
   /** By the name of a fact: how many of its changes were overwritten. */
   private readonly losses = new Map<string, number>();
 
@@ -28,26 +28,26 @@ export class MergedFacts {
 
   /** Returns a function that merges the call's changes, and names the facts that have lost one. */
   addCall(
-    call: KeptChanges["call"],
-    readBase: () => KeptChanges["base"],
+    call: CallChanges["call"],
+    readBase: () => CallChanges["base"],
   ): (changes: FactsDelta) => readonly string[] {
-    const position = this.kept.push(undefined) - 1;
+    const position = this.changesByCall.push(undefined) - 1;
     return (changes) => {
-      this.kept[position] = { call, changes, base: readBase() };
+      this.changesByCall[position] = { call, changes, base: readBase() };
       return Object.keys(changes).filter((name) => !this.merge(name));
     };
   }
 
   /** Computes the fact from the changes of all calls. Returns false if another one is lost. */
   private merge(name: string): boolean {
-    const all = this.kept.filter((one): one is KeptChanges =>
+    const writes = this.changesByCall.filter((one): one is CallChanges =>
       Object.hasOwn(one?.changes ?? {}, name),
     );
     let value: Json = null;
     let losses = 0;
-    for (const [i, { call, changes, base }] of all.entries()) {
+    for (const [i, { call, changes, base }] of writes.entries()) {
       const later = getField(changes, name);
-      const previous = all[i - 1]?.call;
+      const previous = writes[i - 1]?.call;
       const isRepeat =
         previous?.name === call.name && isDeepStrictEqual(previous.input, call.input);
       const merged: Json | undefined =
@@ -58,8 +58,8 @@ export class MergedFacts {
       if (!isDeepStrictEqual(value, merged)) losses++;
     }
     this.changed = { ...this.changed, [name]: value };
-    const known = this.losses.get(name) ?? 0;
+    const previousLosses = this.losses.get(name) ?? 0;
     this.losses.set(name, losses);
-    return losses <= known;
+    return losses <= previousLosses;
   }
 }
