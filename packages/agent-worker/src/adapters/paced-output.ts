@@ -7,12 +7,16 @@ import type { AnyLivePart, InputPiece } from "@triad/protocol/internal";
 import type { LiveChannel } from "../ports.ts";
 import { FIRST_PIECES, type LivePace } from "./live-pace.ts";
 
+/** A fence is the number that identifies one running step. */
 type Send = (fence: number, text: string, channel: LiveChannel) => void;
 
 interface Stream {
   readonly channel: LiveChannel;
+  /** Runs at each tick, from `pace.hold` until `pace.release`. */
   readonly pass: () => void;
+  /** The buffered text, which the next tick sends. */
   held: string;
+  /** How many pieces have arrived so far. `piecesAtTick` is that count at the last tick. */
   pieces: number;
   piecesAtTick: number;
 }
@@ -29,12 +33,12 @@ export class PacedOutput {
   }
 
   add(fence: number, text: string, channel: LiveChannel, mayJoin: boolean): void {
-    const open = this.streams.get(fence);
-    if (mayJoin && open?.channel === channel) {
-      open.pieces++;
+    const activeStream = this.streams.get(fence);
+    if (mayJoin && activeStream?.channel === channel) {
+      activeStream.pieces++;
       const isAnswer = channel === "delta" || channel === "chunks";
-      if (isAnswer && open.pieces <= FIRST_PIECES) this.send(fence, text, channel);
-      else open.held += text;
+      if (isAnswer && activeStream.pieces <= FIRST_PIECES) this.send(fence, text, channel);
+      else activeStream.held += text;
       return;
     }
     this.flush(fence);
@@ -52,33 +56,36 @@ export class PacedOutput {
     if (stream === undefined) return;
     this.streams.delete(fence);
     this.pace.release("send", stream.pass);
-    if (stream.held !== "") this.sendHeld(fence, stream);
+    if (stream.held !== "") this.sendBuffer(fence, stream);
   }
 
   /** A stream that has got nothing since the last tick begins anew with its next piece. */
   private tick(fence: number, stream: Stream): void {
     if (stream.pieces === stream.piecesAtTick) this.flush(fence);
-    else if (stream.held !== "") this.sendHeld(fence, stream);
+    else if (stream.held !== "") this.sendBuffer(fence, stream);
     stream.piecesAtTick = stream.pieces;
   }
 
-  private sendHeld(fence: number, stream: Stream): void {
+  private sendBuffer(fence: number, stream: Stream): void {
     const { held, channel } = stream;
     stream.held = "";
     this.send(fence, channel === "parts" ? joinInputPieces(held) : held, channel);
   }
 }
 
-/** Each line is a part. The empty piece that begins a call stays apart. */
+/**
+ * Merges consecutive deltas of a tool call's input. Each line is one part as JSON. The empty delta
+ * that begins a call stays apart.
+ */
 function joinInputPieces(lines: string): string {
   const parts: AnyLivePart[] = [];
   const latest = new Map<string, InputPiece & { text: string }>();
   for (const line of lines.trimEnd().split("\n")) {
     const part = JSON.parse(line) as AnyLivePart;
     if (part.type === "input") {
-      const before = latest.get(part.toolCall);
-      if (before?.text && before.at + before.text.length === part.at) {
-        before.text += part.text;
+      const previous = latest.get(part.toolCall);
+      if (previous?.text && previous.at + previous.text.length === part.at) {
+        previous.text += part.text;
         continue;
       }
       latest.set(part.toolCall, part);

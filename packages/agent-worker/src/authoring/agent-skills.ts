@@ -32,7 +32,7 @@ export interface AgentSkills {
 
 const FILES_MAX = 1_000;
 
-const HEAD = z.object({
+const FRONT_MATTER = z.object({
   name: z.string().trim().min(1).max(64),
   // The specification allows 1,024 characters, but published skills have more.
   description: z.string().trim().min(1).max(4_096),
@@ -40,7 +40,7 @@ const HEAD = z.object({
 
 /** @throws why the folder can't be used */
 export function readSkills(folder: string): AgentSkills {
-  const files = keptFolder(pathToFileURL(join(folder, sep)).href, () => filesOf(folder)).map(
+  const files = keptFolder(pathToFileURL(join(folder, sep)).href, () => readFolder(folder)).map(
     ({ url, source }) => {
       const content = Buffer.from(source, "base64");
       return {
@@ -52,16 +52,16 @@ export function readSkills(folder: string): AgentSkills {
   );
   const list = files
     .filter(({ path }) => path.endsWith("/SKILL.md"))
-    .map((file) => ({ ...headOf(file), path: file.path }));
+    .map((file) => ({ ...parseFrontMatter(file), path: file.path }));
   if (list.length === 0)
     throw new Error(`${folder} has no SKILL.md; give each skill a folder with that file`);
-  const twice = list.find(({ name }, i) => list.findIndex((other) => other.name === name) < i);
-  if (twice !== undefined) throw new Error(`two skills are named "${twice.name}"`);
+  const duplicate = list.find(({ name }, i) => list.findIndex((other) => other.name === name) < i);
+  if (duplicate !== undefined) throw new Error(`two skills are named "${duplicate.name}"`);
   return { list, files };
 }
 
 /** Without hidden files and packages. */
-function filesOf(folder: string): readonly KeptFile[] {
+function readFolder(folder: string): readonly KeptFile[] {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new Error(`there is no folder ${folder}`);
   const files: KeptFile[] = [];
@@ -83,20 +83,20 @@ function filesOf(folder: string): readonly KeptFile[] {
   return files;
 }
 
-function headOf({ path, content }: SkillFile): z.infer<typeof HEAD> {
-  const [, head = ""] =
+function parseFrontMatter({ path, content }: SkillFile): z.infer<typeof FRONT_MATTER> {
+  const [, yaml = ""] =
     /^---[ \t]*\r?\n(.*?)\r?\n---/s.exec(new TextDecoder().decode(content)) ?? [];
   // Loaded here, because most teams have no skills.
   const { parse } = createRequire(import.meta.url)("yaml") as typeof import("yaml");
-  const wanted = `${path} must begin with \`name\` and \`description\` as YAML, between two lines \`---\``;
+  const requirement = `${path} must begin with \`name\` and \`description\` as YAML, between two lines \`---\``;
   try {
-    return HEAD.parse(parse(head));
+    return FRONT_MATTER.parse(parse(yaml));
   } catch (cause) {
     const [first] = cause instanceof z.ZodError ? cause.issues : [];
     const why =
       first === undefined
         ? messageOf(cause).split("\n")[0]
         : [...first.path, first.message].join(": ");
-    throw new Error(`${wanted} (${why})`, { cause });
+    throw new Error(`${requirement} (${why})`, { cause });
   }
 }

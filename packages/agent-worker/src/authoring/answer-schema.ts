@@ -22,10 +22,10 @@ export function stringifySchema(schema: AnswerSchema<unknown>): string | undefin
   const standard = schema["~standard"];
   const target = "draft-2020-12";
   try {
-    const written = isZod(schema)
+    const jsonSchema = isZod(schema)
       ? zodAsJson(schema, target)
       : standard.jsonSchema?.input({ target });
-    return written === undefined ? undefined : JSON.stringify(written);
+    return jsonSchema === undefined ? undefined : JSON.stringify(jsonSchema);
   } catch {
     return undefined;
   }
@@ -66,16 +66,17 @@ export function zodAsJson(
   });
 }
 
+/** The result of a validation: the parsed value, or an error message. */
 export type Checked =
   | { readonly value: unknown }
   /** `fields` are the outermost fields that have a problem. */
   | { readonly problem: string; readonly fields?: readonly string[] };
 
 export async function checkBySchema(
-  given: unknown,
+  value: unknown,
   schema: AnswerSchema<unknown>,
 ): Promise<Checked> {
-  const result = await schema["~standard"].validate(given);
+  const result = await schema["~standard"].validate(value);
   if (result.issues === undefined) return { value: result.value };
   const issues = result.issues.slice(0, PROBLEMS_MAX).map(({ path = [], message }) => ({
     path: path.map((part) => String(typeof part === "object" ? part.key : part)),

@@ -1,7 +1,8 @@
 /**
  * Guardrails check a user's message before it enters the conversation, and an answer before the
- * user gets it. They run in the task's check and in its last step, so their calls are recorded like
- * any other. If one throws, the attempt fails, and nothing passes.
+ * user gets it. Messages are checked in a separate run before the task's first step (the *check*),
+ * and answers in its last step, so the guardrails' calls are recorded like any other. If a
+ * guardrail throws, the attempt fails, and nothing passes.
  */
 import { type MessageCheck, TriadError } from "@triad/protocol";
 import type { AnswerGuardrail, MessageGuardrail, Rewrite } from "./instructed-agent.ts";
@@ -24,16 +25,16 @@ export type Verdict = string | Rewrite | undefined;
 
 /**
  * Wraps a step with the team's guardrails and the agent's own.
- * @param own the agent's guardrails. If the message was checked for another agent,
- * loop/input-guardrails.ts runs them
+ * @param agent if the message was checked for another agent, loop/input-guardrails.ts runs this
+ * agent's guardrails
  */
-export function addGuardrails(step: Step, team: Guardrails, own: Guardrails): Step {
+export function addGuardrails(step: Step, team: Guardrails, agent: Guardrails): Step {
   const { guardrails = [] } = team;
-  const outputGuardrails = [...(own.outputGuardrails ?? []), ...(team.outputGuardrails ?? [])];
+  const outputGuardrails = [...(agent.outputGuardrails ?? []), ...(team.outputGuardrails ?? [])];
   const guardedStep = async (turn: LoopTurn): Promise<StepResult> => {
     // Below feature level 4, and in `runStep`, no check comes before the first step.
-    const isDue = turn.step === 1 && turn.admission.checked !== true;
-    const verdict = await runGuardrails(isDue ? guardrails : [], turn.input, (check, input) =>
+    const needsInputCheck = turn.step === 1 && turn.admission.checked !== true;
+    const verdict = await runGuardrails(needsInputCheck ? guardrails : [], turn.input, (check, input) =>
       check(turn.forGuardrails({ input, files: turn.files })),
     );
     const refusal = forbidRewrite(verdict, "`runStep`");
@@ -41,23 +42,23 @@ export function addGuardrails(step: Step, team: Guardrails, own: Guardrails): St
     const result = await step(turn);
     // The answers that a judge chooses from have been checked.
     if (!isResult(result) || result.kind !== "finish" || turn.isJudge) return result;
-    const instead = await runGuardrails(outputGuardrails, result.output, (check, answer) =>
+    const outputVerdict = await runGuardrails(outputGuardrails, result.output, (check, answer) =>
       check(turn.forGuardrails(), answer),
     );
-    if (instead === undefined) return result;
+    if (outputVerdict === undefined) return result;
     // The new result also drops the answer's round, which contains the original text.
-    if (typeof instead === "object")
-      return createFinishResult({ output: instead.text, facts: result.facts });
-    return withExtras(createFinishResult({ output: instead, facts: result.facts }), {
+    if (typeof outputVerdict === "object")
+      return createFinishResult({ output: outputVerdict.text, facts: result.facts });
+    return withExtras(createFinishResult({ output: outputVerdict, facts: result.facts }), {
       refusal: "output",
     });
   };
-  return (given) => {
-    const turn = given as LoopTurn;
+  return (publicTurn) => {
+    const turn = publicTurn as LoopTurn;
     // A version without guardrails may get a check too, while another version has some.
     const { check } = turn.admission;
     if (check !== undefined)
-      return checkMessages(turn, check, [...guardrails, ...(own.guardrails ?? [])]);
+      return checkMessages(turn, check, [...guardrails, ...(agent.guardrails ?? [])]);
     return turn.isCalled || guardrails.length + outputGuardrails.length === 0
       ? step(turn)
       : guardedStep(turn);
@@ -101,25 +102,25 @@ async function checkMessages(
   { history, observations }: MessageCheck,
   guardrails: readonly MessageGuardrail[],
 ): Promise<StepResult> {
-  const verdictOn = (text: string, hasFile: (n: number) => boolean): Promise<Verdict> =>
+  const checkText = (text: string, hasFile: (n: number) => boolean): Promise<Verdict> =>
     runGuardrails(guardrails, text, (check, input) =>
       check(turn.forGuardrails({ input, files: turn.files.filter((_file, n) => hasFile(n)) })),
     );
-  const own = await verdictOn(turn.input, (n) => !history.some(({ files }) => files.includes(n)));
-  if (typeof own === "string") return createRefusalResult(own);
+  const inputVerdict = await checkText(turn.input, (n) => !history.some(({ files }) => files.includes(n)));
+  if (typeof inputVerdict === "string") return createRefusalResult(inputVerdict);
   const verdicts = await Promise.all(
     history.map(async ({ observation, files }) => ({
       observation,
-      verdict: await verdictOn(observations[observation]?.text ?? "", (n) => files.includes(n)),
+      verdict: await checkText(observations[observation]?.text ?? "", (n) => files.includes(n)),
     })),
   );
   const dropped = verdicts.flatMap(({ observation, verdict }) =>
     typeof verdict === "string" ? [observation] : [],
   );
-  const earlier = verdicts.flatMap(({ observation, verdict }) =>
+  const historyRewrites = verdicts.flatMap(({ observation, verdict }) =>
     typeof verdict === "object" ? [{ observation, ...verdict }] : [],
   );
-  const rewritten = own === undefined ? earlier : [own, ...earlier];
+  const rewritten = inputVerdict === undefined ? historyRewrites : [inputVerdict, ...historyRewrites];
   return withExtras(createFinishResult({}), {
     ...(dropped.length === 0 ? {} : { dropped }),
     ...(rewritten.length === 0 ? {} : { rewritten }),
@@ -133,18 +134,18 @@ async function checkMessages(
  */
 export async function runGuardrails<Check>(
   checks: readonly Check[],
-  given: string,
+  originalText: string,
   run: (check: Check, text: string) => unknown,
 ): Promise<Verdict> {
-  let text = given;
+  let text = originalText;
   for (let rest = checks; rest.length > 0; ) {
-    const started: unknown[] = [];
+    const results: unknown[] = [];
     for (const check of rest) {
-      const returned = attempt(() => run(check, text));
-      started.push(returned);
+      const returned = catchAsRejection(() => run(check, text));
+      results.push(returned);
       if (isRewrite(returned) && returned.text !== text) break;
     }
-    const verdicts = (await Promise.all(started)).map(validateVerdict);
+    const verdicts = (await Promise.all(results)).map(validateVerdict);
     const first = verdicts.findIndex(
       (one) => typeof one === "string" || (one !== undefined && one.text !== text),
     );
@@ -154,11 +155,11 @@ export async function runGuardrails<Check>(
     [text, rest] = [verdict.text, rest.slice(first + 1)];
   }
   // Providers reject an empty message.
-  return text === given ? undefined : { text: text.trim() === "" ? "[removed]" : text };
+  return text === originalText ? undefined : { text: text.trim() === "" ? "[removed]" : text };
 }
 
 /** If one throws at once, those that have started must still be awaited. */
-function attempt(run: () => unknown): unknown {
+function catchAsRejection(run: () => unknown): unknown {
   try {
     return run();
   } catch (error) {

@@ -61,7 +61,7 @@ export function manifestOf(team: TeamDefinition): TeamManifest {
     skills: team.skills,
     negotiation: team.negotiation,
     agents: [...team.agents, ...(team.scorer === undefined ? [] : [team.scorer])].map(
-      agentManifestOf,
+      buildAgentManifest,
     ),
     idf: idf === undefined ? new Uint8Array(0) : floatsToBytes(idf),
     prototypes: Object.fromEntries(prototypes),
@@ -83,7 +83,7 @@ function canonicalBytes(manifest: TeamManifest): Uint8Array {
   return encodeCanonical(manifest as unknown as Canonical);
 }
 
-function toolNamesOf(
+function listToolNames(
   tools: NonNullable<AgentDefinition["tools"]>,
 ): NonNullable<AgentManifest["toolNames"]> {
   return Object.entries(tools)
@@ -93,15 +93,15 @@ function toolNamesOf(
 
 /** The router finds their limits and outages by these names. */
 function describeModels(agent: AgentDefinition): Pick<AgentManifest, "models"> {
-  const models = [agent, ...(agent.fallbacks ?? [])].flatMap(({ model, limits: own }) => {
+  const models = [agent, ...(agent.fallbacks ?? [])].flatMap(({ model, limits: modelLimits }) => {
     if (model === undefined) return [];
-    const limit = own?.concurrency !== undefined && { concurrency: own.concurrency };
+    const limit = modelLimits?.concurrency !== undefined && { concurrency: modelLimits.concurrency };
     return [{ label: withoutLogins(model), ...limit }];
   });
   return models.length === 0 ? {} : { models };
 }
 
-function agentManifestOf(agent: AgentDefinition): AgentManifest {
+function buildAgentManifest(agent: AgentDefinition): AgentManifest {
   return {
     name: agent.name,
     prompt: agent.prompt,
@@ -119,7 +119,7 @@ function agentManifestOf(agent: AgentDefinition): AgentManifest {
     ),
     ...(agent.instructed === undefined || agent.tools === undefined
       ? {}
-      : { toolNames: toolNamesOf(agent.tools) }),
+      : { toolNames: listToolNames(agent.tools) }),
     ...(getDefaults(agent).drawsAmongAgents && describeModels(agent)),
     ...(agent.isChat && { isChat: true }),
     ...(agent.input && { hasInput: true }),

@@ -40,18 +40,18 @@ function editWarnings(agent: Agent): readonly string[] {
     );
 }
 
-const costs = (price: Price | undefined): boolean => price !== undefined && !isFree(price);
+const hasPrice = (price: Price | undefined): boolean => price !== undefined && !isFree(price);
 
 function priceWarnings(agents: readonly Agent[]): readonly string[] {
-  const changes = agents.flatMap((agent) => (costs(agent.price) ? [...(agent.changes ?? [])] : []));
-  const free = new Set(changes.flatMap(([name, { price }]) => (price === FREE ? [name] : [])));
-  return [...free].map(
+  const changes = agents.flatMap((agent) => (hasPrice(agent.price) ? [...(agent.changes ?? [])] : []));
+  const unpricedVariants = new Set(changes.flatMap(([name, { price }]) => (price === FREE ? [name] : [])));
+  return [...unpricedVariants].map(
     (name) => `the variant "${name}" has a \`model\` but no \`price\`, so its calls count as free`,
   );
 }
 
 function feeWarnings({ name, price, tools = {} }: Agent): readonly string[] {
-  const unpriced = Object.entries(costs(price) ? tools : {}).filter(
+  const unpriced = Object.entries(hasPrice(price) ? tools : {}).filter(
     ([tool, { type, execute }]) =>
       type === "provider" && execute === undefined && !Object.hasOwn(price?.usdPerCall ?? {}, tool),
   );
@@ -62,10 +62,10 @@ function feeWarnings({ name, price, tools = {} }: Agent): readonly string[] {
 }
 
 function textWarnings(agents: readonly Described[]): readonly string[] {
-  const closed = withoutTexts(agents);
-  if (closed.length === 0) return [];
+  const unroutableAgents = withoutTexts(agents);
+  if (unroutableAgents.length === 0) return [];
   return [
-    `these agents have no \`examples\`, so the router gives them no bare texts: ${formatNames(closed)}. ` +
+    `these agents have no \`examples\`, so the router gives them no bare texts: ${formatNames(unroutableAgents)}. ` +
       "They are reached by name or by skills. To let one get texts, give it `examples`",
   ];
 }

@@ -14,7 +14,7 @@ export const PROVIDER_OPTIONS = [
   "outputSchema",
 ] as const;
 /** Tool options that are used here. `metadata` is left to the author. */
-const USED = [
+const TRIAD_OPTIONS = [
   "description",
   "inputSchema",
   "execute",
@@ -39,7 +39,7 @@ const USED = [
 ];
 const TOOL_OPTIONS: ReadonlySet<string> = new Set([
   ...PROVIDER_OPTIONS,
-  ...USED,
+  ...TRIAD_OPTIONS,
   "type",
   "metadata",
   "_meta",
@@ -85,31 +85,31 @@ export function findToolProblem(name: string, tool: Tool, isLoop: boolean): stri
     ([option, value]) => value !== undefined && !TOOL_OPTIONS.has(option),
   );
   if (unknown === undefined) return checkToolOptions(name, tool);
-  const meant = [...TOOL_OPTIONS].find((option) => isTypo(unknown[0], option));
-  const advice = meant === undefined ? "" : `; did you mean \`${meant}\`?`;
+  const suggestion = [...TOOL_OPTIONS].find((option) => isTypo(unknown[0], option));
+  const advice = suggestion === undefined ? "" : `; did you mean \`${suggestion}\`?`;
   return `the tool "${name}" has \`${unknown[0]}\`, which is not supported here${advice}`;
 }
 
 /** Returns what is wrong with `answeredBy`, `userMayEdit`, `once`, `timeoutMs` or `retry`. */
 export function checkToolOptions(name: string, tool: Tool): string | undefined {
   const { answeredBy, needsApproval, once, timeoutMs, effect } = tool;
-  const has = `the tool "${name}" has`;
+  const prefix = `the tool "${name}" has`;
   if (answeredBy !== undefined && answeredBy !== "user" && answeredBy !== "staff")
-    return `${has} an unknown \`answeredBy\`; it must be "user" or "staff"`;
+    return `${prefix} an unknown \`answeredBy\`; it must be "user" or "staff"`;
   if (answeredBy !== undefined && needsApproval === undefined)
-    return `${has} \`answeredBy\`, but no \`needsApproval\`; for its own questions, pass \`answeredBy\` to turn.ask`;
+    return `${prefix} \`answeredBy\`, but no \`needsApproval\`; for its own questions, pass \`answeredBy\` to turn.ask`;
   for (const flag of ["once", "userMayEdit"] as const)
     if (tool[flag] !== undefined && typeof tool[flag] !== "boolean")
-      return `${has} a \`${flag}\` that is neither true nor false`;
-  if (!isTimeLimit(timeoutMs)) return `${has} ${BAD_TIME_LIMIT}`;
+      return `${prefix} a \`${flag}\` that is neither true nor false`;
+  if (!isTimeLimit(timeoutMs)) return `${prefix} ${BAD_TIME_LIMIT}`;
   const retryProblem = findRetryProblem(tool);
-  if (retryProblem !== undefined) return `${has} ${retryProblem}`;
+  if (retryProblem !== undefined) return `${prefix} ${retryProblem}`;
   if (tool.retryForMs !== undefined && tool.retry === undefined)
-    return `${has} \`retryForMs\`, but no \`retry\`; a tool has no default retries`;
+    return `${prefix} \`retryForMs\`, but no \`retry\`; a tool has no default retries`;
   if (effect === false && tool.retry !== undefined)
-    return `${has} \`retry\`, but with \`effect: false\` its calls are not recorded; give \`retry\` to the effects inside it`;
+    return `${prefix} \`retry\`, but with \`effect: false\` its calls are not recorded; give \`retry\` to the effects inside it`;
   if (effect === false && (once === true || timeoutMs !== undefined))
-    return `${has} \`${once ? "once" : "timeoutMs"}\`, but with \`effect: false\` its calls are not recorded; remove one of them`;
+    return `${prefix} \`${once ? "once" : "timeoutMs"}\`, but with \`effect: false\` its calls are not recorded; remove one of them`;
   return undefined;
 }
 

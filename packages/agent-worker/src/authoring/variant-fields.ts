@@ -1,5 +1,8 @@
 /**
- * The `variants` of a team and of its agents: checks them, and says what each changes of an agent.
+ * Validates the `variants` of a team and of its agents. A variant is another prompt or model that
+ * is compared with the agent's own, as in an A/B test. Each variant becomes an `AgentChange` (the
+ * fields that a worker overrides) and a `VariantManifest` (what the coordinators know of it).
+ * `AS_WRITTEN` names the baseline, which is the agent without any change.
  */
 import {
   AS_WRITTEN,
@@ -58,13 +61,13 @@ export interface VariantLimits {
   readonly costUsdMax?: number;
 }
 
-type Checked = Omit<VariantConfig, keyof ModelFields> & ModelFields;
-export type CheckedVariants = Readonly<Record<string, Checked>>;
+type ParsedVariant = Omit<VariantConfig, keyof ModelFields> & ModelFields;
+export type CheckedVariants = Readonly<Record<string, ParsedVariant>>;
 
-const ABOUT_LENGTH_MAX = 200;
+const DESCRIPTION_LENGTH_MAX = 200;
 const ID_LENGTH = 16;
 
-const variant = z
+const variantSchema = z
   .strictObject({
     ...MODEL_FIELDS,
     add: z.exactOptional(z.string().min(1)),
@@ -83,7 +86,7 @@ const variant = z
   );
 
 export const variantsSchema: z.ZodType<CheckedVariants> = z
-  .record(entryName, variant)
+  .record(entryName, variantSchema)
   .refine(
     (all) => !Object.hasOwn(all, AS_WRITTEN),
     `the name "${AS_WRITTEN}" is needed for the prompt as written`,
@@ -100,20 +103,24 @@ interface CheckedTeam {
   readonly learnFrom?: string;
 }
 
-/** The fields that can change this agent. */
-function partFor(agent: AgentDefinition, given: Checked): Checked {
-  const { instructions, prompt, model, price: _price, limits: _limits, settings, add } = given;
+/**
+ * Drops the fields that this agent can't use, because a team's variant is offered to all agents.
+ * `instructions` needs an agent with instructions, `prompt` needs one with a template, and the
+ * model fields need one with a model. `add` fits every agent.
+ */
+function pickApplicableFields(agent: AgentDefinition, config: ParsedVariant): ParsedVariant {
+  const { instructions, prompt, model, price: _price, limits: _limits, settings, add } = config;
   const isInstructed = agent.instructions !== undefined;
-  const { add: _add, instructions: _instructions, prompt: _prompt, ...ofModel } = given;
+  const { add: _add, instructions: _instructions, prompt: _prompt, ...modelFields } = config;
   return {
     ...(add === undefined ? {} : { add }),
     ...(instructions === undefined || !isInstructed ? {} : { instructions }),
     ...(prompt === undefined || isInstructed ? {} : { prompt }),
-    ...(agent.model === undefined || (model ?? settings) === undefined ? {} : ofModel),
+    ...(agent.model === undefined || (model ?? settings) === undefined ? {} : modelFields),
   };
 }
 
-function withText(instructions: Instructions, add: string | undefined): Instructions {
+function appendToInstructions(instructions: Instructions, add: string | undefined): Instructions {
   if (add === undefined) return instructions;
   if (typeof instructions === "string") return `${instructions}\n\n${add}`;
   return async (situation: Situation) => {
@@ -123,18 +130,19 @@ function withText(instructions: Instructions, add: string | undefined): Instruct
 }
 
 /** @throws TriadError TRIAD_TEMPLATE_INVALID */
-function changeOf(agent: AgentDefinition, given: Checked): AgentChange {
-  const { add, instructions = agent.instructions, prompt = agent.prompt, model, settings } = given;
-  const rest = {
-    ...(model === undefined ? {} : modelChange(given)),
+function buildAgentChange(agent: AgentDefinition, config: ParsedVariant): AgentChange {
+  const { add, instructions = agent.instructions, prompt = agent.prompt, model, settings } = config;
+  const modelOverrides = {
+    ...(model === undefined ? {} : modelChange(config)),
     ...(settings === undefined ? {} : { settings: { ...agent.settings, ...settings } }),
   };
-  if (instructions !== undefined) return { ...rest, instructions: withText(instructions, add) };
+  if (instructions !== undefined) return { ...modelOverrides, instructions: appendToInstructions(instructions, add) };
   const template = add === undefined ? prompt.template : `${prompt.template}\n\n${add}`;
-  return { ...rest, prompt: { ...agent.prompt, template }, template: parseTemplate(template) };
+  return { ...modelOverrides, prompt: { ...agent.prompt, template }, template: parseTemplate(template) };
 }
 
-const digestOf = (parts: readonly unknown[]): string =>
+/** A function, such as dynamic instructions, is hashed by its source text. */
+const computeDigest = (parts: readonly unknown[]): string =>
   sha256(
     utf8Bytes(
       JSON.stringify(parts, (_name, part: unknown) =>
@@ -143,14 +151,14 @@ const digestOf = (parts: readonly unknown[]): string =>
     ),
   ).slice(0, ID_LENGTH);
 
-const namesOf = ({
+const listModelNames = ({
   model,
   fallbacks = [],
 }: Pick<ModelChange, "model" | "fallbacks">): readonly string[] =>
   [model, ...fallbacks.map((one) => one.model)].map((one) => withoutLogins(one ?? ""));
 
-function aboutOf({ add, instructions, prompt, model, settings }: Checked): string {
-  const parts = [
+function describeVariant({ add, instructions, prompt, model, settings }: ParsedVariant): string {
+  const promptChanges = [
     ...(instructions === undefined
       ? []
       : [
@@ -159,38 +167,43 @@ function aboutOf({ add, instructions, prompt, model, settings }: Checked): strin
     ...(prompt === undefined ? [] : [`template: ${prompt.template}`]),
     ...(add === undefined ? [] : [`adds: ${add}`]),
   ];
-  const named =
+  // Of `openai-compatible:URL#NAME`, only the name after the `#` is shown.
+  const modelChanges =
     model === undefined
       ? []
-      : [`model: ${namesOf(modelChange({ model }))[0]?.replace(/^.*#/s, "")}`];
+      : [`model: ${listModelNames(modelChange({ model }))[0]?.replace(/^.*#/s, "")}`];
   const text = [
-    ...named,
+    ...modelChanges,
     ...(settings === undefined ? [] : [`settings: ${Object.keys(settings).join(", ")}`]),
-    ...parts,
+    ...promptChanges,
   ].join("; ");
-  return text.length <= ABOUT_LENGTH_MAX
+  return text.length <= DESCRIPTION_LENGTH_MAX
     ? text.toWellFormed()
-    : `${wholeCharacters(text.slice(0, ABOUT_LENGTH_MAX)).toWellFormed()}…`;
+    : `${wholeCharacters(text.slice(0, DESCRIPTION_LENGTH_MAX)).toWellFormed()}…`;
 }
 
-function manifestOf(
+function buildVariantManifest(
   agent: AgentDefinition,
   name: string,
-  given: Checked,
-  from: string,
-  isShared: boolean,
+  config: ParsedVariant,
+  scoreName: string,
+  isTeamVariant: boolean,
 ): VariantManifest {
-  const { add, instructions = agent.instructions, prompt = agent.prompt, model, settings } = given;
-  const models = model === undefined ? undefined : namesOf(modelChange(given));
-  const id = digestOf([
-    from,
+  const { add, instructions = agent.instructions, prompt = agent.prompt, model, settings } = config;
+  const models = model === undefined ? undefined : listModelNames(modelChange(config));
+  // `id` hashes the prompt and model that result for this agent. The cluster stores what it has
+  // learned about the variant under this id, so an edit of either starts the learning anew.
+  const id = computeDigest([
+    scoreName,
     instructions ?? prompt.template,
     add,
-    models ?? namesOf(agent),
+    models ?? listModelNames(agent),
     { ...agent.settings, ...settings },
   ]);
-  const shared = digestOf([from, name, given.instructions, given.prompt, add, models, settings]);
-  return { name, id, ...(isShared ? { shared } : {}), about: aboutOf(given) };
+  // `shared` hashes only what the variant declares, without the agent's own prompt and model. So
+  // the cluster can recognize the same team variant in different agents.
+  const shared = computeDigest([scoreName, name, config.instructions, config.prompt, add, models, settings]);
+  return { name, id, ...(isTeamVariant ? { shared } : {}), about: describeVariant(config) };
 }
 
 export interface WithVariants {
@@ -204,47 +217,47 @@ export interface WithVariants {
  */
 export function withVariants(
   agent: AgentDefinition,
-  own: CheckedVariants,
+  agentVariants: CheckedVariants,
   team: CheckedTeam,
 ): WithVariants {
   const problems: string[] = [];
-  const from = team.learnFrom ?? RATING_SCORE;
-  const list: VariantManifest[] = [];
+  const scoreName = team.learnFrom ?? RATING_SCORE;
+  const manifests: VariantManifest[] = [];
   const changes = new Map<string, AgentChange>();
-  for (const [name, all] of Object.entries({ ...team.variants, ...own })) {
-    const isOwn = Object.hasOwn(own, name);
-    const given = partFor(agent, all);
+  for (const [name, declaredFields] of Object.entries({ ...team.variants, ...agentVariants })) {
+    const isAgentVariant = Object.hasOwn(agentVariants, name);
+    const applicableFields = pickApplicableFields(agent, declaredFields);
     const path = `agent "${agent.name}", variants, ${name}`;
-    const lost = isOwn ? Object.keys(all).find((field) => !Object.hasOwn(given, field)) : undefined;
-    if (lost !== undefined)
+    const inapplicableField = isAgentVariant ? Object.keys(declaredFields).find((field) => !Object.hasOwn(applicableFields, field)) : undefined;
+    if (inapplicableField !== undefined)
       problems.push(
-        `${path}: it has \`${lost}\`, but the agent has no \`${lost === "instructions" || lost === "prompt" ? lost : "model"}\``,
+        `${path}: it has \`${inapplicableField}\`, but the agent has no \`${inapplicableField === "instructions" || inapplicableField === "prompt" ? inapplicableField : "model"}\``,
       );
-    if (Object.keys(given).length === 0) continue;
+    if (Object.keys(applicableFields).length === 0) continue;
     try {
-      changes.set(name, changeOf(agent, given));
+      changes.set(name, buildAgentChange(agent, applicableFields));
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       problems.push(`${path}: ${error.message}`);
     }
-    list.push(manifestOf(agent, name, given, from, !isOwn));
+    manifests.push(buildVariantManifest(agent, name, applicableFields, scoreName, !isAgentVariant));
   }
-  if (list.length > VARIANTS_MAX)
+  if (manifests.length > VARIANTS_MAX)
     problems.push(
       `agent "${agent.name}", variants: it has more than ${VARIANTS_MAX}, with those of the team`,
     );
-  const asWritten = manifestOf(
+  const baseline = buildVariantManifest(
     agent,
     AS_WRITTEN,
     {},
-    from,
-    list.some(({ shared }) => shared !== undefined),
+    scoreName,
+    manifests.some(({ shared }) => shared !== undefined),
   );
   return {
     fields:
-      list.length === 0
+      manifests.length === 0
         ? {}
-        : { variants: { from, list: [asWritten, ...list], ...team.variantLimits }, changes },
+        : { variants: { from: scoreName, list: [baseline, ...manifests], ...team.variantLimits }, changes },
     problems,
   };
 }

@@ -29,7 +29,7 @@ export interface ApprovalCall {
 const NOT_APPROVED =
   "The call did not run, because this user has no open approval for it with these arguments.";
 
-let proposals = 0;
+let commandCounter = 0;
 
 export async function recordQuestion(call: ApprovalCall, ports: ChatPorts): Promise<void> {
   await propose("ask", call, ports);
@@ -44,16 +44,17 @@ export async function takeApproval(
   ports: ChatPorts,
 ): Promise<ToolRules | { readonly result: unknown }> {
   const { journal, readBody } = ports;
-  const take = async (): Promise<object> => {
+  const consumeApproval = async (): Promise<object> => {
     const { status, details } = await propose("use", call, ports);
     const outcome = details as EffectOutcome | undefined;
     const isResult = outcome?.kind === "returned";
-    const whole = isResult ? await loadOutcome(outcome, readBody) : (outcome ?? null);
-    return { status, outcome: whole, isolatesTools: true };
+    const loadedOutcome = isResult ? await loadOutcome(outcome, readBody) : (outcome ?? null);
+    return { status, outcome: loadedOutcome, isolatesTools: true };
   };
+  // The cluster's reply is recorded, so that a replay does not find its own approval used up.
   const { status, outcome, isolatesTools } = (await journal.run(
     { kind: "note", name: "chat.approval", id: call.id, input: null, onDoubt: "sameKey" },
-    take,
+    consumeApproval,
   )) as ToolRules & { readonly status: string; readonly outcome: EffectOutcome | null };
 
   if (status === "granted") {
@@ -77,13 +78,15 @@ async function propose(
   { dispatch, recorder, fail }: ChatPorts,
 ): Promise<CommandResult> {
   const { task, step, member, fence, user, agent } = dispatch;
+  // `key` identifies the approval, `call` binds it to the tool and its arguments, and `effect`
+  // identifies the run that uses it.
   const digests = {
     key: hash("sha256", nameApproval(spaceOf(task), user, approvalId, toolCallId)),
     call: hashJson([agent, name, asJson(input)]),
     effect: hashJson({ id }),
   };
   const reply = await recorder.record(
-    { type: "ChatApproval", task, step, member, fence, n: ++proposals, action, ...digests },
+    { type: "ChatApproval", task, step, member, fence, n: ++commandCounter, action, ...digests },
     2 * COMMAND_BYTES,
   );
   if (reply.outcome === "refused") {

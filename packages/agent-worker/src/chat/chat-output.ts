@@ -73,9 +73,9 @@ export class ChatOutput {
       return;
     }
     this.isClosed = true;
-    for (let at = 0; at < this.lines.length; at += NOTE_LENGTH_MAX) {
-      const about = { kind: "note", id: `${dispatch.fence} ${at}` } as const;
-      journal.note(CHAT_ANSWER_NOTE, () => this.lines.slice(at, at + NOTE_LENGTH_MAX), about);
+    for (let offset = 0; offset < this.lines.length; offset += NOTE_LENGTH_MAX) {
+      const noteOptions = { kind: "note", id: `${dispatch.fence} ${offset}` } as const;
+      journal.note(CHAT_ANSWER_NOTE, () => this.lines.slice(offset, offset + NOTE_LENGTH_MAX), noteOptions);
     }
   }
 

@@ -36,7 +36,7 @@ export async function recordInnerTool(
         ...run,
         id,
         options: { ...run.options, toolCallId, abortSignal },
-        within: { tool: outer, effectId, key, digest, givenKey: findOwnKey(run, inner), onReplay },
+        within: { tool: outer, effectId, key, digest, givenKey: findExplicitKey(run, inner), onReplay },
         isApproved: false,
         isolatesTools: true,
       },
@@ -60,10 +60,10 @@ export function runInnerTool(request: ToolRequest, ports: ChatPorts): unknown {
   }
 
   const { id, key: derivedKey, release } = takeKey(request, inner);
-  const key = findOwnKey(request, inner) ?? derivedKey;
+  const key = findExplicitKey(request, inner) ?? derivedKey;
   RequestWatch.addKey(key);
   const inBranch = ports.runInBranch(id, () => AsyncLocalStorage.snapshot());
-  const watch = <T>(code: () => T): T => {
+  const runAndReleaseOnError = <T>(code: () => T): T => {
     try {
       const result = inBranch(code);
       // The caller gets the same promise, and with it the error.
@@ -77,20 +77,20 @@ export function runInnerTool(request: ToolRequest, ports: ChatPorts): unknown {
     }
   };
 
-  const given = copyWith(options ?? {}, { key }) as ToolCallOptions;
-  const result = watch(() => tool.execute?.(input, given));
+  const optionsWithKey = copyWith(options ?? {}, { key }) as ToolCallOptions;
+  const result = runAndReleaseOnError(() => tool.execute?.(input, optionsWithKey));
   if (Object(result)[Symbol.toStringTag] === "AsyncGenerator") {
     // The code of a generator runs in the context of its reader.
     const generator = result as AsyncGenerator;
     const next = generator.next.bind(generator);
-    generator.next = (...values) => watch(() => next(...values));
+    generator.next = (...values) => runAndReleaseOnError(() => next(...values));
   }
   return result;
 }
 
 function takeKey({ name, tool, input }: ToolRequest, inner: InnerCalls): InnerKey {
-  const taken = inner.takeKey([name, describeInput(input)]);
-  return tool.onDoubt === "repeat" ? { ...taken, release: () => undefined } : taken;
+  const innerKey = inner.takeKey([name, describeInput(input)]);
+  return tool.onDoubt === "repeat" ? { ...innerKey, release: () => undefined } : innerKey;
 }
 
 /** Code may pass a circular value, such as a connection. Such calls differ only by their order. */
@@ -109,7 +109,7 @@ function describeInput(input: unknown): Json {
  * Returns the idempotency key that the calling code has chosen. The outer tool's key is ignored,
  * because code that just passes its options on would give all its inner calls the same key.
  */
-function findOwnKey({ options }: ToolRequest, inner: InnerCalls): string | undefined {
+function findExplicitKey({ options }: ToolRequest, inner: InnerCalls): string | undefined {
   const key = options?.key;
   return key === inner.options.key ? undefined : key;
 }

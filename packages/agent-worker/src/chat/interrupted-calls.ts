@@ -65,9 +65,9 @@ export async function completeInterruptedCalls(
 
 /** Skips the last message, because the request may continue it. */
 function* listOpenParts(messages: readonly Message[]): Generator<OpenPart> {
-  let question: string | undefined;
+  let userMessageId: string | undefined;
   for (const { id, role, parts } of messages.slice(0, -1)) {
-    question = role === "user" ? id : question;
+    userMessageId = role === "user" ? id : userMessageId;
     for (const [index, part] of parts.entries()) {
       if (!lacksResult(part)) {
         continue;
@@ -76,7 +76,7 @@ function* listOpenParts(messages: readonly Message[]): Generator<OpenPart> {
       const call = {
         name: shortenToolName(name).toWellFormed(),
         toolCall: String(part.toolCallId).slice(0, limits.KEY_LENGTH_MAX).toWellFormed(),
-        messages: [id, question].flatMap((one) => one?.toWellFormed() ?? []),
+        messages: [id, userMessageId].flatMap((one) => one?.toWellFormed() ?? []),
       };
       yield { call, part, replace: (completed) => void parts.splice(index, 1, completed) };
     }
@@ -98,15 +98,15 @@ async function completeCall(
     return part;
   }
   const { output: _output, preliminary: _preliminary, approval, ...call } = part;
-  const granted = approval?.approved === true && { approval };
+  const approvalField = approval?.approved === true && { approval };
   if (outcome?.kind === "returned") {
     const { value } = await loadOutcome(outcome, readBody);
     const output = asJson(readResult(textToValue(value)));
-    return { ...call, ...granted, state: "output-available", output };
+    return { ...call, ...approvalField, state: "output-available", output };
   }
   if (approval?.approved === false) {
     return { ...call, approval, state: "output-denied" };
   }
   const errorText = part.state === "approval-requested" ? NOT_APPROVED : OUTCOME_UNKNOWN;
-  return { ...call, ...granted, state: "output-error", errorText };
+  return { ...call, ...approvalField, state: "output-error", errorText };
 }

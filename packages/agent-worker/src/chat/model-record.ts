@@ -37,8 +37,8 @@ export const isOwnToolCall = (part: { readonly type: string }): part is Language
 
 export function recordWhole(answer: LanguageModelV4GenerateResult): ModelRecord {
   const { request: _request, response, ...result } = answer;
-  const { headers: _headers, body: _body, ...about } = response ?? {};
-  return { ...result, response: about };
+  const { headers: _headers, body: _body, ...metadata } = response ?? {};
+  return { ...result, response: metadata };
 }
 
 export class StreamRecorder {
@@ -47,9 +47,9 @@ export class StreamRecorder {
   /** Joins the deltas of a text. */
   add(part: Part): void {
     const last = this.parts.at(-1);
-    const goesOn =
+    const continuesLastPart =
       "delta" in part && last?.type === part.type && last.id === part.id && !part.providerMetadata;
-    if (goesOn) {
+    if (continuesLastPart) {
       last.delta += part.delta;
     } else if (part.type === "error") {
       this.parts.push({ type: "error", error: messageOf(part.error) });
@@ -66,9 +66,9 @@ export class StreamRecorder {
         answer.add(part);
       }
     }
-    const whole = answer.whole();
-    const positions = new Map<object, number>(whole.content.map((part, at) => [part, at]));
-    return { ...whole, stream: this.parts.map((part) => positions.get(part) ?? part) };
+    const result = answer.whole();
+    const positions = new Map<object, number>(result.content.map((part, at) => [part, at]));
+    return { ...result, stream: this.parts.map((part) => positions.get(part) ?? part) };
   }
 }
 

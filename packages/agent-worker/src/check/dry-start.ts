@@ -67,7 +67,7 @@ export class DryStart {
   private readonly end: PromiseWithResolvers<DryEnd> = Promise.withResolvers();
   /** The journal of the code's latest run. */
   private journal: EffectJournal | undefined;
-  private silence: NodeJS.Timeout | undefined;
+  private idleTimer: NodeJS.Timeout | undefined;
 
   /** @param sample answers the first new model call */
   constructor(dispatch: Dispatch, ports: DryStartPorts, sample?: SampleAnswer) {
@@ -77,9 +77,9 @@ export class DryStart {
   }
 
   async run(): Promise<DryResult> {
-    this.silence = setTimeout(() => this.block("silence", `${SILENCE_MS / 1_000} s`), SILENCE_MS);
+    this.idleTimer = setTimeout(() => this.endWithObstacle("silence", `${SILENCE_MS / 1_000} s`), SILENCE_MS);
     const seal = {
-      breach: (what: string) => this.block("seal", what),
+      breach: (what: string) => this.endWithObstacle("seal", what),
       nowMs: () => unsealed(() => Date.now()),
     };
     const start = sealed(seal, () =>
@@ -89,15 +89,15 @@ export class DryStart {
 
     const end = await this.end.promise;
     const position = this.journal?.replayPosition;
-    clearTimeout(this.silence);
-    this.silence = undefined;
+    clearTimeout(this.idleTimer);
+    this.idleTimer = undefined;
     // The unanswered calls reject, so that they free a limiter that other steps share.
     sealed(seal, () => start.abort());
     start.leave();
     return { end, position };
   }
 
-  private block(kind: Obstacle["kind"], detail: string): void {
+  private endWithObstacle(kind: Obstacle["kind"], detail: string): void {
     this.end.resolve({ kind: "obstacle", obstacle: { kind, detail } });
   }
 
@@ -132,10 +132,10 @@ export class DryStart {
   private async guard<T>(kind: Obstacle["kind"], load: () => Promise<T>): Promise<T> {
     try {
       const loaded = await unsealed(load);
-      this.silence?.refresh();
+      this.idleTimer?.refresh();
       return loaded;
     } catch (error) {
-      this.block(kind, messageOf(error));
+      this.endWithObstacle(kind, messageOf(error));
       return never();
     }
   }
@@ -144,7 +144,7 @@ export class DryStart {
     try {
       return this.ports.openContext(context);
     } catch (error) {
-      this.block("contextKey", messageOf(error));
+      this.endWithObstacle("contextKey", messageOf(error));
       throw error;
     }
   }
@@ -152,7 +152,7 @@ export class DryStart {
   private createJournal(ports: JournalPorts): EffectJournal {
     const Journal = this.dispatch.staffTry === undefined ? EffectJournal : OperatorTrialJournal;
     const onResult = (): void => {
-      this.silence?.refresh();
+      this.idleTimer?.refresh();
       ports.onResult?.();
     };
     this.journal = new Journal(this.dispatch, { ...ports, onResult });

@@ -7,7 +7,10 @@ import { isStop } from "../effects/replay/changed-code/stop-question.ts";
 import type { StepOutcome } from "../ports.ts";
 import type { DryResult, Obstacle } from "./dry-start.ts";
 
-/** The most serious one first. */
+/**
+ * The most serious one first. `stops`: the task would fail, or wait for an operator. `asksAgain`: a
+ * person would get a new question. `fits`: the new code matches the recorded calls.
+ */
 export const CHECK_VERDICTS = ["stops", "asksAgain", "unknown", "fits"] as const;
 export type CheckVerdict = (typeof CHECK_VERDICTS)[number];
 
@@ -38,14 +41,14 @@ export function forecastStep(dispatch: Dispatch, { end, position }: DryResult): 
   const hasOpenWait = dispatch.openEffects?.some((one) => one.isOpen && !isStop(one)) === true;
   // A task that waits for a worker or a retry, or has stopped, goes on right after its records.
   const isPastRecords = !hasOpenWait && position?.isInPast === false;
-  const arrived = forecastArrival(position?.blockingWrite);
-  if (end.kind === "outcome") return forecastOutcome(end.outcome, hasOpenWait, arrived);
+  const arrivalForecast = forecastArrival(position?.blockingWrite);
+  if (end.kind === "outcome") return forecastOutcome(end.outcome, hasOpenWait, arrivalForecast);
 
   return pickMostSerious(
     end.intents.map((intent) => {
       const recorded = records.find(({ n }) => n === (intent.stop?.recorded ?? intent.n));
       if (intent.stop !== undefined) return describeStop(intent, recorded);
-      return recorded !== undefined || isPastRecords ? arrived : describeNewCall(intent);
+      return recorded !== undefined || isPastRecords ? arrivalForecast : describeNewCall(intent);
     }),
   );
 }
@@ -60,8 +63,8 @@ function forecastArrival(blockingWrite: string | undefined): Forecast {
   };
 }
 
-function forecastOutcome(outcome: StepOutcome, hasOpenWait: boolean, arrived: Forecast): Forecast {
-  if (outcome.kind === "waits") return arrived;
+function forecastOutcome(outcome: StepOutcome, hasOpenWait: boolean, arrivalForecast: Forecast): Forecast {
+  if (outcome.kind === "waits") return arrivalForecast;
   if (outcome.kind === "failed") return describeFailure(outcome);
   if (outcome.kind !== "finished")
     return { verdict: "unknown", reason: "The step would have to start once more." };

@@ -9,19 +9,20 @@ import { readTask } from "./remote-task.ts";
 
 interface Endpoint {
   readonly url: URL;
+  /** The agent speaks A2A 0.3, and not 1.0. */
   readonly isOlder: boolean;
   readonly tenant?: string | undefined;
 }
 
 const CARD_PATH = "/.well-known/agent-card.json";
-const ANSWER_BYTES_MAX = 2 * limits.BODY_BYTES_MAX;
+const RESPONSE_BYTES_MAX = 2 * limits.BODY_BYTES_MAX;
 /** For requests that only read or cancel. A message may take as long as the step. */
-const QUICK_MS = 20_000;
+const SHORT_TIMEOUT_MS = 20_000;
 const QUOTED_LENGTH = 300;
 /** The task is unknown, or has ended. */
 const NOTHING_TO_CANCEL: readonly unknown[] = [-32_001, -32_002];
 
-const card = z.object({
+const agentCardSchema = z.object({
   supportedInterfaces: z
     .array(
       z.object({
@@ -36,7 +37,7 @@ const card = z.object({
   preferredTransport: z.string().nullish(),
   additionalInterfaces: z.array(z.object({ url: z.string(), transport: z.string() })).nullish(),
 });
-const envelope = z.object({
+const rpcResponseSchema = z.object({
   result: z.unknown().optional(),
   error: z.object({ code: z.number(), message: z.string() }).nullish(),
 });
@@ -45,7 +46,7 @@ export class A2aLink implements RemoteAgent {
   private readonly address: URL;
   private readonly headers: Readonly<Record<string, string>>;
   private readonly signal: AbortSignal;
-  private found: Endpoint | undefined;
+  private cachedEndpoint: Endpoint | undefined;
 
   constructor(address: URL, headers: Readonly<Record<string, string>>, signal: AbortSignal) {
     this.address = address;
@@ -55,7 +56,7 @@ export class A2aLink implements RemoteAgent {
 
   async send(messageId: string, text: string, to?: RemoteTask): Promise<RemoteTask> {
     const ids = { messageId, taskId: to?.id, contextId: to?.context || undefined };
-    const params = (await this.endpoint()).isOlder
+    const params = (await this.discoverEndpoint()).isOlder
       ? {
           message: { kind: "message", ...ids, role: "user", parts: [{ kind: "text", text }] },
           configuration: { blocking: false },
@@ -64,79 +65,79 @@ export class A2aLink implements RemoteAgent {
           message: { ...ids, role: "ROLE_USER", parts: [{ text }] },
           configuration: { returnImmediately: true },
         };
-    return this.taskIn(await this.rpc("SendMessage", "message/send", params, this.signal));
+    return this.parseTask(await this.rpc("SendMessage", "message/send", params, this.signal));
   }
 
   async get(id: string): Promise<RemoteTask> {
-    return this.taskIn(
-      await this.rpc("GetTask", "tasks/get", { id, historyLength: 1 }, this.quick()),
+    return this.parseTask(
+      await this.rpc("GetTask", "tasks/get", { id, historyLength: 1 }, this.createTimeoutSignal()),
     );
   }
 
   async cancel(id: string): Promise<void> {
-    const answer = await this.rpc("CancelTask", "tasks/cancel", { id }, this.quick());
-    if (!NOTHING_TO_CANCEL.includes(answer.error?.code)) this.taskIn(answer);
+    const response = await this.rpc("CancelTask", "tasks/cancel", { id }, this.createTimeoutSignal());
+    if (!NOTHING_TO_CANCEL.includes(response.error?.code)) this.parseTask(response);
   }
 
-  private taskIn({ result, error }: z.output<typeof envelope>): RemoteTask {
+  private parseTask({ result, error }: z.output<typeof rpcResponseSchema>): RemoteTask {
     if (error)
-      throw this.failure(
+      throw this.createError(
         `refuses the request with ${error.code}: ${error.message.slice(0, QUOTED_LENGTH)}`,
       );
     const task = readTask(result);
     if (task === undefined)
-      throw this.failure("answers with something that is no task and no message of A2A");
+      throw this.createError("answers with something that is no task and no message of A2A");
     return task;
   }
 
   private async rpc(
     method: string,
-    older: string,
+    legacyMethod: string,
     params: object,
     signal: AbortSignal,
-  ): Promise<z.output<typeof envelope>> {
-    const { url, isOlder, tenant } = await this.endpoint();
+  ): Promise<z.output<typeof rpcResponseSchema>> {
+    const { url, isOlder, tenant } = await this.discoverEndpoint();
     const body = JSON.stringify({
       jsonrpc: "2.0",
       id: 1,
-      method: isOlder ? older : method,
+      method: isOlder ? legacyMethod : method,
       params: { ...params, tenant },
     });
     const headers = { "content-type": "application/json", "a2a-version": isOlder ? "0.3" : "1.0" };
     return (
-      envelope.safeParse(await this.json(url, headers, { method: "POST", body, signal })).data ?? {}
+      rpcResponseSchema.safeParse(await this.fetchJson(url, headers, { method: "POST", body, signal })).data ?? {}
     );
   }
 
-  private async endpoint(): Promise<Endpoint> {
-    if (this.found !== undefined) return this.found;
-    const at = new URL(this.address);
-    if (!at.pathname.endsWith(".json")) at.pathname = at.pathname.replace(/\/$/, "") + CARD_PATH;
-    const { data } = card.safeParse(
-      await this.json(at, { "a2a-version": "1.0" }, { signal: this.quick() }),
+  private async discoverEndpoint(): Promise<Endpoint> {
+    if (this.cachedEndpoint !== undefined) return this.cachedEndpoint;
+    const cardUrl = new URL(this.address);
+    if (!cardUrl.pathname.endsWith(".json")) cardUrl.pathname = cardUrl.pathname.replace(/\/$/, "") + CARD_PATH;
+    const { data } = agentCardSchema.safeParse(
+      await this.fetchJson(cardUrl, { "a2a-version": "1.0" }, { signal: this.createTimeoutSignal() }),
     );
-    const offered =
+    const rpcInterfaces =
       data?.supportedInterfaces.filter(({ protocolBinding }) => protocolBinding === "JSONRPC") ??
       [];
-    const newer = offered.find(({ protocolVersion }) => protocolVersion.startsWith("1."));
-    const older = [
+    const v1Interface = rpcInterfaces.find(({ protocolVersion }) => protocolVersion.startsWith("1."));
+    const legacyInterfaces = [
       { url: data?.url, transport: data?.preferredTransport ?? "JSONRPC" },
       ...(data?.additionalInterfaces ?? []),
     ];
-    const named = (newer ?? offered[0] ?? older.find(({ transport }) => transport === "JSONRPC"))
+    const advertisedUrl = (v1Interface ?? rpcInterfaces[0] ?? legacyInterfaces.find(({ transport }) => transport === "JSONRPC"))
       ?.url;
-    const url = named === undefined ? null : URL.parse(named, at.href);
-    if (url === null) throw this.failure("has no agent card that offers JSON-RPC");
+    const url = advertisedUrl === undefined ? null : URL.parse(advertisedUrl, cardUrl.href);
+    if (url === null) throw this.createError("has no agent card that offers JSON-RPC");
     if (url.username + url.password !== "")
-      throw this.failure("names an address with a password in its card; pass it in `headers`");
-    if (url.protocol !== "https:" && url.protocol !== at.protocol)
-      throw this.failure(`names ${url.href} in its card, which lacks TLS`);
-    this.found = { url, isOlder: newer === undefined, tenant: newer?.tenant || undefined };
-    return this.found;
+      throw this.createError("names an address with a password in its card; pass it in `headers`");
+    if (url.protocol !== "https:" && url.protocol !== cardUrl.protocol)
+      throw this.createError(`names ${url.href} in its card, which lacks TLS`);
+    this.cachedEndpoint = { url, isOlder: v1Interface === undefined, tenant: v1Interface?.tenant || undefined };
+    return this.cachedEndpoint;
   }
 
   /** Follows no redirect, because the headers may hold keys. */
-  private async json(
+  private async fetchJson(
     url: URL,
     headers: Readonly<Record<string, string>>,
     init: RequestInit,
@@ -148,7 +149,7 @@ export class A2aLink implements RemoteAgent {
         redirect: "manual",
       });
       const { ok, status } = response;
-      const text = await textOf(response);
+      const text = await readLimitedBody(response);
       if (ok) return JSON.parse(text);
       throw Object.assign(
         new Error(`${url.pathname} has the status ${status}: ${text.slice(0, QUOTED_LENGTH)}`),
@@ -156,15 +157,15 @@ export class A2aLink implements RemoteAgent {
       );
     } catch (error) {
       this.signal.throwIfAborted();
-      throw this.failure(`gave no answer: ${messageOf((error as Error).cause ?? error)}`, error);
+      throw this.createError(`gave no answer: ${messageOf((error as Error).cause ?? error)}`, error);
     }
   }
 
-  private quick(): AbortSignal {
-    return AbortSignal.any([this.signal, AbortSignal.timeout(QUICK_MS)]);
+  private createTimeoutSignal(): AbortSignal {
+    return AbortSignal.any([this.signal, AbortSignal.timeout(SHORT_TIMEOUT_MS)]);
   }
 
-  private failure(what: string, cause?: unknown): TriadError {
+  private createError(what: string, cause?: unknown): TriadError {
     return new TriadError(
       "TRIAD_CALL_FAILED",
       `the agent at ${this.address.href} ${what}`,
@@ -174,13 +175,13 @@ export class A2aLink implements RemoteAgent {
   }
 }
 
-async function textOf({ body }: Response): Promise<string> {
+async function readLimitedBody({ body }: Response): Promise<string> {
   const pieces: Uint8Array[] = [];
   let bytes = 0;
   for await (const piece of body ?? []) {
     bytes += piece.length;
-    if (bytes > ANSWER_BYTES_MAX)
-      throw new Error(`the response has more than ${ANSWER_BYTES_MAX} bytes`);
+    if (bytes > RESPONSE_BYTES_MAX)
+      throw new Error(`the response has more than ${RESPONSE_BYTES_MAX} bytes`);
     pieces.push(piece);
   }
   return Buffer.concat(pieces).toString();

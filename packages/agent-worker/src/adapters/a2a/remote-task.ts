@@ -25,24 +25,27 @@ const reply = z.union([
 type Parts = z.output<typeof parts>;
 
 /** Data and files are written as JSON. */
-const textOf = (list: Parts = []): string =>
+const joinParts = (list: Parts = []): string =>
   list.map((part) => part.text ?? JSON.stringify(part.data ?? part)).join("");
 
-/** Undefined if it is neither. */
+/**
+ * Returns undefined if the result is neither a task nor a message. A bare message counts as a
+ * completed task without an id. `mark` tells one question of the remote agent from the next.
+ */
 export function readTask(result: unknown): RemoteTask | undefined {
   const { data } = reply.safeParse(result);
   if (data === undefined) return undefined;
   if ("parts" in data)
-    return { id: "", context: "", state: "completed", mark: "", text: textOf(data.parts) };
+    return { id: "", context: "", state: "completed", mark: "", text: joinParts(data.parts) };
   const { id, contextId, status, artifacts, history } = data;
   const state = status.state.replace("TASK_STATE_", "").toLowerCase().replaceAll("_", "-");
-  const said =
+  const messageParts =
     (status.message ?? history?.findLast(({ role }) => /agent/i.test(role)))?.parts ?? [];
-  const made = (artifacts ?? []).map((artifact) => textOf(artifact.parts)).join("\n\n");
+  const artifactText = (artifacts ?? []).map((artifact) => joinParts(artifact.parts)).join("\n\n");
   const text =
     state === "completed"
-      ? made || textOf(said)
-      : said.map((part) => part.text ?? "").join("") || textOf(said);
+      ? artifactText || joinParts(messageParts)
+      : messageParts.map((part) => part.text ?? "").join("") || joinParts(messageParts);
   return {
     id,
     context: contextId ?? "",

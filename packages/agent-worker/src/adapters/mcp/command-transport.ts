@@ -21,7 +21,7 @@ export interface ServerCommand {
 }
 
 /** The only environment variables that a server inherits, so that it gets no API keys. */
-const INHERITED = ["HOME", "LOGNAME", "PATH", "SHELL", "TERM", "USER"] as const;
+const INHERITED_ENV_NAMES = ["HOME", "LOGNAME", "PATH", "SHELL", "TERM", "USER"] as const;
 /** From SIGTERM to SIGKILL. */
 const GRACE_MS = 2_000;
 /** A shell script that ends the process group `$0` when the script's standard input closes. */
@@ -36,8 +36,8 @@ export class CommandTransport implements Transport {
   private readonly server: ServerCommand;
   private child: ChildProcess | undefined;
   /** The beginning of a line whose end has not arrived. */
-  private begun: string[] = [];
-  private grace: NodeJS.Timeout | undefined;
+  private partialLine: string[] = [];
+  private killTimer: NodeJS.Timeout | undefined;
 
   constructor(server: ServerCommand) {
     this.server = server;
@@ -45,7 +45,7 @@ export class CommandTransport implements Transport {
 
   start(): Promise<void> {
     const { command, args = [], env, cwd } = this.server;
-    const inherited = INHERITED.flatMap((name) =>
+    const inherited = INHERITED_ENV_NAMES.flatMap((name) =>
       process.env[name] === undefined ? [] : [[name, process.env[name]]],
     );
     const child = spawn(command, args, {
@@ -62,7 +62,7 @@ export class CommandTransport implements Transport {
     // What the server has started must not outlive it, and would keep its output open.
     child.on("exit", () => this.kill("SIGKILL"));
     child.on("close", () => {
-      clearTimeout(this.grace);
+      clearTimeout(this.killTimer);
       this.isOver = true;
       this.onclose?.();
     });
@@ -88,7 +88,7 @@ export class CommandTransport implements Transport {
     this.isOver = true;
     this.child?.stdin?.end();
     this.kill("SIGTERM");
-    this.grace = setTimeout(() => this.kill("SIGKILL"), GRACE_MS);
+    this.killTimer = setTimeout(() => this.kill("SIGKILL"), GRACE_MS);
   }
 
   /**
@@ -125,15 +125,15 @@ export class CommandTransport implements Transport {
 
   private read(text: string): void {
     const [end = "", ...lines] = text.split("\n");
-    this.begun.push(end);
+    this.partialLine.push(end);
     for (const next of lines) {
-      this.take(this.begun.join(""));
-      this.begun = [next];
+      this.handleLine(this.partialLine.join(""));
+      this.partialLine = [next];
     }
   }
 
   /** Some servers also write other texts to their output. */
-  private take(line: string): void {
+  private handleLine(line: string): void {
     if (line.trim() === "") return;
     try {
       this.onmessage?.(deserializeMessage(line));

@@ -34,37 +34,38 @@ const BACKOFFS_MS = [250, 500, 1_000, 2_000, 4_000] as const;
  * The statuses that reject the request itself. Any other status may come after the server has begun
  * its work.
  */
-const REFUSALS: ReadonlySet<number> = new Set([
+const REJECTION_STATUSES: ReadonlySet<number> = new Set([
   400, 401, 402, 403, 404, 405, 406, 409, 410, 413, 414, 415, 422, 431,
 ]);
 const PROBE_TIMEOUT_MS = 10_000;
 
-interface Open {
+interface SessionHandle {
   readonly session: Promise<Session>;
+  /** Set once `session` has resolved. */
   ready?: Session;
 }
 
-interface Asker {
+interface RequestContext {
   readonly token: ServerToken | undefined;
   /** Given if the server has worked before, so that it is worth waiting for. */
   readonly sleep?: Sleep;
 }
 
 /** Steps that share a connection may have different tokens. */
-const askers = new StepStorage<Asker>();
+const requestContexts = new StepStorage<RequestContext>();
 
 export class McpConnection {
   private readonly server: ServerUrl | ServerCommand;
   private readonly label: string;
   private readonly closing = new AbortController();
-  private open: Open | undefined;
+  private current: SessionHandle | undefined;
   /** All connections, also replaced ones, on which other requests may still wait for responses. */
-  private readonly all = new Set<Open>();
+  private readonly handles = new Set<SessionHandle>();
   private readonly outlastsStep: boolean;
   /** The id of the session that the next connection goes on with. */
-  private wanted: string | undefined;
+  private sessionIdToResume: string | undefined;
   /** The id of the session that the server has last rejected. */
-  private lost: string | undefined;
+  private rejectedSessionId: string | undefined;
   /** For a call that has outlived its step, and for the end of the session. */
   private latestToken: ServerToken | undefined;
 
@@ -76,44 +77,44 @@ export class McpConnection {
 
   /** The conversation has this session, which another worker may have begun. */
   goOnWith(id: string): void {
-    if (!("url" in this.server) || id === this.wanted) return;
-    this.wanted = id;
-    if (this.open?.ready?.id !== id) this.open = undefined;
+    if (!("url" in this.server) || id === this.sessionIdToResume) return;
+    this.sessionIdToResume = id;
+    if (this.current?.ready?.id !== id) this.current = undefined;
   }
 
   /** The running calls of the session that is open now. */
   get calls(): RunningCalls | undefined {
-    return this.open?.ready?.client.transport && this.open.ready.calls;
+    return this.current?.ready?.client.transport && this.current.ready.calls;
   }
 
   /** @throws the server's own errors, and errors by which the journal judges the call */
-  request<T>(ask: (session: Session) => Promise<T>, asker: Asker): Promise<T> {
-    this.latestToken = asker.token;
-    return askers.run(asker, () => this.requestTwice(ask, asker));
+  request<T>(send: (session: Session) => Promise<T>, context: RequestContext): Promise<T> {
+    this.latestToken = context.token;
+    return requestContexts.run(context, () => this.sendWithOneRetry(send, context));
   }
 
-  private async requestTwice<T>(
-    ask: (session: Session) => Promise<T>,
-    { sleep }: Asker,
+  private async sendWithOneRetry<T>(
+    send: (session: Session) => Promise<T>,
+    { sleep }: RequestContext,
   ): Promise<T> {
-    for (let isSecond = false; ; isSecond = true) {
-      const open = await this.connected(sleep);
+    for (let isRetry = false; ; isRetry = true) {
+      const handle = await this.ensureConnected(sleep);
       try {
-        const result = await ask(await open.session);
+        const result = await send(await handle.session);
         if (this.service !== undefined) markReached(this.service);
         return result;
       } catch (error) {
-        nameStatus(error);
+        addStatusToError(error);
         if (error instanceof RateLimited)
-          throw this.problem("it took no request", error, "ECONNREFUSED");
+          throw this.createError("it took no request", error, "ECONNREFUSED");
         const isFinal = error instanceof NotAsked || error instanceof SessionLost;
         if (isFinal || isFromServer(error) || this.closing.signal.aborted) throw error;
-        if (!neverArrived(error)) throw this.problem("the answer was lost", error, "ECONNRESET");
-        if (this.open === open) this.open = undefined;
+        if (!neverArrived(error)) throw this.createError("the answer was lost", error, "ECONNRESET");
+        if (this.current === handle) this.current = undefined;
         // A server that was only unavailable may still have the session.
-        if (error instanceof SessionOver) this.lost = open.ready?.id;
-        else if (this.outlastsStep) this.wanted = open.ready?.id;
-        if (isSecond) throw this.problem("it took no request", error, "ECONNREFUSED");
+        if (error instanceof SessionOver) this.rejectedSessionId = handle.ready?.id;
+        else if (this.outlastsStep) this.sessionIdToResume = handle.ready?.id;
+        if (isRetry) throw this.createError("it took no request", error, "ECONNREFUSED");
       }
     }
   }
@@ -128,11 +129,11 @@ export class McpConnection {
     signal: AbortSignal,
   ): Promise<void> {
     const outage = readOutage(error);
-    const session = this.open?.ready;
+    const session = this.current?.ready;
     // A rate limit may apply only to tool calls, so a probe would prove nothing.
     if (outage === undefined || session === undefined || neverArrived(error)) return;
     // If the probe fails too, the call's own error says why.
-    const isAnswered = await askers.run({ token }, sendProbe, session, signal).catch(() => false);
+    const isAnswered = await requestContexts.run({ token }, sendProbe, session, signal).catch(() => false);
     if (isAnswered)
       markOutage(error, { ...outage, strike: { isOverload: error.isOverload === true } });
   }
@@ -140,63 +141,67 @@ export class McpConnection {
   async close(): Promise<void> {
     this.closing.abort(new Error("the step is over"));
     // What failed to open has been reported by the request that needed it.
-    const opened = await Promise.allSettled([...this.all].map(({ session }) => session));
+    const opened = await Promise.allSettled([...this.handles].map(({ session }) => session));
     const sessions = opened.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
     // Use this connection's own token, not that of the step that has evicted it from the pool.
-    await askers.run({ token: this.latestToken }, () =>
+    await requestContexts.run({ token: this.latestToken }, () =>
       Promise.all(sessions.map((session) => session.close())),
     );
   }
 
-  private async connected(sleep: Sleep | undefined): Promise<Open> {
+  private async ensureConnected(sleep: Sleep | undefined): Promise<SessionHandle> {
     const { signal } = this.closing;
     for (let i = 0; ; i++) {
-      const hasEnded = this.open?.ready !== undefined && this.calls === undefined;
-      if (this.open === undefined || hasEnded) {
-        this.open = this.connect();
-        this.all.add(this.open);
+      const hasEnded = this.current?.ready !== undefined && this.calls === undefined;
+      if (this.current === undefined || hasEnded) {
+        this.current = this.connect();
+        this.handles.add(this.current);
       }
-      const { open } = this;
+      const { current: handle } = this;
       try {
-        open.ready = await open.session;
-        return open;
+        handle.ready = await handle.session;
+        return handle;
       } catch (error) {
-        if (this.open === open) this.open = undefined;
-        this.all.delete(open);
-        nameStatus(error);
+        if (this.current === handle) this.current = undefined;
+        this.handles.delete(handle);
+        addStatusToError(error);
         const afterMs = sleep && neverArrived(error) ? BACKOFFS_MS[i] : undefined;
         // Nothing was asked yet, whatever has become of the connection.
         if (afterMs === undefined || signal.aborted)
-          throw this.problem("there is no connection", error, "ECONNREFUSED");
+          throw this.createError("there is no connection", error, "ECONNREFUSED");
         await sleep?.(afterMs, signal);
       }
     }
   }
 
-  private connect(): Open {
+  private connect(): SessionHandle {
     const { server } = this;
     const { signal } = this.closing;
     if (!("url" in server)) return { session: openCommand(server, signal) };
     const getToken = (): ServerToken | undefined => {
-      const own = askers.getStore()?.token;
-      return own?.isOver === false ? own : this.latestToken;
+      const stepToken = requestContexts.getStore()?.token;
+      return stepToken?.isOver === false ? stepToken : this.latestToken;
     };
     const fetch = mcpFetch(getToken, (request, error) => {
       const failure =
         error instanceof SessionOver
           ? new SessionLost({ hasBegun: true })
-          : new Error(`the server did not take the person's answer: ${reasonOf(error)}`);
-      open.ready?.calls.failAskers(request, failure);
+          : new Error(`the server did not take the person's answer: ${readRootCause(error)}`);
+      handle.ready?.calls.failAskers(request, failure);
     });
-    const earlier = this.wanted === this.lost ? undefined : this.wanted;
-    const open: Open = { session: openUrl(server, fetch, signal, earlier) };
-    return open;
+    const resumedId = this.sessionIdToResume === this.rejectedSessionId ? undefined : this.sessionIdToResume;
+    const handle: SessionHandle = { session: openUrl(server, fetch, signal, resumedId) };
+    return handle;
   }
 
-  /** Says the innermost reason, which the client's and `fetch`'s own messages leave out. */
-  private problem(what: string, error: unknown, code: "ECONNRESET" | "ECONNREFUSED"): Error {
+  /**
+   * The message has the root cause, which the client and `fetch` leave out.
+   * @param code tells the journal that nothing has happened (ECONNREFUSED), or that the outcome is
+   * unknown (ECONNRESET)
+   */
+  private createError(what: string, error: unknown, code: "ECONNRESET" | "ECONNREFUSED"): Error {
     const problem = Object.assign(
-      new Error(`MCP server ${this.label}: ${what}: ${withoutLogins(reasonOf(error))}`),
+      new Error(`MCP server ${this.label}: ${what}: ${withoutLogins(readRootCause(error))}`),
       { code, isDenied: isDenied(error), isOverload: isOverloadStatus(readStatus(error)) },
     );
     this.markIfUnavailable(problem, error);
@@ -229,8 +234,8 @@ export async function sendProbe({ client }: Session, signal: AbortSignal): Promi
     return true;
   } catch (error) {
     if (signal.aborted) throw new NotAsked("the call was given up before it was sent");
-    nameStatus(error);
-    if (isUnavailable(error)) throw new NotTaken(reasonOf(error));
+    addStatusToError(error);
+    if (isUnavailable(error)) throw new NotTaken(readRootCause(error));
     return false;
   }
 }
@@ -243,7 +248,7 @@ export function isDenied(error: unknown): boolean {
 
 function isUnavailable(error: unknown): boolean {
   const status = readStatus(error) ?? 0;
-  if (status >= 400) return !REFUSALS.has(status);
+  if (status >= 400) return !REJECTION_STATUSES.has(status);
   if (error instanceof SessionOver) return false;
   const isUnanswered = error instanceof ProtocolError && error.code === NO_ANSWER;
   return isUnanswered || neverArrived(error) || mayHaveHappened(error);
@@ -252,19 +257,19 @@ function isUnavailable(error: unknown): boolean {
 /** Whether the server, or a gateway in front of it, has rejected the request. */
 function isFromServer(error: unknown): boolean {
   if (error instanceof ProtocolError) return error.code !== NO_ANSWER;
-  return isDenied(error) || REFUSALS.has(readStatus(error) ?? 0);
+  return isDenied(error) || REJECTION_STATUSES.has(readStatus(error) ?? 0);
 }
 
 /** Adds the HTTP status to an error. The client's message has only the body, which may be empty. */
-function nameStatus(error: unknown): void {
+function addStatusToError(error: unknown): void {
   const statusCode = readStatus(error);
   if (statusCode === undefined || !(error instanceof Error)) return;
   Object.assign(error, { statusCode });
   if (!error.message.includes(`HTTP ${statusCode}`)) error.message += ` (HTTP ${statusCode})`;
 }
 
-function reasonOf(error: unknown): string {
+function readRootCause(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const inner = error instanceof AggregateError ? error.errors[0] : error.cause;
-  return inner instanceof Error ? reasonOf(inner) : error.message;
+  return inner instanceof Error ? readRootCause(inner) : error.message;
 }

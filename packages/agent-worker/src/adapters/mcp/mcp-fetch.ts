@@ -50,10 +50,10 @@ export function mcpFetch(
   let cancellations: Promise<unknown> = Promise.resolve();
   let streamOpened: Promise<unknown> = Promise.resolve();
   /** Where the server has moved to. */
-  let home: URL | undefined;
+  let redirectedUrl: URL | undefined;
 
-  const follow = async (from: URL, init: RequestInit): Promise<Response> => {
-    let url = home ?? from;
+  const fetchWithRedirects = async (from: URL, init: RequestInit): Promise<Response> => {
+    let url = redirectedUrl ?? from;
     for (let i = 0; ; i++) {
       const response = await withoutTimeouts(
         () => fetch(url, { ...init, redirect: "manual" }),
@@ -68,7 +68,7 @@ export function mcpFetch(
       if (next.hostname !== url.hostname || i === REDIRECTS_MAX)
         throw new Error(`the server has moved to ${next.href}; change its URL`);
       url = next;
-      home = next;
+      redirectedUrl = next;
     }
   };
 
@@ -76,15 +76,15 @@ export function mcpFetch(
     getToken()?.authorize((token) => {
       const headers = new Headers(init.headers);
       if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
-      return follow(url, { ...init, headers });
-    }) ?? follow(url, init);
+      return fetchWithRedirects(url, { ...init, headers });
+    }) ?? fetchWithRedirects(url, init);
 
   const sendReply = async (url: URL, init: RequestInit, id: number | string): Promise<Response> => {
     try {
       const response = await send(url, init);
       if (response.ok) return response;
       const hasSession = new Headers(init.headers).has("mcp-session-id");
-      const problem = await whyNotTaken(response, undefined, hasSession);
+      const problem = await findRejection(response, undefined, hasSession);
       throw problem ?? new Error(`status ${response.status}`);
     } catch (error) {
       onReplyLost(id, error);
@@ -106,25 +106,27 @@ export function mcpFetch(
   return async (input, init = {}) => {
     const url = new URL(input instanceof Request ? input.url : input);
     const headers = new Headers(init.headers);
+    // In MCP's HTTP transport, DELETE ends the session, GET opens the session's event stream, and
+    // POST carries a JSON-RPC message.
     if (init.method === "DELETE") {
       await cancellations;
       return send(url, { ...init, signal: AbortSignal.timeout(CLOSE_TIMEOUT_MS) });
     }
     if (init.method !== "POST" || typeof init.body !== "string") {
       const opening = send(url, init);
-      const late = pause(STREAM_OPENS_MS, undefined, { ref: false });
-      streamOpened = Promise.race([Promise.allSettled([opening]), late]);
+      const timeout = pause(STREAM_OPENS_MS, undefined, { ref: false });
+      streamOpened = Promise.race([Promise.allSettled([opening]), timeout]);
       return opening;
     }
     const { id, method } = JSON.parse(init.body) as Request;
     if (method === "notifications/cancelled") return sendCancellation(url, init);
     if (method === undefined && id !== undefined) return sendReply(url, init, id);
     // A server never answers a cancelled call, so its stream would stay open.
-    const cancelled = method === "tools/call" ? getCallSignal() : undefined;
-    const signal = AbortSignal.any([init.signal ?? [], cancelled ?? []].flat());
+    const callSignal = method === "tools/call" ? getCallSignal() : undefined;
+    const signal = AbortSignal.any([init.signal ?? [], callSignal ?? []].flat());
     if (method === "tools/call") await streamOpened;
     const response = await send(url, { ...init, signal });
-    const problem = await whyNotTaken(response, method, headers.has("mcp-session-id"));
+    const problem = await findRejection(response, method, headers.has("mcp-session-id"));
     if (problem !== undefined) throw problem;
     const isStream = response.headers.get("content-type")?.includes("text/event-stream") === true;
     if (!isStream || response.body === null || id === undefined) return response;
@@ -135,7 +137,7 @@ export function mcpFetch(
       const resumed = await send(url, { method: "GET", headers, signal });
       return resumed.ok ? resumed : undefined;
     };
-    const events = ReadableStream.from(untilAnswered(response, id, resume, signal));
+    const events = ReadableStream.from(streamUntilResponse(response, id, resume, signal));
     return new Response(events.pipeThrough(new TextEncoderStream()), {
       status: response.status,
       headers: response.headers,
@@ -144,7 +146,7 @@ export function mcpFetch(
 }
 
 /** Returns an error if the response shows that the server did not take the request (rule M3). */
-async function whyNotTaken(
+async function findRejection(
   response: Response,
   method: string | undefined,
   hasSession: boolean,
@@ -165,7 +167,7 @@ async function whyNotTaken(
 }
 
 /** The events of one answer, over as many connections as it takes (M2). */
-async function* untilAnswered(
+async function* streamUntilResponse(
   first: Response,
   id: number | string,
   resume: (lastEvent: string) => Promise<Response | undefined>,
@@ -187,7 +189,7 @@ async function* untilAnswered(
         failures = 0;
         if (event.data === "") continue;
         yield `${event.event === undefined ? "" : `event: ${event.event}\n`}data: ${event.data.replaceAll("\n", "\ndata: ")}\n\n`;
-        if (isAnswer(event.data, id)) return;
+        if (isResponseTo(event.data, id)) return;
       }
     } catch (error) {
       problem = error instanceof Error ? error.message : String(error);
@@ -207,7 +209,7 @@ async function* untilAnswered(
   yield `data: ${JSON.stringify({ jsonrpc: "2.0", id, error: { code: NO_ANSWER, message: problem } })}\n\n`;
 }
 
-function isAnswer(data: string, id: number | string): boolean {
+function isResponseTo(data: string, id: number | string): boolean {
   try {
     const message = JSON.parse(data) as Request;
     return message.id === id && message.method === undefined;

@@ -19,6 +19,7 @@ interface Content {
   readonly resource?: Resource;
 }
 
+/** The result of MCP's `tools/call`. */
 export interface Called {
   readonly content?: readonly Content[];
   readonly structuredContent?: unknown;
@@ -42,29 +43,29 @@ type Part =
  */
 const NAMED_FILES = "triad/namedFiles";
 
-export function markFiles(called: Called): Called {
-  const hasFiles = called.content?.some((part) => partOf(part).type === "file");
-  return hasFiles ? { ...called, _meta: { ...called._meta, [NAMED_FILES]: true } } : called;
+export function markFiles(result: Called): Called {
+  const hasFiles = result.content?.some((part) => toPart(part).type === "file");
+  return hasFiles ? { ...result, _meta: { ...result._meta, [NAMED_FILES]: true } } : result;
 }
 
-export function outputOf(called: Called): unknown {
-  const { content } = called;
-  if (content === undefined && called.structuredContent === undefined)
-    return { type: "json", value: called };
-  const parts = partsOf(called);
+export function outputOf(result: Called): unknown {
+  const { content } = result;
+  if (content === undefined && result.structuredContent === undefined)
+    return { type: "json", value: result };
+  const parts = toParts(result);
   return parts.every(({ type }) => type === "text")
-    ? { type: "text", value: joined(parts) }
+    ? { type: "text", value: joinTexts(parts) }
     : { type: "content", value: parts };
 }
 
-export const textOf = (called: Called): string => joined(partsOf(called));
+export const textOf = (result: Called): string => joinTexts(toParts(result));
 
-const joined = (parts: readonly Part[]): string =>
+const joinTexts = (parts: readonly Part[]): string =>
   parts.flatMap((part) => (part.type === "text" ? part.text : [])).join("\n");
 
-function partsOf({ content = [], structuredContent: data, _meta }: Called): readonly Part[] {
+function toParts({ content = [], structuredContent: data, _meta }: Called): readonly Part[] {
   const isNamed = _meta?.[NAMED_FILES] === true;
-  const parts = content.map(isNamed ? toNamedPart : partOf);
+  const parts = content.map(isNamed ? toNamedPart : toPart);
   if (data === undefined || data === null || isRepeatedInText(data, parts)) return parts;
   const files = new Set<unknown>(
     parts.flatMap((part) => (isNamed && part.type === "file" ? part.data.data : [])),
@@ -74,13 +75,13 @@ function partsOf({ content = [], structuredContent: data, _meta }: Called): read
 }
 
 function toNamedPart(content: Content): Part {
-  const part = partOf(content);
+  const part = toPart(content);
   const [path = ""] = content.resource?.uri?.split(/[?#]/) ?? [];
   const filename = path.startsWith("data:") ? "" : posix.basename(querystring.unescape(path));
   return part.type === "file" && filename !== "" ? { ...part, filename } : part;
 }
 
-function partOf(part: Content): Part {
+function toPart(part: Content): Part {
   const { text, data, mimeType, resource } = part;
   if (typeof text === "string") return { type: "text", text };
   if (typeof resource?.text === "string") return { type: "text", text: resource.text };
@@ -100,10 +101,10 @@ function isRepeatedInText(data: unknown, parts: readonly Part[]): boolean {
     part.type === "text" ? [part.text, readJson(part.text)] : [],
   );
   const fields = typeof data === "object" && data !== null ? Object.values(data) : [];
-  const forms = [data, ...(fields.length === 1 ? fields : [])];
-  const isIn = (value: unknown): boolean => texts.some((one) => isDeepStrictEqual(one, value));
-  return forms.some(
-    (form) => isIn(form) || (Array.isArray(form) && form.length > 0 && form.every(isIn)),
+  const candidates = [data, ...(fields.length === 1 ? fields : [])];
+  const appearsInText = (value: unknown): boolean => texts.some((one) => isDeepStrictEqual(one, value));
+  return candidates.some(
+    (form) => appearsInText(form) || (Array.isArray(form) && form.length > 0 && form.every(appearsInText)),
   );
 }
 

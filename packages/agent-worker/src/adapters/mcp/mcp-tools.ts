@@ -46,11 +46,15 @@ const IDLE_MS_MAX = 7 * 24 * 3_600_000;
  */
 const SESSION_INFO_KEY = "triad/news";
 
+/** The state of one step's use of one server. */
 interface Link {
   readonly connection: McpConnection;
   readonly label: string;
-  /** Undefined if the session ends with the step. */
+  /**
+   * The session that lasts for the whole conversation. Undefined if the session ends with the step.
+   */
   readonly lasting: StepSession | undefined;
+  /** The step that uses the server, and not a person. */
   readonly user: McpUser | undefined;
   readonly token: ServerToken | undefined;
   readonly server: Server;
@@ -59,45 +63,45 @@ interface Link {
 }
 
 /** @throws TriadError TRIAD_STEP_INVALID */
-export function mcpLink(given: McpServer, user?: McpUser): McpLink {
-  const server = typeof given === "string" ? readServer(given) : given;
+export function mcpLink(config: McpServer, user?: McpUser): McpLink {
+  const server = typeof config === "string" ? parseServer(config) : config;
   const { scope = user?.defaultScope ?? "step", idleMs } = server;
   if (scope !== "step" && scope !== "conversation")
     throw invalid('`scope` must be "step" or "conversation"');
   if (idleMs !== undefined && !(Number.isInteger(idleMs) && idleMs > 0 && idleMs <= IDLE_MS_MAX))
     throw invalid(`\`idleMs\` must be a whole number from 1 to ${IDLE_MS_MAX}`);
-  const label = labelOf(server);
+  const label = buildLabel(server);
   // The label is recorded and must stay as it is. The arguments of a command may contain an
   // address.
-  const shown = withoutLogins(label);
+  const redactedLabel = withoutLogins(label);
   const token = createToken(server, label, user);
   const lasting =
     scope === "conversation" && user !== undefined
-      ? new StepSession(server, shown, user)
+      ? new StepSession(server, redactedLabel, user)
       : undefined;
-  const held = lasting ?? holdForStep(server, shown, user);
+  const lease = lasting ?? holdForStep(server, redactedLabel, user);
   const link: Link = {
-    connection: held.connection,
-    label: shown,
+    connection: lease.connection,
+    label: redactedLabel,
     lasting,
     user,
     token,
     server,
     tried: new Set(),
   };
-  const listed = (definitions: unknown): readonly Definition[] =>
+  const asDefinitions = (definitions: unknown): readonly Definition[] =>
     definitions as readonly Definition[];
   return {
     label,
-    definitions: () => definitionsOf(link),
+    definitions: () => loadDefinitions(link),
     tools: (definitions) =>
       Object.fromEntries(
-        listed(definitions).map((definition) => [definition.name, toolOf(definition, link)]),
+        asDefinitions(definitions).map((definition) => [definition.name, createTool(definition, link)]),
       ),
-    news: (definitions) => listed(definitions)[0]?._meta?.[SESSION_INFO_KEY] ?? {},
+    news: (definitions) => asDefinitions(definitions)[0]?._meta?.[SESSION_INFO_KEY] ?? {},
     async close() {
       token?.end();
-      await held.end(idleMs);
+      await lease.end(idleMs);
     },
   };
 }
@@ -116,32 +120,36 @@ function createToken(
   return new ServerToken({ ask: server.token, lock: async () => user?.lock(key) });
 }
 
-async function definitionsOf(link: Link): Promise<readonly Definition[]> {
+/**
+ * Lists the server's tools. The server's instructions and the loss of a session are piggybacked on
+ * the first tool, where `news` reads them.
+ */
+async function loadDefinitions(link: Link): Promise<readonly Definition[]> {
   const { server, lasting, user } = link;
   const isBeforeFirstCall = lasting?.isUnusedProcess === true && lasting.recorded === undefined;
   const list = (): Promise<ToolList> =>
     isBeforeFirstCall && user !== undefined
-      ? shareFirstList(identifyServer(server, user), user, () => toolsOf(link))
-      : toolsOf(link);
-  const listed = await (user === undefined
+      ? shareFirstList(identifyServer(server, user), user, () => fetchToolList(link))
+      : fetchToolList(link);
+  const toolList = await (user === undefined
     ? list()
     : listOrUseLast(identifyServer(server, user), user, list));
-  const { tools, sessionId } = listed;
+  const { tools, sessionId } = toolList;
   const [first, ...others] = tools;
   if (first === undefined) return [];
   const instructions =
-    listed.instructions && cutWithMark(listed.instructions.trim(), INSTRUCTIONS_LENGTH_MAX);
+    toolList.instructions && cutWithMark(toolList.instructions.trim(), INSTRUCTIONS_LENGTH_MAX);
   const isLost =
     user?.reportsLostSession === true &&
     sessionId !== undefined &&
     lasting?.detectLoss(lasting.recorded, sessionId) === true;
-  const news: SessionInfo = { ...(instructions && { instructions }), ...(isLost && { isLost }) };
+  const sessionInfo: SessionInfo = { ...(instructions && { instructions }), ...(isLost && { isLost }) };
   // A server can't write this field itself.
-  if (Object.keys(news).length === 0 && first._meta?.[SESSION_INFO_KEY] === undefined) return tools;
-  return [{ ...first, _meta: { ...first._meta, [SESSION_INFO_KEY]: news } }, ...others];
+  if (Object.keys(sessionInfo).length === 0 && first._meta?.[SESSION_INFO_KEY] === undefined) return tools;
+  return [{ ...first, _meta: { ...first._meta, [SESSION_INFO_KEY]: sessionInfo } }, ...others];
 }
 
-function labelOf(server: Exclude<McpServer, string>): string {
+function buildLabel(server: Exclude<McpServer, string>): string {
   if ("url" in server) {
     if (!/^https?:/.test(server.url) || !URL.canParse(server.url))
       throw invalid(`"${shownAddress(server.url)}" is not an http:// or https:// URL`);
@@ -153,7 +161,7 @@ function labelOf(server: Exclude<McpServer, string>): string {
   return [command, ...args].join(" ");
 }
 
-function readServer(text: string): Exclude<McpServer, string> {
+function parseServer(text: string): Exclude<McpServer, string> {
   if (/^https?:\/\//.test(text)) return { url: text };
   // Splits like a shell: quotes keep words together.
   const words = text.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? [];
@@ -167,7 +175,7 @@ function readServer(text: string): Exclude<McpServer, string> {
  * All pages of the list. Some servers name a next page after their last one: an empty one, or the
  * same again.
  */
-async function toolsOf({ connection, label, token }: Link): Promise<ToolList> {
+async function fetchToolList({ connection, label, token }: Link): Promise<ToolList> {
   const tools = new Map<string, Definition>();
   let cursor: string | undefined;
   for (let page = 0; page < PAGES_MAX; page++) {
@@ -179,9 +187,9 @@ async function toolsOf({ connection, label, token }: Link): Promise<ToolList> {
           timeout: NO_TIMEOUT_MS,
         }),
       ] as const;
-    const [session, { tools: more, nextCursor }] = await connection.request(list, { token });
-    const isRepeated = more.length > 0 && more.every(({ name }) => tools.has(name));
-    for (const definition of more) tools.set(definition.name, definition as Definition);
+    const [session, { tools: pageTools, nextCursor }] = await connection.request(list, { token });
+    const isRepeated = pageTools.length > 0 && pageTools.every(({ name }) => tools.has(name));
+    for (const definition of pageTools) tools.set(definition.name, definition as Definition);
     if (isRepeated || !nextCursor || nextCursor === cursor)
       return {
         tools: [...tools.values()],
@@ -200,7 +208,7 @@ async function toolsOf({ connection, label, token }: Link): Promise<ToolList> {
  * MCP servers take no idempotency key. If the outcome of a call is unknown, it is repeated only if
  * the server declares that to be safe.
  */
-function toolOf(definition: Definition, link: Link): Tool {
+function createTool(definition: Definition, link: Link): Tool {
   const { description, inputSchema, annotations } = definition;
   return {
     description: description ?? "",
@@ -209,7 +217,7 @@ function toolOf(definition: Definition, link: Link): Tool {
       type: "object",
       properties: inputSchema.properties ?? {},
     } as Parameters<typeof jsonSchema>[0]),
-    onDoubt: isHarmless(definition) ? "sameKey" : "ask",
+    onDoubt: isSafeToRepeat(definition) ? "sameKey" : "ask",
     ...(annotations?.readOnlyHint === true ? { readOnly: true } : {}),
     ...(link.server.deferLoading === true && { deferLoading: true }),
     execute: markServerCall((input: never, options: ToolCallOptions) =>
@@ -219,7 +227,7 @@ function toolOf(definition: Definition, link: Link): Tool {
   };
 }
 
-const isHarmless = ({ annotations }: Definition): boolean =>
+const isSafeToRepeat = ({ annotations }: Definition): boolean =>
   annotations?.readOnlyHint === true || annotations?.idempotentHint === true;
 
 async function callTool(
@@ -230,7 +238,9 @@ async function callTool(
 ): Promise<Called> {
   assertNotRounded(input);
   const key = `${options.key} ${options.toolCallId} ${definition.name}`;
-  if (resumesCall() && !isHarmless(definition) && connection.calls?.has(key) !== true) {
+  // The call was left running while a person answered the server's question, but this connection
+  // does not have it. ECONNRESET tells the journal that its outcome is unknown.
+  if (resumesCall() && !isSafeToRepeat(definition) && connection.calls?.has(key) !== true) {
     const message = `MCP server ${label}: the answer was lost while a person was asked`;
     throw Object.assign(new Error(message), { code: "ECONNRESET" });
   }
@@ -243,7 +253,7 @@ async function callTool(
   const call = async (session: Session): Promise<Called> => {
     const { client, id, calls } = session;
     if (lasting?.detectLoss(expectedSession, id) === true) throw new SessionLost({ hasBegun });
-    if ("url" in server && !isHarmless(definition) && !calls.has(key))
+    if ("url" in server && !isSafeToRepeat(definition) && !calls.has(key))
       await sendProbe(session, options.abortSignal);
     lasting?.recordToolCall(id);
     tried.add(key);
@@ -261,7 +271,7 @@ async function callTool(
     await connection
       .request(call, { token, sleep: user?.sleep ?? sleepOnTimer })
       .catch(async (error) => {
-        if (isHarmless(definition)) await connection.probeAfter(error, token, options.abortSignal);
+        if (isSafeToRepeat(definition)) await connection.probeAfter(error, token, options.abortSignal);
         throw error;
       }),
   );

@@ -27,8 +27,8 @@ export interface ServerUrl {
 export interface Session {
   readonly client: Client;
   /**
-   * Over HTTP, it has what another worker needs to go on with the session. Empty if the server has
-   * no sessions.
+   * Over HTTP, this is the JSON of `[sessionId, protocolVersion, hasInstructions]`, with which
+   * another worker can resume the session. Empty if the server has no sessions.
    */
   readonly id: string;
   readonly instructions: string | undefined;
@@ -57,39 +57,39 @@ export async function openCommand(server: ServerCommand, signal: AbortSignal): P
   return createSession(client, randomUUID());
 }
 
-/** @param earlier the id of the session to go on with */
+/** @param idToResume the `Session.id` of an earlier session */
 export async function openUrl(
   server: ServerUrl,
   fetch: typeof globalThis.fetch,
   signal: AbortSignal,
-  earlier = "",
+  idToResume = "",
 ): Promise<Session> {
-  const { url, headers: login } = loginOf(new URL(server.url));
-  const isNamed = new Headers(server.headers).has("authorization");
+  const { url, headers: basicAuthHeaders } = loginOf(new URL(server.url));
+  const hasAuthHeader = new Headers(server.headers).has("authorization");
   const createTransport = (session: object = {}): StreamableHTTPClientTransport =>
     new StreamableHTTPClientTransport(new URL(url), {
-      requestInit: { headers: { ...(isNamed ? {} : login), ...server.headers } },
+      requestInit: { headers: { ...(hasAuthHeader ? {} : basicAuthHeaders), ...server.headers } },
       fetch,
       // Leaves redirects to the `fetch` of mcp-fetch.ts.
       redirectPolicy: "follow",
       ...session,
     });
-  const [sessionId, protocolVersion, hasInstructions] = (parsedJson(earlier) ?? []) as unknown[];
+  const [sessionId, protocolVersion, hasInstructions] = (parsedJson(idToResume) ?? []) as unknown[];
   if (sessionId === undefined) {
     const client = await discover(createTransport, signal);
-    const own = client.transport?.sessionId;
-    const id = [own, client.getNegotiatedProtocolVersion(), client.getInstructions() !== undefined];
-    return createSession(client, own === undefined ? "" : JSON.stringify(id));
+    const newSessionId = client.transport?.sessionId;
+    const id = [newSessionId, client.getNegotiatedProtocolVersion(), client.getInstructions() !== undefined];
+    return createSession(client, newSessionId === undefined ? "" : JSON.stringify(id));
   }
 
   // A server gives its instructions only at the beginning of a session.
-  const fresh = hasInstructions === true ? await openUrl(server, fetch, signal) : undefined;
-  await fresh?.close();
+  const temporarySession = hasInstructions === true ? await openUrl(server, fetch, signal) : undefined;
+  await temporarySession?.close();
   const transport = createTransport({ sessionId, protocolVersion });
   const client = await connect(transport, { mode: "legacy" }, signal);
   // Some servers ask their questions on the session's own stream. A server may reject that stream.
   transport.resumeStream("").catch(() => undefined);
-  return { ...createSession(client, earlier), instructions: fresh?.instructions };
+  return { ...createSession(client, idToResume), instructions: temporarySession?.instructions };
 }
 
 async function discover(createTransport: () => Transport, signal: AbortSignal): Promise<Client> {

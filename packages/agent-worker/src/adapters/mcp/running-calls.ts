@@ -25,7 +25,7 @@ import type { Called } from "./mcp-output.ts";
 /** How long a question waits for other calls to end. Most do, and then need not stay open. */
 const GRACE_MS = 1_000;
 /** The interval of the polls for the task's end (rule Q5). It doubles each time. */
-const WATCH_MS = { first: 1_000, most: 10_000 };
+const POLL_INTERVAL_MS = { first: 1_000, most: 10_000 };
 
 /** The request with which a server asks. */
 export interface ServerRequest {
@@ -57,6 +57,7 @@ interface Call {
   wake(): void;
 }
 
+/** A tool call to run, with the callbacks through which its step asks a person. */
 export interface CallOrder {
   readonly key: string;
   readonly step: string;
@@ -75,9 +76,9 @@ export const getCallSignal = (): AbortSignal | undefined =>
 
 export class RunningCalls {
   private readonly calls = new Map<string | object, Call>();
-  private readonly open = new Set<Question>();
+  private readonly openQuestions = new Set<Question>();
   /** The open questions have waited long enough for other calls. */
-  private isDue = false;
+  private isGraceOver = false;
   private timer: NodeJS.Timeout | undefined;
 
   has(key: string): boolean {
@@ -97,10 +98,11 @@ export class RunningCalls {
   ): Promise<ElicitResult> {
     const { promise, resolve: answer } = Promise.withResolvers<ElicitResult>();
     const { working } = this;
-    const known = working.filter((call) => call === currentCall.getStore());
-    const free = working.filter((call) => !this.isAsking(call));
-    const askers = new Set([known, free, working].find((calls) => calls.length > 0));
-    this.open.add({ id: randomUUID(), request, asked, askers, withdrawn, answer });
+    const streamOwners = working.filter((call) => call === currentCall.getStore());
+    const callsWithoutQuestion = working.filter((call) => !this.isAsking(call));
+    // Takes the narrowest group of possible askers that is not empty (rule Q3).
+    const askers = new Set([streamOwners, callsWithoutQuestion, working].find((calls) => calls.length > 0));
+    this.openQuestions.add({ id: randomUUID(), request, asked, askers, withdrawn, answer });
     this.update();
     return promise;
   }
@@ -116,31 +118,33 @@ export class RunningCalls {
     }
   }
 
-  async run(order: CallOrder): Promise<Called> {
-    if (this.calls.get(order.key)?.mustRepeat === true) this.calls.delete(order.key);
-    // Equal keys of calls that run together belong to calls of their own.
-    const key = this.calls.get(order.key)?.isParked === false ? {} : order.key;
-    const call = this.calls.get(key) ?? this.begin(key, order);
-    for (let at = 0; ; at++) {
+  async run(options: CallOrder): Promise<Called> {
+    if (this.calls.get(options.key)?.mustRepeat === true) this.calls.delete(options.key);
+    // If a call with this key is active, this is a second call, and a new object gives it a unique
+    // key.
+    const key = this.calls.get(options.key)?.isParked === false ? {} : options.key;
+    const call = this.calls.get(key) ?? this.begin(key, options);
+    for (let index = 0; ; index++) {
       call.isParked = false;
-      if (at === call.questions.length) await this.waitForQuestionOrEnd(call, order);
-      const next = call.questions[at];
+      if (index === call.questions.length) await this.waitForQuestionOrEnd(call, options);
+      const next = call.questions[index];
       if (next === undefined) break;
       call.isParked = true;
-      next.question.answer(await order.ask(next.shown));
-      if (this.open.delete(next.question)) this.update();
+      next.question.answer(await options.ask(next.shown));
+      if (this.openQuestions.delete(next.question)) this.update();
     }
     this.calls.delete(key);
     if (call.end?.status === "fulfilled") return call.end.value;
     throw call.end?.reason;
   }
 
+  /** The calls that have not ended. */
   private get working(): readonly Call[] {
     return [...this.calls.values()].filter(({ end }) => end === undefined);
   }
 
   private findQuestions(asker: Call): readonly Question[] {
-    return [...this.open].filter(({ askers }) => askers.has(asker));
+    return [...this.openQuestions].filter(({ askers }) => askers.has(asker));
   }
 
   /** Whether it surely waits for an answer: there are as many questions as possible askers. */
@@ -174,7 +178,7 @@ export class RunningCalls {
     call.mustRepeat =
       call.isParked && hasFailed && (withdrawn !== undefined || this.isAsking(call));
     call.end = end;
-    if (withdrawn !== undefined) this.open.delete(withdrawn);
+    if (withdrawn !== undefined) this.openQuestions.delete(withdrawn);
     for (const { askers } of questions) askers.delete(call);
     this.update();
   }
@@ -193,7 +197,7 @@ export class RunningCalls {
     while (call.end === undefined) {
       const questions = this.listQuestions(call);
       const next =
-        questions.find(({ shown }) => hasAnswer(shown)) ?? (this.isDue ? questions[0] : undefined);
+        questions.find(({ shown }) => hasAnswer(shown)) ?? (this.isGraceOver ? questions[0] : undefined);
       if (next !== undefined) {
         if (call.questions.length === 0) void this.cancelWithTask(call, hasTaskEnded);
         call.questions.push(next);
@@ -206,7 +210,7 @@ export class RunningCalls {
 
   /** Polls the cluster, and cancels a parked call once its task has ended (rule Q5). */
   private async cancelWithTask(call: Call, hasTaskEnded: () => Promise<boolean>): Promise<void> {
-    for (let ms = WATCH_MS.first; ; ms = Math.min(2 * ms, WATCH_MS.most)) {
+    for (let ms = POLL_INTERVAL_MS.first; ; ms = Math.min(2 * ms, POLL_INTERVAL_MS.most)) {
       await pause(ms, undefined, { ref: false });
       if (call.end !== undefined) return;
       if (call.isParked && (await hasTaskEnded())) break;
@@ -217,11 +221,11 @@ export class RunningCalls {
 
   /** Q2: the open questions of the call's step, beginning with those that may be its own. */
   private listQuestions(call: Call): Call["questions"] {
-    const ofStep = [...this.open].filter(({ askers }) =>
+    const stepQuestions = [...this.openQuestions].filter(({ askers }) =>
       [...askers].some(({ step }) => step === call.step),
     );
     const leavesCallRunning = !this.isAsking(call);
-    return [...new Set([...this.findQuestions(call), ...ofStep])]
+    return [...new Set([...this.findQuestions(call), ...stepQuestions])]
       .filter(({ withdrawn }) => !withdrawn.aborted)
       .map((question) => {
         const sharing = { id: question.id, mayBeOwn: question.askers.has(call), leavesCallRunning };
@@ -231,19 +235,19 @@ export class RunningCalls {
 
   /** Called after each change of the calls or the questions. */
   private update(): void {
-    for (const question of this.open) {
+    for (const question of this.openQuestions) {
       if (question.askers.size > 0) continue;
-      this.open.delete(question);
+      this.openQuestions.delete(question);
       question.answer({ action: "cancel" });
     }
     const wakeAll = (isDue: boolean): void => {
-      this.isDue = isDue;
+      this.isGraceOver = isDue;
       for (const call of this.calls.values()) call.wake();
     };
     clearTimeout(this.timer);
     // Even without a grace, a call that has the answer comes before one that would ask for it.
     const graceMs = this.working.every((call) => this.isAsking(call)) ? 0 : GRACE_MS;
-    if (this.open.size > 0) this.timer = setTimeout(wakeAll, graceMs, true);
+    if (this.openQuestions.size > 0) this.timer = setTimeout(wakeAll, graceMs, true);
     wakeAll(false);
   }
 }

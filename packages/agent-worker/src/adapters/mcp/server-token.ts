@@ -24,7 +24,7 @@ export class ServerToken {
   isOver = false;
   /** Dropped soon after the step, because it keeps the whole step in memory. */
   private source: TokenSource | undefined;
-  private last: string | undefined;
+  private lastToken: string | undefined;
   /** The running renewal. Calls that are rejected together share it. */
   private renewal: Promise<string | undefined> | undefined;
 
@@ -41,29 +41,29 @@ export class ServerToken {
 
   /** Sends a request with the token. After a 401, it is sent once more if there is a new token. */
   async authorize(send: Send): Promise<Response> {
-    const token = this.isOver ? this.last : await this.read(undefined);
-    const response = await sendWithoutEcho(send, token);
+    const token = this.isOver ? this.lastToken : await this.read(undefined);
+    const response = await sendAndRedactToken(send, token);
     if (response.status !== 401 || token === undefined) return response;
     this.renewal ??= this.renew(token).finally(() => {
       this.renewal = undefined;
     });
     const renewed = await this.renewal;
-    return renewed === undefined || renewed === token ? response : sendWithoutEcho(send, renewed);
+    return renewed === undefined || renewed === token ? response : sendAndRedactToken(send, renewed);
   }
 
   /** A refresh token often works only once. Whoever had the lock before may have used it. */
-  private async renew(refused: string): Promise<string | undefined> {
+  private async renew(rejectedToken: string): Promise<string | undefined> {
     const unlock = await this.source?.lock();
     try {
       const current = await this.read(undefined);
-      return current === refused ? await this.read(refused) : current;
+      return current === rejectedToken ? await this.read(rejectedToken) : current;
     } finally {
       unlock?.();
     }
   }
 
   private async read(refused: string | undefined): Promise<string | undefined> {
-    if (this.source === undefined) return this.last;
+    if (this.source === undefined) return this.lastToken;
     let token: unknown;
     try {
       token = (await this.source.ask({ refused })) ?? undefined;
@@ -74,13 +74,13 @@ export class ServerToken {
     // The error of `fetch` for a bad header would quote it.
     if (token !== undefined && (typeof token !== "string" || /[^ -~]/.test(token.trim())))
       throw new NotAsked("`token` must return one line of ASCII, or undefined");
-    this.last = token?.trim() || undefined;
-    return this.last;
+    this.lastToken = token?.trim() || undefined;
+    return this.lastToken;
   }
 }
 
 /** Some servers quote the token when they reject it, and errors are recorded, so it is masked. */
-async function sendWithoutEcho(send: Send, token: string | undefined): Promise<Response> {
+async function sendAndRedactToken(send: Send, token: string | undefined): Promise<Response> {
   const response = await send(token);
   if (response.status < 400 || token === undefined) return response;
   return new Response((await response.text()).replaceAll(token, "***"), response);

@@ -25,25 +25,25 @@ export const adaptedRequests: LanguageModelMiddleware = {
   transformParams: async ({ params, model }) => {
     const { responseFormat, tools = [], providerOptions = {} } = params;
     const schema = responseFormat?.type === "json" ? responseFormat.schema : undefined;
-    const isStored = tools.some(({ type }) => type === "provider");
-    const strict = schema === undefined ? {} : { strictJsonSchema: fitsStrictMode(schema) };
+    const hasProviderTools = tools.some(({ type }) => type === "provider");
+    const strictOption = schema === undefined ? {} : { strictJsonSchema: fitsStrictMode(schema) };
     const { anthropic, openai, openaiCompatible } = providerOptions;
-    const chosen = { ...openai, ...providerOptions["azure"] };
-    const isAuthorsStore = ["store", "conversation", "previousResponseId"].some(
-      (name) => name in chosen,
+    const authorOptions = { ...openai, ...providerOptions["azure"] };
+    const authorManagesStorage = ["store", "conversation", "previousResponseId"].some(
+      (name) => name in authorOptions,
     );
-    const namesItems = isStored && model.provider.endsWith(".responses") && !isAuthorsStore;
+    const usesItemReferences = hasProviderTools && model.provider.endsWith(".responses") && !authorManagesStorage;
     return {
       ...params,
-      ...(namesItems && { prompt: inlineEarlierAnswers(params) }),
+      ...(usesItemReferences && { prompt: inlineEarlierAnswers(params) }),
       ...(params.tools === undefined ? {} : { tools: tools.map(withPlainInput) }),
       providerOptions: {
         ...providerOptions,
         ...(mayCache(params, model.provider)
           ? { anthropic: { cacheControl: { type: "ephemeral" }, ...anthropic } }
           : {}),
-        openai: { ...(isStored ? {} : { store: false }), ...strict, ...openai },
-        ...(schema === undefined ? {} : { openaiCompatible: { ...strict, ...openaiCompatible } }),
+        openai: { ...(hasProviderTools ? {} : { store: false }), ...strictOption, ...openai },
+        ...(schema === undefined ? {} : { openaiCompatible: { ...strictOption, ...openaiCompatible } }),
       },
     };
   },

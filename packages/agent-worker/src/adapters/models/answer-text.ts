@@ -14,8 +14,8 @@ const isAside = (data: SharedV4ProviderMetadata | undefined): boolean =>
   isCompaction(data) || Object.values(data ?? {}).some((own) => own["phase"] === "commentary");
 
 export class AnswerText {
-  private readonly asides = new Set<string>();
-  private last = "";
+  private readonly asideIds = new Set<string>();
+  private lastCharacter = "";
   /**
    * A provider has run a tool since the last text. Other texts are parts of one sentence, such as
    * those around a citation.
@@ -26,26 +26,26 @@ export class AnswerText {
   next(part: LanguageModelV4StreamPart | LanguageModelV4Content): string {
     if (part.type === "tool-result") this.needsSeparator = true;
     if (part.type === "text-start") {
-      if (isAside(part.providerMetadata)) this.asides.add(part.id);
-      else this.asides.delete(part.id);
+      if (isAside(part.providerMetadata)) this.asideIds.add(part.id);
+      else this.asideIds.delete(part.id);
     }
     if (part.type === "text")
       return isAside(part.providerMetadata) ? "" : this.appendText(part.text);
-    return part.type === "text-delta" && !this.asides.has(part.id)
+    return part.type === "text-delta" && !this.asideIds.has(part.id)
       ? this.appendText(part.delta)
       : "";
   }
 
   private appendText(piece: string): string {
     if (piece === "") return "";
-    const gap = this.needsSeparator && /^\S\S$/.test(this.last + piece.charAt(0)) ? "\n\n" : "";
+    const gap = this.needsSeparator && /^\S\S$/.test(this.lastCharacter + piece.charAt(0)) ? "\n\n" : "";
     this.needsSeparator = false;
-    this.last = piece.slice(-1);
+    this.lastCharacter = piece.slice(-1);
     return gap + piece;
   }
 }
 
 export function extractAnswerText(content: readonly LanguageModelV4Content[]): string {
-  const spoken = new AnswerText();
-  return content.map((part) => spoken.next(part)).join("");
+  const answerText = new AnswerText();
+  return content.map((part) => answerText.next(part)).join("");
 }

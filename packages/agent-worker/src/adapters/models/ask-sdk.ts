@@ -24,48 +24,50 @@ import { toSdkOptions } from "./sdk-options.ts";
 
 /** @throws TriadError TRIAD_MODEL_FAILED, and what the model throws */
 export async function askModel(
-  { label, sdk }: Model,
+  { label, sdk: sdkModel }: Model,
   asked: Asked,
   abortSignal: AbortSignal,
 ): Promise<ModelResponse> {
   // `toolChoice` is hidden from the SDK, which would discard a response with a forbidden call. The
   // caller of this function decides about such a response.
   const { messages, toolChoice, ...options } = toSdkOptions(asked.request);
-  const ready = asked.isBuilt === true ? takeReadyMessages(messages) : [];
+  // `isBuilt` means that Triad has built all messages itself, so they need no validation.
+  const bypassedMessages = asked.isBuilt === true ? takeBypassableMessages(messages) : [];
   let result: LanguageModelV4GenerateResult | undefined;
+  // This wrapper puts back what was hidden from the SDK, and captures the provider's raw result.
   const model: LanguageModelV4 = {
-    ...sdk,
-    async doGenerate({ prompt, ...given }) {
-      const system = options.instructions === undefined ? 0 : 1;
-      const sent: CallOptions = {
-        ...given,
+    ...sdkModel,
+    async doGenerate({ prompt, ...callOptions }) {
+      const systemMessageCount = options.instructions === undefined ? 0 : 1;
+      const params: CallOptions = {
+        ...callOptions,
         ...(toolChoice === undefined
           ? {}
           : { toolChoice: typeof toolChoice === "string" ? { type: toolChoice } : toolChoice }),
-        prompt: [...prompt.slice(0, system), ...ready, ...prompt.slice(system)],
+        prompt: [...prompt.slice(0, systemMessageCount), ...bypassedMessages, ...prompt.slice(systemMessageCount)],
         asked: () => asked,
       };
-      result = await sdk.doGenerate(sent);
+      result = await sdkModel.doGenerate(params);
       return result;
     },
   };
   try {
-    const read = await generateText({
+    const parsedResult = await generateText({
       model,
       ...options,
-      messages: messages.slice(ready.length),
+      messages: messages.slice(bypassedMessages.length),
       abortSignal,
       maxRetries: 0,
     });
     return toModelResponse(
       result as LanguageModelV4GenerateResult,
-      read.toolCalls,
-      read.responseMessages,
+      parsedResult.toolCalls,
+      parsedResult.responseMessages,
     );
   } catch (error) {
-    const isOfSdk =
-      AISDKError.isInstance(error) || (result !== undefined && sdk.provider !== OWN_PROVIDER);
-    throw isOfSdk
+    const isSdkError =
+      AISDKError.isInstance(error) || (result !== undefined && sdkModel.provider !== OWN_PROVIDER);
+    throw isSdkError
       ? asModelError({ label, apiKey: undefined, keyVariable: undefined }, error, abortSignal)
       : error;
   }
@@ -76,8 +78,8 @@ export async function askModel(
  * of each request, which is most of the work of a round in a long task. The loop's own messages
  * need no validation, so those that hold no file go to the model as they are.
  */
-function takeReadyMessages(messages: readonly ModelMessage[]): readonly LanguageModelV4Message[] {
-  const firstOther = messages.findIndex((message) => !isReady(message));
+function takeBypassableMessages(messages: readonly ModelMessage[]): readonly LanguageModelV4Message[] {
+  const firstOther = messages.findIndex((message) => !canBypassSdk(message));
   // The SDK must still get at least one message, and the call of each tool result that it gets.
   const end = messages.findLastIndex(
     ({ role }, i) => role !== "tool" && (firstOther === -1 || i <= firstOther),
@@ -91,7 +93,7 @@ function takeReadyMessages(messages: readonly ModelMessage[]): readonly Language
     ) as LanguageModelV4Message[];
 }
 
-const isReady = ({ content }: ModelMessage): boolean =>
+const canBypassSdk = ({ content }: ModelMessage): boolean =>
   typeof content === "string" ||
   content.every((part) =>
     part.type === "tool-result"
@@ -101,7 +103,7 @@ const isReady = ({ content }: ModelMessage): boolean =>
         (part.type === "text" && part.text !== ""),
   );
 
-interface ReadCall {
+interface ParsedToolCall {
   readonly toolCallId: string;
   readonly toolName: string;
   readonly input: unknown;
@@ -120,7 +122,7 @@ function toToolCall({
   providerMetadata,
   invalid,
   error,
-}: ReadCall): ToolCall {
+}: ParsedToolCall): ToolCall {
   const call = { id, name, input: (input ?? null) as ToolCall["input"] };
   const problem =
     providerMetadata?.[OWN_PROVIDER]?.["problem"] ?? (invalid === true ? error : undefined);
@@ -129,14 +131,15 @@ function toToolCall({
     : { ...call, problem: problem instanceof Error ? problem.message : String(problem) };
 }
 
-function refuseRounded(
+/** Marks a call as invalid if parsing its JSON has rounded a number, such as a long id. */
+function flagRoundedNumbers(
   call: ToolCall,
   content: LanguageModelV4GenerateResult["content"],
 ): ToolCall {
-  const written = content
+  const rawCall = content
     .filter((part) => part.type === "tool-call")
     .find(({ toolCallId }) => toolCallId === call.id);
-  const problem = call.problem ?? findRoundingProblem(written?.input ?? "");
+  const problem = call.problem ?? findRoundingProblem(rawCall?.input ?? "");
   return problem === undefined ? call : { ...call, problem };
 }
 
@@ -169,18 +172,18 @@ function toUsage({
 
 function toModelResponse(
   { content, finishReason, usage, response }: LanguageModelV4GenerateResult,
-  calls: readonly ReadCall[],
+  calls: readonly ParsedToolCall[],
   responseMessages: readonly ModelMessage[],
 ): ModelResponse {
   const toolCalls = calls
     .filter(({ providerExecuted }) => providerExecuted !== true)
     .map(toToolCall)
-    .map((call) => refuseRounded(call, content));
-  const written = responseMessages.find(({ role }) => role === "assistant")?.content;
+    .map((call) => flagRoundedNumbers(call, content));
+  const assistantContent = responseMessages.find(({ role }) => role === "assistant")?.content;
   const sources = content
     .filter(({ type }) => type === "source")
     .map(({ providerMetadata: _, ...source }) => source);
-  const parts = [...(Array.isArray(written) ? written : []), ...sources];
+  const parts = [...(Array.isArray(assistantContent) ? assistantContent : []), ...sources];
   return {
     message: { role: "assistant", parts: JSON.parse(JSON.stringify(parts)) as MessagePart[] },
     text: extractAnswerText(content),

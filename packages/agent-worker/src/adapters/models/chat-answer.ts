@@ -22,24 +22,24 @@ export function repairAnswer(answer: unknown): void {
   }
   for (const choice of listObjects(answer["choices"])) {
     choice["finish_reason"] = readFinishReason(choice["finish_reason"]);
-    for (const said of listObjects([choice["message"], choice["delta"]])) {
+    for (const message of listObjects([choice["message"], choice["delta"]])) {
       // Nothing reads the role, and some servers send values that the API does not allow.
-      delete said["role"];
-      if (isFields(said["tool_calls"])) said["tool_calls"] = [said["tool_calls"]];
-      for (const call of listObjects(said["tool_calls"])) repairCall(call);
+      delete message["role"];
+      if (isFields(message["tool_calls"])) message["tool_calls"] = [message["tool_calls"]];
+      for (const call of listObjects(message["tool_calls"])) repairCall(call);
     }
   }
 }
 
 /** Gemini's endpoint uses its own names. */
-const OTHER_REASONS: readonly (readonly [RegExp, string])[] = [
+const FINISH_REASON_ALIASES: readonly (readonly [RegExp, string])[] = [
   [/safety|recitation|blocklist|prohibited_content|spii/i, "content_filter"],
   [/^max_tokens$/i, "length"],
 ];
 
-function readFinishReason(given: unknown): string | null {
-  const said = asText(given) ?? null;
-  return said === null ? null : (OTHER_REASONS.find(([name]) => name.test(said))?.[1] ?? said);
+function readFinishReason(value: unknown): string | null {
+  const reason = asText(value) ?? null;
+  return reason === null ? null : (FINISH_REASON_ALIASES.find(([name]) => name.test(reason))?.[1] ?? reason);
 }
 
 function repairScalars(answer: Fields): void {
@@ -51,8 +51,8 @@ function repairScalars(answer: Fields): void {
 function repairCall(call: Fields): void {
   if (call["id"] !== undefined) call["id"] = asText(call["id"]);
   if (typeof call["index"] === "string") call["index"] = Number(call["index"]);
-  const { function: called } = call;
-  if (isFields(called)) called["arguments"] = asText(called["arguments"]) ?? "";
+  const { function: functionCall } = call;
+  if (isFields(functionCall)) functionCall["arguments"] = asText(functionCall["arguments"]) ?? "";
 }
 
 function asText(value: unknown): string | null | undefined {

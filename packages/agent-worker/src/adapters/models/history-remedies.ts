@@ -15,7 +15,7 @@ import { findThought, withoutThinking } from "./signed-thinking.ts";
 import { inlineStoredItems } from "./stored-items.ts";
 
 type Options = LanguageModelV4CallOptions;
-type Said = Extract<LanguageModelV4Message, { role: "assistant" }>;
+type AssistantMessage = Extract<LanguageModelV4Message, { role: "assistant" }>;
 
 interface Remedy {
   /** Matches the message of the rejection. */
@@ -28,7 +28,7 @@ interface Remedy {
   readonly isOnce?: true;
 }
 
-function eachAnswer(params: Options, change: (said: Said) => Said): Options {
+function mapAssistantMessages(params: Options, change: (said: AssistantMessage) => AssistantMessage): Options {
   const prompt = params.prompt.map((message) =>
     message.role === "assistant" ? change(message) : message,
   );
@@ -37,20 +37,22 @@ function eachAnswer(params: Options, change: (said: Said) => Said): Options {
     : { ...params, prompt };
 }
 
-const hasReasoning = ({ content, providerOptions }: Said): boolean =>
+const hasReasoning = ({ content, providerOptions }: AssistantMessage): boolean =>
   content.some((part) => part.type === "reasoning" && part.text !== "") ||
   providerOptions?.["openaiCompatible"]?.["reasoning_content"] !== undefined;
 
-const NO_FIELD =
+const UNSUPPORTED_FIELD =
   /unsupported|not (?:supported|permitted|allowed)|unknown|unrecognized|unexpected|extra/i;
 
 const REMEDIES: readonly Remedy[] = [
+  // The provider has deleted a stored item to which the history refers.
   {
     says: /\bitems?\b.*(?:not found|expired)/i,
     status: 404,
     isOnce: true,
-    mend: (params) => eachAnswer(params, inlineStoredItems),
+    mend: (params) => mapAssistantMessages(params, inlineStoredItems),
   },
+  // The provider rejects the signature of earlier reasoning.
   {
     says: /signature|thinking/i,
     isOnce: true,
@@ -58,26 +60,26 @@ const REMEDIES: readonly Remedy[] = [
   },
   // Some endpoints send reasoning, but reject it in a later request.
   {
-    says: new RegExp(`^(?=.*reasoning)(?=.*(?:${NO_FIELD.source}))`, "is"),
+    says: new RegExp(`^(?=.*reasoning)(?=.*(?:${UNSUPPORTED_FIELD.source}))`, "is"),
     mend: (params) =>
-      eachAnswer(params, (said) =>
-        hasReasoning(said)
-          ? { role: "assistant", content: said.content.filter(({ type }) => type !== "reasoning") }
-          : said,
+      mapAssistantMessages(params, (message) =>
+        hasReasoning(message)
+          ? { role: "assistant", content: message.content.filter(({ type }) => type !== "reasoning") }
+          : message,
       ),
   },
   // DeepSeek wants the field in every answer, also in those of other models and of earlier
   // releases.
   {
-    says: new RegExp(`^(?=.*reasoning_content)(?!.*(?:${NO_FIELD.source}))`, "is"),
+    says: new RegExp(`^(?=.*reasoning_content)(?!.*(?:${UNSUPPORTED_FIELD.source}))`, "is"),
     mend: (params) =>
-      eachAnswer(params, (said) =>
-        hasReasoning(said)
-          ? said
+      mapAssistantMessages(params, (message) =>
+        hasReasoning(message)
+          ? message
           : {
-              ...said,
+              ...message,
               providerOptions: {
-                ...said.providerOptions,
+                ...message.providerOptions,
                 openaiCompatible: { reasoning_content: "" },
               },
             },
@@ -101,30 +103,30 @@ const REMEDIES: readonly Remedy[] = [
     says: /^(?=.*(?:tool|function))(?=.*(?:declar|defin|not found|unknown|not in|no such|must be provided|required|without))/is,
     mend: (params) => {
       const { prompt, tools = [] } = params;
-      const called = prompt.flatMap(({ role, content }) =>
+      const calledNames = prompt.flatMap(({ role, content }) =>
         role === "tool"
           ? content.flatMap((part) => (part.type === "tool-result" ? [part.toolName] : []))
           : [],
       );
-      const missing = [...new Set(called)].filter(
+      const missing = [...new Set(calledNames)].filter(
         (name) => !tools.some((tool) => tool.name === name),
       );
-      const about = {
+      const placeholderTool = {
         type: "function",
         description: "Not available to you. Do not call it.",
         inputSchema: { type: "object", properties: {} },
       } as const;
       return missing.length === 0
         ? params
-        : { ...params, tools: [...tools, ...missing.map((name) => ({ ...about, name }))] };
+        : { ...params, tools: [...tools, ...missing.map((name) => ({ ...placeholderTool, name }))] };
     },
   },
 ];
 
-const MODELS_KEPT = 1_024;
-const REFUSED: ReadonlySet<number | undefined> = new Set([400, 422, 500]);
+const CACHED_MODELS_MAX = 1_024;
+const REJECTION_STATUSES: ReadonlySet<number | undefined> = new Set([400, 422, 500]);
 /** By the model's label. A step may make a new object of the same model for each call. */
-const needed = new BoundedMap<readonly Remedy[]>(MODELS_KEPT);
+const remediesByModel = new BoundedMap<readonly Remedy[]>(CACHED_MODELS_MAX);
 
 /** A changed request must not reuse the idempotency key of the rejected one. */
 function withoutKey(params: Options): Options {
@@ -134,39 +136,39 @@ function withoutKey(params: Options): Options {
 
 /** @param label names the model */
 export function historyRemedies(label: string): LanguageModelMiddleware {
-  const ask = async <T>(params: Options, call: (params: Options) => PromiseLike<T>): Promise<T> => {
-    const known = needed.get(label) ?? [];
-    const used = [...known];
-    for (let sent = known.reduce((repaired, { mend }) => mend(repaired), params); ; ) {
+  const sendWithRemedies = async <T>(params: Options, call: (params: Options) => PromiseLike<T>): Promise<T> => {
+    const cachedRemedies = remediesByModel.get(label) ?? [];
+    const appliedRemedies = [...cachedRemedies];
+    for (let request = cachedRemedies.reduce((repaired, { mend }) => mend(repaired), params); ; ) {
       try {
-        const answer = await call(sent);
-        if (used.length > known.length)
-          needed.set(
+        const response = await call(request);
+        if (appliedRemedies.length > cachedRemedies.length)
+          remediesByModel.set(
             label,
-            used.filter(({ isOnce }) => isOnce !== true),
+            appliedRemedies.filter(({ isOnce }) => isOnce !== true),
             1,
           );
-        return answer;
+        return response;
       } catch (error) {
         if (!APICallError.isInstance(error)) throw error;
         const { statusCode = 0 } = error;
-        const refused = sent;
+        const rejectedRequest = request;
         const remedy = REMEDIES.find(
-          (one) =>
-            (REFUSED.has(statusCode) || statusCode === one.status) &&
-            !used.includes(one) &&
-            one.says.test(error.message) &&
-            one.mend(refused) !== refused,
+          (candidate) =>
+            (REJECTION_STATUSES.has(statusCode) || statusCode === candidate.status) &&
+            !appliedRemedies.includes(candidate) &&
+            candidate.says.test(error.message) &&
+            candidate.mend(rejectedRequest) !== rejectedRequest,
         );
         if (remedy === undefined) throw error;
-        used.push(remedy);
-        sent = withoutKey(remedy.mend(refused));
+        appliedRemedies.push(remedy);
+        request = withoutKey(remedy.mend(rejectedRequest));
       }
     }
   };
   return {
     specificationVersion: "v4",
-    wrapGenerate: ({ model, params }) => ask(params, (own) => model.doGenerate(own)),
-    wrapStream: ({ model, params }) => ask(params, (own) => model.doStream(own)),
+    wrapGenerate: ({ model, params }) => sendWithRemedies(params, (own) => model.doGenerate(own)),
+    wrapStream: ({ model, params }) => sendWithRemedies(params, (own) => model.doStream(own)),
   };
 }

@@ -15,19 +15,19 @@ export const plainToolNames: LanguageModelMiddleware = {
   wrapGenerate: async ({ doGenerate, model, params }) => {
     const names = mapToPlainNames(params);
     if (names.size === 0) return doGenerate();
-    const answer = await model.doGenerate(renameTools(params, names));
-    const own = mapToOwnNames(names);
-    return { ...answer, content: answer.content.map((part) => withName(part, own)) };
+    const response = await model.doGenerate(renameTools(params, names));
+    const originalNames = invertNames(names);
+    return { ...response, content: response.content.map((part) => withName(part, originalNames)) };
   },
   wrapStream: async ({ doStream, model, params }) => {
     const names = mapToPlainNames(params);
     if (names.size === 0) return doStream();
     const { stream, ...rest } = await model.doStream(renameTools(params, names));
-    const own = mapToOwnNames(names);
-    const back = new TransformStream<LanguageModelV4StreamPart, LanguageModelV4StreamPart>({
-      transform: (part, controller) => controller.enqueue(withName(part, own)),
+    const originalNames = invertNames(names);
+    const restoreNames = new TransformStream<LanguageModelV4StreamPart, LanguageModelV4StreamPart>({
+      transform: (part, controller) => controller.enqueue(withName(part, originalNames)),
     });
-    return { ...rest, stream: stream.pipeThrough(back) };
+    return { ...rest, stream: stream.pipeThrough(restoreNames) };
   },
 };
 
@@ -36,30 +36,30 @@ type Names = ReadonlyMap<string, string>;
 /** Only the names that must change. */
 function mapToPlainNames({ tools = [], prompt }: LanguageModelV4CallOptions): Names {
   const taken = new Set(tools.map(({ name }) => name));
-  const ofProvider = new Set(
+  const providerToolNames = new Set(
     tools.filter(({ type }) => type !== "function").map(({ name }) => name),
   );
   for (const { role, content } of prompt) {
     for (const part of role === "assistant" ? content : []) {
       if (part.type !== "tool-call") continue;
       taken.add(part.toolName);
-      if (part.providerExecuted === true) ofProvider.add(part.toolName);
+      if (part.providerExecuted === true) providerToolNames.add(part.toolName);
     }
   }
   const names = new Map<string, string>();
   for (const name of [...taken]) {
     const plain = name.replace(NOT_PLAIN, "_").slice(0, LENGTH_MAX) || "_";
-    if (ofProvider.has(name) || plain === name) continue;
-    let free = plain;
-    for (let n = 2; taken.has(free); n++)
-      free = `${plain.slice(0, LENGTH_MAX - `_${n}`.length)}_${n}`;
-    taken.add(free);
-    names.set(name, free);
+    if (providerToolNames.has(name) || plain === name) continue;
+    let uniqueName = plain;
+    for (let n = 2; taken.has(uniqueName); n++)
+      uniqueName = `${plain.slice(0, LENGTH_MAX - `_${n}`.length)}_${n}`;
+    taken.add(uniqueName);
+    names.set(name, uniqueName);
   }
   return names;
 }
 
-const mapToOwnNames = (names: Names): Names =>
+const invertNames = (names: Names): Names =>
   new Map([...names].map(([own, plain]) => [plain, own]));
 
 function renameTools(params: LanguageModelV4CallOptions, names: Names): LanguageModelV4CallOptions {

@@ -22,23 +22,23 @@ class Ids {
   private readonly seen = new Set<string>();
 
   ofCall(id: string): string {
-    let own = id === "" ? "call" : id;
-    for (let n = 2; this.seen.has(own); n++) own = `${id}-${n}`;
-    this.seen.add(own);
-    return own;
+    let uniqueId = id === "" ? "call" : id;
+    for (let n = 2; this.seen.has(uniqueId); n++) uniqueId = `${id}-${n}`;
+    this.seen.add(uniqueId);
+    return uniqueId;
   }
 }
 
 export const repairedAnswers: LanguageModelMiddleware = {
   specificationVersion: "v4",
   wrapGenerate: async ({ doGenerate, params }) => {
-    const answer = await doGenerate();
-    checkEnd(answer.finishReason, false);
+    const response = await doGenerate();
+    checkEnd(response.finishReason, false);
     const ids = new Ids();
     return {
-      ...answer,
-      usage: repairUsage(answer.usage),
-      content: answer.content
+      ...response,
+      usage: repairUsage(response.usage),
+      content: response.content
         .filter((part) => isAllowed(part, params))
         .map((part) => repairToolCall(part, ids)),
     };
@@ -46,13 +46,13 @@ export const repairedAnswers: LanguageModelMiddleware = {
   wrapStream: async ({ doStream, params }) => {
     const { stream, ...rest } = await doStream();
     const ids = new Ids();
-    const named = new TransformStream<LanguageModelV4StreamPart, LanguageModelV4StreamPart>({
+    const repairParts = new TransformStream<LanguageModelV4StreamPart, LanguageModelV4StreamPart>({
       transform: (part, controller) => {
         if (part.type === "finish") controller.enqueue({ ...part, usage: repairUsage(part.usage) });
         else if (isAllowed(part, params)) controller.enqueue(repairToolCall(part, ids));
       },
     });
-    return { ...rest, stream: stream.pipeThrough(named) };
+    return { ...rest, stream: stream.pipeThrough(repairParts) };
   },
 };
 

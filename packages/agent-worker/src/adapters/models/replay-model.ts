@@ -27,6 +27,8 @@ export function replayModel(file: URL): Model {
   const answers = readAnswers(file);
   return answeringModel("replay", async ({ request, released, onText }, signal) => {
     signal.throwIfAborted();
+    // `released` builds the request as an earlier release did, so that older recordings still
+    // match.
     const answer = answers.get(request.key) ?? answers.get(released?.().key ?? request.key);
     if (answer === undefined)
       throw new TriadError(

@@ -26,49 +26,49 @@ import { adapterTry, type Reduction } from "../../models/reductions.ts";
 const takesSchemas = new Map<string, boolean>();
 
 const NO_SCHEMA: Reduction = { lacksSchema: true };
-const REFUSING: ReadonlySet<unknown> = new Set([400, 422, 501]);
+const REJECTION_STATUSES: ReadonlySet<unknown> = new Set([400, 422, 501]);
 /** Some servers reject a schema with another status, or in a response with the status 200. */
 const ABOUT_SCHEMA = /response.?format|schema|grammar|structured/i;
 
 /**
  * @param endpoint its address and its model's name
- * @param held the same model as `plain`, but it sends a schema
+ * @param schemaModel the same model as `plainModel`, but it sends a schema
  */
 export function withSchemaFallback(
   endpoint: string,
-  held: LanguageModelV4,
-  plain: LanguageModelV4,
+  schemaModel: LanguageModelV4,
+  plainModel: LanguageModelV4,
 ): LanguageModelV4 {
-  const ask = async <T>(
+  const sendRequest = async <T>(
     params: CallOptions,
     send: (model: LanguageModelV4, sent: CallOptions) => PromiseLike<T>,
   ): Promise<T> => {
-    const { responseFormat, ...asText } = params;
+    const { responseFormat, ...paramsWithoutFormat } = params;
     const { tools = [], toolChoice, prompt, asked } = params;
     if (responseFormat?.type !== "json" || responseFormat.schema === undefined)
-      return send(plain, params);
+      return send(plainModel, params);
     // Triad's own requests describe the schema already. For those of `turn.model`, the SDK asks for
     // any JSON object.
-    const isOwn = asked !== undefined;
+    const isTriadRequest = asked !== undefined;
     if (
       tools.length > 0 &&
       toolChoice?.type !== "none" &&
-      !(isOwn && hasAnsweredInProse(asked().request))
+      !(isTriadRequest && hasAnsweredInProse(asked().request))
     )
-      return send(plain, isOwn ? asText : params);
+      return send(plainModel, isTriadRequest ? paramsWithoutFormat : params);
     const { schema } = responseFormat;
     return sendWithOrWithout(
       `${endpoint} ${tools.length > 0}`,
-      () => send(held, params),
-      () => send(plain, isOwn ? asText : { ...params, prompt: describing(schema, prompt) }),
+      () => send(schemaModel, params),
+      () => send(plainModel, isTriadRequest ? paramsWithoutFormat : { ...params, prompt: addSchemaToPrompt(schema, prompt) }),
     );
   };
   return wrapLanguageModel({
-    model: plain,
+    model: plainModel,
     middleware: {
       specificationVersion: "v4",
-      wrapGenerate: ({ params }) => ask(params, (model, sent) => model.doGenerate(sent)),
-      wrapStream: ({ params }) => ask(params, (model, sent) => model.doStream(sent)),
+      wrapGenerate: ({ params }) => sendRequest(params, (model, sent) => model.doGenerate(sent)),
+      wrapStream: ({ params }) => sendRequest(params, (model, sent) => model.doStream(sent)),
     },
   });
 }
@@ -80,7 +80,7 @@ function hasAnsweredInProse({ rounds = [], isAskedAgain }: ModelRequest): boolea
 }
 
 /** Adds the schema to the first system message, because many small models allow only one. */
-function describing(schema: unknown, prompt: LanguageModelV4Prompt): LanguageModelV4Prompt {
+function addSchemaToPrompt(schema: unknown, prompt: LanguageModelV4Prompt): LanguageModelV4Prompt {
   const instruction = `Answer with JSON alone, by this JSON Schema: ${JSON.stringify(schema)}`;
   const [first, ...rest] = prompt;
   return first?.role === "system"
@@ -90,24 +90,24 @@ function describing(schema: unknown, prompt: LanguageModelV4Prompt): LanguageMod
 
 /** Sends the schema unless the endpoint is known to reject it (rules S1 and S2 in the header). */
 async function sendWithOrWithout<T>(
-  kind: string,
+  cacheKey: string,
   withSchema: () => PromiseLike<T>,
-  without: () => PromiseLike<T>,
+  withoutSchema: () => PromiseLike<T>,
 ): Promise<T> {
-  if (takesSchemas.get(kind) === false) return without();
-  const current = adapterTry.getStore();
-  if (current?.reduction.lacksSchema === true) {
-    current.onAccepted.push(() => takesSchemas.set(kind, takesSchemas.get(kind) ?? false));
-    return without();
+  if (takesSchemas.get(cacheKey) === false) return withoutSchema();
+  const currentTry = adapterTry.getStore();
+  if (currentTry?.reduction.lacksSchema === true) {
+    currentTry.onAccepted.push(() => takesSchemas.set(cacheKey, takesSchemas.get(cacheKey) ?? false));
+    return withoutSchema();
   }
   try {
-    const answer = await withSchema();
-    takesSchemas.set(kind, true);
-    return answer;
+    const response = await withSchema();
+    takesSchemas.set(cacheKey, true);
+    return response;
   } catch (error) {
-    if (current !== undefined && mayRefuseSchema(error)) {
-      const both = current.offered.map((other) => ({ ...other, ...NO_SCHEMA }));
-      current.offered = [NO_SCHEMA, ...current.offered, ...both];
+    if (currentTry !== undefined && mayRefuseSchema(error)) {
+      const combinedReductions = currentTry.offered.map((other) => ({ ...other, ...NO_SCHEMA }));
+      currentTry.offered = [NO_SCHEMA, ...currentTry.offered, ...combinedReductions];
     }
     throw error;
   }
@@ -121,6 +121,6 @@ function mayRefuseSchema(error: unknown): boolean {
   if (isPartial === true || cutShort !== undefined) return false;
   // The message begins with the model's name, which may have any of these words.
   return (
-    REFUSING.has(status) || ABOUT_SCHEMA.test(error.message.slice(error.message.indexOf(": ")))
+    REJECTION_STATUSES.has(status) || ABOUT_SCHEMA.test(error.message.slice(error.message.indexOf(": ")))
   );
 }

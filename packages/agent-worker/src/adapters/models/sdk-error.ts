@@ -59,7 +59,7 @@ export function asModelError(
   const partial = isPartial ? { isPartial } : {};
   const isRefusal = error instanceof EndpointRefusal;
   if (!isRefusal && !APICallError.isInstance(error)) {
-    const problem = findProblem(sentBy(error));
+    const problem = findProblem(readStreamError(error));
     const status =
       problem?.status === undefined
         ? mayHaveHappened(error)
@@ -75,27 +75,27 @@ export function asModelError(
       { ...status, ...unsupported, retryable: problem?.retryable ?? true, ...partial },
       cause,
     );
-    return attachProviderBody(failure, readWholeError(sentBy(error)));
+    return attachProviderBody(failure, readWholeError(readStreamError(error)));
   }
   const headers = error.responseHeaders ?? {};
   const body = error.responseBody ?? "";
   const retryAfterMs = readRetryAfter(headers, Date.now(), body);
   // The connection was lost, although the answer had a status.
-  const isLost = !isRefusal && isGood(error) && mayHaveHappened(error);
-  const status = isLost ? null : (error.statusCode ?? null);
+  const isConnectionLost = !isRefusal && hasSuccessStatus(error) && mayHaveHappened(error);
+  const status = isConnectionLost ? null : (error.statusCode ?? null);
   // An answer that began well but broke off may be complete next time.
-  const mayPass = isRefusal
+  const isTransient = isRefusal
     ? error.retryable
-    : (error.isRetryable && !isOutOfMoney(body)) || isGood(error);
-  const isTooLong = retryAfterMs !== undefined && retryAfterMs > limits.RETRY_AFTER_MS_MAX;
-  const retryable = mayPass && !isTooLong && headers["x-should-retry"] !== "false";
-  const more = {
+    : (error.isRetryable && !isOutOfMoney(body)) || hasSuccessStatus(error);
+  const isBackoffTooLong = retryAfterMs !== undefined && retryAfterMs > limits.RETRY_AFTER_MS_MAX;
+  const retryable = isTransient && !isBackoffTooLong && headers["x-should-retry"] !== "false";
+  const extraDetails = {
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
     ...(FILTERED.test(body) ? { cutShort: "filter" as const } : {}),
   };
-  const failure = createModelError(message, { status, retryable, ...more, ...partial }, cause);
+  const failure = createModelError(message, { status, retryable, ...extraDetails, ...partial }, cause);
   // After a 2xx status, the body may be the model's own text, which must not be read as an error.
-  const isAnswer = !isRefusal && isGood(error) && findResponseError(body) === undefined;
+  const isAnswer = !isRefusal && hasSuccessStatus(error) && findResponseError(body) === undefined;
   return attachProviderBody(failure, isAnswer ? "" : readWholeError(body));
 }
 
@@ -103,7 +103,7 @@ export function asModelError(
 const FILTERED = /"code"\s*:\s*"content_(?:filter|policy_violation)"/;
 
 /** The error object that the endpoint sent within a stream. The SDK may have wrapped it. */
-function sentBy(error: unknown): unknown {
+function readStreamError(error: unknown): unknown {
   if (error instanceof Error) return "data" in error ? error.data : undefined;
   return innerError(error);
 }
@@ -139,7 +139,7 @@ export function keyMissing(label: string, variable: string): TriadError {
 function readErrorText(error: APICallError, { apiKey, keyVariable }: Endpoint): string {
   const { statusCode: status, message } = error;
   if (status === undefined) return message;
-  if (isGood(error))
+  if (hasSuccessStatus(error))
     return (
       findResponseError(error.responseBody ?? "")?.message ??
       `the answer broke off or cannot be read: ${readRootCause(error)}`
@@ -151,9 +151,9 @@ function readErrorText(error: APICallError, { apiKey, keyVariable }: Endpoint): 
       return `status 404: ${message}; the request went to ${origin}${pathname}, but most servers need /v1 in the model's URL`;
     }
   }
-  const refused = status === 401 || status === 403;
+  const isAuthError = status === 401 || status === 403;
   const advice =
-    !refused || keyVariable === undefined
+    !isAuthError || keyVariable === undefined
       ? ""
       : apiKey === undefined || apiKey === ""
         ? `; no key was sent: ${setKey(keyVariable)}`
@@ -161,7 +161,7 @@ function readErrorText(error: APICallError, { apiKey, keyVariable }: Endpoint): 
   return `status ${status}: ${message}${advice}`;
 }
 
-const isGood = ({ statusCode = 0 }: APICallError): boolean => statusCode >= 200 && statusCode < 300;
+const hasSuccessStatus = ({ statusCode = 0 }: APICallError): boolean => statusCode >= 200 && statusCode < 300;
 
 function readRootCause(error: Error): string {
   let deepest: unknown = error;
@@ -186,6 +186,7 @@ function describeError(error: unknown): string {
 }
 
 interface FailureDetails {
+  /** The HTTP status. Null if the connection has failed, and absent if neither is known. */
   readonly status?: number | null;
   readonly retryable: boolean;
   readonly retryAfterMs?: number;

@@ -54,10 +54,10 @@ const toComparedText = (value: unknown): string =>
 /** The loop sends the same lists of parts in each round. */
 const digests = new WeakMap<object, string>();
 
-function computeDigest({ role, content }: LanguageModelV4Message, isKept: boolean): string {
+function computeDigest({ role, content }: LanguageModelV4Message, mayUseCache: boolean): string {
   if (typeof content === "string") return toComparedText(content);
-  const known = isKept ? digests.get(content) : undefined;
-  if (known !== undefined) return known;
+  const cachedDigest = mayUseCache ? digests.get(content) : undefined;
+  if (cachedDigest !== undefined) return cachedDigest;
   const parts = (content as readonly Part[]).filter((part) => !isThought(part));
   // The order of fields differs between a message that the SDK has converted and one that it has
   // not.
@@ -79,7 +79,7 @@ function computeDigest({ role, content }: LanguageModelV4Message, isKept: boolea
 const identifyPrefix = (hash: Hash): string => hash.copy().digest("base64url").slice(0, 16);
 
 /** Returns the digest of the whole request, and the first message whose thoughts may stay. */
-function judge(params: LanguageModelV4CallOptions): {
+function checkPrefixes(params: LanguageModelV4CallOptions): {
   readonly prefix: string;
   readonly first: number;
 } {
@@ -96,19 +96,23 @@ function judge(params: LanguageModelV4CallOptions): {
     if (prefix !== undefined && prefix !== identifyPrefix(hash))
       first = i + 1; // T1
     else if (isFirst === true) first = i; // T2
+    // Only Triad's own requests have the field `asked`.
     hash.update(computeDigest(message, "asked" in params));
   }
   return { prefix: identifyPrefix(hash), first };
 }
 
-/** Most models sign nothing, and their requests are never hashed. */
-function checked(params: LanguageModelV4CallOptions): {
+/**
+ * Returns the request without its stale thoughts, and a function that stamps the thoughts of the
+ * response. Most models sign nothing, and their requests are never hashed.
+ */
+function prepareRequest(params: LanguageModelV4CallOptions): {
   readonly sent: LanguageModelV4CallOptions;
   stamp<T extends object>(part: T): T;
 } {
-  let judged = params.prompt.some(findThought) ? judge(params) : undefined;
+  let prefixCheck = params.prompt.some(findThought) ? checkPrefixes(params) : undefined;
   const sent =
-    judged === undefined || judged.first === 0 ? params : withoutThinking(params, judged.first);
+    prefixCheck === undefined || prefixCheck.first === 0 ? params : withoutThinking(params, prefixCheck.first);
   return {
     sent,
     stamp(part) {
@@ -117,12 +121,12 @@ function checked(params: LanguageModelV4CallOptions): {
         readonly providerMetadata?: ProviderData;
       };
       if (!type.startsWith("reasoning") || !isSigned(providerMetadata)) return part;
-      judged ??= judge(params);
-      const own = {
-        prefix: judged.prefix,
+      prefixCheck ??= checkPrefixes(params);
+      const stampFields = {
+        prefix: prefixCheck.prefix,
         ...(sent.prompt.some(findThought) ? {} : { isFirst: true }),
       };
-      return { ...part, providerMetadata: { ...providerMetadata, [OWN_PROVIDER]: own } };
+      return { ...part, providerMetadata: { ...providerMetadata, [OWN_PROVIDER]: stampFields } };
     },
   };
 }
@@ -130,12 +134,12 @@ function checked(params: LanguageModelV4CallOptions): {
 export const signedThinking: LanguageModelMiddleware = {
   specificationVersion: "v4",
   wrapGenerate: async ({ model, params }) => {
-    const { sent, stamp } = checked(params);
-    const answer = await model.doGenerate(sent);
-    return { ...answer, content: answer.content.map(stamp) };
+    const { sent, stamp } = prepareRequest(params);
+    const response = await model.doGenerate(sent);
+    return { ...response, content: response.content.map(stamp) };
   },
   wrapStream: async ({ model, params }) => {
-    const { sent, stamp } = checked(params);
+    const { sent, stamp } = prepareRequest(params);
     const { stream, ...rest } = await model.doStream(sent);
     const stamping = new TransformStream<LanguageModelV4StreamPart, LanguageModelV4StreamPart>({
       transform: (part, controller) => controller.enqueue(stamp(part)),

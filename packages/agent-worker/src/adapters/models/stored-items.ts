@@ -36,14 +36,14 @@ export function inlineEarlierAnswers({
     ({ role, content }) => role === "assistant" && content.some(isSentAsReference),
   );
   if (!hasReferences) return prompt;
-  const lastOfUser = prompt.findLastIndex(({ role }) => role === "user");
-  const painter = tools.find(
+  const lastUserIndex = prompt.findLastIndex(({ role }) => role === "user");
+  const imageTool = tools.find(
     (tool) => tool.type === "provider" && tool.id.endsWith(".image_generation"),
   );
   const isPicture = (part: Part): boolean =>
-    part.type === "tool-result" && part.toolName === painter?.name;
+    part.type === "tool-result" && part.toolName === imageTool?.name;
   return prompt.map((message, i) =>
-    message.role === "assistant" && i < lastOfUser && !message.content.some(isPicture)
+    message.role === "assistant" && i < lastUserIndex && !message.content.some(isPicture)
       ? inlineStoredItems(message)
       : message,
   );

@@ -79,7 +79,7 @@ function fits(schema: JSONSchema7Definition, depth: number): boolean {
     return false;
   if (Array.isArray(items) || ([type].flat().includes("array") && items === undefined))
     return false;
-  const deeper = [...Object.values(properties), ...(items === undefined ? [] : [items])];
-  const beside = [...anyOf, ...Object.values({ ...definitions, ...$defs })];
-  return deeper.every((part) => fits(part, depth + 1)) && beside.every((part) => fits(part, depth));
+  const childSchemas = [...Object.values(properties), ...(items === undefined ? [] : [items])];
+  const sameLevelSchemas = [...anyOf, ...Object.values({ ...definitions, ...$defs })];
+  return childSchemas.every((part) => fits(part, depth + 1)) && sameLevelSchemas.every((part) => fits(part, depth));
 }

@@ -8,14 +8,14 @@ import type { ToolSpec } from "../../model.ts";
 import { resolveSchema } from "../../tools/input-schema.ts";
 
 /** By the tool's own schema, which is the same object in every round. */
-const converted = new WeakMap<object, Schema<unknown>>();
+const schemaCache = new WeakMap<object, Schema<unknown>>();
 
 export function toSdkToolSchema(tool: ToolSpec): Schema<unknown> {
-  const { inputSchema: given } = tool;
+  const { inputSchema: authorSchema } = tool;
   // Other schemas may change.
-  if (typeof given !== "object" || given === null || !isZod(given)) return convert(tool);
-  const schema = converted.get(given) ?? convert(tool);
-  converted.set(given, schema);
+  if (typeof authorSchema !== "object" || authorSchema === null || !isZod(authorSchema)) return convert(tool);
+  const schema = schemaCache.get(authorSchema) ?? convert(tool);
+  schemaCache.set(authorSchema, schema);
   return schema;
 }
 
@@ -24,11 +24,11 @@ export function toSdkToolSchema(tool: ToolSpec): Schema<unknown> {
  * into the history.
  */
 function convert({ name, inputSchema }: ToolSpec): Schema<unknown> {
-  const given = resolveSchema(inputSchema);
-  const schema = asSchema(given as FlexibleSchema<unknown>);
+  const authorSchema = resolveSchema(inputSchema);
+  const schema = asSchema(authorSchema as FlexibleSchema<unknown>);
   const describe = async (): Promise<JSONSchema7> => {
     try {
-      return await (isZod(given) ? describedLikeAnswers(given) : schema).jsonSchema;
+      return await (isZod(authorSchema) ? convertZodSchema(authorSchema) : schema).jsonSchema;
     } catch (cause) {
       const message = `the inputSchema of the tool "${name}" can't be written as JSON Schema: ${messageOf(cause)}`;
       throw new TriadError("TRIAD_STEP_INVALID", message, { tool: name }, { cause });
@@ -46,7 +46,7 @@ function convert({ name, inputSchema }: ToolSpec): Schema<unknown> {
  * Converts a zod schema with Triad's own converter, because the SDK's rejects dates. The SDK still
  * sets `additionalProperties: false` in the result.
  */
-function describedLikeAnswers(schema: ZodType): Schema<unknown> {
+function convertZodSchema(schema: ZodType): Schema<unknown> {
   const describe = (): Record<string, unknown> => zodAsJson(schema, "draft-7");
   return asSchema({
     "~standard": {
@@ -63,19 +63,19 @@ function describedLikeAnswers(schema: ZodType): Schema<unknown> {
  * tool's own schema still checks the input, and the model is told what is wrong.
  */
 export function toObjectSchema(schema: JSONSchema7): JSONSchema7 {
-  const { anyOf = [], oneOf = [], allOf = [], ...own } = schema;
+  const { anyOf = [], oneOf = [], allOf = [], ...baseSchema } = schema;
   const choices = [...anyOf, ...oneOf].map((part) => resolveReference(part, schema));
-  const all = [
-    { type: "object" as const, ...own },
+  const mandatorySchemas = [
+    { type: "object" as const, ...baseSchema },
     ...allOf.map((part) => resolveReference(part, schema)),
   ];
-  if (choices.length + all.length === 1) return schema;
+  if (choices.length + mandatorySchemas.length === 1) return schema;
   const [first, ...others] = choices.map(({ required = [] }) => required);
-  const common = (first ?? []).filter((name) => others.every((names) => names.includes(name)));
+  const alwaysRequired = (first ?? []).filter((name) => others.every((names) => names.includes(name)));
   return {
-    ...all[0],
-    properties: mergeProperties([...all, ...choices]),
-    required: [...new Set([...all.flatMap(({ required = [] }) => required), ...common])],
+    ...mandatorySchemas[0],
+    properties: mergeProperties([...mandatorySchemas, ...choices]),
+    required: [...new Set([...mandatorySchemas.flatMap(({ required = [] }) => required), ...alwaysRequired])],
   };
 }
 
@@ -83,21 +83,21 @@ export function toObjectSchema(schema: JSONSchema7): JSONSchema7 {
 function resolveReference(part: JSONSchema7Definition, root: JSONSchema7): JSONSchema7 {
   if (typeof part === "boolean") return {};
   const name = /^#\/(?:\$defs|definitions)\/(.+)$/.exec(part.$ref ?? "")?.[1];
-  const named = name === undefined ? part : { ...root.definitions, ...root.$defs }[name];
-  return typeof named === "object" ? toObjectSchema(named) : {};
+  const target = name === undefined ? part : { ...root.definitions, ...root.$defs }[name];
+  return typeof target === "object" ? toObjectSchema(target) : {};
 }
 
 function mergeProperties(objects: readonly JSONSchema7[]): Record<string, JSONSchema7Definition> {
-  const forms = new Map<string, Map<string, JSONSchema7Definition>>();
-  for (const [name, form] of objects.flatMap(({ properties = {} }) => Object.entries(properties))) {
-    forms.set(name, (forms.get(name) ?? new Map()).set(JSON.stringify(form), form));
+  const schemasByField = new Map<string, Map<string, JSONSchema7Definition>>();
+  for (const [name, fieldSchema] of objects.flatMap(({ properties = {} }) => Object.entries(properties))) {
+    schemasByField.set(name, (schemasByField.get(name) ?? new Map()).set(JSON.stringify(fieldSchema), fieldSchema));
   }
   return Object.fromEntries(
-    [...forms].map(([name, known]) => {
-      const [form, ...others] = known.values();
+    [...schemasByField].map(([name, alternatives]) => {
+      const [first, ...others] = alternatives.values();
       return [
         name,
-        others.length === 0 && form !== undefined ? form : { anyOf: [...known.values()] },
+        others.length === 0 && first !== undefined ? first : { anyOf: [...alternatives.values()] },
       ];
     }),
   );

@@ -25,15 +25,16 @@ const ANNOTATIONS = ["$schema", "$comment", "title", "description", "examples", 
 const DIGEST_LENGTH = 16;
 const NAME_DIGEST_LENGTH = 4;
 
-const described = new WeakMap<object, InputSchema>();
+const descriptionCache = new WeakMap<object, InputSchema>();
 
 export function describeInputSchema(schema: AnswerSchema<unknown>): InputSchema {
-  const known = described.get(schema) ?? describe(schema);
-  described.set(schema, known);
-  return known;
+  const description = descriptionCache.get(schema) ?? describe(schema);
+  descriptionCache.set(schema, description);
+  return description;
 }
 
 function describe(schema: AnswerSchema<unknown>): InputSchema {
+  // Converts the schema twice. A default that differs in the second copy (the twin) is computed.
   const [first, second] = [stringifySchema(schema), stringifySchema(schema)];
   if (first === undefined || second === undefined)
     return { jsonSchema: undefined, digest: undefined, fields: new Set(), nameDigests: [] };
@@ -93,9 +94,9 @@ function mapSchemas(
 /** The value of a default does not count, because a task keeps the one that it has recorded. */
 function normalize(schema: JsonSchema): JsonSchema {
   const { properties, required } = schema;
-  const kept = Object.entries(schema).filter(([keyword]) => !ANNOTATIONS.includes(keyword));
+  const constraints = Object.entries(schema).filter(([keyword]) => !ANNOTATIONS.includes(keyword));
   return sortKeys({
-    ...Object.fromEntries(kept),
+    ...Object.fromEntries(constraints),
     ...("default" in schema && { default: true }),
     ...(properties !== undefined && { properties: sortKeys(Object(properties)) }),
     ...(Array.isArray(required) && { required: required.toSorted() }),
@@ -110,7 +111,7 @@ const sortKeys = (object: JsonSchema): JsonSchema =>
  * the clock may be equal, so the default of a date always counts as computed.
  */
 function omitComputedDefault(schema: JsonSchema, twin: JsonSchema): JsonSchema {
-  const { default: shown, ...rest } = schema;
+  const { default: defaultValue, ...rest } = schema;
   const isDate = schema.format === "date" || schema.format === "date-time";
-  return isDate || !isDeepStrictEqual(shown, twin.default) ? rest : schema;
+  return isDate || !isDeepStrictEqual(defaultValue, twin.default) ? rest : schema;
 }

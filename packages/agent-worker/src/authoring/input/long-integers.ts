@@ -20,6 +20,7 @@ export interface ReadJson {
 /** @param value what `JSON.parse` has made of `json` */
 export function readLongIntegers(json: string, value: unknown): ReadJson {
   const longIntegers: LongInteger[] = [];
+  // Skips the second parse unless some value begins with 16 digits.
   if (!/(?:^|[[,:])\s*"?-?\d{16}/.test(json)) return { value, longIntegers };
 
   const keepDigits = (_key: string, item: unknown, context?: { source?: string }): unknown => {

@@ -1,4 +1,8 @@
-/** Combines a task's recorded input with what a changed schema makes of the same raw input. */
+/**
+ * A deployment may change an agent's input schema while a task runs. This file merges the input
+ * that the task has `recorded` with what the new schema has `parsed` from the same `raw` input. It
+ * returns two candidates, one that prefers the new values and one that prefers the recorded ones.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { listUnstorableFields } from "./unstorable-fields.ts";
 import { getOwn, isPlainObject, UNSTORABLE } from "./value-diff.ts";
@@ -18,7 +22,7 @@ export interface SchemaChange {
   hadField(name: string): boolean;
 }
 
-interface Position {
+interface MergeContext {
   readonly change: SchemaChange;
   readonly recorded: unknown;
   readonly parsed: unknown;
@@ -34,23 +38,23 @@ export const mergeInput = (
   change: SchemaChange,
 ): MergedInput => merge({ change, recorded, parsed, raw, isDefault: false });
 
-const agree = (value: unknown): MergedInput => ({
+const withoutConflict = (value: unknown): MergedInput => ({
   changed: value,
   kept: value,
   conflict: undefined,
 });
 
-function merge(position: Position): MergedInput {
-  const { recorded, parsed, isDefault } = position;
-  if (recorded === undefined || recorded === UNSTORABLE) return agree(parsed);
+function merge(context: MergeContext): MergedInput {
+  const { recorded, parsed, isDefault } = context;
+  if (recorded === undefined || recorded === UNSTORABLE) return withoutConflict(parsed);
   if (isPlainObject(recorded) && isPlainObject(parsed))
-    return mergeFields(recorded, parsed, position);
+    return mergeFields(recorded, parsed, context);
   if (Array.isArray(recorded) && Array.isArray(parsed) && recorded.length === parsed.length)
-    return mergeItems(recorded, parsed, position);
+    return mergeItems(recorded, parsed, context);
 
   const isIncomplete = listUnstorableFields(recorded).length > 0;
-  if (isIncomplete || isDeepStrictEqual(recorded, parsed)) return agree(parsed);
-  if (isDefault && hasSameType(recorded, parsed)) return agree(recorded);
+  if (isIncomplete || isDeepStrictEqual(recorded, parsed)) return withoutConflict(parsed);
+  if (isDefault && hasSameType(recorded, parsed)) return withoutConflict(recorded);
   return { changed: parsed, kept: recorded, conflict: [] };
 }
 
@@ -58,7 +62,7 @@ function merge(position: Position): MergedInput {
 const hasSameType = (a: unknown, b: unknown): boolean =>
   a == null || b == null || Object.getPrototypeOf(a) === Object.getPrototypeOf(b);
 
-function mergeItems(recorded: unknown[], parsed: unknown[], { change, raw, isDefault }: Position) {
+function mergeItems(recorded: unknown[], parsed: unknown[], { change, raw, isDefault }: MergeContext) {
   const items = parsed.map((item, i) =>
     merge({ change, recorded: recorded[i], parsed: item, raw: getOwn(raw, i), isDefault }),
   );
@@ -72,7 +76,7 @@ function mergeItems(recorded: unknown[], parsed: unknown[], { change, raw, isDef
 function mergeFields(
   recorded: Record<string, unknown>,
   parsed: Record<string, unknown>,
-  { change, raw, isDefault }: Position,
+  { change, raw, isDefault }: MergeContext,
 ): MergedInput {
   const isLeftOut = (key: string): boolean =>
     isDefault || (isPlainObject(raw) && !Object.hasOwn(raw, key));
@@ -107,6 +111,6 @@ function mergeFields(
 }
 
 function findConflict(fields: readonly [string, MergedInput][]): readonly string[] | undefined {
-  const found = fields.find(([, { conflict }]) => conflict !== undefined);
-  return found && [found[0], ...(found[1].conflict ?? [])];
+  const conflictingField = fields.find(([, { conflict }]) => conflict !== undefined);
+  return conflictingField && [conflictingField[0], ...(conflictingField[1].conflict ?? [])];
 }

@@ -39,26 +39,26 @@ export async function parseInput(text: string, schema: AnswerSchema<unknown>): P
 }
 
 /** The Standard Schema of Zod first tries without promises, and so runs an async refinement twice. */
-export function validateOnce(given: unknown, schema: AnswerSchema<unknown>): Promise<Checked> {
+export function validateOnce(input: unknown, schema: AnswerSchema<unknown>): Promise<Checked> {
   const standard = schema["~standard"];
   if (standard.vendor !== "zod" || !("safeParseAsync" in schema))
-    return checkBySchema(given, schema);
+    return checkBySchema(input, schema);
 
   const validate = async (value: unknown) => {
     const result = await (schema as unknown as ZodType).safeParseAsync(value);
     return result.success ? { value: result.data } : { issues: result.error.issues };
   };
-  return checkBySchema(given, { "~standard": { version: 1, vendor: "zod", validate } });
+  return checkBySchema(input, { "~standard": { version: 1, vendor: "zod", validate } });
 }
 
-function refuseRounding(checked: Checked, { longIntegers }: ReadJson): Checked {
-  if ("problem" in checked) {
-    const long = longIntegers.find(({ wasNumber }) => wasNumber);
-    const hint = long === undefined ? "" : ` (${longNumberProblem({ ...long, path: [] })})`;
-    return { ...checked, problem: checked.problem + hint };
+function refuseRounding(result: Checked, { longIntegers }: ReadJson): Checked {
+  if ("problem" in result) {
+    const longInteger = longIntegers.find(({ wasNumber }) => wasNumber);
+    const hint = longInteger === undefined ? "" : ` (${longNumberProblem({ ...longInteger, path: [] })})`;
+    return { ...result, problem: result.problem + hint };
   }
-  const rounded = findRoundedNumber(checked.value, longIntegers);
-  if (rounded === undefined) return checked;
+  const rounded = findRoundedNumber(result.value, longIntegers);
+  if (rounded === undefined) return result;
 
   const field = rounded.path.length === 0 ? "" : `${rounded.path.join(".")}: `;
   return {

@@ -20,33 +20,33 @@ export async function reparseInput(
   const parsed = await parseInput(text, schema);
   if ("problem" in parsed) return parsed;
 
-  const given = readGivenInput(text, schema);
-  const added = [...addChangedDefaults(given, recorded, parsed.value, [])];
+  const input = readGivenInput(text, schema);
+  const added = [...addChangedDefaults(input, recorded, parsed.value, [])];
   if (added.length === 0) return parsed;
 
   // A recorded value is an output of the schema. It is also a valid input only if it comes out unchanged.
-  const completed = await validateOnce(given, schema);
+  const parsedWithDefaults = await validateOnce(input, schema);
   const isUnchanged = ({ path, value }: AddedDefault): boolean =>
-    "value" in completed && path.reduce(getOwn, completed.value) === value;
-  return added.every(isUnchanged) ? completed : parsed;
+    "value" in parsedWithDefaults && path.reduce(getOwn, parsedWithDefaults.value) === value;
+  return added.every(isUnchanged) ? parsedWithDefaults : parsed;
 }
 
 /** Adds the recorded texts and numbers that the caller left out, and that the new parse has changed. */
 function* addChangedDefaults(
-  given: unknown,
+  input: unknown,
   recorded: unknown,
   parsed: unknown,
   path: readonly string[],
 ): Generator<AddedDefault> {
-  if (!isPlainObject(given) && !Array.isArray(given)) return;
+  if (!isPlainObject(input) && !Array.isArray(input)) return;
   if (!isPlainObject(recorded) && !Array.isArray(recorded)) return;
 
   for (const [key, value] of Object.entries(recorded)) {
-    const fresh = getOwn(parsed, key);
-    if (Object.hasOwn(given, key)) {
-      yield* addChangedDefaults(getOwn(given, key), value, fresh, [...path, key]);
-    } else if (isTextOrNumber(value) && isTextOrNumber(fresh) && fresh !== value) {
-      Object.assign(given, { [key]: value });
+    const newValue = getOwn(parsed, key);
+    if (Object.hasOwn(input, key)) {
+      yield* addChangedDefaults(getOwn(input, key), value, newValue, [...path, key]);
+    } else if (isTextOrNumber(value) && isTextOrNumber(newValue) && newValue !== value) {
+      Object.assign(input, { [key]: value });
       yield { path: [...path, key], value };
     }
   }

@@ -43,32 +43,32 @@ function convertFields(
   root: JsonSchema,
   prefix: string,
 ): Record<string, unknown> {
-  const known = [...new Set(branches.flatMap((one) => Object.keys(one.properties ?? {})))];
-  const others = branches.flatMap((one) => one.additionalProperties || []);
+  const fieldNames = [...new Set(branches.flatMap((one) => Object.keys(one.properties ?? {})))];
+  const additionalSchemas = branches.flatMap((one) => one.additionalProperties || []);
   const findField = (name: string): string => {
-    const field = known.includes(name)
+    const field = fieldNames.includes(name)
       ? name
-      : known.find((one) => simplify(one) === simplify(name));
-    if (field !== undefined || known.length === 0 || others.length > 0) return field ?? name;
+      : fieldNames.find((one) => simplify(one) === simplify(name));
+    if (field !== undefined || fieldNames.length === 0 || additionalSchemas.length > 0) return field ?? name;
     // The schema would drop a misspelt column, and use the field's default.
-    throw new CellError(`${prefix}${name}: there is no such field, only ${known.join(", ")}`);
+    throw new CellError(`${prefix}${name}: there is no such field, only ${fieldNames.join(", ")}`);
   };
 
   const byField = Map.groupBy(columns, ([name]) =>
-    known.includes(name) ? name : findField(name.split(".", 1)[0]!),
+    fieldNames.includes(name) ? name : findField(name.split(".", 1)[0]!),
   );
-  const fields = [...byField].flatMap(([field, own]) => {
+  const fields = [...byField].flatMap(([field, fieldColumns]) => {
     const declared = branches.flatMap((one) => getOwn(one.properties, field) ?? []);
-    const inner = (declared.length > 0 ? declared : others).flatMap((one) =>
+    const fieldBranches = (declared.length > 0 ? declared : additionalSchemas).flatMap((one) =>
       listBranches(one, root),
     );
-    if (own.every(([, cell]) => cell === "")) {
+    if (fieldColumns.every(([, cell]) => cell === "")) {
       const isRequired = branches.some((one) => [one.required].flat().includes(field));
-      return isRequired && inner.some((one) => [one.type].flat().includes("null"))
+      return isRequired && fieldBranches.some((one) => [one.type].flat().includes("null"))
         ? [[field, null]]
         : [];
     }
-    return [[field, convertField(field, own, inner, root, prefix + field)]];
+    return [[field, convertField(field, fieldColumns, fieldBranches, root, prefix + field)]];
   });
   return Object.fromEntries(fields);
 }
@@ -80,11 +80,11 @@ function convertField(
   root: JsonSchema,
   path: string,
 ): unknown {
-  const whole = columns.find(([name]) => name === field || !name.includes("."));
-  if (whole === undefined) {
-    const inner = columns.map(([name, cell]): Column => [name.slice(name.indexOf(".") + 1), cell]);
-    return convertFields(inner, branches, root, `${path}.`);
+  const directColumn = columns.find(([name]) => name === field || !name.includes("."));
+  if (directColumn === undefined) {
+    const nestedColumns = columns.map(([name, cell]): Column => [name.slice(name.indexOf(".") + 1), cell]);
+    return convertFields(nestedColumns, branches, root, `${path}.`);
   }
   if (columns.length > 1) throw new CellError(`${path}: two columns give this field`);
-  return convertCell(whole[1], branches, path);
+  return convertCell(directColumn[1], branches, path);
 }

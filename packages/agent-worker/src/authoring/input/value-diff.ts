@@ -123,7 +123,7 @@ class DiffWriter {
   readonly nodes: DiffNode[] = [["same"]];
   private readonly indexes = new Map<string, number>();
   /** The objects around the current position. One that contains itself can't be stored. */
-  private readonly open = new Set<object>();
+  private readonly ancestors = new Set<object>();
   private readonly rawInput: unknown;
   private largeParts: Map<string | number, readonly [index: number, part: unknown]> | undefined;
 
@@ -137,11 +137,11 @@ class DiffWriter {
     if (typeof value === "string") return this.writeString(value, raw);
     if (typeof value === "function" || typeof value === "symbol") return this.add(["unstorable"]);
     if (typeof value !== "object" || value === null) return this.addValue(value);
-    if (this.open.has(value) || this.open.size >= DEPTH_MAX) return this.add(["unstorable"]);
+    if (this.ancestors.has(value) || this.ancestors.size >= DEPTH_MAX) return this.add(["unstorable"]);
 
-    this.open.add(value);
+    this.ancestors.add(value);
     const index = this.writeObject(value, raw);
-    this.open.delete(value);
+    this.ancestors.delete(value);
     return index;
   }
 

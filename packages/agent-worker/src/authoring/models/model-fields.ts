@@ -115,11 +115,11 @@ const NO_MODEL = {
   fallbacks: undefined,
 };
 
-export function modelChange({ model, price: own = FREE, limits: given }: ModelFields): ModelChange {
+export function modelChange({ model, price: modelPrice = FREE, limits: rateLimits }: ModelFields): ModelChange {
   const [first, ...fallbacks] = modelsOf({
     model,
-    price: own,
-    ...(given === undefined ? {} : { limits: given }),
+    price: modelPrice,
+    ...(rateLimits === undefined ? {} : { limits: rateLimits }),
   });
   return { ...NO_MODEL, ...first, ...(fallbacks.length === 0 ? {} : { fallbacks }) } as ModelChange;
 }

@@ -124,7 +124,7 @@ export function validateFacts(facts: unknown): FactsDelta {
       `${names.length} facts in one step; at most ${limits.FACT_NAMES_MAX}`,
     );
   }
-  const kept: Record<string, unknown> = {};
+  const validFacts: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(facts)) {
     if (!isFactName(name, limits.FACT_NAME_LENGTH_MAX)) {
       throw new TriadError(
@@ -134,14 +134,14 @@ export function validateFacts(facts: unknown): FactsDelta {
     }
     // As in JSON, a field without a value is absent. `null` removes a fact.
     if (value === undefined) continue;
-    kept[name] = isFactValue(value) ? value : toPlainJson(value, name, limits.FACT_DEPTH_MAX);
+    validFacts[name] = isFactValue(value) ? value : toPlainJson(value, name, limits.FACT_DEPTH_MAX);
   }
   // A plain copy. Getters, proxies and later changes by the step can't affect it.
-  const copy = canonicalFacts(kept as FactsDelta);
+  const copy = canonicalFacts(validFacts as FactsDelta);
   // The copy has U+FFFD in place of a lone surrogate. That is rare, so only then are the facts read
   // a second time and repaired.
   return JSON.stringify(copy).includes("\ufffd")
-    ? canonicalFacts(repairTexts(kept as FactsDelta))
+    ? canonicalFacts(repairTexts(validFacts as FactsDelta))
     : copy;
 }
 
@@ -199,7 +199,7 @@ export function checkResult(
 }
 
 /** A short number such as 0.5 takes 4 bytes in a JSON list and 9 in the log. */
-const GROWTH_MAX = 9 / 4;
+const ENCODING_GROWTH_MAX = 9 / 4;
 
 /**
  * The size as the cluster will count it, if that could exceed the limit. Else the size as JSON,
@@ -208,7 +208,7 @@ const GROWTH_MAX = 9 / 4;
 export function countFactBytes(facts: FactsDelta, outputBytes: number): number {
   const asJson = utf8Length(JSON.stringify(facts));
   if (
-    asJson * GROWTH_MAX + Math.min(outputBytes, limits.INLINE_BODY_BYTES_MAX) <=
+    asJson * ENCODING_GROWTH_MAX + Math.min(outputBytes, limits.INLINE_BODY_BYTES_MAX) <=
     limits.INLINE_BODY_BYTES_MAX
   )
     return asJson;

@@ -11,7 +11,7 @@
 import { parse, stringify } from "devalue";
 import { appendToPath, whatIs } from "./value-path.ts";
 
-const MARK = "devalue ";
+const DEVALUE_PREFIX = "devalue ";
 
 /** Says why a value can't be stored: "order.lines[0].amount is a function". */
 export class UnstorableValue extends Error {
@@ -26,7 +26,7 @@ export function valueToText(value: unknown, root: string): string {
     const plain = copy.of(value, root, false);
     return copy.isJson
       ? JSON.stringify(plain)
-      : MARK + stringify(plain, { Buffer: bytesOfBuffer, Error: partsOfError });
+      : DEVALUE_PREFIX + stringify(plain, { Buffer: reduceBuffer, Error: reduceError });
   } catch (cause) {
     if (cause instanceof UnstorableValue) throw cause;
     // A getter that throws, or endless nesting.
@@ -39,24 +39,24 @@ export function valueToText(value: unknown, root: string): string {
 
 export function textToValue(text: string): unknown {
   if (text === "") return undefined;
-  return text.startsWith(MARK)
-    ? parse(text.slice(MARK.length), { Buffer: bufferOf, Error: errorOf })
+  return text.startsWith(DEVALUE_PREFIX)
+    ? parse(text.slice(DEVALUE_PREFIX.length), { Buffer: reviveBuffer, Error: reviveError })
     : JSON.parse(text);
 }
 
-const bytesOfBuffer = (value: unknown): unknown =>
+const reduceBuffer = (value: unknown): unknown =>
   Buffer.isBuffer(value) && [value.toString("base64")];
-const bufferOf = ([text]: [string]): Buffer => Buffer.from(text, "base64");
-const partsOfError = (value: unknown): unknown =>
+const reviveBuffer = ([text]: [string]): Buffer => Buffer.from(text, "base64");
+const reduceError = (value: unknown): unknown =>
   value instanceof Error && [value.name, String(value.message)];
-function errorOf([name, message]: [string, string]): Error {
+function reviveError([name, message]: [string, string]): Error {
   const error = new Error(message);
   error.name = name;
   return error;
 }
 
 /** Types that devalue supports, besides plain lists and objects. */
-function isKnown(value: object): boolean {
+function isDevalueType(value: object): boolean {
   return (
     value instanceof Date ||
     value instanceof URL ||
@@ -76,7 +76,7 @@ class ValueCopy {
   isJson = true;
   /** Finished and unfinished copies, so that circular references stay circular. */
   private readonly copies = new Map<object, unknown>();
-  private readonly open = new Set<object>();
+  private readonly ancestors = new Set<object>();
 
   /**
    * @param isOfClass the value is inside an object of a class, where whatever JSON leaves out may
@@ -95,36 +95,36 @@ class ValueCopy {
         this.isJson = false;
         return value;
       case "object":
-        return value === null ? null : this.ofObject(value, path, isOfClass);
+        return value === null ? null : this.copyObject(value, path, isOfClass);
       default:
         throw new UnstorableValue(`${path} is ${whatIs(value)}`);
     }
   }
 
-  private ofObject(value: object, path: string, isOfClass: boolean): unknown {
+  private copyObject(value: object, path: string, isOfClass: boolean): unknown {
     const copied = this.copies.get(value);
     if (copied !== undefined) {
-      if (this.open.has(value)) this.isJson = false;
+      if (this.ancestors.has(value)) this.isJson = false;
       return copied;
     }
-    if (isKnown(value)) {
+    if (isDevalueType(value)) {
       this.isJson = false;
       return value;
     }
     if ("toJSON" in value && typeof value.toJSON === "function")
       return this.of(value.toJSON(""), path, true);
     if (value instanceof Promise) throw new UnstorableValue(`${path} is a promise; await it`);
-    this.open.add(value);
-    const copy = this.filled(value, path, isOfClass);
-    this.open.delete(value);
+    this.ancestors.add(value);
+    const copy = this.copyContainer(value, path, isOfClass);
+    this.ancestors.delete(value);
     return copy;
   }
 
-  private filled(value: object, path: string, isOfClass: boolean): unknown {
-    if (Array.isArray(value)) return this.list(value, path, isOfClass);
+  private copyContainer(value: object, path: string, isOfClass: boolean): unknown {
+    if (Array.isArray(value)) return this.copyArray(value, path, isOfClass);
     if (value instanceof Map) {
       this.isJson = false;
-      const copy = this.begun(value, new Map<unknown, unknown>());
+      const copy = this.registerCopy(value, new Map<unknown, unknown>());
       for (const [key, item] of value)
         copy.set(
           this.of(key, `${path} (a key)`, isOfClass),
@@ -134,18 +134,18 @@ class ValueCopy {
     }
     if (value instanceof Set) {
       this.isJson = false;
-      const copy = this.begun(value, new Set<unknown>());
+      const copy = this.registerCopy(value, new Set<unknown>());
       for (const item of value) copy.add(this.of(item, `${path} (an element)`, isOfClass));
       return copy;
     }
     const prototype = Object.getPrototypeOf(value) as unknown;
     const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
-    const copy = this.begun(value, {} as Record<string, unknown>);
+    const copy = this.registerCopy(value, {} as Record<string, unknown>);
     for (const [name, item] of Object.entries(value)) {
-      if ((isOfClass || !isPlain) && (item === undefined || isLeftOut(item))) continue;
-      const kept = this.of(item, appendToPath(path, name), isOfClass || !isPlain);
+      if ((isOfClass || !isPlain) && (item === undefined || isOmittedByJson(item))) continue;
+      const itemCopy = this.of(item, appendToPath(path, name), isOfClass || !isPlain);
       Object.defineProperty(copy, name, {
-        value: kept,
+        value: itemCopy,
         enumerable: true,
         configurable: true,
         writable: true,
@@ -154,24 +154,24 @@ class ValueCopy {
     return copy;
   }
 
-  private list(value: readonly unknown[], path: string, isOfClass: boolean): unknown[] {
-    const copy = this.begun(value, [] as unknown[]);
+  private copyArray(value: readonly unknown[], path: string, isOfClass: boolean): unknown[] {
+    const copy = this.registerCopy(value, [] as unknown[]);
     copy.length = value.length;
     // Holes stay holes.
     value.forEach((item, i) => {
       copy[i] =
-        isOfClass && isLeftOut(item) ? null : this.of(item, appendToPath(path, i), isOfClass);
+        isOfClass && isOmittedByJson(item) ? null : this.of(item, appendToPath(path, i), isOfClass);
     });
     if (Object.keys(copy).length < copy.length) this.isJson = false;
     return copy;
   }
 
-  private begun<T>(value: object, copy: T): T {
+  private registerCopy<T>(value: object, copy: T): T {
     this.copies.set(value, copy);
     return copy;
   }
 }
 
-function isLeftOut(value: unknown): boolean {
+function isOmittedByJson(value: unknown): boolean {
   return typeof value === "function" || typeof value === "symbol";
 }

@@ -31,24 +31,25 @@ export interface Drafts {
 export async function draftExamples<Agent extends Described>(
   team: readonly Agent[],
   { languages, count }: DraftPlan,
-  ask: (agent: Agent, prompt: string) => Promise<string>,
+  generate: (agent: Agent, prompt: string) => Promise<string>,
   vectorOf: VectorOf,
   defaults: Defaults,
 ): Promise<Drafts> {
   const fallback = team.find(({ routing }) => routing !== undefined)?.routing?.fallback;
   const unroutable = new Set(withoutTexts(team));
-  const takers = takersOf(team, fallback).filter((agent) => !unroutable.has(agent));
-  if (takers.length === 0)
+  const routableAgents = takersOf(team, fallback).filter((agent) => !unroutable.has(agent));
+  if (routableAgents.length === 0)
     throw new TriadError("TRIAD_TEAM_INVALID", "no agent of the team takes texts");
-  // Only the first agent of a job is asked, because different examples would make two jobs of one.
-  const jobs = findSharedJobs(takers, defaults);
+  // Agents that share a job are interchangeable. They all get the examples of the first one,
+  // because different examples would make the router tell them apart.
+  const jobs = findSharedJobs(routableAgents, defaults);
   const findJob = (name: string): string => jobs.get(name) ?? name;
-  const agents = takers.filter(({ name }) => findJob(name) === name);
+  const agents = routableAgents.filter(({ name }) => findJob(name) === name);
   const drafted = new Map<string, readonly string[]>();
   for (const agent of agents) {
     const messages: string[] = [];
     for (const language of languages) {
-      const lines = parseMessages(await ask(agent, buildPrompt(agent, agents, language, count)));
+      const lines = parseMessages(await generate(agent, buildPrompt(agent, agents, language, count)));
       if (lines.length === 0)
         throw new TriadError(
           "TRIAD_MODEL_FAILED",
@@ -60,7 +61,7 @@ export async function draftExamples<Agent extends Described>(
   }
   return {
     examples: Object.fromEntries(
-      takers.map(({ name }) => [name, drafted.get(findJob(name)) ?? []]),
+      routableAgents.map(({ name }) => [name, drafted.get(findJob(name)) ?? []]),
     ),
     confusions: findConfusions(agents, drafted, vectorOf, defaults),
   };

@@ -14,10 +14,10 @@ export function choosePrototypes(
   const seeds = farthestFirst(examples, most);
   const sums = seeds.map((seed) => new Float64Array(seed.length));
   for (const example of examples) {
-    const sum = sums[nearest(example, seeds)];
+    const sum = sums[findNearestSeed(example, seeds)];
     if (sum) for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] ?? 0) + (example[i] ?? 0);
   }
-  return sums.map(unitOf);
+  return sums.map(normalize);
 }
 
 function farthestFirst(examples: readonly Float32Array[], count: number): readonly Float32Array[] {
@@ -37,7 +37,7 @@ function farthestFirst(examples: readonly Float32Array[], count: number): readon
   return seeds;
 }
 
-function nearest(example: Float32Array, seeds: readonly Float32Array[]): number {
+function findNearestSeed(example: Float32Array, seeds: readonly Float32Array[]): number {
   let best = 0;
   let bestDot = Number.NEGATIVE_INFINITY;
   for (const [i, seed] of seeds.entries()) {
@@ -50,7 +50,7 @@ function nearest(example: Float32Array, seeds: readonly Float32Array[]): number 
   return best;
 }
 
-function unitOf(sum: Float64Array): Float32Array {
+function normalize(sum: Float64Array): Float32Array {
   let norm = 0;
   for (const x of sum) norm += x * x;
   const scale = norm === 0 ? 0 : 1 / Math.sqrt(norm);

@@ -1,4 +1,4 @@
-/** A score that asks a model. */
+/** LLM-as-a-judge: a score for which a model answers a question about a completed task. */
 
 import { truncateText } from "@triad/protocol";
 import { z } from "zod";
@@ -25,7 +25,7 @@ const FIXED_SIZES: Sizes = { text: 16_000, part: 1_000, parts: 12 };
 /** For the rules and the question. */
 const RESERVED_TOKENS = 500;
 
-function showValue(value: unknown, lengthMax: number): unknown {
+function truncateValue(value: unknown, lengthMax: number): unknown {
   const text =
     JSON.stringify(value, (_name, part: unknown) =>
       typeof part === "bigint" ? String(part) : part,
@@ -44,12 +44,12 @@ function writeRecord(
       .map((message) => ({ by: message.by, text: truncateText(message.text, part) })),
     input: truncateText(input, text),
     ...(toolCalls.length > parts && { earlierToolCallsNotShown: toolCalls.length - parts }),
-    toolCalls: toolCalls.slice(-parts).map(({ name, input: given, result, error }) => ({
+    toolCalls: toolCalls.slice(-parts).map(({ name, input: toolInput, result, error }) => ({
       name,
-      input: showValue(given, part),
+      input: truncateValue(toolInput, part),
       ...(error === undefined
-        ? { result: showValue(result, part) }
-        : { error: showValue(error, part) }),
+        ? { result: truncateValue(result, part) }
+        : { error: truncateValue(error, part) }),
     })),
     output: truncateText(output, text),
   });
@@ -57,6 +57,8 @@ function writeRecord(
 
 /** The whole record if it fits. Otherwise the history and the calls are shortened first. */
 function fitRecord(task: ScoredTask, contextTokens: number): string {
+  // Starts with limits so large that they cut practically nothing, and halves them until the record
+  // fits.
   for (let scale = 2 ** 14; ; scale /= 2) {
     const { text, part, parts } = FIXED_SIZES;
     const record = writeRecord(task, {

@@ -3,21 +3,21 @@ import { messageOf, REASON_LENGTH_MAX, TriadError } from "@triad/protocol";
 import { wholeCharacters } from "../../core/index.ts";
 import type { Scored, ScoredTask, ScoreFunction, ScoreTools } from "./score-types.ts";
 
-interface Named {
+interface NamedScore {
   readonly name: string;
   readonly score: ScoreFunction;
 }
 
 /** @throws what the score throws, or TriadError TRIAD_STEP_INVALID if it returns no score */
 export async function runScore(
-  { name, score: run }: Named,
+  { name, score: run }: NamedScore,
   task: ScoredTask,
   tools: ScoreTools,
 ): Promise<Scored> {
-  const answer = await run(task, tools);
-  const { score: given, reason } =
-    typeof answer === "object" && answer !== null && "score" in answer ? answer : { score: answer };
-  const score = typeof given === "boolean" ? Number(given) : (given ?? null);
+  const result = await run(task, tools);
+  const { score: rawScore, reason } =
+    typeof result === "object" && result !== null && "score" in result ? result : { score: result };
+  const score = typeof rawScore === "boolean" ? Number(rawScore) : (rawScore ?? null);
   if (score !== null && !(typeof score === "number" && score >= 0 && score <= 1)) {
     const what = typeof score === "number" ? score : `a value of type ${typeof score}`;
     throw new TriadError(
@@ -34,7 +34,7 @@ export async function runScore(
  * All scores of a team, whatever their shares. One that fails has an `error`.
  * @param toolsOf gets each score with its model
  */
-export async function runScores<S extends Named>(
+export async function runScores<S extends NamedScore>(
   team: { readonly scores?: readonly S[] },
   task: ScoredTask,
   toolsOf: (score: S) => ScoreTools,

@@ -97,18 +97,18 @@ const RETRY = { attempts: 3, backoffMs: 1_000 };
 
 export function scoresOf(team: CheckedTeam): readonly ScoreDefinition[] {
   return Object.entries(team.scores ?? {}).map(
-    ([name, { share, score: own, judge = "", contextTokens, ...given }]) => {
+    ([name, { share, score: scoreFunction, judge = "", contextTokens, ...modelFields }]) => {
       const fields =
-        given.model === undefined
-          ? { model: team.model, price: team.price, limits: team.limits, ...given }
-          : given;
-      const settings = { ...team.settings, ...given.settings };
+        modelFields.model === undefined
+          ? { model: team.model, price: team.price, limits: team.limits, ...modelFields }
+          : modelFields;
+      const settings = { ...team.settings, ...modelFields.settings };
       const tokens =
         contextTokens ?? (getDefaults(team).fillsContext ? PROMPT_TOKENS_DEFAULT : undefined);
       return {
         name,
         share,
-        score: own ?? judgeOf(judge, tokens),
+        score: scoreFunction ?? judgeOf(judge, tokens),
         ...modelChange(fields),
         settings,
       };

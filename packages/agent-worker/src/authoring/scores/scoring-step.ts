@@ -1,4 +1,8 @@
-/** The step of the scoring agent. Its `quality` is the score, and its output the reason. */
+/**
+ * The step of the internal agent that computes one score of an ended task. It loads that task's
+ * history and tool calls, and runs the score's function. The step's `quality` is the score, and its
+ * output is the reason.
+ */
 import {
   CLUSTER_VOICE,
   type Dispatch,
@@ -22,7 +26,7 @@ export interface ScoringTurn {
 
 const HISTORY_EVENTS = 96;
 
-function parsed(text: string): unknown {
+function parseStoredValue(text: string): unknown {
   try {
     return textToValue(text);
   } catch {
@@ -34,6 +38,7 @@ export async function scoringStep(
   turn: Turn & ScoringTurn,
   scores: ReadonlyMap<string, ScoreFunction>,
 ): Promise<StepResult> {
+  // `scored` is the ended task. Each score is a variant of this agent.
   const { scored, variant: name = "" } = turn.scoring;
   const score = scores.get(name);
   if (scored === undefined)
@@ -44,25 +49,26 @@ export async function scoringStep(
   if (score === undefined)
     throw new TriadError("TRIAD_STEP_INVALID", `this version of the team has no score "${name}"`);
   const { output, calls, error, refusal, ...rest } = scored;
+  // `spoken` keeps only the events of the visible conversation.
   const events = spoken(await turn.latestEvents(HISTORY_EVENTS));
-  const earlier = events.filter(
+  const historyEvents = events.filter(
     ({ task, type, text }) =>
       text !== "" && (type === "observed" || (task !== scored.task && type !== "ended")),
   );
-  let room = limits.RECALL_BODIES_BYTES_MAX;
-  const readWhole = async (beginning: string, body: StoredBody | undefined): Promise<string> => {
+  let remainingBytes = limits.RECALL_BODIES_BYTES_MAX;
+  const loadFullText = async (beginning: string, body: StoredBody | undefined): Promise<string> => {
     if (body === undefined) return beginning;
-    room -= body.bytes;
-    return room >= 0 ? turn.readBody(body) : `${beginning}… [the rest is not loaded]`;
+    remainingBytes -= body.bytes;
+    return remainingBytes >= 0 ? turn.readBody(body) : `${beginning}… [the rest is not loaded]`;
   };
   const toolCalls = calls.map(async ({ input, result, body, ...call }) => ({
     ...call,
-    input: parsed(input),
-    ...(result === undefined ? {} : { result: parsed(await readWhole(result, body)) }),
+    input: parseStoredValue(input),
+    ...(result === undefined ? {} : { result: parseStoredValue(await loadFullText(result, body)) }),
   }));
-  const history = earlier
+  const history = historyEvents
     .filter(({ by }) => by !== CLUSTER_VOICE)
-    .map(async ({ by, text, body }) => ({ by, text: await readWhole(text, body) }));
+    .map(async ({ by, text, body }) => ({ by, text: await loadFullText(text, body) }));
   const loaded = await Promise.all([Promise.all(history), Promise.all(toolCalls)]);
   const task: ScoredTask = {
     ...rest,

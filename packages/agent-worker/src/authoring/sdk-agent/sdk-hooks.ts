@@ -36,7 +36,7 @@ export const MODEL_KEYS: readonly string[] = [
   "providerOptions",
 ];
 /** What `prepareCall` may change. */
-const OF_REQUEST = [
+const REQUEST_KEYS = [
   ...MODEL_KEYS,
   "model",
   "instructions",
@@ -45,8 +45,8 @@ const OF_REQUEST = [
   "keyOwner",
   "fallbacks",
 ];
-const CHANGEABLE = [
-  ...OF_REQUEST,
+const CHANGEABLE_KEYS = [
+  ...REQUEST_KEYS,
   "tools",
   "toolChoice",
   "activeTools",
@@ -70,7 +70,7 @@ export function convertValue(key: string, value: unknown): unknown {
 
 export class SdkHooks {
   private readonly agent: SdkAgent;
-  private readonly prepared = new WeakMap<Turn, Promise<SdkAgent>>();
+  private readonly settingsByTurn = new WeakMap<Turn, Promise<SdkAgent>>();
 
   constructor(agent: SdkAgent) {
     this.agent = agent;
@@ -86,16 +86,16 @@ export class SdkHooks {
     const turn: Turn = (situation as OfSdk)[TURN];
     const settings = await this.getSettings(turn);
     const { toolChoice, activeTools, runtimeContext, toolsContext = {} } = settings;
-    const changed = OF_REQUEST.filter((key) => settings[key] !== this.agent[key]);
-    const ofCall = Object.fromEntries(
+    const changed = REQUEST_KEYS.filter((key) => settings[key] !== this.agent[key]);
+    const callOverrides = Object.fromEntries(
       changed.map((key) => [key, convertValue(key, settings[key])]),
     );
-    const event = Object.assign(situation, ofCall, { runtimeContext, toolsContext });
-    const own = Object.entries((await settings.prepareStep?.(event)) ?? {}).filter(
+    const event = Object.assign(situation, callOverrides, { runtimeContext, toolsContext });
+    const stepOverrides = Object.entries((await settings.prepareStep?.(event)) ?? {}).filter(
       ([, value]) => value !== undefined,
     );
     await notify(turn, "onStepStart", this.agent.onStepStart, event);
-    return { toolChoice, activeTools, ...ofCall, ...Object.fromEntries(own) };
+    return { toolChoice, activeTools, ...callOverrides, ...Object.fromEntries(stepOverrides) };
   };
 
   readonly afterRound: AfterRound = async (turn, { earlier, step, response, isLast }) => {
@@ -133,8 +133,8 @@ export class SdkHooks {
   };
 
   private getSettings(turn: Turn): Promise<SdkAgent> {
-    const settings = this.prepared.get(turn) ?? this.prepareCall(turn);
-    this.prepared.set(turn, settings);
+    const settings = this.settingsByTurn.get(turn) ?? this.prepareCall(turn);
+    this.settingsByTurn.set(turn, settings);
     return settings;
   }
 
@@ -145,20 +145,20 @@ export class SdkHooks {
       runtimeContext: { ...runtimeContext, ...turn.runtimeContext },
     };
     if (prepareCall === undefined) return settings;
-    const { options: given } = turn.facts as Readonly<Record<string, unknown>>;
+    const { options: rawOptions } = turn.facts as Readonly<Record<string, unknown>>;
     const options =
-      given === undefined
-        ? given
-        : await checkSetting("the fact `options`", given, callOptionsSchema);
+      rawOptions === undefined
+        ? rawOptions
+        : await checkSetting("the fact `options`", rawOptions, callOptionsSchema);
     const call: SdkAgent = { ...settings, options, prompt: turn.input };
     const returned: SdkAgent = { ...call, ...((await prepareCall({ ...call })) as object) };
-    const other = Object.keys(returned).find(
-      (key) => returned[key] !== call[key] && !CHANGEABLE.includes(key),
+    const forbiddenKey = Object.keys(returned).find(
+      (key) => returned[key] !== call[key] && !CHANGEABLE_KEYS.includes(key),
     );
     const [problem] =
-      other === undefined
+      forbiddenKey === undefined
         ? listApprovalProblems(returned.toolApproval, undefined)
-        : [`it can't change \`${other}\`; \`prepareStep\` can change the messages`];
+        : [`it can't change \`${forbiddenKey}\`; \`prepareStep\` can change the messages`];
     if (problem === undefined) return returned;
     throw new TriadError(
       "TRIAD_STEP_INVALID",

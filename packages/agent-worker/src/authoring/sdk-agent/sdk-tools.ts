@@ -34,8 +34,8 @@ export function listApprovalProblems(rules: unknown, tools: Tools | undefined): 
     if (rule === undefined) return [];
     if (typeof rule !== "function" && !statusSchema.safeParse(rule).success)
       return `\`toolApproval.${name}\` must be a function, or one of ${STATUSES}`;
-    const isRun = tools === undefined || tools[name]?.execute !== undefined;
-    return isRun
+    const isExecutable = tools === undefined || tools[name]?.execute !== undefined;
+    return isExecutable
       ? []
       : `\`toolApproval.${name}\` names none of the agent's \`tools\` with \`execute\``;
   });
@@ -46,9 +46,9 @@ export function applyToolSettings(tools: Tools, settings: SdkSettings): Tools {
   if (typeof tools !== "object" || tools === null || Array.isArray(tools)) return tools;
   const entries = Object.entries(tools).map(([name, tool]) => {
     if (typeof tool?.execute !== "function") return [name, tool];
-    const own = addContext(name, tool, settings.toolsContext?.[name]);
+    const toolWithContext = addContext(name, tool, settings.toolsContext?.[name]);
     const approvalRule = createApprovalRule(name, tools, settings);
-    return [name, approvalRule === undefined ? own : { ...own, needsApproval: true, approvalRule }];
+    return [name, approvalRule === undefined ? toolWithContext : { ...toolWithContext, needsApproval: true, approvalRule }];
   });
   return Object.fromEntries(entries);
 }
@@ -59,9 +59,9 @@ function createApprovalRule(
   settings: SdkSettings,
 ): RuledTool["approvalRule"] {
   const { toolApproval: rules = {}, toolsContext = {} } = settings;
-  const own =
+  const toolRule =
     typeof rules !== "function" && Object.hasOwn(rules, toolName) ? rules[toolName] : undefined;
-  if (typeof rules !== "function" && own === undefined) return undefined;
+  if (typeof rules !== "function" && toolRule === undefined) return undefined;
   const decide = (input: unknown, { toolCallId, messages, turn }: ApprovalCall): unknown => {
     const runtimeContext = { ...settings.runtimeContext, ...turn.runtimeContext };
     const situation = { messages, runtimeContext, facts: turn.facts, user: turn.user };
@@ -74,9 +74,9 @@ function createApprovalRule(
         toolCall: { type: "tool-call", toolCallId, toolName, input, dynamic },
       });
     }
-    return typeof own === "function"
-      ? own(input, { ...situation, toolCallId, toolContext: toolsContext[toolName] })
-      : own;
+    return typeof toolRule === "function"
+      ? toolRule(input, { ...situation, toolCallId, toolContext: toolsContext[toolName] })
+      : toolRule;
   };
   return async (input, call) => {
     const status = statusSchema.safeParse((await decide(input, call)) ?? "not-applicable");
@@ -90,11 +90,11 @@ function createApprovalRule(
 
 function addContext(
   name: string,
-  given: Tool & { readonly contextSchema?: unknown },
+  originalTool: Tool & { readonly contextSchema?: unknown },
   context: unknown,
 ): Tool {
-  if (context === undefined) return given;
-  const { contextSchema, ...tool } = given;
+  if (context === undefined) return originalTool;
+  const { contextSchema, ...tool } = originalTool;
   const { description, needsApproval } = tool;
   // The options have fields that a copy would lose.
   const extend = async (options: object): Promise<OfSdk> =>
@@ -111,7 +111,7 @@ function addContext(
         : needsApproval,
     // The tool may yield its results.
     async *execute(input, options) {
-      const result = given.execute(input, await extend(options));
+      const result = originalTool.execute(input, await extend(options));
       yield* Symbol.asyncIterator in Object(result) ? (result as AsyncIterable<unknown>) : [result];
     },
   };

@@ -15,7 +15,7 @@ const FUNCTION_KEYS = [...END_KEYS, "onStepStart", "prepareCall"];
 const STEP_KEYS = [...FUNCTION_KEYS, "toolChoice", "activeTools", "runtimeContext", "toolsContext"];
 /** They need Triad's loop. */
 const LOOP_KEYS = [...STEP_KEYS, "toolApproval", "callOptionsSchema"];
-const TAKEN = [...MODEL_KEYS, ...LOOP_KEYS, "id", "maxRetries", "telemetry"];
+const SUPPORTED_SDK_KEYS = [...MODEL_KEYS, ...LOOP_KEYS, "id", "maxRetries", "telemetry"];
 
 const WRAP_MODEL = "use a middleware of `wrapLanguageModel`";
 const ON_FAILURE = "use `onError` of `client.streamChat`, or a webhook";
@@ -53,29 +53,29 @@ const noInstructions = (): string => "";
 
 function findReplacement(key: string): string | undefined {
   const name = key.replace(/^experimental_/, "");
-  if (name !== key && [...TAKEN, "output"].includes(name)) return `use \`${name}\``;
+  if (name !== key && [...SUPPORTED_SDK_KEYS, "output"].includes(name)) return `use \`${name}\``;
   return Object.hasOwn(REPLACEMENTS, name) ? REPLACEMENTS[name] : undefined;
 }
 
 /** What is wrong with a field of Triad stays as it is, for the team's check. */
-export function translateAgent(given: Fields): {
+export function translateAgent(config: Fields): {
   readonly agent: Fields;
   readonly problems: readonly string[];
 } {
-  const sdk = given as SdkAgent;
+  const sdk = config as SdkAgent;
   const problems = listProblems(sdk);
-  const own = Object.entries(given).filter(
-    ([key]) => !TAKEN.includes(key) && findReplacement(key) === undefined,
+  const triadEntries = Object.entries(config).filter(
+    ([key]) => !SUPPORTED_SDK_KEYS.includes(key) && findReplacement(key) === undefined,
   );
   const { output, ...agent } = {
-    ...Object.fromEntries(own),
+    ...Object.fromEntries(triadEntries),
     ...translateModelSettings(sdk),
   } as Fields;
   const {
     step,
     prompt,
     instructions = step === undefined && prompt === undefined ? noInstructions : undefined,
-  } = given;
+  } = config;
   const schema = isSdkOutput(output) ? toAnswerSchema(output) : output;
   return {
     problems,
@@ -86,7 +86,7 @@ export function translateAgent(given: Fields): {
       }),
       ...(schema !== undefined && { output: schema }),
       ...(sdk.maxRetries !== undefined && {
-        retry: { attempts: sdk.maxRetries + 1, ...(given["retry"] as object) },
+        retry: { attempts: sdk.maxRetries + 1, ...(config["retry"] as object) },
       }),
       ...(sdk.telemetry !== undefined && { ignoresTelemetry: true }),
       ...(problems.length === 0 && translateHooks(sdk)),

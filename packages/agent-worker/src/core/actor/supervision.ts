@@ -17,13 +17,14 @@ export interface HeldStep {
 export type Verdict = { readonly fence: number; readonly outcome: "killed" | "lost" | "again" };
 
 /** @param alone the thread was the extra one, which runs one step at a time */
-export function judgeDeath(held: readonly HeldStep[], alone: boolean): readonly Verdict[] {
-  const begun = held.filter((step) => step.begun);
+export function judgeDeath(steps: readonly HeldStep[], alone: boolean): readonly Verdict[] {
+  const startedSteps = steps.filter((step) => step.begun);
   // If no step had begun, none is to blame, and none loses an attempt.
-  const own = alone || begun.length === 1 ? "killed" : "lost";
-  return held.map((step) => ({ fence: step.fence, outcome: step.begun ? own : "again" }));
+  const outcomeIfStarted = alone || startedSteps.length === 1 ? "killed" : "lost";
+  return steps.map((step) => ({ fence: step.fence, outcome: step.begun ? outcomeIfStarted : "again" }));
 }
 
+/** What the supervisor knows about a thread's responsiveness. */
 export interface ThreadSight {
   /** When the oldest unanswered ping was sent. Undefined if all pings were answered. */
   readonly unansweredSinceMs: number | undefined;
@@ -36,14 +37,14 @@ export interface ThreadSight {
  * step.
  */
 export function isBlocked(
-  sight: ThreadSight,
+  health: ThreadSight,
   nowMs: number,
   pingGraceMs: number,
   stepGraceMs: number,
 ): boolean {
-  if (sight.unansweredSinceMs === undefined || nowMs - sight.unansweredSinceMs < pingGraceMs)
+  if (health.unansweredSinceMs === undefined || nowMs - health.unansweredSinceMs < pingGraceMs)
     return false;
-  return sight.overdueAtMs.some((overdueAtMs) => nowMs >= overdueAtMs + stepGraceMs);
+  return health.overdueAtMs.some((overdueAtMs) => nowMs >= overdueAtMs + stepGraceMs);
 }
 
 const RESTART_BACKOFF_MS = 100;
@@ -57,8 +58,8 @@ export function restartBackoff(
   aliveMs: number,
 ): { readonly waitMs: number; readonly deathsInRow: number } {
   const deaths = aliveMs >= RESTART_RESET_MS ? 1 : deathsInRow + 1;
-  // The first restart is immediate, so that a step that killed its thread does not delay the steps
-  // behind it.
+  // The first two restarts are immediate, so that a step that killed its thread does not delay the
+  // steps behind it.
   if (deaths <= 2) return { waitMs: 0, deathsInRow: deaths };
   let waitMs = RESTART_BACKOFF_MS;
   for (let i = 3; i < deaths && waitMs < RESTART_BACKOFF_MS_MAX; i++) waitMs *= 2;

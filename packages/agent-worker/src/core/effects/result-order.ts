@@ -33,11 +33,11 @@ export class ResultOrder {
 
   /** @param records in the order of their results */
   constructor(records: readonly RecordedEffect[]) {
-    const known = records.filter(({ outcome, again }) => outcome !== undefined && again !== true);
-    this.positions = new Map(known.map(({ n }, position) => [n, position]));
-    this.seqs = new Map(known.map(({ n, seq = 0 }) => [n, seq]));
+    const completedRecords = records.filter(({ outcome, again }) => outcome !== undefined && again !== true);
+    this.positions = new Map(completedRecords.map(({ n }, position) => [n, position]));
+    this.seqs = new Map(completedRecords.map(({ n, seq = 0 }) => [n, seq]));
     this.unreached = new Set(records.map(({ n }) => n));
-    this.byPosition = known.toReversed();
+    this.byPosition = completedRecords.toReversed();
     this.byAfter = records
       .filter(({ after }) => after !== undefined)
       .sort((a, b) => (b.after ?? 0) - (a.after ?? 0));
@@ -56,11 +56,11 @@ export class ResultOrder {
 
   /** Where a result belongs among the due ones, which are in their order. New ones come last. */
   findPosition(due: readonly DueResult[], result: DueResult): number {
-    const position = this.positionOf(result);
+    const position = this.getPosition(result);
     let [low, high] = [0, due.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.positionOf(due[middle] as DueResult) <= position) low = middle + 1;
+      if (this.getPosition(due[middle] as DueResult) <= position) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -81,13 +81,17 @@ export class ResultOrder {
     this.unreached.clear();
   }
 
-  private positionOf({ n, isNew }: DueResult): number {
+  private getPosition({ n, isNew }: DueResult): number {
     return isNew ? Number.MAX_SAFE_INTEGER : (this.positions.get(n) ?? 0);
   }
 
+  /**
+   * Whether the code has yet to reach a call that was originally made, or had its result, before
+   * this result. A record's `after` is the `seq` of the result that preceded its call.
+   */
   private isEarly(result: DueResult): boolean {
     if (result.isNew) return this.unreached.size > 0;
-    const position = this.positionOf(result);
+    const position = this.getPosition(result);
     const seq = this.seqs.get(result.n) ?? 0;
     const { after = seq } = this.peekUnreached(this.byAfter) ?? {};
     const { n = 0 } = this.peekUnreached(this.byPosition) ?? {};

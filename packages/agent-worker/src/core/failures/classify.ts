@@ -48,8 +48,8 @@ export interface Failure {
 export const NO_KEY = "there is no key";
 export const WEB_PAGE = "the endpoint answered with a web page";
 
-const REFUSED: ReadonlySet<unknown> = new Set([400, 413, 415, 422]);
-const DENIED: ReadonlySet<unknown> = new Set([401, 402, 403, 404]);
+const REJECTION_STATUSES: ReadonlySet<unknown> = new Set([400, 413, 415, 422]);
+const ACCESS_STATUSES: ReadonlySet<unknown> = new Set([401, 402, 403, 404]);
 const OVERLOADED: ReadonlySet<unknown> = new Set([429, 503, 529]);
 
 export const isOverloadStatus = (status: unknown): boolean => OVERLOADED.has(status);
@@ -59,8 +59,9 @@ const TOO_LONG =
   /context.(?:length|window|size|limit)|(?:prompt|input) is too long|maximum prompt length|request too large.*tokens/i;
 /** With the status 429, such a message is about the tokens of all recent requests together. */
 const TOO_MANY_TOKENS = /too many (?:\w+ )?tokens|token count/i;
-const LIMIT = /(?:(?:length|window|size|limit|allowed)(?: is| of|:)? \(?|> ?)(\d{3,})/i;
-const REQUESTED = /requested:? ~?(\d+)/i;
+/** Captures the number in messages such as "maximum context length is 8192" or "9000 > 8192". */
+const TOKEN_LIMIT = /(?:(?:length|window|size|limit|allowed)(?: is| of|:)? \(?|> ?)(\d{3,})/i;
+const REQUESTED_TOKENS = /requested:? ~?(\d+)/i;
 const NO_CREDIT = /credit balance|insufficient (?:credit|balance|funds)/i;
 const NO_ACCESS = new RegExp(`${NO_CREDIT.source}|api key (?:not valid|expired)`, "i");
 const BROKEN_STREAM = /without a finish reason|server.*error/i;
@@ -101,11 +102,12 @@ export function classifyFailure(
   const details = (error.details ?? {}) as Readonly<Record<string, unknown>>;
   const { status, retryable, cutShort, isUnsupported, isBadSummary, isPartial } = details;
   const body = providerBodies.get(error);
+  // Removes thousands separators, so that the patterns can read the numbers.
   const errorText = `${error.message}\n${body ?? ""}`.replaceAll(/(?<=\d),(?=\d{3})/g, "");
 
-  const tokensMax = Number(LIMIT.exec(errorText)?.[1]) || undefined;
+  const tokensMax = Number(TOKEN_LIMIT.exec(errorText)?.[1]) || undefined;
   const isAboveLimit =
-    Number(REQUESTED.exec(errorText)?.[1]) > (tokensMax ?? Number.POSITIVE_INFINITY);
+    Number(REQUESTED_TOKENS.exec(errorText)?.[1]) > (tokensMax ?? Number.POSITIVE_INFINITY);
   if (TOO_LONG.test(errorText) || (status === 429 ? isAboveLimit : TOO_MANY_TOKENS.test(errorText)))
     return { kind: "tooLong", tokensMax, isCertain: true };
   if (body === undefined && errorText.includes(NO_KEY)) return { kind: "denied", isCertain: true };
@@ -113,7 +115,7 @@ export function classifyFailure(
     return { kind: "denied" };
   if (isBadSummary === true) return { kind: "refused", isBadAnswer: true };
   if (cutShort === "filter" || isUnsupported === true) return { kind: "refused", isCertain: true };
-  if (REFUSED.has(status)) return { kind: "refused" };
+  if (REJECTION_STATUSES.has(status)) return { kind: "refused" };
   // If an address that has worked before returns a web page, that is a maintenance page.
   if (mayWait && errorText.includes(WEB_PAGE)) return { kind: "away" };
 
@@ -121,7 +123,7 @@ export function classifyFailure(
   const retryAfterMs =
     typeof details["retryAfterMs"] === "number" ? details["retryAfterMs"] : undefined;
   if (retryable === false) {
-    if (DENIED.has(status)) return { kind: "denied", mayBeContent: Number(status) >= 403 };
+    if (ACCESS_STATUSES.has(status)) return { kind: "denied", mayBeContent: Number(status) >= 403 };
     if (Number(retryAfterMs) > limits.RETRY_AFTER_MS_MAX) return { kind: "denied" };
     if (!waitsIfCauseUnknown || Number(status) < 400) return { kind: "lasting" };
   }

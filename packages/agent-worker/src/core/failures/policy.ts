@@ -106,18 +106,18 @@ export function decideNext<M extends ModelState>(
   models: readonly M[],
   call: CallState,
 ): Decision<M> {
-  const broken = models.find(({ tries }) => tries.at(-1)?.isShown === true);
-  if (broken !== undefined) return decideAfterShownText(broken, models, call);
+  const interruptedModel = models.find(({ tries }) => tries.at(-1)?.isShown === true);
+  if (interruptedModel !== undefined) return decideAfterShownText(interruptedModel, models, call);
 
-  const unasked = [...models.slice(call.first), ...models].find(({ tries }) => tries.length === 0);
+  const untriedModel = [...models.slice(call.first), ...models].find(({ tries }) => tries.length === 0);
   const moves = models.flatMap((model) => findMove(model, call) ?? []);
   const firstAwaited = models.findIndex(isAwaited);
-  const mayLose = (model: M): boolean => firstAwaited < 0 || models.indexOf(model) <= firstAwaited;
+  const mayReduceFor = (model: M): boolean => firstAwaited < 0 || models.indexOf(model) <= firstAwaited;
   const move =
     moves.find(({ action }) => action === "accept") ??
-    (unasked && ask(unasked, "whole")) ?? // F1
-    moves.find((one) => !leadsToLoss(one)) ??
-    moves.find(({ model }) => mayLose(model)); // F6
+    (untriedModel && ask(untriedModel, "whole")) ?? // F1
+    moves.find((one) => !leadsToReduction(one)) ??
+    moves.find(({ model }) => mayReduceFor(model)); // F6
   return move ?? decideToWait(models, call) ?? decideToFail(models);
 }
 
@@ -151,7 +151,7 @@ function isCauseUnknown({ tries, hasProbes, waiting }: ModelState): boolean {
  */
 const isRejection = (one: Try): boolean => isRefusal(one) || one.failure?.kind === "denied";
 
-function leadsToLoss(move: Decision<ModelState>): boolean {
+function leadsToReduction(move: Decision<ModelState>): boolean {
   if (move.action === "control") return isRejection(move.model.tries.at(-1) as Try);
   return move.action === "ask" && move.form !== "whole";
 }
@@ -219,6 +219,8 @@ function findMoveAfterRefusal<M extends ModelState>(model: M): Decision<M> | und
   const isRefused = (form: number): boolean => refusals.some((one) => one.form === form);
   const isAnswered = (form: number): boolean =>
     tries.some((one) => one.form === form && one.failure === undefined);
+  // Reductions are ordered by how much they leave out, so the last one is the smallest request.
+  // `best` is the first one that has not been rejected.
   const smallest = reductionCount - 1;
   let best = 0;
   while (isRefused(best)) best++;
@@ -249,10 +251,10 @@ function decideToWait<M extends ModelState>(
   // `withinMs` only serves to switch to a fallback model. If no fallback can help, the slow model
   // is asked again without that timeout.
   const late = returning.find((model) => getLastFailure(model)?.kind === "late");
-  const hasSpare = returning.some(
+  const hasFallback = returning.some(
     (model) => getLastFailure(model)?.kind !== "late" && !lacksAccess(model),
   );
-  if (late !== undefined && !hasSpare) return ask(late, "whole");
+  if (late !== undefined && !hasFallback) return ask(late, "whole");
 
   const [soonest] = returning
     .filter((model) => isWorthBackoff(model, call))
@@ -288,8 +290,8 @@ function isWorthBackoff(model: ModelState, call: CallState): boolean {
  * the attempts in which another model could respond.
  */
 function decideToFail<M extends ModelState>(models: readonly M[]): Decision<M> {
-  const mayPass = (one: M): boolean => mayComeBack(one) || getLastFailure(one)?.kind === "unknown";
-  const model = models.findLast(mayPass) ?? (models.at(-1) as M);
+  const isTransient = (one: M): boolean => mayComeBack(one) || getLastFailure(one)?.kind === "unknown";
+  const model = models.findLast(isTransient) ?? (models.at(-1) as M);
   const kind = getLastFailure(model)?.kind;
   const isFinal =
     kind === "tooLong" ||
@@ -309,9 +311,9 @@ function decideAfterShownText<M extends ModelState>(
   models: readonly M[],
   call: CallState,
 ): Decision<M> {
-  const control = isCauseUnknown(model) ? findMoveIfCauseUnknown(model, call) : undefined;
-  if (control !== undefined) return control;
+  const probeDecision = isCauseUnknown(model) ? findMoveIfCauseUnknown(model, call) : undefined;
+  if (probeDecision !== undefined) return probeDecision;
   if (isAwaited(model)) return { action: "suspend", model, awaited: models };
-  const hasSpare = models.some(({ tries }) => tries.length === 0);
-  return hasSpare ? { action: "fail", model, retryable: true } : decideToFail([model]);
+  const hasFallback = models.some(({ tries }) => tries.length === 0);
+  return hasFallback ? { action: "fail", model, retryable: true } : decideToFail([model]);
 }

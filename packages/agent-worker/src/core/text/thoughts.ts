@@ -27,7 +27,11 @@ export function withoutThoughts(text: string): string {
  */
 export class ThoughtFilter {
   private readonly isJson: boolean;
-  private held = "";
+  private buffer = "";
+  /**
+   * `begins`: it is not yet known whether the text opens with a tag. `thinks`: inside the tags.
+   * `thought`: skipping whitespace after the closing tag. `answers`: all text passes through.
+   */
   private state: "begins" | "thinks" | "thought" | "answers" = "begins";
 
   constructor(isJson = false) {
@@ -37,38 +41,38 @@ export class ThoughtFilter {
   /** Returns the part that is an answer and has not been returned yet. */
   pass(piece: string): string {
     if (this.state === "answers") return piece;
-    this.held += piece;
+    this.buffer += piece;
     if (this.state === "begins") {
-      const trimmed = this.held.trimStart();
+      const trimmed = this.buffer.trimStart();
       if (BEGINS.some((begin) => begin.startsWith(trimmed))) return "";
       if (this.isJson && !BEGIN.test(trimmed) && !/^[{[]/.test(trimmed)) return "";
       this.state = BEGIN.test(trimmed) ? "thinks" : "answers";
     }
     if (this.state === "thinks") {
-      const end = ENDS.map((tag) => [this.held.indexOf(tag), tag.length] as const).find(
+      const end = ENDS.map((tag) => [this.buffer.indexOf(tag), tag.length] as const).find(
         ([at]) => at !== -1,
       );
       if (end === undefined) {
-        this.held = this.held.slice(-TAG_LENGTH_MAX);
+        this.buffer = this.buffer.slice(-TAG_LENGTH_MAX);
         return "";
       }
-      this.held = this.held.slice(end[0] + end[1]);
+      this.buffer = this.buffer.slice(end[0] + end[1]);
       this.state = "thought";
     }
-    if (this.state === "thought") this.held = this.held.trimStart();
-    if (this.held === "") return "";
+    if (this.state === "thought") this.buffer = this.buffer.trimStart();
+    if (this.buffer === "") return "";
     this.state = "answers";
-    return this.rest();
+    return this.takeBuffer();
   }
 
   /** Returns what was held back because it could have become a thought. */
   end(): string {
-    return this.state === "begins" ? withoutThoughts(this.rest()) : "";
+    return this.state === "begins" ? withoutThoughts(this.takeBuffer()) : "";
   }
 
-  private rest(): string {
-    const { held } = this;
-    this.held = "";
+  private takeBuffer(): string {
+    const { buffer: held } = this;
+    this.buffer = "";
     return held;
   }
 }

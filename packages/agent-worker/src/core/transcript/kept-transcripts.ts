@@ -66,13 +66,15 @@ export class KeptTranscripts {
   /** Completes the dispatch. Undefined if it continues something that is not kept. */
   complete(head: DispatchHead, body: DispatchBody): Dispatch | undefined {
     const actor = getActorKey(head);
+    // A dispatch is the leader's order to run a step. `since` is the last event that the leader
+    // assumes to be cached here, or 0 if the dispatch is complete.
     const { since, ...rest } = body;
-    const transcript = since === 0 ? wholeOf(body) : continued(this.actors.get(actor), body);
+    const transcript = since === 0 ? createTranscript(body) : appendEvents(this.actors.get(actor), body);
     if (transcript === undefined) {
       this.actors.delete(actor);
       return undefined;
     }
-    this.actors.set(actor, transcript, bytesOf(transcript));
+    this.actors.set(actor, transcript, countBytes(transcript));
     const facts: Record<string, Json> = {};
     for (const fact of transcript.facts) facts[fact[0]] = fact[1];
     if (body.userFacts !== undefined) Object.assign(facts, deepFreeze(body.userFacts));
@@ -82,37 +84,37 @@ export class KeptTranscripts {
 
 const getActorKey = ({ agent, conversation }: DispatchHead): string => `${agent}\n${conversation}`;
 
-function wholeOf({ events, facts, eventsTotal, root }: DispatchBody): Transcript {
+function createTranscript({ events, facts, eventsTotal, root }: DispatchBody): Transcript {
   for (const event of events) freezeEvent(event);
-  const kept = Object.entries(facts).map(([name, value]) => keptFact(name, deepFreeze(value)));
-  return { events, sizes: events.map(eventBytes), facts: kept, total: eventsTotal, root };
+  const sizedFacts = Object.entries(facts).map(([name, value]) => keptFact(name, deepFreeze(value)));
+  return { events, sizes: events.map(eventBytes), facts: sizedFacts, total: eventsTotal, root };
 }
 
 /**
  * Appends a dispatch's events to the kept transcript (rules K1 and K2). The kept part may be newer
  * than the leader assumes, so events that are already here are skipped.
  */
-function continued(kept: Transcript | undefined, body: DispatchBody): Transcript | undefined {
-  if (kept === undefined || kept.total < body.since) return undefined;
-  const events = [...kept.events];
-  const sizes = [...kept.sizes];
-  let { total, root, facts } = kept;
+function appendEvents(cached: Transcript | undefined, body: DispatchBody): Transcript | undefined {
+  if (cached === undefined || cached.total < body.since) return undefined;
+  const events = [...cached.events];
+  const sizes = [...cached.sizes];
+  let { total, root, facts } = cached;
   for (const event of body.events) {
-    if (event.seq <= kept.total) continue;
+    if (event.seq <= cached.total) continue;
     if (event.seq !== total + 1 || event.prev !== root) return undefined;
     total = event.seq;
     root = event.id;
     freezeEvent(event);
     events.push(event);
     sizes.push(eventBytes(event));
-    facts = changed(facts, event.facts);
+    facts = applyFactsDelta(facts, event.facts);
   }
   if (total !== body.eventsTotal || root !== body.root) return undefined;
-  const first = firstKept(sizes);
+  const first = findFirstIndexToKeep(sizes);
   return { events: events.slice(first), sizes: sizes.slice(first), facts, total, root };
 }
 
-function changed(before: readonly KeptFact[], delta: FactsDelta): readonly KeptFact[] {
+function applyFactsDelta(before: readonly KeptFact[], delta: FactsDelta): readonly KeptFact[] {
   const facts = before.filter((fact) => !Object.hasOwn(delta, fact[0]));
   for (const name of Object.keys(delta).sort()) {
     const value = delta[name] ?? null;
@@ -125,7 +127,7 @@ function changed(before: readonly KeptFact[], delta: FactsDelta): readonly KeptF
  * Index of the first event that a complete dispatch would hold. It is limited in number and size,
  * but always holds the last event.
  */
-function firstKept(sizes: readonly number[]): number {
+function findFirstIndexToKeep(sizes: readonly number[]): number {
   let first = sizes.length;
   let bytes = 0;
   while (first > 0 && sizes.length - first < limits.DISPATCH_EVENTS_MAX) {
@@ -143,7 +145,7 @@ function freezeEvent(event: TranscriptEvent): void {
   Object.freeze(event);
 }
 
-function bytesOf({ sizes, facts }: Transcript): number {
+function countBytes({ sizes, facts }: Transcript): number {
   let bytes = ENTRY_BYTES;
   for (const fact of facts) bytes += fact[2];
   for (const size of sizes) bytes += size;

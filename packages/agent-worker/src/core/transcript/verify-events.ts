@@ -9,11 +9,11 @@ export type Sha256Hex = (bytes: Uint8Array) => string;
 
 export function eventIdOf(event: Omit<TranscriptEvent, "id">, sha256: Sha256Hex): string {
   const { seq, prev, type, at, task, step, by, text, body, facts, files } = event;
-  const named = files === undefined ? {} : { files: files.map((file) => ({ ...file })) };
-  const all = { seq, prev, type, at, task, step, by, text, facts, ...named };
-  if (body === undefined) return sha256(encodeCanonical(all));
+  const filesField = files === undefined ? {} : { files: files.map((file) => ({ ...file })) };
+  const fields = { seq, prev, type, at, task, step, by, text, facts, ...filesField };
+  if (body === undefined) return sha256(encodeCanonical(fields));
   const { ref, bytes, chunks } = body;
-  return sha256(encodeCanonical({ ...all, body: { ref, bytes, chunks } }));
+  return sha256(encodeCanonical({ ...fields, body: { ref, bytes, chunks } }));
 }
 
 /**
@@ -26,23 +26,23 @@ export function verifyEvents(
   next: string,
   sha256: Sha256Hex,
 ): void {
-  let before: TranscriptEvent | undefined;
+  let previous: TranscriptEvent | undefined;
   for (const event of events) {
-    if (before !== undefined && event.seq !== before.seq + 1)
-      throw broken(event.seq, "the event before it is missing");
-    if (before !== undefined && event.prev !== before.id)
-      throw broken(event.seq, "it does not refer to the event before it");
-    if (before === undefined && event.seq === 1 && event.prev !== "")
-      throw broken(event.seq, "it is the first event, but refers to an earlier one");
+    if (previous !== undefined && event.seq !== previous.seq + 1)
+      throw createChainError(event.seq, "the event before it is missing");
+    if (previous !== undefined && event.prev !== previous.id)
+      throw createChainError(event.seq, "it does not refer to the event before it");
+    if (previous === undefined && event.seq === 1 && event.prev !== "")
+      throw createChainError(event.seq, "it is the first event, but refers to an earlier one");
     if (eventIdOf(event, sha256) !== event.id)
-      throw broken(event.seq, "its id is not the hash of its content");
-    before = event;
+      throw createChainError(event.seq, "its id is not the hash of its content");
+    previous = event;
   }
-  if (before !== undefined && before.id !== next)
-    throw broken(before.seq, "the event after it refers to another one");
+  if (previous !== undefined && previous.id !== next)
+    throw createChainError(previous.seq, "the event after it refers to another one");
 }
 
-function broken(seq: number, problem: string): TriadError {
+function createChainError(seq: number, problem: string): TriadError {
   return new TriadError(
     "TRIAD_FRAME_INVALID",
     `event ${seq} of the transcript breaks its hash chain: ${problem}`,

@@ -15,8 +15,8 @@ export function bm25Scores(
   texts: readonly string[],
   weights?: ReadonlyMap<string, number>,
 ): readonly number[] {
-  const wanted = [...new Set(wordsOf(query))];
-  if (wanted.length === 0 || texts.length === 0) return texts.map(() => 0);
+  const queryTerms = [...new Set(wordsOf(query))];
+  if (queryTerms.length === 0 || texts.length === 0) return texts.map(() => 0);
   const counts = texts.map((text) => {
     const count = new Map<string, number>();
     let length = 0;
@@ -31,18 +31,18 @@ export function bm25Scores(
     counts.reduce((sum, { length }) => sum + length, 0) / texts.length,
   );
   const scores = new Array<number>(texts.length).fill(0);
-  for (const word of wanted) {
-    const holders = counts.reduce((sum, { count }) => sum + (count.has(word) ? 1 : 0), 0);
-    if (holders === 0) continue;
-    const rarity =
-      (weights?.get(word) ?? 1) * Math.log(1 + (texts.length - holders + 0.5) / (holders + 0.5));
+  for (const word of queryTerms) {
+    const documentFrequency = counts.reduce((sum, { count }) => sum + (count.has(word) ? 1 : 0), 0);
+    if (documentFrequency === 0) continue;
+    const weightedIdf =
+      (weights?.get(word) ?? 1) * Math.log(1 + (texts.length - documentFrequency + 0.5) / (documentFrequency + 0.5));
     counts.forEach(({ count, length }, index) => {
       const frequency = count.get(word) ?? 0;
       if (frequency === 0) return;
       const norm =
         TERM_SATURATION * (1 - LENGTH_NORMALISATION + (LENGTH_NORMALISATION * length) / meanLength);
       scores[index] =
-        (scores[index] ?? 0) + (rarity * frequency * (TERM_SATURATION + 1)) / (frequency + norm);
+        (scores[index] ?? 0) + (weightedIdf * frequency * (TERM_SATURATION + 1)) / (frequency + norm);
     });
   }
   return scores;

@@ -35,7 +35,7 @@ const NOTE_TOKENS = 64;
  * Share of the budget for facts that match the input, however old. By age alone, a returning user's
  * facts would be left out. The value is not tuned.
  */
-const ASKED_SHARE = 0.5;
+const RELEVANT_SHARE = 0.5;
 
 /** @param query the user's input @param tokensMax budget of the whole text, note included */
 export function viewFacts(
@@ -45,37 +45,37 @@ export function viewFacts(
   meaningOf?: MeaningOf,
 ): FactView {
   const names = facts.map((fact) => fact.name);
-  const whole = objectText(facts);
-  const wholeTokens = countTokens(whole);
-  if (wholeTokens <= tokensMax)
-    return { text: whole, tokens: wholeTokens, shown: names, leftOut: [] };
+  const fullText = formatAsJson(facts);
+  const fullTokens = countTokens(fullText);
+  if (fullTokens <= tokensMax)
+    return { text: fullText, tokens: fullTokens, shown: names, leftOut: [] };
 
   const newestFirst = facts
     .map((fact, position) => ({ fact, position }))
     .sort((a, b) => b.fact.setBy - a.fact.setBy || b.position - a.position);
-  const room = tokensMax - Math.min(NOTE_TOKENS, Math.floor(tokensMax / 2));
-  const kept = new Set<ViewFact>();
-  let used = countTokens("{}");
+  const factBudget = tokensMax - Math.min(NOTE_TOKENS, Math.floor(tokensMax / 2));
+  const selectedFacts = new Set<ViewFact>();
+  let usedTokens = countTokens("{}");
   const keep = (candidates: readonly ViewFact[], upTo: number): void => {
     for (const fact of candidates) {
       const cost = countTokens(`${JSON.stringify(fact.name)}:${JSON.stringify(fact.value)},`);
-      if (kept.has(fact) || used + cost > upTo) continue;
-      used += cost;
-      kept.add(fact);
+      if (selectedFacts.has(fact) || usedTokens + cost > upTo) continue;
+      usedTokens += cost;
+      selectedFacts.add(fact);
     }
   };
   const byAge = newestFirst.map(({ fact }) => fact);
-  keep(askedFor(byAge, query, meaningOf), room * ASKED_SHARE);
-  keep(byAge, room);
-  const shown = facts.filter((fact) => kept.has(fact));
-  const leftOut = newestFirst.filter(({ fact }) => !kept.has(fact)).map(({ fact }) => fact.name);
-  const body = objectText(shown);
-  const text = `${body}\n${noteOf(leftOut, tokensMax - countTokens(`${body}\n`))}`;
+  keep(findRelevantFacts(byAge, query, meaningOf), factBudget * RELEVANT_SHARE);
+  keep(byAge, factBudget);
+  const shown = facts.filter((fact) => selectedFacts.has(fact));
+  const leftOut = newestFirst.filter(({ fact }) => !selectedFacts.has(fact)).map(({ fact }) => fact.name);
+  const body = formatAsJson(shown);
+  const text = `${body}\n${formatOmissionNote(leftOut, tokensMax - countTokens(`${body}\n`))}`;
   return { text, tokens: countTokens(text), shown: shown.map((fact) => fact.name), leftOut };
 }
 
 /** Facts whose name or value has to do with the query. Best first, then newest first. */
-function askedFor(
+function findRelevantFacts(
   newestFirst: readonly ViewFact[],
   query: string,
   meaningOf: MeaningOf | undefined,
@@ -92,7 +92,7 @@ function askedFor(
     .map(({ fact }) => fact);
 }
 
-function objectText(facts: readonly ViewFact[]): string {
+function formatAsJson(facts: readonly ViewFact[]): string {
   return `{${facts.map((fact) => `${JSON.stringify(fact.name)}:${JSON.stringify(fact.value)}`).join(",")}}`;
 }
 
@@ -100,7 +100,7 @@ function objectText(facts: readonly ViewFact[]): string {
  * Lists the newest names first, as many as fit. The count is always shown, even if it exceeds the
  * budget.
  */
-function noteOf(names: readonly string[], tokensMax: number): string {
+function formatOmissionNote(names: readonly string[], tokensMax: number): string {
   const head = `(${names.length} more facts not shown`;
   let listed = "";
   for (const [index, name] of names.entries()) {

@@ -30,23 +30,23 @@ export function renderPrompt(
     if (slot.name === "facts") return view.facts;
     return slot.name === "transcript" ? view.transcript : undefined;
   };
-  refuseCutRequired(template, view, fromView);
+  assertRequiredSlotsComplete(template, view, fromView);
   const texts = new Map<Slot, string>();
-  let room = tokensMax;
-  for (const part of template.parts) if (typeof part === "string") room -= countTokens(part);
+  let remainingTokens = tokensMax;
+  for (const part of template.parts) if (typeof part === "string") remainingTokens -= countTokens(part);
   const ordered = [...template.slots].sort((a, b) => Number(b.required) - Number(a.required));
   for (const slot of ordered) {
-    const whole = fromView(slot) ?? renderSlot(slot, values);
-    const cost = countTokens(whole);
-    if (cost <= room) {
-      texts.set(slot, whole);
-      room -= cost;
+    const fullText = fromView(slot) ?? renderSlot(slot, values);
+    const cost = countTokens(fullText);
+    if (cost <= remainingTokens) {
+      texts.set(slot, fullText);
+      remainingTokens -= cost;
     } else if (slot.required) {
-      throw tooLarge(slot, cost, Math.max(0, room));
+      throw createTooLargeError(slot, cost, Math.max(0, remainingTokens));
     } else {
-      const cut = cutToTokens(whole, Math.max(0, room));
+      const cut = cutToTokens(fullText, Math.max(0, remainingTokens));
       texts.set(slot, cut);
-      room -= countTokens(cut);
+      remainingTokens -= countTokens(cut);
     }
   }
   const shows = (name: string): boolean =>
@@ -55,11 +55,11 @@ export function renderPrompt(
     text: template.parts
       .map((part) => (typeof part === "string" ? part : (texts.get(part) ?? "")))
       .join(""),
-    report: reportOf(view.report, shows("facts"), shows("transcript")),
+    report: buildReport(view.report, shows("facts"), shows("transcript")),
   };
 }
 
-function refuseCutRequired(
+function assertRequiredSlotsComplete(
   template: Template,
   view: View,
   fromView: (slot: Slot) => string | undefined,
@@ -67,14 +67,14 @@ function refuseCutRequired(
   for (const slot of template.slots) {
     if (!slot.required || fromView(slot) === undefined) continue;
     if (slot.name === "facts" && view.report.factsLeftOut > 0)
-      throw leftOut(slot, view.report.factsLeftOut, "facts");
+      throw createOmissionError(slot, view.report.factsLeftOut, "facts");
     if (slot.name === "transcript" && view.report.eventsLeftOut > 0)
-      throw leftOut(slot, view.report.eventsLeftOut, "events");
+      throw createOmissionError(slot, view.report.eventsLeftOut, "events");
   }
 }
 
 /** If the template lacks a slot, everything that it would show counts as left out. */
-function reportOf(report: ViewReport, showsFacts: boolean, showsText: boolean): ViewReport {
+function buildReport(report: ViewReport, showsFacts: boolean, showsText: boolean): ViewReport {
   return {
     factTokens: showsFacts ? report.factTokens : 0,
     factsShown: showsFacts ? report.factsShown : 0,
@@ -99,12 +99,12 @@ function cutToTokens(text: string, tokensMax: number): string {
   return low === 0 ? "" : note(text.slice(0, low));
 }
 
-function tooLarge(slot: Slot, tokens: number, room: number): TriadError {
+function createTooLargeError(slot: Slot, tokens: number, room: number): TriadError {
   const message = `the required slot "${slot.name}" needs ${tokens} tokens and ${room} are left`;
   return new TriadError("TRIAD_VIEW_BUDGET", message, { slot: slot.name, tokens, room });
 }
 
-function leftOut(slot: Slot, count: number, what: string): TriadError {
+function createOmissionError(slot: Slot, count: number, what: string): TriadError {
   const message = `the required slot "${slot.name}" would leave out ${count} ${what}; raise its token budget`;
   return new TriadError("TRIAD_VIEW_BUDGET", message, { slot: slot.name, leftOut: count });
 }

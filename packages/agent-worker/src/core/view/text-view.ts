@@ -1,6 +1,7 @@
 /**
- * Selects text for small budgets. First the events that cover the most facts per token, greedily,
- * then those that best match the query. Shown in their original order.
+ * Selects the messages of a prompt that has a small token budget. A greedy set cover first takes
+ * the events that mention or set the most facts per token. The rest of the budget goes to the
+ * events that best match the query by BM25. All are shown in their original order.
  */
 import { type FactsDelta, type Json, normaliseText } from "@triad/protocol";
 import { countTokens } from "../tokens.ts";
@@ -46,7 +47,7 @@ export function viewText(
   const needles = Object.entries(facts).map(([name, value]) => ({
     name,
     value,
-    needle: needleOf(value),
+    needle: toSearchText(value),
   }));
   const candidates = events.map((event, index): Candidate => {
     const line = lineOf(event);
@@ -55,19 +56,19 @@ export function viewText(
       line,
       tokens: countTokens(`${line}\n`),
       age: events.length - 1 - index,
-      covers: coverOf(event, needles),
+      covers: findCoveredFacts(event, needles),
     };
   });
   const chosen = new Set<Candidate>();
-  let room = tokensMax;
+  let remainingTokens = tokensMax;
   const take = (candidate: Candidate): void => {
     chosen.add(candidate);
-    room -= candidate.tokens;
+    remainingTokens -= candidate.tokens;
   };
 
   const covered = new Set<string>();
   for (;;) {
-    const best = bestCover(candidates, chosen, covered, room);
+    const best = findBestCandidate(candidates, chosen, covered, remainingTokens);
     if (best === undefined) break;
     take(best);
     for (const name of best.covers) covered.add(name);
@@ -81,27 +82,27 @@ export function viewText(
     .map((candidate, index) => ({ candidate, score: scores[index] ?? 0 }))
     .filter(({ candidate }) => !chosen.has(candidate))
     .sort((a, b) => b.score - a.score || a.candidate.age - b.candidate.age);
-  for (const { candidate } of byQuery) if (candidate.tokens <= room) take(candidate);
+  for (const { candidate } of byQuery) if (candidate.tokens <= remainingTokens) take(candidate);
 
   const shown = candidates.filter((candidate) => chosen.has(candidate));
   const text = shown.map((candidate) => candidate.line).join("\n");
   return { text, tokens: countTokens(text), shown: shown.map((candidate) => candidate.event) };
 }
 
-function bestCover(
+function findBestCandidate(
   candidates: readonly Candidate[],
   chosen: ReadonlySet<Candidate>,
   covered: ReadonlySet<string>,
-  room: number,
+  remainingTokens: number,
 ): Candidate | undefined {
   let best: Candidate | undefined;
   let bestGain = 0;
   for (const candidate of candidates) {
-    if (chosen.has(candidate) || candidate.tokens > room) continue;
-    let fresh = 0;
-    for (const name of candidate.covers) if (!covered.has(name)) fresh++;
-    if (fresh === 0) continue;
-    const gain = fresh / candidate.tokens - AGE_PENALTY * candidate.age;
+    if (chosen.has(candidate) || candidate.tokens > remainingTokens) continue;
+    let newFactCount = 0;
+    for (const name of candidate.covers) if (!covered.has(name)) newFactCount++;
+    if (newFactCount === 0) continue;
+    const gain = newFactCount / candidate.tokens - AGE_PENALTY * candidate.age;
     if (best === undefined || gain > bestGain) {
       best = candidate;
       bestGain = gain;
@@ -115,7 +116,7 @@ export function lineOf(event: ViewEvent): string {
 }
 
 /** A fact's value as it would appear in a sentence. Empty for booleans and nested data. */
-function needleOf(value: Json): string {
+function toSearchText(value: Json): string {
   if (typeof value === "number") return ` ${value} `;
   if (typeof value !== "string") return "";
   const clean = normaliseText(value);
@@ -129,13 +130,13 @@ interface Needle {
 }
 
 /** The facts whose value the event mentions or sets. */
-function coverOf(event: ViewEvent, needles: readonly Needle[]): ReadonlySet<string> {
+function findCoveredFacts(event: ViewEvent, needles: readonly Needle[]): ReadonlySet<string> {
   const haystack = ` ${normaliseText(event.text)} `;
   const covers = new Set<string>();
   for (const { name, value, needle } of needles) {
-    const says = needle !== "" && haystack.includes(needle);
+    const mentionsValue = needle !== "" && haystack.includes(needle);
     if (
-      says ||
+      mentionsValue ||
       (Object.hasOwn(event.facts, name) &&
         JSON.stringify(event.facts[name]) === JSON.stringify(value))
     )

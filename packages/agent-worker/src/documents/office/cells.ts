@@ -1,4 +1,7 @@
-/** The text of cells and rows. Pure. */
+/**
+ * Formats the cells and rows of spreadsheets as text. The `CellForm` "shown" gives a value as the
+ * sheet displays it, and "plain" gives it without units or markup, for programs. Pure.
+ */
 import { stringify } from "csv-stringify/sync";
 import { format, getFormatDateInfo, getFormatInfo, isValidFormat } from "numfmt";
 import { markMissing, markRun } from "../marks.ts";
@@ -40,11 +43,11 @@ const nameRanges = (ranges: readonly string[]): string =>
   ranges.slice(0, RANGES_NAMED).join(", ") + (ranges.length > RANGES_NAMED ? ", and more" : "");
 
 export function describeLayout({ merged, conditional, margins }: SheetLayout): string[] {
-  const printed = margins.join(" ").replace(/\s+/g, " ").trim();
+  const headerAndFooter = margins.join(" ").replace(/\s+/g, " ").trim();
   const warning = `${nameRanges(conditional)} may show another unit or colour, or be struck`;
   return [
     merged.length > 0 && `[merged cells: ${nameRanges(merged)}]`,
-    printed && `[header and footer: ${printed}]`,
+    headerAndFooter && `[header and footer: ${headerAndFooter}]`,
     conditional.length > 0 && markMissing("conditional formats", warning),
   ].flatMap((note) => note || []);
 }
@@ -79,8 +82,8 @@ export function compileFormat(
     return compileDateFormat(pattern, form, countsFrom1904 ? DAYS_TO_1904 : 0);
   if (form === "plain") return writePlain;
   // The country of a currency must not change the decimal point from cell to cell.
-  const neutral = pattern.replace(/(\[\$[^\]-]+)-[^\]]*\]/g, "$1]");
-  return (value) => addExactValue(format(neutral, value, { nbsp: false }).trim(), value);
+  const patternWithoutLocale = pattern.replace(/(\[\$[^\]-]+)-[^\]]*\]/g, "$1]");
+  return (value) => addExactValue(format(patternWithoutLocale, value, { nbsp: false }).trim(), value);
 }
 
 /** Dates follow ISO 8601, because the order of day and month depends on the reader's country. */
@@ -97,7 +100,7 @@ function compileDateFormat(pattern: string, form: CellForm, offsetDays: number):
     const exact = isDuration
       ? writeDuration(days)
       : format(`yyyy-mm-dd hh:mm:${seconds}`, days + offsetDays).replace(/ 00:00:00$/, "");
-    const isWhole = form === "plain" || (month && day);
-    return isWhole ? exact : `${format(pattern, days + offsetDays, { nbsp: false })} (${exact})`;
+    const needsOnlyIsoDate = form === "plain" || (month && day);
+    return needsOnlyIsoDate ? exact : `${format(pattern, days + offsetDays, { nbsp: false })} (${exact})`;
   };
 }

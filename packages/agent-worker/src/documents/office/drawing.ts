@@ -9,7 +9,7 @@ import { writeListNumber } from "./list-numbers.ts";
 import type { Part } from "./part.ts";
 import type { XmlElement } from "./xml.ts";
 
-/** The second form of something, for older programs. */
+/** `mc:Fallback` repeats the content before it for older programs. */
 const SKIPPED: ReadonlySet<string> = new Set(["mc:Fallback"]);
 const FIRST_NUMBERS = { alphaLc: "a", alphaUc: "A", romanLc: "i", romanUc: "I" };
 
@@ -60,26 +60,26 @@ export function renderDrawing(element: XmlElement, part: Part): string {
 }
 
 function renderShape(shape: XmlElement, part: Part): string {
-  const about = shape.find("p:cNvPr") ?? shape.find("xdr:cNvPr");
+  const properties = shape.find("p:cNvPr") ?? shape.find("xdr:cNvPr");
   const isPicture =
     shape.name.endsWith(":pic") || (shape.name.endsWith(":sp") && shape.find("a:blip"));
-  const isPlayed = shape.find("a:videoFile") ?? shape.find("a:audioFile");
+  const mediaFile = shape.find("a:videoFile") ?? shape.find("a:audioFile");
   const picture = isPicture
-    ? markMissing(isPlayed ? "film or sound" : "picture", about?.get("descr"))
+    ? markMissing(mediaFile ? "film or sound" : "picture", properties?.get("descr"))
     : "";
-  const address = part.getAddress(about?.child("a:hlinkClick")?.get("r:id"));
+  const address = part.getAddress(properties?.child("a:hlinkClick")?.get("r:id"));
   const text = markLink(picture + shape.text.trimEnd(), address);
-  return text && `${markRun(text, { isHidden: about?.isTrue("hidden") === true })}\n`;
+  return text && `${markRun(text, { isHidden: properties?.isTrue("hidden") === true })}\n`;
 }
 
 function renderRun(run: XmlElement, part: Part): string {
   const format = run.child("a:rPr");
   // The font for symbols holds only for their own range of characters.
   const getFont = (name: string): string | undefined => format?.child(name)?.get("typeface");
-  const signs = run.text.replace(/[\uf020-\uf0ff]+|[^\uf020-\uf0ff]+/g, (piece) =>
+  const decodedText = run.text.replace(/[\uf020-\uf0ff]+|[^\uf020-\uf0ff]+/g, (piece) =>
     decodeSymbols(piece, (piece >= "\uf020" && getFont("a:sym")) || getFont("a:latin")),
   );
-  const marked = markRun(signs, {
+  const marked = markRun(decodedText, {
     rise: Number.parseFloat(format?.get("baseline") ?? "0"),
     isStruck: (format?.get("strike") ?? "noStrike") !== "noStrike",
   });

@@ -1,4 +1,8 @@
-/** Reads the sheets of Excel as CSV. Each cell keeps its row and its column. */
+/**
+ * Reads the sheets of an .xlsx file as CSV. Each cell keeps its row and its column. A `Part` is one
+ * XML file of the archive. In SpreadsheetML, `c` is a cell, `v` its value, `f` its formula, `si` a
+ * shared string, `is` an inline string, `r` a run of formatted text, and `t` its text.
+ */
 import { stringify } from "csv-stringify/sync";
 import { format, getFormatFromId } from "numfmt";
 import {
@@ -183,6 +187,8 @@ function readValue(
   { pattern, writeNumber }: CellStyle,
   { strings, form }: Workbook,
 ): string {
+  // The types are n (number), b (boolean), d (date), e (error), s (index of a shared string) and
+  // str (a formula's text result).
   const type = cell.get("t") ?? "n";
   const value = (cell.child("is") ?? cell.child("v"))?.text ?? "";
   if (value === "") {
@@ -220,7 +226,7 @@ function describeSheet(sheet: XmlElement, part: Part): string[] {
   const conditional = ["conditionalFormatting", "x14:conditionalFormatting"]
     .flatMap((name) => sheet.findAll(name))
     .flatMap((rules) => rules.get("sqref") ?? rules.child("xm:sqref")?.text ?? []);
-  const margins = sheet.find("headerFooter")?.children.map(readMargin) ?? [];
+  const margins = sheet.find("headerFooter")?.children.map(readHeaderOrFooter) ?? [];
   const controls = sheet.findAll("control").map((control) => {
     const state = part.follow(control.get("r:id")).read().child("formControlPr");
     if (!/CheckBox|Radio/.test(state?.get("objectType") ?? ""))
@@ -241,7 +247,7 @@ function describeSheet(sheet: XmlElement, part: Part): string[] {
 }
 
 /** A header or footer, without the codes for fonts, places and page numbers. */
-function readMargin({ name, text, parent }: XmlElement): string {
+function readHeaderOrFooter({ name, text, parent }: XmlElement): string {
   const setting = name.startsWith("first") ? "differentFirst" : "differentOddEven";
   const isHidden = !name.startsWith("odd") && !parent?.isTrue(setting);
   const words = text.replace(/&(?:&|"[^"]*"|K\w{6}|\d+|[A-Z])/g, (code) =>

@@ -62,7 +62,7 @@ class OpenReader {
   private readonly controls = new Map<string | undefined, XmlElement>();
   /** Of the sheet that is being read. */
   private readonly notes: string[] = [];
-  private readonly merged: string[] = [];
+  private readonly mergedRanges: string[] = [];
   private rowsRead = 0;
 
   constructor(parts: Parts, form: CellForm) {
@@ -83,10 +83,10 @@ class OpenReader {
 
   /** Drawings lie above the cells of a sheet. */
   private moveOutOfCells(element: XmlElement, text: string): string {
-    const isBeside =
+    const isOverlay =
       element.name.startsWith("draw:") ||
       (element.name === "office:annotation" && this.form === "plain");
-    if (!isBeside || !element.parent?.name.startsWith("table:") || !isInSheet(element)) return text;
+    if (!isOverlay || !element.parent?.name.startsWith("table:") || !isInSheet(element)) return text;
     this.notes.push(text.trim() || markMissing("drawing"));
     return "";
   }
@@ -187,11 +187,11 @@ class OpenReader {
     const description = (frame.child("svg:desc") ?? frame.child("svg:title"))?.text;
     const object =
       content.name === "draw:object" ? this.readObject(content.get("xlink:href") ?? "") : undefined;
-    const mark = markMissing(
+    const placeholder = markMissing(
       content.name === "draw:image" ? "picture" : "embedded object",
       description,
     );
-    return (object ?? mark) + content.text.trim() + (isInParagraph ? "" : "\n");
+    return (object ?? placeholder) + content.text.trim() + (isInParagraph ? "" : "\n");
   }
 
   /** Undefined unless it is a chart or a formula. */
@@ -210,7 +210,7 @@ class OpenReader {
     let column = 0;
     for (const cell of row.children.filter(({ name }) => name.endsWith("table-cell"))) {
       const text = isInSheet(row) ? this.readCell(cell) : cell.text.trim();
-      this.noteMerge(cell, column);
+      this.recordMergedRange(cell, column);
       const end = column + countColumns(cell);
       while (text !== "" && column < end) cells[column++] = text;
       column = end;
@@ -224,23 +224,23 @@ class OpenReader {
   }
 
   /** @param column counted from 0 */
-  private noteMerge(cell: XmlElement, column: number): void {
+  private recordMergedRange(cell: XmlElement, column: number): void {
     const columns = Number(cell.get("table:number-columns-spanned") ?? 1);
     const rows = Number(cell.get("table:number-rows-spanned") ?? 1);
     if (columns * rows <= 1) return;
     const first = `${nameColumn(column + 1)}${this.rowsRead + 1}`;
-    this.merged.push(`${first}:${nameColumn(column + columns)}${this.rowsRead + rows}`);
+    this.mergedRanges.push(`${first}:${nameColumn(column + columns)}${this.rowsRead + rows}`);
   }
 
   private readCell(cell: XmlElement): string {
     const comment = cell.child("office:annotation")?.text ?? "";
-    const shown = cell.text.replace(comment, "").trim();
+    const displayText = cell.text.replace(comment, "").trim();
     const number =
       cell.get("calcext:value-type") === "error" ? undefined : cell.get("office:value");
-    const plain = number ?? cell.get("office:date-value") ?? shown;
+    const plain = number ?? cell.get("office:date-value") ?? displayText;
     if (this.form === "plain") return plain;
     const isFormatted = number !== undefined && cell.child("text:p") !== undefined;
-    const full = isFormatted ? addExactValue(shown, Number(number)) : plain;
+    const full = isFormatted ? addExactValue(displayText, Number(number)) : plain;
     // A number without a unit comes plain, because its separators depend on the country.
     const text = /^-?(?!0\d)[\d.,]+$/.test(full) ? plain : full;
     return this.styles.formatText(text, cell.get("table:style-name")) + comment;
@@ -256,7 +256,7 @@ class OpenReader {
     const isHidden = this.styles.find(table.get("table:style-name"), "table:display") === "false";
     const name = table.get("table:name") ?? "";
     const layout = describeLayout({
-      merged: this.merged.splice(0),
+      merged: this.mergedRanges.splice(0),
       conditional: table.findAll("calcext:conditional-format").map(readTargetRanges),
       margins: this.pages.readSheetMargins(this.findPageStyle(table)),
     });

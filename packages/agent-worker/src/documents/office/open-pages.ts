@@ -1,4 +1,7 @@
-/** The headers and footers of LibreOffice's documents. They belong to styles of pages. */
+/**
+ * Collects the headers and footers (here called margins) of an OpenDocument file. They belong to
+ * page styles, and those of a style that no page uses are marked as hidden.
+ */
 import { markRun } from "../marks.ts";
 import type { XmlElement } from "./xml.ts";
 
@@ -6,7 +9,7 @@ const isSwitchedOn = (margin: XmlElement): boolean => margin.get("style:display"
 
 export class OpenPages {
   private readonly styles = new Map<string | undefined, XmlElement>();
-  private readonly used = new Set<XmlElement>();
+  private readonly usedStyles = new Set<XmlElement>();
 
   add(style: XmlElement): void {
     this.styles.set(style.get("style:name") ?? "", style);
@@ -15,9 +18,9 @@ export class OpenPages {
   /** A paragraph or a table names this style. A text that begins without one has the default. */
   use(name: string | undefined): void {
     let style = this.styles.get(name);
-    if (this.used.size === 0) style ??= this.styles.get("Standard") ?? [...this.styles.values()][0];
-    while (style !== undefined && !this.used.has(style)) {
-      this.used.add(style);
+    if (this.usedStyles.size === 0) style ??= this.styles.get("Standard") ?? [...this.styles.values()][0];
+    while (style !== undefined && !this.usedStyles.has(style)) {
+      this.usedStyles.add(style);
       style = this.styles.get(style.get("style:next-style-name"));
     }
   }
@@ -28,7 +31,7 @@ export class OpenPages {
       style.children
         .filter(({ name, text }) => name.includes(kind) && text.trim() !== "")
         .map((margin) => {
-          const isShown = this.used.has(style) && isSwitchedOn(margin);
+          const isShown = this.usedStyles.has(style) && isSwitchedOn(margin);
           return markRun(margin.text.trim(), { isHidden: !isShown });
         }),
     );

@@ -72,12 +72,12 @@ export class WordStyles {
       ...definition.index("w:lvl", "w:ilvl"),
       ...list.index("w:lvl", "w:ilvl"),
     ]);
-    const ofStyle =
+    const styleLevel =
       style && [...levels.keys()].find((key) => readValue(levels.get(key), "w:pStyle") === style);
-    const depth = Number(find("w:ilvl") ?? ofStyle ?? 0);
+    const depth = Number(find("w:ilvl") ?? styleLevel ?? 0);
     const level = levels.get(String(depth));
     if (level === undefined) return "";
-    const counts = this.count(list, definition, levels, depth);
+    const counts = this.advanceCounters(list, definition, levels, depth);
     const template = readValue(level, "w:lvlText") ?? "";
     if (readValue(level, "w:numFmt") === "bullet")
       return `${"  ".repeat(depth)}${decodeSymbols(template, level.find("w:rFonts")?.get("w:ascii"))} `;
@@ -91,7 +91,7 @@ export class WordStyles {
     return label && `${label} `;
   }
 
-  private count(
+  private advanceCounters(
     list: XmlElement,
     definition: XmlElement,
     levels: Index,
@@ -104,13 +104,13 @@ export class WordStyles {
       Number(
         findRestart(level)?.get("w:val") ?? readValue(levels.get(String(level)), "w:start") ?? 0,
       );
-    const before = this.counts.get(definition) ?? [];
+    const previousCounts = this.counts.get(definition) ?? [];
     const restart = findRestart(depth);
     const beginsAnew = restart !== undefined && !this.usedOverrides.has(restart);
     if (beginsAnew) this.usedOverrides.add(restart);
-    const counts = before.slice(0, beginsAnew ? depth : undefined);
+    const counts = previousCounts.slice(0, beginsAnew ? depth : undefined);
     countItem(counts, depth, getStart);
-    before.forEach((count, level) => {
+    previousCounts.forEach((count, level) => {
       const restartsBelow = Number(readValue(levels.get(String(level)), "w:lvlRestart") ?? level);
       if (level > depth && depth >= restartsBelow) counts[level] = count;
     });
@@ -119,9 +119,9 @@ export class WordStyles {
   }
 
   private findDefinition(list: XmlElement | undefined): XmlElement | undefined {
-    const own = this.definitions.get(readValue(list, "w:abstractNumId"));
-    const style = readValue(own, "w:numStyleLink");
-    if (style === undefined) return own;
+    const definition = this.definitions.get(readValue(list, "w:abstractNumId"));
+    const style = readValue(definition, "w:numStyleLink");
+    if (style === undefined) return definition;
     return [...this.definitions.values()].find(
       (other) => readValue(other, "w:styleLink") === style,
     );

@@ -13,7 +13,7 @@ import type { XmlElement } from "./xml.ts";
 const TEXTS: ReadonlySet<string> = new Set(["w:t", "w:instrText", "a:t", "m:t"]);
 const SKIPPED: ReadonlySet<string> = new Set(["w:del", "w:moveFrom", "w:tabs", "mc:Fallback"]);
 const FLATTENED: ReadonlySet<string> = new Set(["w:p", "w:tr"]);
-const SIGNS: ReadonlyMap<string, string> = new Map([
+const CHARACTER_ELEMENTS: ReadonlyMap<string, string> = new Map([
   ["w:br", "\n"],
   ["w:cr", "\n"],
   ["w:tab", "\t"],
@@ -21,7 +21,7 @@ const SIGNS: ReadonlyMap<string, string> = new Map([
   ["w:noBreakHyphen", "-"],
 ]);
 /** Parts of a run that say nothing. */
-const SILENT = /^w:(?:rPr|softHyphen|lastRenderedPageBreak|pgNum|\w*[sS]eparator|\w+Ref)$/;
+const TEXTLESS_ELEMENT = /^w:(?:rPr|softHyphen|lastRenderedPageBreak|pgNum|\w*[sS]eparator|\w+Ref)$/;
 /** Fields that Word computes when it shows them, and whose result it does not save. */
 const COMPUTED_FIELD = /^\s*(?:EQ|SYMBOL|MACROBUTTON|AUTONUM\w*|LISTNUM|DISPLAYBARCODE)\b/i;
 
@@ -29,7 +29,7 @@ export function readWord(parts: Parts, main: string): readonly Section[] {
   const document = new Part(parts, main);
   const reader = new WordReader(new WordStyles(document));
   const sections = [{ text: reader.read(document) }];
-  const switchedOff = findSwitchedOffMargins(document, reader.pageSetups);
+  const switchedOff = findHiddenHeadersAndFooters(document, reader.pageSetups);
   const readPart = (path: string): string =>
     markRun(reader.read(new Part(parts, path)), { isHidden: switchedOff.has(path) });
   for (const title of ["Header", "Footer", "Footnotes", "Endnotes", "Comments"]) {
@@ -43,15 +43,16 @@ export function readWord(parts: Parts, main: string): readonly Section[] {
 }
 
 /** The paths of headers and footers for first or even pages that no section shows. */
-function findSwitchedOffMargins(
+function findHiddenHeadersAndFooters(
   document: Part,
   pageSetups: readonly XmlElement[],
 ): ReadonlySet<string> {
   const hasEven = isOn(document.followType("settings").read().find("w:evenAndOddHeaders"));
-  const [named, shown] = [new Set<string>(), new Set<string>()];
+  const [referencedPaths, visiblePaths] = [new Set<string>(), new Set<string>()];
   // A section inherits those that it does not name.
   const current = new Map<string, XmlElement>();
   for (const setup of pageSetups) {
+    // Matches `w:headerReference` and `w:footerReference`.
     for (const link of setup.children.filter(({ name }) => name.endsWith("erReference")))
       current.set(`${link.name} ${link.get("w:type")}`, link);
     for (const link of current.values()) {
@@ -59,11 +60,11 @@ function findSwitchedOffMargins(
       const type = link.get("w:type");
       const isShown =
         type === "first" ? isOn(setup.child("w:titlePg")) : type !== "even" || hasEven;
-      named.add(path);
-      if (isShown) shown.add(path);
+      referencedPaths.add(path);
+      if (isShown) visiblePaths.add(path);
     }
   }
-  return new Set([...named].filter((path) => !shown.has(path)));
+  return new Set([...referencedPaths].filter((path) => !visiblePaths.has(path)));
 }
 
 class WordReader {
@@ -73,14 +74,14 @@ class WordReader {
   /** By kind and id: the numbers of footnotes, endnotes and comments, in the order of the text. */
   private readonly notes = new Map<string, Map<string | undefined, number>>();
   /** Those that have begun and not ended. */
-  private fields: { code: string; hasResult: boolean }[] = [];
+  private openFields: { code: string; hasResult: boolean }[] = [];
 
   constructor(styles: WordStyles) {
     this.styles = styles;
   }
 
   read(part: Part): string {
-    this.fields = [];
+    this.openFields = [];
     const { text } = part.read({
       skipped: SKIPPED,
       flattened: FLATTENED,
@@ -145,10 +146,10 @@ class WordReader {
   private renderOther(element: XmlElement, part: Part): string {
     const { name, text, parent } = element;
     if (parent?.name !== "w:r")
-      return SIGNS.get(name) ?? (name.startsWith("w:") ? text : renderDrawing(element, part));
-    const sign = SIGNS.get(name);
+      return CHARACTER_ELEMENTS.get(name) ?? (name.startsWith("w:") ? text : renderDrawing(element, part));
+    const sign = CHARACTER_ELEMENTS.get(name);
     if (sign !== undefined) return this.styles.formatText(sign, parent);
-    return text !== "" || SILENT.test(name) ? text : markMissing("element", name);
+    return text !== "" || TEXTLESS_ELEMENT.test(name) ? text : markMissing("element", name);
   }
 
   private renderParagraph(paragraph: XmlElement): string {
@@ -172,10 +173,10 @@ class WordReader {
   private readFieldPart(element: XmlElement): string {
     const type = element.get("w:fldCharType");
     if (type === "begin") {
-      this.fields.push({ code: "", hasResult: false });
+      this.openFields.push({ code: "", hasResult: false });
       return readFormField(element);
     }
-    const field = type === "end" ? this.fields.pop() : this.fields.at(-1);
+    const field = type === "end" ? this.openFields.pop() : this.openFields.at(-1);
     if (field === undefined) return "";
     if (type === "end") return describeField(field.code, field.hasResult);
     field.code += element.text;

@@ -88,12 +88,12 @@ const PREFIXES: readonly (readonly [namespace: RegExp, prefix: string])[] = [
 ];
 
 class Prefixes {
-  private readonly usual = new Map<string, string>();
+  private readonly standardPrefixes = new Map<string, string>();
 
   createElement(name: string, attributes: Record<string, string>, parent: XmlElement): XmlElement {
     for (const key in attributes)
-      if (key.startsWith("xmlns")) this.learn(key, attributes[key] ?? "");
-    if (this.usual.size === 0) return new XmlElement(name, attributes, parent);
+      if (key.startsWith("xmlns")) this.registerNamespace(key, attributes[key] ?? "");
+    if (this.standardPrefixes.size === 0) return new XmlElement(name, attributes, parent);
     const renamed = Object.entries(attributes).map(([key, value]) => [
       key.includes(":") ? this.rename(key) : key,
       value,
@@ -101,15 +101,15 @@ class Prefixes {
     return new XmlElement(this.rename(name), Object.fromEntries(renamed), parent);
   }
 
-  private learn(attribute: string, namespace: string): void {
-    const own = `${attribute}:`.slice("xmlns:".length);
-    const [, usual = own] = PREFIXES.find(([pattern]) => pattern.test(namespace)) ?? [];
-    if (usual !== own) this.usual.set(own, usual);
+  private registerNamespace(attribute: string, namespace: string): void {
+    const prefix = `${attribute}:`.slice("xmlns:".length);
+    const [, standardPrefix = prefix] = PREFIXES.find(([pattern]) => pattern.test(namespace)) ?? [];
+    if (standardPrefix !== prefix) this.standardPrefixes.set(prefix, standardPrefix);
   }
 
   private rename(name: string): string {
-    const own = name.slice(0, name.indexOf(":") + 1);
-    return (this.usual.get(own) ?? own) + name.slice(own.length);
+    const prefix = name.slice(0, name.indexOf(":") + 1);
+    return (this.standardPrefixes.get(prefix) ?? prefix) + name.slice(prefix.length);
   }
 }
 

@@ -105,9 +105,11 @@ export function markStruck(
     const height = ((bottom + top) / 2 - y) / size;
     // A line that goes far beyond both ends belongs to a chart or a table.
     const isGrid = left < x - 4 * size && right > x + width + 4 * size;
+    // A strikethrough lies between 15 and 50 % of the font size above the baseline.
     return height > 0.15 && height < 0.5 && !isGrid;
   });
   if (crossing.length === 0) return text;
+  // Glyph widths are in thousandths of the font size. An unknown glyph gets a typical width.
   const measure = (character: string): number =>
     widths.get(`${font} ${character}`) ?? (character === " " ? 280 : 500);
   const scale = width / [...text].reduce((sum, character) => sum + measure(character), 0);

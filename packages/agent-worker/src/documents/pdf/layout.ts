@@ -38,6 +38,7 @@ const findMedian = (values: readonly number[]): number =>
 
 /** Columns of prose are read one after the other. Those of a table stay side by side. */
 function splitProseColumns(pieces: readonly Piece[]): readonly Piece[][] {
+  // A jump far up the page begins a new column.
   const runs: Piece[][] = [];
   for (const [i, piece] of pieces.entries()) {
     const before = pieces[i - 1];

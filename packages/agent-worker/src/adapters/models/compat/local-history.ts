@@ -30,49 +30,49 @@ export function historyOf(
 ): readonly LlamaHistoryItem[] {
   const items: LlamaHistoryItem[] = system === undefined ? [] : [{ type: "system", text: system }];
   /** The model's rounds since the last message of anybody else. */
-  let open: ToolRound[] = [];
-  const close = (): void => {
-    items.push({ type: "model", response: saidBefore(open, functions) });
-    open = [];
+  let pendingRounds: ToolRound[] = [];
+  const flushRounds = (): void => {
+    items.push({ type: "model", response: toResponseItems(pendingRounds, functions) });
+    pendingRounds = [];
   };
   const history = (messages ?? [{ role: "user", content: prompt }]) as readonly Message[];
   for (const [i, message] of history.entries()) {
-    if (message.role === "assistant") open.push(roundOf(message, history[i + 1]));
+    if (message.role === "assistant") pendingRounds.push(toToolRound(message, history[i + 1]));
     else if (message.role !== "tool") {
-      if (open.length > 0) close();
-      items.push({ type: message.role === "system" ? "system" : "user", text: textOf(message) });
+      if (pendingRounds.length > 0) flushRounds();
+      items.push({ type: message.role === "system" ? "system" : "user", text: joinText(message) });
     }
   }
-  if (open.at(-1)?.calls.length === 0) close();
+  if (pendingRounds.at(-1)?.calls.length === 0) flushRounds();
   for (const round of rounds) {
-    open.push(round);
+    pendingRounds.push(round);
     if (round.reply === undefined) continue;
-    close();
+    flushRounds();
     items.push({ type: "user", text: round.reply });
   }
-  close();
+  flushRounds();
   return items;
 }
 
-const partsOf = (message: Message | undefined): readonly Part[] =>
+const listParts = (message: Message | undefined): readonly Part[] =>
   typeof message?.content === "object" ? message.content : [];
 
-const textOf = ({ content }: Message): string =>
+const joinText = ({ content }: Message): string =>
   typeof content === "string" ? content : content.map(({ text = "" }) => text).join("");
 
-function roundOf(message: Message, next: Message | undefined): ToolRound {
-  const calls = partsOf(message).flatMap(
+function toToolRound(message: Message, next: Message | undefined): ToolRound {
+  const calls = listParts(message).flatMap(
     ({ type, toolCallId: id = "", toolName: name = "", input = null }) =>
       type === "tool-call" ? [{ id, name, input }] : [],
   );
   const outputs = calls.map(
-    ({ id }) => partsOf(next).find(({ toolCallId }) => toolCallId === id)?.output ?? null,
+    ({ id }) => listParts(next).find(({ toolCallId }) => toolCallId === id)?.output ?? null,
   );
-  return { text: textOf(message), calls, results: [], outputs };
+  return { text: joinText(message), calls, results: [], outputs };
 }
 
 /** What the model said and called before, as the beginning of the answer that it continues. */
-function saidBefore(
+function toResponseItems(
   rounds: readonly ToolRound[],
   functions: LlamaFunctions,
 ): readonly (string | LlamaHistoryCall)[] {
@@ -84,7 +84,7 @@ function saidBefore(
         name,
         description: functions[name]?.description ?? "",
         params: sent,
-        result: readable(outputs?.[i]) ?? results[i] ?? null,
+        result: toResultText(outputs?.[i]) ?? results[i] ?? null,
         startsNewChunk: i === 0,
       }),
     ),
@@ -92,7 +92,7 @@ function saidBefore(
 }
 
 /** A tool's own version for the model, if it has one. Local models see no files. */
-function readable(output: Json | undefined): Json | undefined {
+function toResultText(output: Json | undefined): Json | undefined {
   if (output === undefined || output === null) return undefined;
   const { text, files } = readOutputContent(output as unknown as Output);
   return files === 0

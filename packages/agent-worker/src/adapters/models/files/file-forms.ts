@@ -46,70 +46,75 @@ const TEXTS_SHARE = 1 / 4;
 const SMALL_BYTES = REQUEST_BYTES_MAX / (2 * limits.FILES_MAX);
 const CANT_READ = "your model can't read it";
 
-const escaped = (text: string): string => text.replaceAll("<", "\\u003c");
-const note = (words: string): Part => createTextPart(`<triad>${escaped(words)}</triad>`);
-const notShown = (why: string): Part =>
-  note(`You can't see this file, because ${why}. Say so if the user needs its content.`);
-const none = (why: string): Reading => ({ kind: "none", why });
+const escapeTags = (text: string): string => text.replaceAll("<", "\\u003c");
+const createNote = (words: string): Part => createTextPart(`<triad>${escapeTags(words)}</triad>`);
+const createOmissionNote = (why: string): Part =>
+  createNote(`You can't see this file, because ${why}. Say so if the user needs its content.`);
+const unreadable = (why: string): Reading => ({ kind: "none", why });
 
-/** A file, with the form in which this request has it. */
-interface Chosen extends FileMention {
+/**
+ * A file with its `Reading`, which is what the model gets: its text, pictures, its stored bytes
+ * (`asItIs`), or nothing.
+ */
+interface SelectedFile extends FileMention {
   reading: Reading;
 }
 
+/** @param reduced the files that must be sent shortened (`less`) or left out (`none`) */
 export async function chooseFileForms(
   mentions: readonly FileMention[],
   reduced: ReducedFiles,
   files: ShownFiles,
 ): Promise<FileForms> {
+  // The distinct ids, in the order of their last mention.
   const ids = [...new Set(mentions.map(({ file }) => file.id).reverse())].reverse();
-  const newest = ids.slice(
+  const newestIds = ids.slice(
     Math.max(0, Math.ceil(ids.length / limits.FILES_MAX) - 2) * limits.FILES_MAX,
   ); // F1
-  const firsts = newest.map((id) => mentions.find(({ file }) => file.id === id) as FileMention); // F2
-  const chosen = await Promise.all(
-    firsts.map(async (mention) => ({
+  const firstMentions = newestIds.map((id) => mentions.find(({ file }) => file.id === id) as FileMention); // F2
+  const selectedFiles = await Promise.all(
+    firstMentions.map(async (mention) => ({
       ...mention,
       reading: await loadReading(mention.file, reduced, files),
     })),
   );
-  await fitBytes(chosen, files);
-  const lengths = allotLengths(chosen, reduced, files);
-  const made = new Map<FileMention, (canRead: boolean) => readonly Part[]>();
+  await fitBytes(selectedFiles, files);
+  const lengths = allotLengths(selectedFiles, reduced, files);
+  const partBuilders = new Map<FileMention, (canRead: boolean) => readonly Part[]>();
   const sent: SentFile[] = [];
   let isCut = false;
-  for (const [i, one] of chosen.entries()) {
-    const { file, message, reading } = one;
-    const mention = firsts[i] as FileMention;
+  for (const [i, selectedFile] of selectedFiles.entries()) {
+    const { file, message, reading } = selectedFile;
+    const mention = firstMentions[i] as FileMention;
     if (reading.kind === "text") {
       const { text, next } = await files.page(
         file.id,
         reading,
         0,
-        lengths.get(one) ?? TEXT_BYTES_MAX,
+        lengths.get(selectedFile) ?? TEXT_BYTES_MAX,
       );
-      const isNamed =
+      const canReadByName =
         files.reader === "ifCut" &&
         mentions.findLast((other) => other.file.name === file.name)?.file.id === file.id;
-      made.set(mention, (canRead) =>
-        createTextParts(text, next, reading, canRead ? (isNamed ? file.name : file.id) : undefined),
+      partBuilders.set(mention, (canRead) =>
+        createTextParts(text, next, reading, canRead ? (canReadByName ? file.name : file.id) : undefined),
       );
       sent.push({ file, message, form: "text", bytes: text.length });
       isCut ||= next !== undefined;
       continue;
     }
     const parts = await createBinaryParts(file, reading, files);
-    made.set(mention, () => parts);
+    partBuilders.set(mention, () => parts);
     const form = reading.kind === "asItIs" && reading.type === PDF ? "pdf" : "picture";
     if (parts.some(({ type }) => type === "file"))
       sent.push({ file, message, form, bytes: countBytes(reading) });
   }
   const partsOf: FileForms["partsOf"] = (mention, canRead) => {
-    const first = firsts.find(({ file }) => file.id === mention.file.id);
-    if (first === undefined) return [notShown("it is from long ago")];
+    const first = firstMentions.find(({ file }) => file.id === mention.file.id);
+    if (first === undefined) return [createOmissionNote("it is from long ago")];
     return (
-      made.get(mention)?.(canRead) ?? [
-        note(`This is the same file as ${JSON.stringify(first.file.name)} above.`),
+      partBuilders.get(mention)?.(canRead) ?? [
+        createNote(`This is the same file as ${JSON.stringify(first.file.name)} above.`),
       ]
     );
   };
@@ -146,11 +151,11 @@ async function loadReading(
   files: ShownFiles,
 ): Promise<Reading> {
   const level = reduced.get(file.id);
-  if (level === "none") return none(CANT_READ);
+  if (level === "none") return unreadable(CANT_READ);
   const reading =
-    (await unlessGone(file, files, files.reading(file.id, level === "less"))) ?? none(GONE);
+    (await unlessGone(file, files, files.reading(file.id, level === "less"))) ?? unreadable(GONE);
   return level === "less" && reading.kind === "none"
-    ? none(`${CANT_READ}, and ${reading.why}`)
+    ? unreadable(`${CANT_READ}, and ${reading.why}`)
     : reading;
 }
 
@@ -165,19 +170,19 @@ function countBytes(reading: Reading): number {
  * Shares the request's bytes (rule F3): small files first, and then the newest. A PDF that does not
  * fit is sent as its text.
  */
-async function fitBytes(chosen: readonly Chosen[], files: ShownFiles): Promise<void> {
-  const isLarge = ({ reading }: Chosen): number => Number(countBytes(reading) > SMALL_BYTES);
+async function fitBytes(chosen: readonly SelectedFile[], files: ShownFiles): Promise<void> {
+  const isLarge = ({ reading }: SelectedFile): number => Number(countBytes(reading) > SMALL_BYTES);
   const noRoom = `the files of a request may have only ${REQUEST_BYTES_MAX / MIB} MiB`;
-  let room = REQUEST_BYTES_MAX;
-  for (const one of chosen.toReversed().sort((a, b) => isLarge(a) - isLarge(b))) {
-    if (countBytes(one.reading) <= room) room -= countBytes(one.reading);
+  let remainingBytes = REQUEST_BYTES_MAX;
+  for (const entry of chosen.toReversed().sort((a, b) => isLarge(a) - isLarge(b))) {
+    if (countBytes(entry.reading) <= remainingBytes) remainingBytes -= countBytes(entry.reading);
     else {
       const reading =
-        (await unlessGone(one.file, files, files.reading(one.file.id, true))) ?? none(GONE);
-      one.reading =
+        (await unlessGone(entry.file, files, files.reading(entry.file.id, true))) ?? unreadable(GONE);
+      entry.reading =
         reading.kind === "text"
           ? reading
-          : none(reading.kind === "none" ? `${noRoom}, and ${reading.why}` : noRoom);
+          : unreadable(reading.kind === "none" ? `${noRoom}, and ${reading.why}` : noRoom);
     }
   }
 }
@@ -187,24 +192,25 @@ async function fitBytes(chosen: readonly Chosen[], files: ShownFiles): Promise<v
  * full (rule F3).
  */
 function allotLengths(
-  chosen: readonly Chosen[],
+  chosen: readonly SelectedFile[],
   reduced: ReducedFiles,
   { contextTokens }: ShownFiles,
-): ReadonlyMap<Chosen, number> {
-  const lengths = new Map<Chosen, number>();
-  const sharing: (readonly [Chosen, number])[] = [];
-  for (const one of chosen) {
-    if (one.reading.kind !== "text") continue;
-    const { total, isPlain } = one.reading;
-    if (reduced.has(one.file.id) && one.file.type !== PDF) lengths.set(one, BEGINNING_BYTES);
+): ReadonlyMap<SelectedFile, number> {
+  const lengths = new Map<SelectedFile, number>();
+  const demands: (readonly [SelectedFile, number])[] = [];
+  for (const entry of chosen) {
+    if (entry.reading.kind !== "text") continue;
+    const { total, isPlain } = entry.reading;
+    if (reduced.has(entry.file.id) && entry.file.type !== PDF) lengths.set(entry, BEGINNING_BYTES);
     else if (!isPlain || total > TEXT_BYTES_MAX)
-      sharing.push([one, Math.max(0, Math.min(total, TEXT_BYTES_MAX) - BEGINNING_BYTES)]);
+      demands.push([entry, Math.max(0, Math.min(total, TEXT_BYTES_MAX) - BEGINNING_BYTES)]);
   }
-  let room = contextTokens * TEXTS_SHARE * BYTES_PER_TOKEN;
-  for (const [i, [one, wanted]] of sharing.sort(([, a], [, b]) => a - b).entries()) {
-    const more = Math.min(wanted, Math.floor(room / (sharing.length - i)));
-    lengths.set(one, BEGINNING_BYTES + more);
-    room -= more;
+  let remainingBytes = contextTokens * TEXTS_SHARE * BYTES_PER_TOKEN;
+  // Max-min fairness: what a short text does not need is shared among the longer ones.
+  for (const [i, [one, wantedBytes]] of demands.sort(([, a], [, b]) => a - b).entries()) {
+    const extraBytes = Math.min(wantedBytes, Math.floor(remainingBytes / (demands.length - i)));
+    lengths.set(one, BEGINNING_BYTES + extraBytes);
+    remainingBytes -= extraBytes;
   }
   return lengths;
 }
@@ -227,8 +233,8 @@ function createTextParts(
       : `This is only the beginning: ${next} of ${reading.total} bytes. ${rest}`,
   ];
   return [
-    createTextPart(`Its text, as JSON: ${escaped(JSON.stringify(text))}`),
-    ...notes.flatMap((words) => (words ? [note(words)] : [])),
+    createTextPart(`Its text, as JSON: ${escapeTags(JSON.stringify(text))}`),
+    ...notes.flatMap((words) => (words ? [createNote(words)] : [])),
   ];
 }
 
@@ -237,18 +243,18 @@ async function createBinaryParts(
   reading: Exclude<Reading, TextReading>,
   files: ShownFiles,
 ): Promise<readonly Part[]> {
-  const partOf = ({ type, base64 }: { readonly type: string; readonly base64: string }): Part => ({
+  const toFilePart = ({ type, base64 }: { readonly type: string; readonly base64: string }): Part => ({
     type: "file",
     mediaType: type,
     filename: file.name,
     data: { type: "data", data: base64 },
   });
-  if (reading.kind === "none") return [notShown(reading.why)];
+  if (reading.kind === "none") return [createOmissionNote(reading.why)];
   if (reading.kind === "pictures")
     return [
-      ...reading.pictures.map(partOf),
-      ...(reading.note === undefined ? [] : [note(reading.note)]),
+      ...reading.pictures.map(toFilePart),
+      ...(reading.note === undefined ? [] : [createNote(reading.note)]),
     ];
-  const whole = await unlessGone(file, files, files.whole(file.id, REQUEST_BYTES_MAX));
-  return [whole === undefined ? notShown(GONE) : partOf(whole)];
+  const content = await unlessGone(file, files, files.whole(file.id, REQUEST_BYTES_MAX));
+  return [content === undefined ? createOmissionNote(GONE) : toFilePart(content)];
 }

@@ -28,7 +28,7 @@ export interface PromptFiles {
 export const createTextPart = (text: string): Part => ({ type: "text", text });
 
 /** The messages of a history are the same objects in each round. */
-const inResults = new WeakMap<object, readonly FileView[]>();
+const filesByToolResult = new WeakMap<object, readonly FileView[]>();
 
 function findResultFiles({ role, content }: Message): readonly FileView[] {
   if (role !== "tool") return [];
@@ -36,37 +36,39 @@ function findResultFiles({ role, content }: Message): readonly FileView[] {
     const value: unknown =
       part.type === "tool-result" && part.output.type === "json" ? part.output.value : undefined;
     if (typeof value !== "object" || value === null) return [];
-    const files = inResults.get(value) ?? filesIn(value);
-    inResults.set(value, files);
+    const files = filesByToolResult.get(value) ?? filesIn(value);
+    filesByToolResult.set(value, files);
     return files;
   });
 }
 
 export function locateFiles(prompt: LanguageModelV4Prompt): PromptFiles {
   const mentions: FileMention[] = [];
-  const pieces = prompt.map((message, i): readonly (Part | FileMention)[] | undefined => {
-    const mention = (file: FileView): FileMention =>
+  // A message without files gets undefined, and stays as it is.
+  const contentByMessage = prompt.map((message, i): readonly (Part | FileMention)[] | undefined => {
+    const addMention = (file: FileView): FileMention =>
       mentions[mentions.push({ file, message: i }) - 1] as FileMention;
-    const before = mentions.length;
-    const all: readonly Piece[] =
+    const earlierMentionCount = mentions.length;
+    const messagePieces: readonly Piece[] =
       message.role === "user"
         ? message.content.flatMap((part): readonly Piece[] =>
             part.type === "text" ? splitAtFiles(part.text) : [part],
           )
         : findResultFiles(message).flatMap((file) => [fileLine(file), file]);
-    const own = all.flatMap((one): (Part | FileMention)[] =>
+    const content = messagePieces.flatMap((one): (Part | FileMention)[] =>
       typeof one !== "string"
-        ? ["id" in one ? mention(one) : one]
+        ? ["id" in one ? addMention(one) : one]
         : one.trim() === ""
           ? []
           : [createTextPart(one)],
     );
-    return mentions.length === before ? undefined : own;
+    return mentions.length === earlierMentionCount ? undefined : content;
   });
   const build: PromptFiles["build"] = (partsOf) =>
     prompt.flatMap((message, i): Message[] => {
-      const content = pieces[i]?.flatMap((one) => ("file" in one ? partsOf(one) : [one]));
+      const content = contentByMessage[i]?.flatMap((one) => ("file" in one ? partsOf(one) : [one]));
       if (content === undefined) return [message];
+      // The files of a tool result follow it in an extra user message.
       return message.role === "user"
         ? [{ ...message, content }]
         : [message, { role: "user", content }];

@@ -47,11 +47,11 @@ function withoutFiles(
 ): LanguageModelV4ToolResultPart {
   const { output } = part;
   if (output.type !== "content") return part;
-  const texts = output.value.map((one) => {
-    if (one.type === "text") return one.text;
-    if (one.type !== "file") return "";
-    if (!isTaken(one.mediaType)) return `[a file of type ${one.mediaType}, which can't be shown]`;
-    files.push(one);
+  const texts = output.value.map((item) => {
+    if (item.type === "text") return item.text;
+    if (item.type !== "file") return "";
+    if (!isSupportedType(item.mediaType)) return `[a file of type ${item.mediaType}, which can't be shown]`;
+    files.push(item);
     return `[file ${files.length}: see the next message]`;
   });
   return {
@@ -61,5 +61,5 @@ function withoutFiles(
 }
 
 /** The types that the API knows. */
-const isTaken = (mediaType: string): boolean =>
+const isSupportedType = (mediaType: string): boolean =>
   /^(image|video|text)(\/|$)|^application\/pdf$|^audio\/(wav|mp3|mpeg)$/.test(mediaType);

@@ -1,7 +1,11 @@
 /**
- * Gives a model the files that a user's message has only as URLs. If the model does not support a
- * URL, the AI SDK would download the file. Triad never does that, because the URL comes from the
- * browser.
+ * An AI SDK middleware for the attachments of a user's message that have only a URL. When Triad
+ * builds a prompt, `createLinkLines` (the protocol's file-lines.ts) writes each of them as a line
+ * of text. This middleware turns the line into a file part if the provider can fetch the URL
+ * itself, and otherwise into a note for the model.
+ *
+ * The AI SDK would download a URL that the provider does not support. Triad never does, because the
+ * URL comes from the browser, so that would allow server-side request forgery (SSRF).
  */
 import type {
   LanguageModelV4,
@@ -16,21 +20,24 @@ import { shownFiles } from "../../../models/shown-files.ts";
 type Part = LanguageModelV4TextPart | LanguageModelV4FilePart;
 type SupportedUrls = Awaited<LanguageModelV4["supportedUrls"]>;
 
-const LINK = /<triad-file>(\{"url":[^<]*)<\/triad-file>\n/;
+/** Matches `<triad-file>{"url":…}</triad-file>`, and captures the JSON, in which `<` is escaped. */
+const LINK_LINE = /<triad-file>(\{"url":[^<]*)<\/triad-file>\n/;
 
-const hasLink = (part: Part): boolean => part.type === "text" && LINK.test(part.text);
+const hasLink = (part: Part): boolean => part.type === "text" && LINK_LINE.test(part.text);
 
 export const linkedFiles: LanguageModelMiddleware = {
   specificationVersion: "v4",
   async transformParams({ params, model }) {
-    // Links are trusted only in a round's request, where no user can have written such a line.
+    // Only requests of Triad's own agent loop have the field `released`, so it serves as their
+    // marker here. The loop escapes `<triad` in users' messages (`escapeNoteTags`), so a user can't
+    // forge a link line there. Any other request may contain raw user text, and is left alone.
     if ((params as CallOptions).asked?.().released === undefined) return params;
     if (!params.prompt.some(({ role, content }) => role === "user" && content.some(hasLink)))
       return params;
-    const supported = await model.supportedUrls;
+    const supportedUrls = await model.supportedUrls;
     const prompt = params.prompt.map((message) =>
       message.role === "user"
-        ? { ...message, content: message.content.flatMap((part) => splitAtLinks(part, supported)) }
+        ? { ...message, content: message.content.flatMap((part) => splitAtLinks(part, supportedUrls)) }
         : message,
     );
     return { ...params, prompt };
@@ -39,14 +46,15 @@ export const linkedFiles: LanguageModelMiddleware = {
 
 function splitAtLinks(part: Part, supported: SupportedUrls): readonly Part[] {
   if (part.type !== "text" || !hasLink(part)) return [part];
-  return part.text.split(LINK).flatMap((text, at) => {
-    if (at % 2 === 1) return toFilePart(text, supported);
+  // `split` puts the captured JSON at the odd indexes.
+  return part.text.split(LINK_LINE).flatMap((text, index) => {
+    if (index % 2 === 1) return toFilePart(text, supported);
     return text === "" ? [] : { ...part, text };
   });
 }
 
-function toFilePart(link: string, supported: SupportedUrls): Part {
-  const { url, mediaType = "", filename } = Object(parsedJson(link));
+function toFilePart(linkJson: string, supported: SupportedUrls): Part {
+  const { url, mediaType = "", filename } = Object(parsedJson(linkJson));
   const address = URL.parse(url);
   if (address !== null && isSupported(address, mediaType, supported))
     return { type: "file", mediaType, filename, data: { type: "url", url: address } };

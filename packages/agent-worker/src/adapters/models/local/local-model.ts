@@ -47,7 +47,7 @@ export interface LocalModelOptions {
   readonly threads?: number;
 }
 
-interface Loaded {
+interface LoadedModel {
   readonly model: LlamaModel;
   readonly chat: LlamaChat;
   readonly sequence: LlamaSequence;
@@ -83,7 +83,7 @@ async function load(
   file: string,
   teamFile: string,
   threads: number,
-): Promise<Loaded> {
+): Promise<LoadedModel> {
   const { getLlama, LlamaChat } = await loadLlamaPackage(teamFile, file);
   let llama: Llama;
   try {
@@ -110,32 +110,32 @@ async function load(
       contextTokens: context.contextSize,
     };
   } catch (cause) {
-    throw failed(`${label}: ${file} cannot be loaded: ${messageOf(cause)}`, false, cause);
+    throw createModelError(`${label}: ${file} cannot be loaded: ${messageOf(cause)}`, false, cause);
   }
 }
 
 async function generateResponse(
   label: string,
-  { model, chat, sequence, contextTokens }: Loaded,
+  { model, chat, sequence, contextTokens }: LoadedModel,
   request: ModelRequest,
   signal: AbortSignal,
-  piece: ((text: string) => void) | undefined,
+  onText: ((text: string) => void) | undefined,
 ): ReturnType<AnswerRequest> {
   signal.throwIfAborted();
   const { rounds = [], messages, toolsOver = false } = request;
   const tools = toolsOver ? [] : (request.tools ?? []);
   const functions = await toLlamaFunctions(tools);
   // The chat template renders tools and rounds in its own way, about as long as their JSON.
-  const beside =
+  const toolsAndRoundsJson =
     tools.length === 0 && rounds.length === 0 ? "" : JSON.stringify([functions, rounds]);
   const promptText = messages === undefined ? request.prompt : JSON.stringify(messages);
   const promptTokens =
-    [promptText, request.system ?? "", beside].reduce(
+    [promptText, request.system ?? "", toolsAndRoundsJson].reduce(
       (sum, text) => sum + model.tokenize(text).length,
       0,
     ) + TEMPLATE_TOKENS;
   if (promptTokens >= contextTokens) {
-    throw failed(
+    throw createModelError(
       `${label}: a prompt of ${promptTokens} tokens does not fit its context of ${contextTokens}`,
       false,
     );
@@ -154,29 +154,29 @@ async function generateResponse(
         contextTokens - promptTokens,
       ),
       signal,
-      ...(piece === undefined ? {} : { onTextChunk: piece }),
+      ...(onText === undefined ? {} : { onTextChunk: onText }),
       ...(tools.length === 0 ? {} : { functions, documentFunctionParams: true }),
     });
     const { usedInputTokens, usedOutputTokens } = sequence.tokenMeter.diff(before);
     const isCut = metadata.stopReason === "maxTokens";
-    const answered = {
+    const result = {
       text: response,
       tokensIn: usedInputTokens,
       tokensOut: usedOutputTokens,
       ...(isCut ? { cutShort: "length" as const } : {}),
     };
     return functionCalls.length === 0
-      ? answered
-      : { ...answered, calls: await toToolCalls(functionCalls, tools, rounds.length + 1) };
+      ? result
+      : { ...result, calls: await toToolCalls(functionCalls, tools, rounds.length + 1) };
   } catch (error) {
     if (signal.aborted) throw signal.reason;
-    throw failed(`${label}: ${messageOf(error)}`, true, error);
+    throw createModelError(`${label}: ${messageOf(error)}`, true, error);
   } finally {
     await sequence.clearHistory();
   }
 }
 
-function failed(message: string, retryable: boolean, cause?: unknown): TriadError {
+function createModelError(message: string, retryable: boolean, cause?: unknown): TriadError {
   return new TriadError(
     "TRIAD_MODEL_FAILED",
     message,

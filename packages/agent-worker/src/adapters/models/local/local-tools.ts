@@ -31,7 +31,7 @@ interface JsonSchema {
 }
 
 /** Any value without parts. */
-const ANYTHING = { type: ["string", "number", "boolean", "null"] } as const;
+const ANY_SCALAR = { type: ["string", "number", "boolean", "null"] } as const;
 const NULL = { type: "null" } as const;
 
 /** @throws TriadError TRIAD_STEP_INVALID if a schema can't be expressed as a grammar */
@@ -56,49 +56,49 @@ function toGrammar(
   tool: string,
   depth: number,
 ): Readonly<Record<string, unknown>> {
-  if (typeof schema === "boolean") return ANYTHING;
+  if (typeof schema === "boolean") return ANY_SCALAR;
   if (schema.$ref !== undefined || schema.allOf !== undefined || depth > DEPTH_MAX) {
     const message = `tool "${tool}": a local model does not support schemas with $ref or allOf, or deeper than ${DEPTH_MAX} levels`;
     throw new TriadError("TRIAD_STEP_INVALID", message);
   }
-  const described = schema.description === undefined ? {} : { description: schema.description };
-  const within = (part: JsonSchema | boolean): Readonly<Record<string, unknown>> =>
+  const descriptionField = schema.description === undefined ? {} : { description: schema.description };
+  const convertChild = (part: JsonSchema | boolean): Readonly<Record<string, unknown>> =>
     toGrammar(part, tool, depth + 1);
-  if (schema.const !== undefined) return { const: schema.const, ...described };
-  if (schema.enum !== undefined) return { enum: schema.enum, ...described };
+  if (schema.const !== undefined) return { const: schema.const, ...descriptionField };
+  if (schema.enum !== undefined) return { enum: schema.enum, ...descriptionField };
   const choices = schema.oneOf ?? schema.anyOf;
-  if (choices !== undefined) return { oneOf: choices.map(within), ...described };
+  if (choices !== undefined) return { oneOf: choices.map(convertChild), ...descriptionField };
   if (schema.type === "object") {
     const properties = Object.entries(schema.properties ?? {}).map(([name, part]) => {
-      const grammar = within(part);
+      const grammar = convertChild(part);
       return [
         name,
         schema.required?.includes(name) ? grammar : { oneOf: [grammar, NULL] },
       ] as const;
     });
-    return { type: "object", properties: Object.fromEntries(properties), ...described };
+    return { type: "object", properties: Object.fromEntries(properties), ...descriptionField };
   }
   if (schema.type === "array")
-    return { type: "array", items: within(schema.items ?? true), ...described };
-  return { ...(schema.type === undefined ? ANYTHING : { type: schema.type }), ...described };
+    return { type: "array", items: convertChild(schema.items ?? true), ...descriptionField };
+  return { ...(schema.type === undefined ? ANY_SCALAR : { type: schema.type }), ...descriptionField };
 }
 
 /** The model's calls, each checked by the schema of its tool (T1). */
 export async function toToolCalls(
-  asked: readonly LlamaFunctionCall[],
+  calls: readonly LlamaFunctionCall[],
   tools: readonly ToolSpec[],
   round: number,
 ): Promise<readonly ToolCall[]> {
   return Promise.all(
-    asked.map(async ({ functionName: name, params }, i): Promise<ToolCall> => {
+    calls.map(async ({ functionName: name, params }, i): Promise<ToolCall> => {
       const id = `call-${round}-${i + 1}`;
       const tool = tools.find((one) => one.name === name);
       if (tool === undefined)
         return { id, name, input: (params ?? {}) as Json, problem: `there is no tool "${name}"` };
       const input = withoutNullOptionals(params ?? {}, await readJsonSchema(tool));
-      const checked = await toSdkToolSchema(tool).validate?.(input);
-      if (checked === undefined || checked.success) return { id, name, input: input as Json };
-      return { id, name, input: input as Json, problem: checked.error.message };
+      const validation = await toSdkToolSchema(tool).validate?.(input);
+      if (validation === undefined || validation.success) return { id, name, input: input as Json };
+      return { id, name, input: input as Json, problem: validation.error.message };
     }),
   );
 }

@@ -40,7 +40,7 @@ interface Tokenizers {
 }
 
 /** Finds `tokenizer.json`. Model hubs keep it one folder above the model. */
-function tokenizerOf(file: string): string | undefined {
+function findTokenizer(file: string): string | undefined {
   return [".", ".."]
     .map((folder) => join(dirname(file), folder, "tokenizer.json"))
     .find((path) => existsSync(path));
@@ -52,7 +52,7 @@ function tokenizerOf(file: string): string | undefined {
  */
 export function onnxLacks(file: string, teamFile: string): string | undefined {
   if (!existsSync(file)) return `needs the file ${file}, which does not exist`;
-  if (tokenizerOf(file) === undefined) return `needs its tokenizer.json in ${dirname(file)}`;
+  if (findTokenizer(file) === undefined) return `needs its tokenizer.json in ${dirname(file)}`;
   if ([RUNTIME, TOKENIZERS].every((name) => findPackage(name, teamFile, file) !== undefined))
     return undefined;
   return `needs two packages: npm install --prefix "${modelsFolder(teamFile)}" --ignore-scripts ${RUNTIME}@1 ${TOKENIZERS}@0.2`;
@@ -65,10 +65,10 @@ export async function onnxModel(
   threads: number = 1,
 ): Promise<Model> {
   const label = `local:${basename(file, ".onnx")}`;
-  const lacks = onnxLacks(file, teamFile);
-  if (lacks !== undefined)
-    throw new TriadError("TRIAD_MODEL_NOT_INSTALLED", `${label} ${lacks}`, { file });
-  const failed = (cause: unknown): never => {
+  const problem = onnxLacks(file, teamFile);
+  if (problem !== undefined)
+    throw new TriadError("TRIAD_MODEL_NOT_INSTALLED", `${label} ${problem}`, { file });
+  const throwModelError = (cause: unknown): never => {
     throw new TriadError(
       "TRIAD_MODEL_FAILED",
       `${label}: ${messageOf(cause)}`,
@@ -76,14 +76,14 @@ export async function onnxModel(
       { cause },
     );
   };
-  const embedOne = await load(file, teamFile, threads).catch(failed);
+  const embedOne = await load(file, teamFile, threads).catch(throwModelError);
   return embeddingModel(label, async (texts, _key, signal) => {
     const vectors: Float32Array[] = [];
     let tokensIn = 0;
     // One by one, so that other steps of the thread run in between.
     for (const text of texts) {
       signal.throwIfAborted();
-      const { vector, tokens } = await embedOne(text).catch(failed);
+      const { vector, tokens } = await embedOne(text).catch(throwModelError);
       vectors.push(vector);
       tokensIn += tokens;
     }
@@ -96,17 +96,18 @@ async function load(
   teamFile: string,
   threads: number,
 ): Promise<(text: string) => Promise<{ vector: Float32Array; tokens: number }>> {
-  const imported = async (name: string): Promise<unknown> =>
+  const importPackage = async (name: string): Promise<unknown> =>
     (await import(pathToFileURL(findPackage(name, teamFile, file)!).href)).default;
-  const { InferenceSession, Tensor } = (await imported(RUNTIME)) as Runtime;
-  const { Tokenizer } = (await imported(TOKENIZERS)) as Tokenizers;
-  const tokenizer = new Tokenizer(JSON.parse(readFileSync(tokenizerOf(file)!, "utf8")), {});
+  const { InferenceSession, Tensor } = (await importPackage(RUNTIME)) as Runtime;
+  const { Tokenizer } = (await importPackage(TOKENIZERS)) as Tokenizers;
+  const tokenizer = new Tokenizer(JSON.parse(readFileSync(findTokenizer(file)!, "utf8")), {});
   const session = await InferenceSession.create(file, { intraOpNumThreads: threads });
   return async (text) => {
     // The last token marks the end.
     const ids = tokenizer
       .encode(text)
       .ids.filter((_, i, all) => i < TOKENS_MAX - 1 || i === all.length - 1);
+    // The attention mask is all ones, and any other input besides the ids is all zeros.
     const inputs = session.inputNames.map((name) => {
       const values = BigInt64Array.from(ids, (id) =>
         BigInt(name === "input_ids" ? id : name === "attention_mask"),
