@@ -68,7 +68,10 @@ export async function showTasks({
   const printed = new Map<string, string>();
 
   const show = async ({ tasks = [] }: Changed): Promise<void> => {
-    const changed = tasks.filter(({ task, status }) => known.get(task) !== status);
+    // A task can go from one question to the next between two events, so that its status stays.
+    const changed = tasks.filter(
+      ({ task, status }) => status === "waiting" || known.get(task) !== status,
+    );
     for (const { task, status } of changed) {
       known.delete(task);
       known.set(task, status);

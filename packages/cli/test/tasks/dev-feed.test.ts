@@ -19,7 +19,7 @@ const view = (task: string): TaskView =>
  * Each stream is sent on one connection; the last one stays open. Resolves with the printed lines
  * once one of them matches `last`.
  */
-async function shown(streams: readonly string[], last: RegExp): Promise<readonly string[]> {
+async function shown(streams: readonly string[], last: RegExp, readTask: (task: string) => TaskView = view): Promise<readonly string[]> {
   let text = "";
   const write = vi.spyOn(process.stdout, "write").mockImplementation((piece) => {
     text += String(piece);
@@ -37,7 +37,7 @@ async function shown(streams: readonly string[], last: RegExp): Promise<readonly
   try {
     const { over } = await showTasks({
       open,
-      taskOf: async (task) => view(task),
+      taskOf: async (task) => readTask(task),
       signal: stop.signal,
     });
     await eventually("the last line", () => last.test(text));
@@ -74,4 +74,14 @@ it("triad dev shows the failed tasks of a batch and counts the others", async ()
     expect.stringContaining("t-7"),
     expect.stringContaining("49 more tasks; the dashboard lists them"),
   ]);
+});
+
+it("triad dev shows each question of a task once, although its status stays the same", async () => {
+  const questions = ["Pay?", "Pay?", "Ship?"];
+  const readTask = (task: string): TaskView => {
+    const waitingFor = [{ n: 1, name: "ask", agent: "clerk", question: questions.shift() }];
+    return { ...view(task), status: "waiting", waitingFor } as unknown as TaskView;
+  };
+  const lines = await shown([rows("waiting", "t-1").repeat(3)], /Ship/, readTask);
+  expect(lines.flatMap((line) => /asks: (.*)/.exec(line)?.[1] ?? [])).toEqual(["Pay?", "Ship?"]);
 });
