@@ -29,7 +29,7 @@ export async function runCli(args: readonly string[]): Promise<number> {
     await program.parseAsync(expandInspect(args), { from: "user" });
     return code;
   } catch (error) {
-    if (error instanceof CommanderError) return wrongUsage(error, commandOf(program, args));
+    if (error instanceof CommanderError) return wrongUsage(error, findCommandName(program, args));
     note(errorLine(error));
     return exitCodeOf(error);
   } finally {
@@ -69,7 +69,7 @@ function wrongUsage(error: CommanderError, command: string): number {
 /**
  * The command that these arguments name, such as `triad tasks list`, to point the user to its help.
  */
-function commandOf(program: Command, args: readonly string[]): string {
+function findCommandName(program: Command, args: readonly string[]): string {
   let command = program;
   let name = program.name();
   for (const arg of args) {
@@ -107,7 +107,7 @@ export function buildProgram(done: Done): Command {
   addTestCommand(program, done);
   addClusterCommands(program, done);
   addWorkCommands(program, done);
-  addLookCommands(program, done);
+  addInspectionCommands(program, done);
   addProcessCommands(program, done);
   addMachineCommands(program, done);
   addBackupCommands(program, done);
@@ -135,7 +135,7 @@ function client(command: Command): Command {
 }
 
 /** Adds what `dev` and `start` share. */
-function oneProcess(command: Command, defaultPort: string): Command {
+function addOneProcessOptions(command: Command, defaultPort: string): Command {
   return command
     .argument("[team]", "team file (default: team.ts)")
     .option(
@@ -164,7 +164,7 @@ function oneProcess(command: Command, defaultPort: string): Command {
 }
 
 function addOneProcessCommands(program: Command, done: Done): void {
-  oneProcess(program.command("dev"), "the first free one from 7070 on")
+  addOneProcessOptions(program.command("dev"), "the first free one from 7070 on")
     .description(
       "run a team in one process, without a nats-server, and reload it when you save one of its files",
     )
@@ -176,7 +176,7 @@ function addOneProcessCommands(program: Command, done: Done): void {
     .action(async (team: string | undefined, options) => {
       done(await (await import("./commands/project/dev.ts")).runDev(team, options));
     });
-  oneProcess(program.command("start"), "7070")
+  addOneProcessOptions(program.command("start"), "7070")
     .description("run a team in one process in production, with JSON logs and without reloading")
     .option(
       "--hold-level",
@@ -577,7 +577,7 @@ progress is kept in FILE.run, beside the file of --out.`,
     );
 }
 
-function addLookCommands(program: Command, done: Done): void {
+function addInspectionCommands(program: Command, done: Done): void {
   addTaskCommands(program, client, done);
   addScheduleCommands(program, client, done);
   addSignalCommands(program, client, done);

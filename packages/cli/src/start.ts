@@ -130,10 +130,10 @@ export class Triad implements AsyncDisposable {
  */
 export async function startTriad(options: StartOptions): Promise<Triad> {
   checkRuntime();
-  const { team, folder, port, origins, threads, log } = checked(options);
-  const kept = {
-    retentionMs: ageOf("retention", options.retention),
-    keyTtlMs: ageOf("keyTtl", options.keyTtl),
+  const { team, folder, port, origins, threads, log } = validateOptions(options);
+  const retentionOptions = {
+    retentionMs: parseAgeOption("retention", options.retention),
+    keyTtlMs: parseAgeOption("keyTtl", options.keyTtl),
   };
   const [{ ClusterFiles }, { startOneProcess }, { TriadClient: Client }, { pino }] =
     await Promise.all([
@@ -152,7 +152,7 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
     threads,
     trustedOrigins: origins,
     ...server,
-    ...kept,
+    ...retentionOptions,
     log: pino({ level: log }, pino.destination({ dest: 2, sync: true })),
     onFatal: (error) => {
       failure ??= error;
@@ -187,23 +187,23 @@ function checkRuntime(): void {
       'startTriad can\'t run inside a bundle, because it starts threads from its own files. Run the team beside your server with `triad start`, or keep the package `triad` out of the bundle. In next.config: serverExternalPackages: ["triad"]',
     );
   if ("registerHooks" in nodeModule) return;
-  const way =
+  const advice =
     "Run this program on a newer Node, or run the team with `npx triad dev`, which brings its own, and use TriadClient here.";
   throw new TriadError(
     "TRIAD_NOT_AVAILABLE",
-    `startTriad needs Node 22.18 or newer, and this is Node ${process.versions.node}. ${way}`,
+    `startTriad needs Node 22.18 or newer, and this is Node ${process.versions.node}. ${advice}`,
   );
 }
 
-type Checked = Required<Pick<StartOptions, "port" | "origins" | "threads" | "log">> & {
+type ValidOptions = Required<Pick<StartOptions, "port" | "origins" | "threads" | "log">> & {
   readonly team: string;
   readonly folder: string;
 };
 
-function checked(options: StartOptions): Checked {
+function validateOptions(options: StartOptions): ValidOptions {
   const { port = 0, origins = [], threads = 1, log = "silent" } = options;
-  const team = pathOf("team", options.team);
-  const folder = pathOf("folder", options.folder);
+  const team = parsePathOption("team", options.team);
+  const folder = parsePathOption("folder", options.folder);
   if (!existsSync(team))
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${team}`);
   for (const [name, value = 0] of [
@@ -211,14 +211,14 @@ function checked(options: StartOptions): Checked {
     ["workerPort", options.workerPort],
   ] as const)
     if (!Number.isInteger(value) || value < 0 || value > 65_535)
-      throw refused(name, "a whole number up to 65535", value);
+      throw invalidOption(name, "a whole number up to 65535", value);
   const parsed =
     Array.isArray(origins) && origins.length === 0 ? { ok: true } : parseOrigins(String(origins));
   if (!parsed.ok)
-    throw refused("origins", "a list of origins such as https://shop.example.com", origins);
+    throw invalidOption("origins", "a list of origins such as https://shop.example.com", origins);
   if (!Number.isInteger(threads) || threads < 1 || threads > 256)
-    throw refused("threads", "a whole number from 1 to 256", threads);
-  if (!LOG_LEVELS.includes(log)) throw refused("log", `one of ${LOG_LEVELS.join(", ")}`, log);
+    throw invalidOption("threads", "a whole number from 1 to 256", threads);
+  if (!LOG_LEVELS.includes(log)) throw invalidOption("log", `one of ${LOG_LEVELS.join(", ")}`, log);
   return { team, folder, port, origins, threads, log };
 }
 
@@ -241,7 +241,7 @@ async function readServerOptions(options: StartOptions): Promise<ServerOptions> 
   checkText("token", token, parseToken);
   checkText("drain", drain, settings.drain.parse);
   checkText("queueWait", queueWait, settings.queueWait.parse);
-  if (typeof holdLevel !== "boolean") throw refused("holdLevel", "true or false", holdLevel);
+  if (typeof holdLevel !== "boolean") throw invalidOption("holdLevel", "true or false", holdLevel);
   if (!settings.isLoopback(host) && token === undefined)
     throw new TriadError(
       "TRIAD_TOKEN_REQUIRED",
@@ -258,35 +258,35 @@ async function readServerOptions(options: StartOptions): Promise<ServerOptions> 
   };
 }
 
-function checkText(name: string, given: unknown, parse: (text: string) => Parsed<unknown>): void {
-  if (given === undefined) return;
-  const parsed = typeof given === "string" && given !== "" ? parse(given) : undefined;
+function checkText(name: string, value: unknown, parse: (text: string) => Parsed<unknown>): void {
+  if (value === undefined) return;
+  const parsed = typeof value === "string" && value !== "" ? parse(value) : undefined;
   if (parsed?.ok) return;
   const problem = parsed?.problem ?? "must be a text that is not empty";
   throw new TriadError("TRIAD_BAD_REQUEST", `startTriad: \`${name}\` ${problem}`);
 }
 
-function ageOf(name: string, given: unknown): number | undefined {
-  if (given === undefined) return undefined;
-  const parsed = typeof given === "string" ? parseAgeMs(given) : undefined;
-  if (parsed?.ok !== true) throw refused(name, 'a time from "1s" to "3650d"', given);
+function parseAgeOption(name: string, value: unknown): number | undefined {
+  if (value === undefined) return undefined;
+  const parsed = typeof value === "string" ? parseAgeMs(value) : undefined;
+  if (parsed?.ok !== true) throw invalidOption(name, 'a time from "1s" to "3650d"', value);
   return parsed.value;
 }
 
-function pathOf(name: string, given: unknown): string {
+function parsePathOption(name: string, value: unknown): string {
   if (
-    given instanceof URL ||
-    (typeof given === "string" && /^[a-z][a-z0-9+.-]+:\/\//i.test(given))
+    value instanceof URL ||
+    (typeof value === "string" && /^[a-z][a-z0-9+.-]+:\/\//i.test(value))
   ) {
-    if (new URL(given).protocol === "file:") return fileURLToPath(given);
-  } else if (typeof given === "string" && given !== "") return resolve(given);
-  throw refused(name, "a path or a file: URL", given);
+    if (new URL(value).protocol === "file:") return fileURLToPath(value);
+  } else if (typeof value === "string" && value !== "") return resolve(value);
+  throw invalidOption(name, "a path or a file: URL", value);
 }
 
-function refused(name: string, wanted: string, given: unknown): TriadError {
-  const shown =
-    given === undefined
+function invalidOption(name: string, expected: string, value: unknown): TriadError {
+  const actual =
+    value === undefined
       ? "it is missing"
-      : `not ${given instanceof URL ? given.href : (JSON.stringify(given) ?? typeof given)}`;
-  return new TriadError("TRIAD_BAD_REQUEST", `startTriad: \`${name}\` must be ${wanted}; ${shown}`);
+      : `not ${value instanceof URL ? value.href : (JSON.stringify(value) ?? typeof value)}`;
+  return new TriadError("TRIAD_BAD_REQUEST", `startTriad: \`${name}\` must be ${expected}; ${actual}`);
 }

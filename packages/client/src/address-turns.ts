@@ -1,8 +1,8 @@
 /**
- * Chooses which coordinator's address gets the next request. Chats are spread over all addresses in
- * turn, because serving a chat costs a coordinator more than committing it. After a failure, an
- * address is avoided until a probe of `/readyz` succeeds. Probes run in the background, so no
- * request waits for one.
+ * Round-robin load balancing over the coordinators' addresses. Chats are spread over all of them,
+ * because serving a chat costs a coordinator more than committing it. After a failure, an address
+ * is avoided until a probe of `/readyz` succeeds. Probes run in the background, so no request waits
+ * for one.
  */
 import type { Transport } from "./transport.ts";
 
@@ -19,9 +19,9 @@ const TRIES_WHILE_OTHERS_SUCCEED = 8;
 export class AddressTurns {
   readonly #transport: Pick<Transport, "addresses" | "fetch">;
   /** The failed addresses, each with the earliest time of its next probe. */
-  readonly #away = new Map<string, number>();
-  #turn = 0;
-  #answeredAtMs: number = Number.NEGATIVE_INFINITY;
+  readonly #unhealthy = new Map<string, number>();
+  #nextIndex = 0;
+  #lastResponseAtMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(transport: Pick<Transport, "addresses" | "fetch">) {
     this.#transport = transport;
@@ -29,9 +29,9 @@ export class AddressTurns {
 
   /** The index of the address that gets the next chat. */
   takeTurn(): number {
-    this.#probeAway();
-    const at = this.findReady(this.#turn);
-    this.#turn = at + 1;
+    this.#probeUnhealthy();
+    const at = this.findReady(this.#nextIndex);
+    this.#nextIndex = at + 1;
     return at;
   }
 
@@ -41,32 +41,32 @@ export class AddressTurns {
   findReady(from: number): number {
     const { addresses } = this.#transport;
     const order = addresses.map((_, n) => (from + n) % addresses.length);
-    return order.find((at) => !this.#away.has(addresses[at] ?? "")) ?? from % addresses.length;
+    return order.find((at) => !this.#unhealthy.has(addresses[at] ?? "")) ?? from % addresses.length;
   }
 
   noteFailure(address: string): void {
     if (this.#transport.addresses.length > 1) {
-      this.#away.set(address, performance.now() + PROBE_INTERVAL_MS);
+      this.#unhealthy.set(address, performance.now() + PROBE_INTERVAL_MS);
     }
   }
 
   noteAnswer(address: string): void {
-    this.#away.delete(address);
-    this.#answeredAtMs = performance.now();
+    this.#unhealthy.delete(address);
+    this.#lastResponseAtMs = performance.now();
   }
 
   /** How many tries without a response a request makes at least, if it began at `sinceMs`. */
   countTriesNeeded(sinceMs: number): number {
-    const tries = this.#answeredAtMs > sinceMs ? TRIES_WHILE_OTHERS_SUCCEED : TRIES_MIN;
+    const tries = this.#lastResponseAtMs > sinceMs ? TRIES_WHILE_OTHERS_SUCCEED : TRIES_MIN;
     return Math.max(tries, this.#transport.addresses.length);
   }
 
-  #probeAway(): void {
-    for (const [address, dueMs] of this.#away) {
+  #probeUnhealthy(): void {
+    for (const [address, dueMs] of this.#unhealthy) {
       if (!this.#transport.addresses.includes(address)) {
-        this.#away.delete(address);
+        this.#unhealthy.delete(address);
       } else if (performance.now() >= dueMs) {
-        this.#away.set(address, performance.now() + PROBE_LIMIT_MS);
+        this.#unhealthy.set(address, performance.now() + PROBE_LIMIT_MS);
         this.#probe(address).catch(() => this.noteFailure(address));
       }
     }

@@ -14,13 +14,13 @@ import { apiToken } from "../settings/configuration.ts";
 import { note } from "../terminal/output.ts";
 
 /** How often the pause is renewed. It lasts four times as long, so it survives an election. */
-const PAUSE_AGAIN_MS = 30_000;
+const PAUSE_RENEWAL_MS = 30_000;
 
 /**
  * Returns the body from the first coordinator that delivers one. If none does, throws the last
  * error.
  */
-async function ask(
+async function fetchFromAnyCoordinator(
   urls: readonly string[],
   path: string,
   body?: object,
@@ -28,28 +28,28 @@ async function ask(
   const token = apiToken();
   const headers: Record<string, string> =
     token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const sent = body && {
+  const postInit = body && {
     method: "POST",
     headers: { ...headers, "content-type": "application/json" },
     body: JSON.stringify(body),
   };
-  let refusal = new TriadError(
+  let lastError = new TriadError(
     "TRIAD_CLUSTER_UNREACHABLE",
     `no coordinator answers at ${urls.join(", ")}; to back up a stopped cluster, use --from DIR`,
   );
   for (const url of urls) {
     // Behind a proxy, the address may have a path of its own.
     const target = `${url.replace(/\/+$/, "")}${path}`;
-    const response = await fetch(target, sent ?? { headers }).catch(() => undefined);
+    const response = await fetch(target, postInit ?? { headers }).catch(() => undefined);
     if (response === undefined) continue;
     if (response.ok && response.body !== null) {
       // Node cancels a body without a reader when its response is collected. The pipe is a reader.
       return response.body.pipeThrough(new TransformStream());
     }
-    refusal = await refusalOf(response, url);
-    if (!refusal.retryable) break;
+    lastError = await readResponseError(response, url);
+    if (!lastError.retryable) break;
   }
-  throw refusal;
+  throw lastError;
 }
 
 /**
@@ -59,7 +59,7 @@ async function ask(
 export async function downloadBackup(urls: readonly string[]): Promise<AsyncIterable<Uint8Array>> {
   for (;;) {
     try {
-      return explainBreak(await ask(urls, "/v1/backup"));
+      return wrapStreamError(await fetchFromAnyCoordinator(urls, "/v1/backup"));
     } catch (error) {
       if (!(error instanceof TriadError && "isProgressing" in Object(error.details))) throw error;
       note("the backup waits until the coordinator has caught up, and has ended its deletions");
@@ -67,7 +67,7 @@ export async function downloadBackup(urls: readonly string[]): Promise<AsyncIter
   }
 }
 
-async function* explainBreak(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* wrapStreamError(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   try {
     yield* body;
   } catch (cause) {
@@ -76,7 +76,7 @@ async function* explainBreak(body: AsyncIterable<Uint8Array>): AsyncGenerator<Ui
   }
 }
 
-async function refusalOf(response: Response, url: string): Promise<TriadError> {
+async function readResponseError(response: Response, url: string): Promise<TriadError> {
   const error = readErrorPart(await response.text().catch(() => ""));
   return error === undefined
     ? new TriadError("TRIAD_BACKUP_FAILED", describeProxyAnswer(response.status, url))
@@ -86,7 +86,7 @@ async function refusalOf(response: Response, url: string): Promise<TriadError> {
 export const filesOfCluster =
   (urls: readonly string[]): FileSource =>
   ({ id }) =>
-    ask(urls, `/v1/files/${encodeURIComponent(id)}`).catch((error: unknown) => {
+    fetchFromAnyCoordinator(urls, `/v1/files/${encodeURIComponent(id)}`).catch((error: unknown) => {
       if (error instanceof TriadError && error.code === "TRIAD_FILE_NOT_FOUND") return undefined;
       throw error;
     });
@@ -99,7 +99,7 @@ export async function pauseRetention(urls: readonly string[]): Promise<Disposabl
   let hasWarned = false;
   const pause = async (): Promise<void> => {
     try {
-      await (await ask(urls, "/v1/backup/pause-retention", {})).cancel();
+      await (await fetchFromAnyCoordinator(urls, "/v1/backup/pause-retention", {})).cancel();
     } catch (error) {
       if (!hasWarned)
         note(`warning: retention may remove files during the backup: ${messageOf(error)}`);
@@ -107,6 +107,6 @@ export async function pauseRetention(urls: readonly string[]): Promise<Disposabl
     }
   };
   await pause();
-  const timer = setInterval(() => void pause(), PAUSE_AGAIN_MS);
+  const timer = setInterval(() => void pause(), PAUSE_RENEWAL_MS);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

@@ -47,17 +47,18 @@ export class ManagedMembers {
     say: Say,
   ): Promise<{ readonly id: string; readonly view: ClusterMembersView }> {
     const before = await this.client.coordinators();
-    const joiner = await this.joinerFor(before, replaces);
+    const joiner = await this.planJoiner(before, replaces);
+    // The supervisor reads the joiner's file on SIGHUP, and starts its process.
     claimJoiner(this.files, joiner);
-    signal(this.running().supervisor, "SIGHUP");
+    signal(this.requireSupervisor().supervisor, "SIGHUP");
     try {
-      const view = await this.joined(joiner, say);
-      await this.listed(joiner.id);
+      const view = await this.waitUntilJoined(joiner, say);
+      await this.waitUntilInClusterFile(joiner.id);
       endJoiner(this.files, joiner.id);
       return { id: joiner.id, view };
     } catch (error) {
       if (error instanceof TriadError && error.code === "TRIAD_JOIN_FAILED")
-        await this.giveUp(joiner.id);
+        await this.cancelJoin(joiner.id);
       throw error;
     }
   }
@@ -69,12 +70,12 @@ export class ManagedMembers {
     endJoiner(this.files, id);
     say(`${id} has left the cluster and is stopping`);
     const until = performance.now() + END_MS_MAX;
-    while (this.child(id) !== undefined && performance.now() < until) await pause(POLL_MS);
+    while (this.findChild(id) !== undefined && performance.now() < until) await pause(POLL_MS);
     return view;
   }
 
   /** Chooses a free name, and the lowest free port from the cluster's first port on. */
-  private async joinerFor(view: ClusterMembersView, replaces: string | undefined): Promise<Joiner> {
+  private async planJoiner(view: ClusterMembersView, replaces: string | undefined): Promise<Joiner> {
     const { coordinators } = view;
     const joining = coordinators.find(({ role }) => role === "learner");
     if (joining !== undefined)
@@ -89,14 +90,14 @@ export class ManagedMembers {
         `the cluster has ${coordinators.length} coordinators, the maximum`,
       );
     const { host } = readPlan(this.files);
-    const taken = new Set(coordinators.map(({ http }) => Number(new URL(http).port)));
-    let port = Math.min(...taken);
-    while (taken.has(port) || !(await portFree(host, port))) {
+    const usedPorts = new Set(coordinators.map(({ http }) => Number(new URL(http).port)));
+    let port = Math.min(...usedPorts);
+    while (usedPorts.has(port) || !(await portFree(host, port))) {
       port++;
       if (port > PORT_MAX)
         throw new TriadError(
           "TRIAD_PORT_TAKEN",
-          `no port above ${Math.min(...taken)} is free on ${host}`,
+          `no port above ${Math.min(...usedPorts)} is free on ${host}`,
         );
     }
     return { id: this.freeId(coordinators), port, ...(replaces === undefined ? {} : { replaces }) };
@@ -112,15 +113,15 @@ export class ManagedMembers {
     return `c${n}`;
   }
 
-  private async joined({ id, replaces }: Joiner, say: Say): Promise<ClusterMembersView> {
+  private async waitUntilJoined({ id, replaces }: Joiner, say: Say): Promise<ClusterMembersView> {
     const startedAt = performance.now();
     for (;;) {
-      const view = await this.look();
+      const view = await this.fetchMembers();
       const member = view?.coordinators.find((one) => one.id === id);
       if (view !== undefined && member?.role === "voter") {
         const hasLeft =
           replaces === undefined || !view.coordinators.some((one) => one.id === replaces);
-        if (hasLeft && (replaces === undefined || this.child(replaces) === undefined)) return view;
+        if (hasLeft && (replaces === undefined || this.findChild(replaces) === undefined)) return view;
         say(
           hasLeft
             ? `${replaces} has left the cluster and is stopping`
@@ -138,8 +139,8 @@ export class ManagedMembers {
   }
 
   /** Undefined while there is no leader; the caller asks again. */
-  private async look(): Promise<ClusterMembersView | undefined> {
-    this.running();
+  private async fetchMembers(): Promise<ClusterMembersView | undefined> {
+    this.requireSupervisor();
     try {
       return await this.client.coordinators();
     } catch (error) {
@@ -149,7 +150,7 @@ export class ManagedMembers {
   }
 
   private assertNoCrashLoop(id: string, isLate: boolean): void {
-    const child = this.child(id);
+    const child = this.findChild(id);
     const isPermanent =
       child !== undefined && (child.lastDeath === "final" || child.deaths >= CRASH_LOOP_DEATHS);
     if (!isPermanent && !isLate) return;
@@ -162,7 +163,7 @@ export class ManagedMembers {
     );
   }
 
-  private async giveUp(id: string): Promise<void> {
+  private async cancelJoin(id: string): Promise<void> {
     endJoiner(this.files, id);
     try {
       await this.client.removeCoordinator(id);
@@ -177,10 +178,10 @@ export class ManagedMembers {
    * The supervisor writes the members to cluster.json a moment later. Without a new voter, the next
    * `up` may find no majority.
    */
-  private async listed(id: string): Promise<void> {
+  private async waitUntilInClusterFile(id: string): Promise<void> {
     const until = performance.now() + END_MS_MAX;
     while (!this.files.readIdentity()?.coordinators.some((one) => one.id === id)) {
-      this.running();
+      this.requireSupervisor();
       if (performance.now() > until)
         throw new TriadError(
           "TRIAD_MEMBERS_CHANGING",
@@ -190,11 +191,11 @@ export class ManagedMembers {
     }
   }
 
-  private child(id: string): ChildState | undefined {
+  private findChild(id: string): ChildState | undefined {
     return readState(this.files.stateFile)?.children.find(({ name }) => name === id);
   }
 
-  private running(): SupervisorState {
+  private requireSupervisor(): SupervisorState {
     const state = readState(this.files.stateFile);
     if (state !== undefined && isAlive(state.supervisor)) return state;
     throw new TriadError(

@@ -30,7 +30,8 @@ export async function checkTeam(team: string): Promise<KeptVersion> {
 }
 
 /**
- * Like `checkTeam`, and also returns the team's `defaults`.
+ * Like `checkTeam`, and also returns the team's `defaults`. `kept` is the version with its code, as
+ * it is stored for restarts and rollbacks.
  * @param workerVariables the names of the workers' variables, if these differ from this process's
  */
 export async function checkTeamWithDefaults(
@@ -58,32 +59,33 @@ export async function loadTeamInChildProcess(
     timeout: TEAM_LOAD_MS,
     killSignal: "SIGKILL",
   });
-  let said = "";
+  let stderr = "";
   child.stderr?.setEncoding("utf8").on("data", (chunk: string) => {
-    if (said.length < TEAM_ERROR_CHARACTERS_MAX) said += chunk;
+    if (stderr.length < TEAM_ERROR_CHARACTERS_MAX) stderr += chunk;
   });
-  const kept = text(child.stdio[3] as Readable);
+  // The child sends its result on descriptor 3, because the team's code may print to stdout.
+  const resultText = text(child.stdio[3] as Readable);
   const ended = new Promise<void>((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code, killedBy) =>
-      code === 0 ? resolve() : reject(teamError(team, said, killedBy)),
+      code === 0 ? resolve() : reject(teamError(team, stderr, killedBy)),
     );
   });
-  const [code] = await Promise.all([kept, ended]);
-  const warnings = said.split("\n").filter((line) => line.startsWith(TEAM_WARNING));
-  return { ...(JSON.parse(code) as Omit<LoadedTeam, "warnings">), warnings };
+  const [resultJson] = await Promise.all([resultText, ended]);
+  const warnings = stderr.split("\n").filter((line) => line.startsWith(TEAM_WARNING));
+  return { ...(JSON.parse(resultJson) as Omit<LoadedTeam, "warnings">), warnings };
 }
 
-function teamError(team: string, said: string, killedBy: NodeJS.Signals | null): TriadError {
+function teamError(team: string, stderr: string, killedBy: NodeJS.Signals | null): TriadError {
   if (killedBy !== null)
     return new TriadError(
       "TRIAD_TEAM_INVALID",
       `${team} did not load within ${TEAM_LOAD_MS / 1_000} s`,
     );
-  const [, code, message] = /^error (TRIAD_[A-Z_]+): (.*)$/m.exec(said) ?? [];
+  const [, code, message] = /^error (TRIAD_[A-Z_]+): (.*)$/m.exec(stderr) ?? [];
   if (code !== undefined && message !== undefined && isErrorCode(code))
     return new TriadError(code, message);
-  const last = said.trim().split("\n").at(-1) ?? "";
+  const last = stderr.trim().split("\n").at(-1) ?? "";
   return new TriadError(
     "TRIAD_TEAM_INVALID",
     `${team} can't be loaded${last === "" ? " (no error message)" : `: ${last}`}`,

@@ -45,14 +45,14 @@ export type Role = ChildKind | "supervisor";
 export function markedEnvironment(
   cluster: string,
   role: Role,
-  more: Readonly<Record<string, string>> = {},
+  extraVariables: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
   const inherited = Object.fromEntries(
     Object.entries(process.env).filter(
       (entry): entry is [string, string] => entry[1] !== undefined,
     ),
   );
-  return { ...inherited, ...more, [CLUSTER_MARK]: cluster, [ROLE_MARK]: role };
+  return { ...inherited, ...extraVariables, [CLUSTER_MARK]: cluster, [ROLE_MARK]: role };
 }
 
 /**
@@ -123,7 +123,7 @@ export function coordinatorChild(
       ...["--cluster-file", files.clusterFile],
       ...["--http-host", plan.host],
       ...["--http-port", String(port)],
-      ...(isToJoin(files, id) ? joinFlags(plan, replaces) : bootstrapFlags(files)),
+      ...(isJoining(files, id) ? joinFlags(plan, replaces) : bootstrapFlags(files)),
       // Native code reads the applied state, and a damaged page can crash it. After such a crash,
       // the next start checks the store first.
       ...(lastDeath?.kind === "fault" ? ["--check-store"] : []),
@@ -156,7 +156,7 @@ const joinFlags = ({ identity }: ClusterPlan, replaces: string | undefined): rea
 ];
 
 /** Also true if the cluster ended while this coordinator was joining. */
-const isToJoin = (files: ClusterFiles, id: string): boolean =>
+const isJoining = (files: ClusterFiles, id: string): boolean =>
   readJoiners(files).some((joiner) => joiner.id === id) ||
   existsSync(join(files.storeFolder(id), "joining.json"));
 

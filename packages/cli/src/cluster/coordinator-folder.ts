@@ -30,8 +30,8 @@ export interface CoordinatorFolder extends ClusterIdentity {
 export async function readCoordinatorFolder(
   flags: CoordinatorFolderFlags,
   dataDir: string,
-  started: ClusterIdentity | undefined,
-  listens: { readonly host: string; readonly port: number | undefined },
+  clusterFileIdentity: ClusterIdentity | undefined,
+  listenAddress: { readonly host: string; readonly port: number | undefined },
 ): Promise<CoordinatorFolder> {
   const { id, join: wantsToJoin = false, bootstrap = false } = flags;
   if (wantsToJoin && bootstrap)
@@ -52,30 +52,30 @@ export async function readCoordinatorFolder(
   }
   if (flags.replaces !== undefined && !wantsToJoin)
     throw new TriadError("TRIAD_USAGE", "--replaces requires --join");
-  const listed = started?.coordinators.find((one) => one.id === id);
-  const http = addressOf(flags.advertise, listed, listens);
-  const joined = await joinedFolder(flags, dataDir, http);
+  const clusterFileEntry = clusterFileIdentity?.coordinators.find((one) => one.id === id);
+  const http = chooseHttpAddress(flags.advertise, clusterFileEntry, listenAddress);
+  const joined = await joinOrReadJoinedFolder(flags, dataDir, http);
   if (joined !== undefined) return joined;
-  if (started === undefined || listed === undefined) {
+  if (clusterFileIdentity === undefined || clusterFileEntry === undefined) {
     const ids =
-      started?.coordinators.map((one) => one.id).join(", ") ?? "the coordinators in --cluster-file";
+      clusterFileIdentity?.coordinators.map((one) => one.id).join(", ") ?? "the coordinators in --cluster-file";
     throw new TriadError("TRIAD_USAGE", `--id must be one of ${ids}, not "${id}"`);
   }
-  return { ...withAddress(started, { ...listed, http: http ?? listed.http }), bootstrap };
+  return { ...withAddress(clusterFileIdentity, { ...clusterFileEntry, http: http ?? clusterFileEntry.http }), bootstrap };
 }
 
 /** Undefined if neither --advertise, nor the cluster file, nor a port gives an address. */
-function addressOf(
-  word: string | undefined,
-  listed: CoordinatorIdentity | undefined,
+function chooseHttpAddress(
+  advertiseFlag: string | undefined,
+  clusterFileEntry: CoordinatorIdentity | undefined,
   { host, port }: { readonly host: string; readonly port: number | undefined },
 ): string | undefined {
-  if (word !== undefined) {
-    const parsed = parseHttpUrl(word);
+  if (advertiseFlag !== undefined) {
+    const parsed = parseHttpUrl(advertiseFlag);
     if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `--advertise ${parsed.problem}`);
     return new URL(parsed.value).origin;
   }
-  if (listed !== undefined) return listed.http;
+  if (clusterFileEntry !== undefined) return clusterFileEntry.http;
   return port === undefined ? undefined : `http://${callableHost(host)}:${port}`;
 }
 
@@ -83,7 +83,7 @@ function addressOf(
  * Undefined if the coordinator did not join but belongs to the cluster file, as the cluster's first
  * coordinators do.
  */
-async function joinedFolder(
+async function joinOrReadJoinedFolder(
   flags: CoordinatorFolderFlags,
   dataDir: string,
   http: string | undefined,
@@ -97,27 +97,27 @@ async function joinedFolder(
   if (!isNew && !existsSync(join(dataDir, "cluster.json"))) return undefined;
   if (isNew && http === undefined)
     throw new TriadError("TRIAD_USAGE", "--join requires --http-port or --advertise");
-  const found = isNew
+  const membership = isNew
     ? await joinCluster({
         id,
         dataDir,
         nats,
         http: http ?? "",
-        say: sayOnce(),
+        say: createWaitReporter(),
         ...(cluster === undefined ? {} : { cluster }),
         ...(replaces === undefined ? {} : { replaces }),
       })
     : readJoined(dataDir);
-  const self = found.coordinators.find((one) => one.id === id);
+  const self = membership.coordinators.find((one) => one.id === id);
   if (self === undefined)
     throw new TriadError(
       "TRIAD_DATA_DIR_FOREIGN",
       `the coordinator in ${dataDir} did not join as ${id}; give the --id that it joined with, or another --data-dir`,
     );
   return {
-    ...withAddress(found, { ...self, http: http ?? self.http }),
+    ...withAddress(membership, { ...self, http: http ?? self.http }),
     bootstrap: isNew,
-    firstVoters: found.firstVoters,
+    firstVoters: membership.firstVoters,
   };
 }
 
@@ -133,7 +133,7 @@ function withAddress(
 }
 
 /** The wait may be long, so a reason is printed only when it changes. */
-function sayOnce(): (why: string) => void {
+function createWaitReporter(): (why: string) => void {
   let last = "";
   return (why) => {
     if (why !== last) note(`waiting to join: ${why}`);

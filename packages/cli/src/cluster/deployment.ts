@@ -49,59 +49,60 @@ export function supervisorOf(files: ClusterFiles): SupervisorState {
   );
 }
 
-function follow(files: ClusterFiles, plan: ClusterPlan): void {
+/** Writes the plan, and makes the supervisor read it. */
+function applyPlan(files: ClusterFiles, plan: ClusterPlan): void {
   writePlan(files, plan);
   signal(supervisorOf(files).supervisor, "SIGHUP");
 }
 
 /**
- * Runs `next` beside the current version, or in its place if its share is 1. Returns the version's
- * name in the cluster.
+ * Runs `next` as a canary beside the current version, or replaces that version if its share is 1.
+ * Returns the version's name in the cluster.
  */
-export async function deploy(deploying: Deploying, next: NextVersion): Promise<string> {
-  const { files, client } = deploying;
-  const before = readPlan(files);
-  if (before.next !== undefined && before.next.version !== next.version)
-    await removeNext(deploying, before);
+export async function deploy(context: Deploying, next: NextVersion): Promise<string> {
+  const { files, client } = context;
+  const previousPlan = readPlan(files);
+  if (previousPlan.next !== undefined && previousPlan.next.version !== next.version)
+    await removeNext(context, previousPlan);
   const plan = readPlan(files);
-  follow(files, { ...plan, next });
+  applyPlan(files, { ...plan, next });
   try {
-    const version = await started(deploying, next);
+    const version = await waitForWorkers(context, next);
     await client.shareVersion(version, next.share);
-    await proven(deploying, version);
-    if (next.share === 1) await replace(deploying, next, version);
+    await waitForFirstStep(context, version);
+    if (next.share === 1) await promote(context, next, version);
     return version;
   } catch (error) {
     // The same version may already run with a smaller share: then the plan goes back to that.
-    follow(files, before.next?.version === next.version ? before : plan);
-    if (before.next?.version !== next.version) await drainOthers(deploying, next.version);
+    applyPlan(files, previousPlan.next?.version === next.version ? previousPlan : plan);
+    if (previousPlan.next?.version !== next.version) await drainVersion(context, next.version);
     throw error;
   }
 }
 
-/** Removes the version that is being tried. The version before it gets all tasks again. */
-export async function removeNext(deploying: Deploying, plan: ClusterPlan): Promise<void> {
+/** Removes the canary (`plan.next`). The version before it gets all tasks again. */
+export async function removeNext(context: Deploying, plan: ClusterPlan): Promise<void> {
   const { next, ...rest } = plan;
   if (next === undefined) return;
-  const { client, files } = deploying;
-  const own = supervisorOf(files).children.filter(
+  const { client, files } = context;
+  const stableWorkers = supervisorOf(files).children.filter(
     ({ kind, group }) => kind === "worker" && group === plan.teamVersion,
   );
-  const version = versionOf(await client.cluster(), own);
+  const version = findRunningVersion(await client.cluster(), stableWorkers);
   if (version !== undefined) await client.shareVersion(version, 1);
-  follow(files, rest);
-  await drainOthers(deploying, next.version);
+  applyPlan(files, rest);
+  await drainVersion(context, next.version);
 }
 
-function versionOf({ workers }: ClusterView, children: readonly ChildState[]): string | undefined {
+function findRunningVersion({ workers }: ClusterView, children: readonly ChildState[]): string | undefined {
   const pids = new Set(children.map(({ process }) => process?.pid));
   return workers.find(({ pid, state }) => state === "up" && pids.has(pid))?.version;
 }
 
 /** D1. Resolves when all workers of the version are up. */
-async function started({ files, client, say }: Deploying, next: NextVersion): Promise<string> {
+async function waitForWorkers({ files, client, say }: Deploying, next: NextVersion): Promise<string> {
   const until = performance.now() + START_MS_MAX;
-  const wanted = countWorkers(readPlan(files), next);
+  const workerCount = countWorkers(readPlan(files), next);
   for (;;) {
     const children = supervisorOf(files).children.filter(
       ({ kind, group }) => kind === "worker" && group === next.version,
@@ -110,7 +111,7 @@ async function started({ files, client, say }: Deploying, next: NextVersion): Pr
       ({ deaths, lastDeath }) => deaths >= CRASH_LOOP_DEATHS || lastDeath === "final",
     );
     if (broken !== undefined)
-      throw failed(`${broken.name} can't start (${broken.lastExit ?? "it ended"})`, broken.logFile);
+      throw createDeployError(`${broken.name} can't start (${broken.lastExit ?? "it ended"})`, broken.logFile);
     const view = await client.cluster();
     const up = new Set(
       view.workers.flatMap(({ pid, state, version }) =>
@@ -118,16 +119,16 @@ async function started({ files, client, say }: Deploying, next: NextVersion): Pr
       ),
     );
     const missing =
-      wanted -
+      workerCount -
       children.filter(({ process }) => process !== undefined && up.has(process.pid)).length;
-    const version = missing > 0 ? undefined : versionOf(view, children);
+    const version = missing > 0 ? undefined : findRunningVersion(view, children);
     if (version !== undefined) return version;
     if (performance.now() > until)
-      throw failed(
+      throw createDeployError(
         `not up within ${START_MS_MAX / 1_000} s`,
         children[0]?.logFile ?? files.logFile("supervisor"),
       );
-    say(`waiting for ${missing} of ${wanted} workers to start`);
+    say(`waiting for ${missing} of ${workerCount} workers to start`);
     await pause(POLL_MS);
   }
 }
@@ -136,20 +137,20 @@ async function started({ files, client, say }: Deploying, next: NextVersion): Pr
  * D1. Resolves when the version has completed a step, had none to do for IDLE_MS, or still runs its
  * first steps after PROOF_MS_MAX.
  */
-async function proven({ client, say }: Deploying, version: string): Promise<void> {
+async function waitForFirstStep({ client, say }: Deploying, version: string): Promise<void> {
   const sinceMs = performance.now();
   let idleSinceMs = sinceMs;
   for (;;) {
-    const all = await client.versions();
-    const own = all.find((one) => one.version === version);
-    if (own === undefined || own.takenBack !== undefined)
-      throw new TriadError("TRIAD_VERSION_FAILED", takenBack(version, own));
+    const versions = await client.versions();
+    const canary = versions.find((one) => one.version === version);
+    if (canary === undefined || canary.takenBack !== undefined)
+      throw new TriadError("TRIAD_VERSION_FAILED", describeRollback(version, canary));
     const nowMs = performance.now();
-    if (own.running > 0 || own.failures > 0) idleSinceMs = nowMs;
-    if (own.unproven !== true || nowMs - idleSinceMs > IDLE_MS || nowMs - sinceMs > PROOF_MS_MAX)
+    if (canary.running > 0 || canary.failures > 0) idleSinceMs = nowMs;
+    if (canary.unproven !== true || nowMs - idleSinceMs > IDLE_MS || nowMs - sinceMs > PROOF_MS_MAX)
       return;
     say(
-      own.running > 0
+      canary.running > 0
         ? "the new version runs its first steps"
         : "waiting for the first step of the new version",
     );
@@ -157,29 +158,29 @@ async function proven({ client, say }: Deploying, version: string): Promise<void
   }
 }
 
-const takenBack = (version: string, own: VersionView | undefined): string =>
-  `version ${version} was rolled back: ${own?.takenBack ?? "its workers have ended"}`;
+const describeRollback = (version: string, canary: VersionView | undefined): string =>
+  `version ${version} was rolled back: ${canary?.takenBack ?? "its workers have ended"}`;
 
 /**
  * Drains the workers of all other versions that this machine's supervisor started. They end when
  * their steps have ended.
  */
-async function replace(
-  deploying: Deploying,
+async function promote(
+  context: Deploying,
   { team, version: teamVersion }: NextVersion,
   version: string,
 ): Promise<void> {
-  const { files, client } = deploying;
+  const { files, client } = context;
   const { next: _next, ...plan } = readPlan(files);
   const old = supervisorOf(files).children.filter(
     ({ kind, group }) => kind === "worker" && group !== teamVersion,
   );
-  follow(files, { ...plan, team, teamVersion });
+  applyPlan(files, { ...plan, team, teamVersion });
   await drain(client, old, (one) => one !== version);
 }
 
 /** Drains the workers of a version that is not wanted any more. */
-async function drainOthers({ files, client }: Deploying, group: string): Promise<void> {
+async function drainVersion({ files, client }: Deploying, group: string): Promise<void> {
   const children = supervisorOf(files).children.filter(
     (child) => child.kind === "worker" && child.group === group,
   );
@@ -189,15 +190,15 @@ async function drainOthers({ files, client }: Deploying, group: string): Promise
 async function drain(
   client: TriadClient,
   children: readonly ChildState[],
-  isMeant: (version: string | undefined) => boolean,
+  shouldDrain: (version: string | undefined) => boolean,
 ): Promise<void> {
   const pids = new Set(children.map(({ process }) => process?.pid));
   const { workers } = await client.cluster();
   for (const { id, pid, state, version } of workers)
-    if (state === "up" && pids.has(pid) && isMeant(version)) await client.drainWorker(id);
+    if (state === "up" && pids.has(pid) && shouldDrain(version)) await client.drainWorker(id);
 }
 
-function failed(why: string, logFile: string): TriadError {
+function createDeployError(why: string, logFile: string): TriadError {
   const lastError = readLastError(logFile);
   return new TriadError(
     "TRIAD_VERSION_FAILED",

@@ -17,7 +17,7 @@ import { askToDrain, clusterView } from "./readiness.ts";
 
 const POLL_MS = 25;
 /** How often the cluster is asked for the steps that still run. */
-const LOOK_MS = 250;
+const REFRESH_MS = 250;
 /** How long a worker may take to end after its steps were cut. */
 const END_MS: number = STOP_MS.worker - DRAIN_MS;
 
@@ -27,7 +27,7 @@ export interface Draining {
   readonly say: Say;
 }
 
-async function firstView(
+async function fetchClusterView(
   files: ClusterFiles,
 ): Promise<{ readonly http: string; readonly view: ClusterView } | undefined> {
   for (const { http } of files.readIdentity()?.coordinators ?? []) {
@@ -37,7 +37,7 @@ async function firstView(
   return undefined;
 }
 
-const shownAs = (
+const findWorkerView = (
   view: ClusterView | undefined,
   { pid }: ProcessIdentity,
 ): ClusterView["workers"][number] | undefined =>
@@ -46,17 +46,18 @@ const shownAs = (
 /** Resolves with the number of cut steps when all these workers have ended. */
 export async function drainWorkers(
   workers: readonly ProcessIdentity[],
-  draining: Draining,
+  options: Draining,
 ): Promise<number> {
-  const { http = "", view } = (await firstView(draining.files)) ?? {};
+  const { http = "", view } = (await fetchClusterView(options.files)) ?? {};
   for (const worker of workers) {
-    const id = shownAs(view, worker)?.id;
+    const id = findWorkerView(view, worker)?.id;
     // If the cluster can't be asked, SIGTERM makes the worker drain by itself, with the timeout
     // that it was started with.
     if (id === undefined || !(await askToDrain(http, apiToken(), id))) signal(worker, "SIGTERM");
+    // A suspended process could not drain.
     signal(worker, "SIGCONT");
   }
-  return awaitDrain(workers, draining);
+  return awaitDrain(workers, options);
 }
 
 /** Like `drainWorkers`, for workers that were already told to drain. */
@@ -66,24 +67,25 @@ export async function awaitDrain(
 ): Promise<number> {
   const sinceMs = performance.now();
   let view: ClusterView | undefined;
-  let lookAtMs = sinceMs + LOOK_MS;
-  const busy = (): readonly ClusterView["workers"][number][] =>
-    workers.filter(isAlive).flatMap((worker) => shownAs(view, worker) ?? []);
-  const look = async (): Promise<void> => {
-    lookAtMs = Number.POSITIVE_INFINITY;
+  let refreshAtMs = sinceMs + REFRESH_MS;
+  const listLiveWorkers = (): readonly ClusterView["workers"][number][] =>
+    workers.filter(isAlive).flatMap((worker) => findWorkerView(view, worker) ?? []);
+  const refreshView = async (): Promise<void> => {
+    // No other refresh starts while this one runs.
+    refreshAtMs = Number.POSITIVE_INFINITY;
     // Without a view, only the number of cut steps is not known. The drain must go on.
-    view = (await firstView(files).catch(() => undefined))?.view ?? view;
-    lookAtMs = performance.now() + LOOK_MS;
+    view = (await fetchClusterView(files).catch(() => undefined))?.view ?? view;
+    refreshAtMs = performance.now() + REFRESH_MS;
   };
   while (workers.some(isAlive) && performance.now() - sinceMs < drainMs) {
-    if (performance.now() >= lookAtMs) void look();
-    const lines = busy().flatMap(({ id, inFlight }) =>
-      inFlight === 0 ? [] : [`${id} finishes ${steps(inFlight)}`],
+    if (performance.now() >= refreshAtMs) void refreshView();
+    const lines = listLiveWorkers().flatMap(({ id, inFlight }) =>
+      inFlight === 0 ? [] : [`${id} finishes ${formatSteps(inFlight)}`],
     );
     if (lines.length > 0) say(lines.join(", "));
     await pause(POLL_MS);
   }
-  const cut = busy().reduce((sum, { inFlight }) => sum + inFlight, 0);
+  const abortedSteps = listLiveWorkers().reduce((sum, { inFlight }) => sum + inFlight, 0);
   for (const name of [CUT_SIGNAL, "SIGKILL"] as const) {
     for (const worker of workers) signal(worker, name);
     for (
@@ -92,15 +94,15 @@ export async function awaitDrain(
     )
       await pause(POLL_MS);
   }
-  return cut;
+  return abortedSteps;
 }
 
-const steps = (count: number): string => (count === 1 ? "1 step" : `${count} steps`);
+const formatSteps = (count: number): string => (count === 1 ? "1 step" : `${count} steps`);
 
 export function noteCut(cut: number, drainMs: number): void {
   if (cut === 0) return;
   note(
-    `warning: cut ${steps(cut)} after ${drainMs / 1_000} s. Their open calls are made again, and a model's provider may bill both. ` +
+    `warning: cut ${formatSteps(cut)} after ${drainMs / 1_000} s. Their open calls are made again, and a model's provider may bill both. ` +
       "To wait longer, give --drain, such as --drain 5m",
   );
 }

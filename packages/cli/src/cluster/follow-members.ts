@@ -31,15 +31,15 @@ export async function followMembers({
   token,
   log,
 }: FollowOptions): Promise<void> {
-  const known = files.readIdentity();
-  if (known === undefined || supervisor.state.stopping) return;
+  const identity = files.readIdentity();
+  if (identity === undefined || supervisor.state.stopping) return;
   // Must be read before the leader is asked: a joiner that had joined by now and is missing from
   // the answer was removed.
   const joiners = readJoiners(files).map((joiner) => ({
     joiner,
     hadJoined: existsSync(join(files.storeFolder(joiner.id), "identity.json")),
   }));
-  const view = await askAny(known, token);
+  const view = await fetchMembers(identity, token);
   if (view === undefined || supervisor.state.stopping) return;
   const roleOf = (id: string): ClusterMemberView["role"] | undefined =>
     view.coordinators.find((one) => one.id === id)?.role;
@@ -48,8 +48,8 @@ export async function followMembers({
     if (role === "voter" || (role === undefined && hadJoined)) endJoiner(files, joiner.id);
   }
   if (view.change === 0) return;
-  const here = view.coordinators.filter((member) => isHere(files, known, member));
-  writeMembers(files, known, here);
+  const localMembers = view.coordinators.filter((member) => isLocalMember(files, identity, member));
+  writeMembers(files, identity, localMembers);
   const joining = new Set(readJoiners(files).map(({ id }) => id)); // F2
   const plan = readPlan(files);
   for (const { name } of supervisor.active("coordinator")) {
@@ -59,22 +59,22 @@ export async function followMembers({
     );
     supervisor.remove(name).catch((error: unknown) => log(String(error)));
   }
-  addMissing(supervisor, plan, files, here);
+  addMissing(supervisor, plan, files, localMembers);
 }
 
 function addMissing(
   supervisor: Supervisor,
   plan: ClusterPlan,
   files: ClusterFiles,
-  here: readonly CoordinatorIdentity[],
+  localMembers: readonly CoordinatorIdentity[],
 ): void {
-  for (const { id, http } of here) {
+  for (const { id, http } of localMembers) {
     if (!supervisor.names.has(id))
       supervisor.add(coordinatorChild(plan, files, { id, port: Number(new URL(http).port) }));
   }
 }
 
-async function askAny(
+async function fetchMembers(
   { coordinators }: ClusterIdentity,
   token: string | undefined,
 ): Promise<ClusterMembersView | undefined> {
@@ -89,12 +89,12 @@ async function askAny(
  * A member on another machine has no folder here. A member whose folder was lost is still listed in
  * cluster.json.
  */
-function isHere(
+function isLocalMember(
   files: ClusterFiles,
-  known: ClusterIdentity,
+  identity: ClusterIdentity,
   { id, node }: CoordinatorIdentity,
 ): boolean {
-  if (known.coordinators.some((one) => one.node === node)) return true;
+  if (identity.coordinators.some((one) => one.node === node)) return true;
   return ["identity.json", "joining.json"].some((name) => {
     const value = readJson(join(files.storeFolder(id), name));
     return typeof value === "object" && value !== null && "node" in value && value.node === node;
@@ -103,14 +103,14 @@ function isHere(
 
 function writeMembers(
   files: ClusterFiles,
-  known: ClusterIdentity,
-  here: readonly CoordinatorIdentity[],
+  identity: ClusterIdentity,
+  localMembers: readonly CoordinatorIdentity[],
 ): void {
   // `up` decides the addresses and the coordinators report them to the cluster, so the local
   // address wins over the reported one.
   const addressOf = ({ node, http }: CoordinatorIdentity): string =>
-    known.coordinators.find((one) => one.node === node)?.http ?? http;
-  const coordinators = here.map((member) => ({
+    identity.coordinators.find((one) => one.node === node)?.http ?? http;
+  const coordinators = localMembers.map((member) => ({
     id: member.id,
     raftId: member.raftId,
     node: member.node,
@@ -119,7 +119,7 @@ function writeMembers(
   if (!existsSync(files.clusterFile)) return; // removed meanwhile: do not create it again
   if (
     coordinators.length > 0 &&
-    JSON.stringify(coordinators) !== JSON.stringify(known.coordinators)
+    JSON.stringify(coordinators) !== JSON.stringify(identity.coordinators)
   )
-    files.writeIdentity({ cluster: known.cluster, coordinators });
+    files.writeIdentity({ cluster: identity.cluster, coordinators });
 }

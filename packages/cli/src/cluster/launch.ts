@@ -72,7 +72,7 @@ export async function launch(
   for (;;) {
     options.signal.throwIfAborted();
     if (exited !== undefined)
-      throw failed(`the supervisor ended (${exited})`, files.logFile("supervisor"));
+      throw createLaunchError(`the supervisor ended (${exited})`, files.logFile("supervisor"));
     if (disk.isFull())
       throw new TriadError(
         "TRIAD_UP_FAILED",
@@ -80,25 +80,25 @@ export async function launch(
       );
     const state = readState(files.stateFile);
     if (state !== undefined && state.supervisor.pid === supervisor.pid) {
-      const hopeless = state.children.filter(
+      const crashLooping = state.children.filter(
         ({ deaths, lastDeath }) => deaths >= CRASH_LOOP_DEATHS || lastDeath === "final",
       );
       const fatal =
-        hopeless.length > absentMax
-          ? hopeless[0]
-          : hopeless.find(({ kind }) => kind !== "coordinator");
+        crashLooping.length > absentMax
+          ? crashLooping[0]
+          : crashLooping.find(({ kind }) => kind !== "coordinator");
       if (fatal !== undefined) throw new TriadError("TRIAD_UP_FAILED", describeCrashLoop(fatal));
-      const missing = await whatIsMissing(
+      const missing = await listUnmetConditions(
         plan,
         files,
         state,
-        new Set(hopeless.map(({ name }) => name)),
+        new Set(crashLooping.map(({ name }) => name)),
         options.token,
       );
-      if (missing.length === 0) return { state, absent: hopeless.map(describeCrashLoop) };
+      if (missing.length === 0) return { state, absent: crashLooping.map(describeCrashLoop) };
       options.say(missing.map(({ what }) => what).join(", "));
       if (performance.now() > until && !isSendingSnapshot(files, plan.identity.coordinators))
-        throw failed(
+        throw createLaunchError(
           `not ready within ${READY_MS_MAX / 1_000} s: ${missing.map(({ what }) => what).join(", ")}`,
           missing[0]?.logFile ?? files.logFile("supervisor"),
         );
@@ -133,29 +133,29 @@ export function startSupervisor(
   }
 }
 
-interface Missing {
+interface UnmetCondition {
   readonly what: string;
   readonly logFile: string;
 }
 
-async function whatIsMissing(
+async function listUnmetConditions(
   plan: ClusterPlan,
   files: ClusterFiles,
   state: SupervisorState,
   absent: ReadonlySet<string>,
   token: string | undefined,
-): Promise<readonly Missing[]> {
+): Promise<readonly UnmetCondition[]> {
   const coordinators = plan.identity.coordinators.filter(({ id }) => !absent.has(id));
   const ready = await Promise.all(coordinators.map(({ http }) => coordinatorReady(http, token)));
   const child = (name: string): SupervisorState["children"][number] | undefined =>
     state.children.find((one) => one.name === name);
-  const missing: Missing[] = [];
+  const missing: UnmetCondition[] = [];
   for (const [index, { id }] of coordinators.entries()) {
     if (ready[index] !== true)
       missing.push({ what: `${id} is not ready`, logFile: child(id)?.logFile ?? "" });
   }
   if (missing.length > 0 && absent.size > 0 && plan.holdLevel !== true)
-    await raiseIfUnserved(coordinators[0]?.http ?? "", token);
+    await raiseLevelIfUnsupported(coordinators[0]?.http ?? "", token);
   if (missing.length > 0) return missing;
   // Follows L2.
   if (!files.bootstrapped)
@@ -184,7 +184,7 @@ async function whatIsMissing(
     missing.length === 0 &&
     absent.size === 0 &&
     plan.holdLevel !== true &&
-    views.some((view) => view !== undefined && willRise(view))
+    views.some((view) => view !== undefined && willLevelRise(view))
   )
     missing.push({
       what: "the feature level is not raised yet",
@@ -198,7 +198,7 @@ async function whatIsMissing(
  * wait for every coordinator before it accepts commands, against L1. If the request fails, the next
  * poll repeats it.
  */
-async function raiseIfUnserved(base: string, token: string | undefined): Promise<void> {
+async function raiseLevelIfUnsupported(base: string, token: string | undefined): Promise<void> {
   const view = await clusterView(base, token);
   const { SERVED_LEVEL_MIN } = await import("@triad/protocol");
   if (view !== undefined && view.leader !== null && (view.level ?? 0) < SERVED_LEVEL_MIN)
@@ -209,12 +209,12 @@ async function raiseIfUnserved(base: string, token: string | undefined): Promise
  * Whether the feature level is about to rise. A task accepted before that has only the features of
  * the old level: the effects of a failed step would not be kept, for example.
  */
-function willRise({ level = 0, coordinators }: ClusterView): boolean {
+function willLevelRise({ level = 0, coordinators }: ClusterView): boolean {
   return coordinators.every(({ supportsLevel = 0 }) => supportsLevel > level);
 }
 
 /** Adds the log's path and its last line. */
-function failed(why: string, logFile: string): TriadError {
+function createLaunchError(why: string, logFile: string): TriadError {
   return new TriadError("TRIAD_UP_FAILED", withLastError(why, logFile));
 }
 

@@ -41,7 +41,7 @@ export interface ClusterPlan {
   readonly team: string;
   /** The team version whose code was kept (kept-versions.ts). Absent: the current file is used. */
   readonly teamVersion?: string;
-  /** Another version that runs beside this one and gets a share of the tasks. */
+  /** The canary: another version that runs beside this one and gets a share of the tasks. */
   readonly next?: NextVersion;
 }
 

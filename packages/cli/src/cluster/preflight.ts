@@ -66,8 +66,8 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${settings.team}`);
   if (statSync(files.dataDir, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new TriadError("TRIAD_USAGE", `--data-dir ${files.dataDir} is not a directory`);
-  const known = files.readIdentity();
-  const identity = identityFor(settings, known);
+  const storedIdentity = files.readIdentity();
+  const identity = buildIdentity(settings, storedIdentity);
   refuseRunning(
     files,
     `, or deploy another version of the team with \`triad deploy ${settings.team}\``,
@@ -102,40 +102,40 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
  * Called again while the `up` lock is held: checking a team takes seconds, and another `up` may
  * have started a cluster meanwhile.
  */
-export function refuseRunning(files: ClusterFiles, otherwise: string = ""): void {
+export function refuseRunning(files: ClusterFiles, extraAdvice: string = ""): void {
   const running = runningProcesses(files);
   if (running.length === 0) return;
   throw new TriadError(
     "TRIAD_CLUSTER_RUNNING",
-    `a cluster is already running in ${files.dataDir} (processes ${running.map(({ pid }) => pid).join(", ")}); stop it with \`triad down --data-dir "${files.dataDir}"\`${otherwise}`,
+    `a cluster is already running in ${files.dataDir} (processes ${running.map(({ pid }) => pid).join(", ")}); stop it with \`triad down --data-dir "${files.dataDir}"\`${extraAdvice}`,
   );
 }
 
 /** The data directory's identity with the current addresses, or a new one. */
-function identityFor(settings: UpSettings, known: ClusterIdentity | undefined): ClusterIdentity {
-  const count = settings.coordinators ?? known?.coordinators.length ?? COORDINATORS_DEFAULT;
-  if (known !== undefined && known.coordinators.length !== count) {
+function buildIdentity(settings: UpSettings, storedIdentity: ClusterIdentity | undefined): ClusterIdentity {
+  const count = settings.coordinators ?? storedIdentity?.coordinators.length ?? COORDINATORS_DEFAULT;
+  if (storedIdentity !== undefined && storedIdentity.coordinators.length !== count) {
     throw new TriadError(
       "TRIAD_NOT_AVAILABLE",
-      `the cluster of this data directory has ${known.coordinators.length} coordinators, not ${count}; start it with ${known.coordinators.length}, then run \`triad scale coordinators ${count}\``,
+      `the cluster of this data directory has ${storedIdentity.coordinators.length} coordinators, not ${count}; start it with ${storedIdentity.coordinators.length}, then run \`triad scale coordinators ${count}\``,
     );
   }
-  const first = settings.http ?? (known === undefined ? HTTP_DEFAULT : undefined);
-  const last = (first ?? 1) + count - 1;
-  if (last > PORT_MAX)
+  const firstPort = settings.http ?? (storedIdentity === undefined ? HTTP_DEFAULT : undefined);
+  const lastPort = (firstPort ?? 1) + count - 1;
+  if (lastPort > PORT_MAX)
     throw new TriadError(
       "TRIAD_USAGE",
-      `--http ${first} leaves no room for ${count} coordinators: the last one would get port ${last}`,
+      `--http ${firstPort} leaves no room for ${count} coordinators: the last one would get port ${lastPort}`,
     );
   const urls = Array.from({ length: count }, (_, index) => {
     const port =
-      first === undefined ? portOf(known?.coordinators[index]?.http ?? "") : first + index;
+      firstPort === undefined ? portOf(storedIdentity?.coordinators[index]?.http ?? "") : firstPort + index;
     return `http://${callableHost(settings.host)}:${port}`;
   });
-  if (known === undefined) return mintIdentity(urls);
+  if (storedIdentity === undefined) return mintIdentity(urls);
   return {
-    ...known,
-    coordinators: known.coordinators.map((one, index) => ({
+    ...storedIdentity,
+    coordinators: storedIdentity.coordinators.map((one, index) => ({
       ...one,
       http: urls[index] ?? one.http,
     })),

@@ -33,19 +33,19 @@ export async function replaceSupervisor(files: ClusterFiles, team: string): Prom
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${team}`);
   // A setting that this command lacks, such as the API's token, must not get lost.
   for (const [name, value] of readEnvironment(supervisor.pid)) process.env[name] ??= value;
-  const kept = await checkTeam(team);
-  keepCode(files, kept);
-  noteWanted(files, kept.version);
-  const plan = { ...readPlan(files), team, teamVersion: kept.version };
+  const teamCode = await checkTeam(team);
+  keepCode(files, teamCode);
+  noteWanted(files, teamCode.version);
+  const plan = { ...readPlan(files), team, teamVersion: teamCode.version };
 
   // SIGKILL, because any other signal would make the old supervisor stop its processes.
   signal(supervisor, "SIGKILL");
   while (isAlive(supervisor)) await pause(POLL_MS);
   writePlan(files, plan);
-  const next = startSupervisor(plan, files, ["--adopt"]);
-  while ((next.exitCode ?? next.signalCode) === null) {
+  const newSupervisor = startSupervisor(plan, files, ["--adopt"]);
+  while ((newSupervisor.exitCode ?? newSupervisor.signalCode) === null) {
     const state = readState(files.stateFile);
-    if (state?.supervisor.pid === next.pid && state?.children.length === children.length) return;
+    if (state?.supervisor.pid === newSupervisor.pid && state?.children.length === children.length) return;
     await pause(POLL_MS);
   }
   const message = `the new supervisor did not start (log: ${files.logFile("supervisor")}). The cluster still runs, but nobody restarts its processes; run \`triad down\` and \`triad up\``;

@@ -33,26 +33,26 @@ export async function restoreCluster(
   const { failedRestore, restoreMembers } = await import("@triad/coordinator/backup");
   assertEmpty(files);
   const isNew = !existsSync(files.dataDir);
-  const work = join(files.dataDir, RESTORING);
+  const stagingFolder = join(files.dataDir, RESTORING);
   try {
     makeFolder(files.dataDir);
     using _lock = takeUpLock(files.lockFile);
     assertEmpty(files);
     removeRemains(files);
-    mkdirSync(work, { mode: 0o700 });
-    const identity = mintIdentity(addressesOf(request));
+    mkdirSync(stagingFolder, { mode: 0o700 });
+    const identity = mintIdentity(chooseAddresses(request));
     const { cluster, coordinators } = identity;
     const members = coordinators.map(({ id, node, raftId }) => ({
-      folder: join(work, id),
+      folder: join(stagingFolder, id),
       node,
       raftId,
     }));
     await restoreMembers({ file: request.file, cluster, members, progress: request.progress });
-    for (const { id } of coordinators) renameSync(join(work, id), files.storeFolder(id));
+    for (const { id } of coordinators) renameSync(join(stagingFolder, id), files.storeFolder(id));
     syncFolder(files.dataDir);
     files.writeIdentity(identity); // R1
     files.markBootstrapped();
-    rmSync(work, { recursive: true, force: true });
+    rmSync(stagingFolder, { recursive: true, force: true });
     return identity;
   } catch (error) {
     if (!existsSync(files.clusterFile)) removeRemains(files);
@@ -66,18 +66,18 @@ export async function restoreCluster(
 
 /** R2. @throws TriadError TRIAD_DATA_DIR_NOT_EMPTY */
 export function assertEmpty(files: ClusterFiles): void {
-  const names = namesIn(files.dataDir);
-  const own = new Set(["run", "lost+found", ...remainsIn(names)]);
-  const foreign = names.filter((name) => !own.has(name));
+  const names = listNames(files.dataDir);
+  const allowedNames = new Set(["run", "lost+found", ...findRemains(names)]);
+  const foreign = names.filter((name) => !allowedNames.has(name));
   if (foreign.length === 0) return;
-  const some = `${foreign.slice(0, 5).join(", ")}${foreign.length > 5 ? ", …" : ""}`;
+  const examples = `${foreign.slice(0, 5).join(", ")}${foreign.length > 5 ? ", …" : ""}`;
   throw new TriadError(
     "TRIAD_DATA_DIR_NOT_EMPTY",
-    `${files.dataDir} is not empty: it contains ${some}; move it away, or choose another --data-dir`,
+    `${files.dataDir} is not empty: it contains ${examples}; move it away, or choose another --data-dir`,
   );
 }
 
-function namesIn(folder: string): readonly string[] {
+function listNames(folder: string): readonly string[] {
   try {
     return readdirSync(folder);
   } catch (error) {
@@ -92,14 +92,14 @@ function namesIn(folder: string): readonly string[] {
 }
 
 /** Returns the names that an interrupted restore has left behind (R1). */
-function remainsIn(names: readonly string[]): readonly string[] {
+function findRemains(names: readonly string[]): readonly string[] {
   if (!names.includes(RESTORING) || names.includes("cluster.json")) return [];
   return names.filter((name) => name === RESTORING || /^c[0-9]+$/.test(name));
 }
 
 function removeRemains({ dataDir }: ClusterFiles): void {
   // `restoring/` goes last: without it, the remains would look like someone else's files.
-  const remains = remainsIn(namesIn(dataDir)).toSorted(
+  const remains = findRemains(listNames(dataDir)).toSorted(
     (a, b) => Number(a === RESTORING) - Number(b === RESTORING),
   );
   for (const name of remains) rmSync(join(dataDir, name), { recursive: true, force: true });
@@ -109,7 +109,7 @@ function removeRemains({ dataDir }: ClusterFiles): void {
  * The old cluster's addresses, and the ports after the first one for further coordinators.
  * `up --http` can change them.
  */
-function addressesOf({ contents, coordinators }: RestoreRequest): readonly string[] {
+function chooseAddresses({ contents, coordinators }: RestoreRequest): readonly string[] {
   const { http } = contents;
   const first = new URL(http[0] ?? HTTP_DEFAULT);
   return Array.from({ length: coordinators ?? contents.coordinators }, (_, index) => {

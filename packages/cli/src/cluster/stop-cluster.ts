@@ -34,27 +34,27 @@ export interface RunningProcess extends ProcessIdentity {
 
 /** Every live process of the data directory's cluster. */
 export function runningProcesses(files: ClusterFiles): RunningProcess[] {
-  const found = new Map<number, RunningProcess>();
+  const byPid = new Map<number, RunningProcess>();
   const state = readState(files.stateFile);
   if (state !== undefined) {
     if (isAlive(state.supervisor))
-      found.set(state.supervisor.pid, { ...state.supervisor, role: "supervisor" });
+      byPid.set(state.supervisor.pid, { ...state.supervisor, role: "supervisor" });
     for (const { process, kind } of state.children)
       if (process !== undefined && isAlive(process))
-        found.set(process.pid, { ...process, role: kind });
+        byPid.set(process.pid, { ...process, role: kind });
   }
-  const cluster = clusterOf(files);
+  const cluster = readClusterId(files);
   if (cluster !== undefined) {
     for (const one of findByEnvironment(CLUSTER_MARK, cluster, ROLE_MARK)) {
-      if (!found.has(one.pid))
-        found.set(one.pid, {
+      if (!byPid.has(one.pid))
+        byPid.set(one.pid, {
           pid: one.pid,
           start: one.start,
           role: isRole(one.role) ? one.role : "",
         });
     }
   }
-  return [...found.values()].filter(({ pid }) => !belongsToOtherFolder(pid, files.dataDir));
+  return [...byPid.values()].filter(({ pid }) => !belongsToOtherFolder(pid, files.dataDir));
 }
 
 /** Whether the process belongs to another folder. If that folder is gone, it was moved here. */
@@ -69,7 +69,7 @@ function belongsToOtherFolder(pid: number, dataDir: string): boolean {
  * An unreadable cluster file identifies no processes. Those that the state file names are still
  * ended.
  */
-function clusterOf(files: ClusterFiles): string | undefined {
+function readClusterId(files: ClusterFiles): string | undefined {
   try {
     return files.readIdentity()?.cluster;
   } catch (error) {
@@ -83,39 +83,39 @@ function isRole(text: string): text is Role {
 }
 
 /**
- * Returns how many processes were ended. `say` is told what is being waited for, and `onCut` how
- * many steps were cut.
+ * Returns how many processes were ended. `say` gets progress messages, and `onCut` the number of
+ * steps that were aborted because the drain timed out.
  */
 export async function stopCluster(
   files: ClusterFiles,
   say: (line: string) => void,
   onCut?: (steps: number) => void,
 ): Promise<number> {
-  const ended = new Set<number>();
+  const endedPids = new Set<number>();
   const remember = (processes: readonly RunningProcess[]): void => {
-    for (const { pid } of processes) ended.add(pid);
+    for (const { pid } of processes) endedPids.add(pid);
   };
   const running = runningProcesses(files);
   remember(running);
   const isSupervised = running.some(({ role }) => role === "supervisor");
   const workers = running.filter(({ role }) => role === "worker" && isSupervised);
   // The supervisor tells the workers to drain. Their own time for that may be longer.
-  let [cut] = await Promise.all([
+  let [abortedSteps] = await Promise.all([
     awaitDrain(workers, { files, drainMs: DRAIN_MS, say }),
     stopSupervisor(running, say),
   ]);
   for (let sweep = 0; sweep < SWEEPS_MAX; sweep++) {
-    const left = runningProcesses(files);
-    if (left.length === 0) break;
-    remember(left);
-    cut += await stopOrphans(files, left, say);
+    const orphans = runningProcesses(files);
+    if (orphans.length === 0) break;
+    remember(orphans);
+    abortedSteps += await stopOrphans(files, orphans, say);
   }
-  const left = runningProcesses(files);
-  if (left.length > 0)
-    throw new Error(`processes ${left.map(({ pid }) => pid).join(", ")} of the cluster do not end`);
+  const survivors = runningProcesses(files);
+  if (survivors.length > 0)
+    throw new Error(`processes ${survivors.map(({ pid }) => pid).join(", ")} of the cluster do not end`);
   files.removeRunFiles();
-  onCut?.(cut);
-  return ended.size;
+  onCut?.(abortedSteps);
+  return endedPids.size;
 }
 
 /** Ends the supervisor before any other process (D1). */
@@ -127,49 +127,49 @@ async function stopSupervisor(
   if (supervisors.length === 0) return;
   say("draining workers, then stopping coordinators and nats-server");
   for (const one of running) signal(one, "SIGCONT"); // a suspended process can't end by itself
-  await end(supervisors, SUPERVISOR_MS);
+  await terminate(supervisors, SUPERVISOR_MS);
 }
 
 /** D2. Processes without a role (started by an agent, for example) end last. */
 async function stopOrphans(
   files: ClusterFiles,
-  left: readonly RunningProcess[],
+  orphans: readonly RunningProcess[],
   say: (line: string) => void,
 ): Promise<number> {
-  let cut = 0;
-  await end(
-    left.filter(({ role }) => role === "supervisor"),
+  let abortedSteps = 0;
+  await terminate(
+    orphans.filter(({ role }) => role === "supervisor"),
     0,
   );
   for (const kind of [...STOP_ORDER, ""] as const) {
-    const some = left.filter(({ role }) => role === kind);
-    if (some.length === 0) continue;
+    const group = orphans.filter(({ role }) => role === kind);
+    if (group.length === 0) continue;
     say(
-      `stopping ${some.length} ${kind === "" ? "other" : kind} process${some.length === 1 ? "" : "es"} without a supervisor`,
+      `stopping ${group.length} ${kind === "" ? "other" : kind} process${group.length === 1 ? "" : "es"} without a supervisor`,
     );
-    for (const one of some) signal(one, "SIGCONT");
-    const draining = kind === "worker" ? awaitDrain(some, { files, drainMs: DRAIN_MS, say }) : 0;
-    await end(some, orphanMs(kind));
-    cut += await draining;
+    for (const one of group) signal(one, "SIGCONT");
+    const draining = kind === "worker" ? awaitDrain(group, { files, drainMs: DRAIN_MS, say }) : 0;
+    await terminate(group, getStopTimeoutMs(kind));
+    abortedSteps += await draining;
   }
-  return cut;
+  return abortedSteps;
 }
 
-function orphanMs(kind: ChildKind | ""): number {
+function getStopTimeoutMs(kind: ChildKind | ""): number {
   return kind === "" ? 1_000 : STOP_MS[kind];
 }
 
 /** Sends SIGTERM, then SIGKILL to those still running after `ms`. With 0 it kills at once. */
-async function end(processes: readonly ProcessIdentity[], ms: number): Promise<void> {
+async function terminate(processes: readonly ProcessIdentity[], ms: number): Promise<void> {
   if (ms > 0) {
     for (const one of processes) signal(one, "SIGTERM");
-    if (await ended(processes, ms)) return;
+    if (await waitForExit(processes, ms)) return;
   }
   for (const one of processes) signal(one, "SIGKILL");
-  await ended(processes, 2_000);
+  await waitForExit(processes, 2_000);
 }
 
-async function ended(processes: readonly ProcessIdentity[], ms: number): Promise<boolean> {
+async function waitForExit(processes: readonly ProcessIdentity[], ms: number): Promise<boolean> {
   const until = performance.now() + ms;
   while (processes.some(isAlive)) {
     if (performance.now() > until) return false;

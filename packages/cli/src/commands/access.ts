@@ -17,13 +17,13 @@ interface CreateFlags extends Flags {
   readonly expires?: string;
 }
 
-function taken<T>(flag: string, parsed: Parsed<T>): T {
+function unwrapFlag<T>(flag: string, parsed: Parsed<T>): T {
   if (parsed.ok) return parsed.value;
   throw new TriadError("TRIAD_USAGE", `${flag} ${parsed.problem}`);
 }
 
-function permissionsOf(words: string): KeyRequest["can"] {
-  const wanted = words.split(",").map((word) => word.trim());
+function parsePermissions(list: string): KeyRequest["can"] {
+  const wanted = list.split(",").map((word) => word.trim());
   const unknown = wanted.find((word) => !(KEY_RIGHTS as readonly string[]).includes(word));
   if (unknown !== undefined)
     throw new TriadError("TRIAD_USAGE", `--can knows ${KEY_RIGHTS.join(", ")}, not "${unknown}"`);
@@ -35,9 +35,9 @@ export async function runKeysCreate(name: string, flags: CreateFlags): Promise<n
   const { space, expires } = flags;
   const request = {
     name,
-    can: permissionsOf(flags.can),
+    can: parsePermissions(flags.can),
     ...(space === undefined ? {} : { space }),
-    ...(expires === undefined ? {} : { lifetimeMs: taken("--expires", parseAgeMs(expires)) }),
+    ...(expires === undefined ? {} : { lifetimeMs: unwrapFlag("--expires", parseAgeMs(expires)) }),
   };
   const client = await connectCluster(flags);
   const added = await client.addKey(request);
@@ -87,10 +87,10 @@ export async function runKeysRevoke(names: readonly string[], flags: Flags): Pro
   return EXIT.done;
 }
 
-const limitOf = (limit: number | undefined, shown: (value: number) => string = String): string =>
-  limit === undefined ? "" : ` of ${shown(limit)}`;
+const formatLimit = (limit: number | undefined, format: (value: number) => string = String): string =>
+  limit === undefined ? "" : ` of ${format(limit)}`;
 
-const cellsOf = ({
+const formatTenantRow = ({
   space,
   tasks,
   usdThisMonth,
@@ -101,11 +101,11 @@ const cellsOf = ({
   queuedSince,
 }: SpaceView): readonly string[] => [
   space,
-  `${tasks}${limitOf(limits.tasks)}`,
+  `${tasks}${formatLimit(limits.tasks)}`,
   limits.tasksPerMinute === undefined ? "" : `${limits.tasksPerMinute}`,
-  `${usd(usdThisMonth)}${limitOf(limits.usdPerMonth, usd)}`,
-  `${tasks - waiting}${limitOf(limits.activeTasks)}`,
-  `${steps}${limitOf(limits.steps)}`,
+  `${usd(usdThisMonth)}${formatLimit(limits.usdPerMonth, usd)}`,
+  `${tasks - waiting}${formatLimit(limits.activeTasks)}`,
+  `${steps}${formatLimit(limits.steps)}`,
   `${queued}`,
   queuedSince === undefined ? "" : duration(Math.max(0, Date.now() - Date.parse(queuedSince))),
 ];
@@ -125,7 +125,7 @@ export async function runSpacesList(flags: Flags): Promise<number> {
   const spaces = await (await connectCluster(flags)).spaces();
   if (flags.json === true) json({ spaces });
   else if (spaces.length === 0) data("no space has had tasks or limits");
-  else data(table(SPACE_COLUMNS, spaces.map(cellsOf)));
+  else data(table(SPACE_COLUMNS, spaces.map(formatTenantRow)));
   return EXIT.done;
 }
 
@@ -147,22 +147,22 @@ export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<n
       `--usd-per-month must be an amount such as 50, not "${usdPerMonth}"`,
     );
   const limits = {
-    ...(tasks === undefined ? {} : { tasks: taken("--tasks", parseWhole(tasks, 0, 65_536)) }),
+    ...(tasks === undefined ? {} : { tasks: unwrapFlag("--tasks", parseWhole(tasks, 0, 65_536)) }),
     ...(activeTasks === undefined
       ? {}
-      : { activeTasks: taken("--active-tasks", parseWhole(activeTasks, 0, 65_536)) }),
-    ...(steps === undefined ? {} : { steps: taken("--steps", parseWhole(steps, 0, 65_536)) }),
+      : { activeTasks: unwrapFlag("--active-tasks", parseWhole(activeTasks, 0, 65_536)) }),
+    ...(steps === undefined ? {} : { steps: unwrapFlag("--steps", parseWhole(steps, 0, 65_536)) }),
     ...(tasksPerMinute === undefined
       ? {}
-      : { tasksPerMinute: taken("--tasks-per-minute", parseWhole(tasksPerMinute, 0, 1_000_000)) }),
+      : { tasksPerMinute: unwrapFlag("--tasks-per-minute", parseWhole(tasksPerMinute, 0, 1_000_000)) }),
     ...(fileMib === undefined
       ? {}
-      : { fileMib: taken("--file-mib", parseWhole(fileMib, 0, 1_000_000_000)) }),
+      : { fileMib: unwrapFlag("--file-mib", parseWhole(fileMib, 0, 1_000_000_000)) }),
     ...(usdPerMonth === undefined ? {} : { usdPerMonth: dollars }),
   };
   const space = await (await connectCluster(flags)).limitSpace(name, limits);
   if (flags.json === true) json(space);
-  else data(table(SPACE_COLUMNS, [cellsOf(space)]));
+  else data(table(SPACE_COLUMNS, [formatTenantRow(space)]));
   return EXIT.done;
 }
 
@@ -175,13 +175,13 @@ export async function runSpacesWebhook(
   if ((url === undefined) !== (flags.remove === true))
     throw new TriadError("TRIAD_USAGE", "give either an address or --remove");
   const client = await connectCluster(flags);
-  const set = await (url === undefined
+  const webhook = await (url === undefined
     ? client.removeSpaceWebhook(name)
     : client.setSpaceWebhook(name, { url }));
-  if (flags.json === true) json(set);
-  else if ("secret" in set) {
-    note(`The webhooks of ${name} go to ${set.url}. Their secret can't be shown again:`);
-    data(set.secret);
+  if (flags.json === true) json(webhook);
+  else if ("secret" in webhook) {
+    note(`The webhooks of ${name} go to ${webhook.url}. Their secret can't be shown again:`);
+    data(webhook.secret);
   } else data(`${name} has no address of its own`);
   return EXIT.done;
 }

@@ -25,21 +25,21 @@ interface Message {
 
 /** The tries and their backoff. Together they last longer than an election. */
 const TRIES = 9;
-const PAUSE_MS = 500;
-const ANOTHER_CAN = 503;
-const NO_JSON = -32_700;
-const INTERNAL = -32_603;
-const VERSION = "io.modelcontextprotocol/protocolVersion";
+const BACKOFF_MS = 500;
+const SERVICE_UNAVAILABLE = 503;
+const RPC_PARSE_ERROR = -32_700;
+const RPC_INTERNAL_ERROR = -32_603;
+const VERSION_META_KEY = "io.modelcontextprotocol/protocolVersion";
 
 export async function runMcp(flags: ClusterFlags): Promise<number> {
   const urls = await clusterUrls(flags);
   const token = apiToken();
   // A cancellation finds its call by the session's id.
-  const own = {
+  const sessionHeaders = {
     "mcp-session-id": crypto.randomUUID(),
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   };
-  const open = new Map<
+  const pendingRequests = new Map<
     unknown,
     { readonly stop: AbortController; readonly done: Promise<unknown> }
   >();
@@ -48,31 +48,31 @@ export async function runMcp(flags: ClusterFlags): Promise<number> {
       "This command is for MCP clients, which start it themselves. It reads their messages. Ctrl-D ends it.",
     );
   for await (const line of createInterface({ input: process.stdin })) {
-    const message = messageIn(line);
+    const message = parseMessage(line);
     const { id, method, params } = message;
     const cancels = method === "notifications/cancelled";
-    if (cancels) open.get(params?.requestId)?.stop.abort();
+    if (cancels) pendingRequests.get(params?.requestId)?.stop.abort();
     // Other notifications mean nothing to the server.
     if (id === undefined && !cancels) continue;
     const stop = new AbortController();
     const key = id ?? stop;
-    const done = pass(line, id, urls, { ...own, ...headersOf(message) }, stop.signal)
+    const done = forward(line, id, urls, { ...sessionHeaders, ...buildMcpHeaders(message) }, stop.signal)
       .catch((error: unknown) => {
         if (id === undefined) note(`The call was not cancelled: ${messageOf(error)}`);
-        else if (!stop.signal.aborted) fail(id, INTERNAL, error);
+        else if (!stop.signal.aborted) fail(id, RPC_INTERNAL_ERROR, error);
       })
-      .finally(() => open.delete(key));
-    open.set(key, { stop, done });
+      .finally(() => pendingRequests.delete(key));
+    pendingRequests.set(key, { stop, done });
   }
-  await Promise.all([...open.values()].map(({ done }) => done));
+  await Promise.all([...pendingRequests.values()].map(({ done }) => done));
   return EXIT.done;
 }
 
-function messageIn(line: string): Message {
+function parseMessage(line: string): Message {
   try {
     return line.trim() === "" ? {} : (JSON.parse(line) ?? {});
   } catch (error) {
-    fail(null, NO_JSON, error);
+    fail(null, RPC_PARSE_ERROR, error);
     return {};
   }
 }
@@ -89,11 +89,11 @@ function fail(id: unknown, code: number, error: unknown): void {
 }
 
 /** Over HTTP, MCP repeats these parts of a message in headers. */
-function headersOf({ method, params }: Message): Readonly<Record<string, string>> {
+function buildMcpHeaders({ method, params }: Message): Readonly<Record<string, string>> {
   const mcpHeaders = {
     "mcp-method": method,
     "mcp-name": params?.name,
-    "mcp-protocol-version": params?._meta?.[VERSION],
+    "mcp-protocol-version": params?._meta?.[VERSION_META_KEY],
   };
   const encoded = (text: string): string =>
     /^[\w./-]+$/.test(text) ? text : `=?base64?${Buffer.from(text).toString("base64")}?=`;
@@ -104,25 +104,25 @@ function headersOf({ method, params }: Message): Readonly<Record<string, string>
   );
 }
 
-async function pass(
+async function forward(
   body: string,
   id: unknown,
   urls: readonly string[],
-  own: Readonly<Record<string, string>>,
+  extraHeaders: Readonly<Record<string, string>>,
   signal: AbortSignal,
 ): Promise<void> {
   const headers = {
     "content-type": "application/json",
     accept: "application/json, text/event-stream",
     "idempotency-key": crypto.randomUUID(),
-    ...own,
+    ...extraHeaders,
   };
   let problem = "";
   for (let tries = 0; tries < TRIES; tries++) {
-    if (tries >= urls.length) await pause(PAUSE_MS, undefined, { signal });
+    if (tries >= urls.length) await pause(BACKOFF_MS, undefined, { signal });
     try {
       const url = urls[tries % urls.length]?.replace(/\/+$/, "");
-      return await printAnswer(
+      return await printResponse(
         await fetch(`${url}/mcp`, { method: "POST", headers, body, signal }),
         id,
       );
@@ -138,13 +138,13 @@ async function pass(
 }
 
 /** @throws if the response lacks the answer */
-async function printAnswer(response: Response, id: unknown): Promise<void> {
+async function printResponse(response: Response, id: unknown): Promise<void> {
   if (id === undefined && response.ok) return;
   if (!response.headers.get("content-type")?.startsWith("text/event-stream")) {
     const isJson = response.headers.get("content-type")?.startsWith("application/json");
     if (!response.ok && !isJson) throw new Error(describeProxyAnswer(response.status));
     const message = (await response.json()) as Message;
-    if (id === undefined || response.status === ANOTHER_CAN || message.jsonrpc === undefined)
+    if (id === undefined || response.status === SERVICE_UNAVAILABLE || message.jsonrpc === undefined)
       throw new Error(JSON.stringify(message));
     // The server rejects a wrong key before it reads the request's id, so the id is added here.
     return jsonLine({ ...message, id });

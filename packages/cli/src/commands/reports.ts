@@ -28,21 +28,21 @@ interface Flags extends ClusterFlags, Omit<UsageFilter, "days"> {
   readonly per?: "agent" | "model" | "day" | "tool";
 }
 
-function countOf(flag: string, word: string, most: number): number {
-  const parsed = parseWhole(word, 1, most);
+function parseCount(flag: string, text: string, max: number): number {
+  const parsed = parseWhole(text, 1, max);
   if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `${flag} ${parsed.problem}`);
   return parsed.value;
 }
 
-function narrowing({ agent, model, space }: Flags): Omit<UsageFilter, "days"> {
+function buildFilter({ agent, model, space }: Flags): Omit<UsageFilter, "days"> {
   return Object.fromEntries(
     Object.entries({ agent, model, space }).filter(([, value]) => value !== undefined),
   );
 }
 
 export async function runQuestions(flags: Flags): Promise<number> {
-  const limit = countOf("--limit", flags.limit ?? "20", limits.QUESTIONS_LISTED_MAX);
-  const list = await (await connectCluster(flags)).questions({ ...narrowing(flags), limit });
+  const limit = parseCount("--limit", flags.limit ?? "20", limits.QUESTIONS_LISTED_MAX);
+  const list = await (await connectCluster(flags)).questions({ ...buildFilter(flags), limit });
   const rows = list.questions.map(({ task, dueAt, waiting }) => [
     task,
     dueWords(dueAt, Date.now()),
@@ -67,8 +67,8 @@ export async function runQuestions(flags: Flags): Promise<number> {
 
 export async function runUsage(flags: Flags): Promise<number> {
   const { per = "agent" } = flags;
-  const days = countOf("--days", flags.days ?? "30", limits.USAGE_DAYS_MAX);
-  const report = await (await connectCluster(flags)).usage({ ...narrowing(flags), days });
+  const days = parseCount("--days", flags.days ?? "30", limits.USAGE_DAYS_MAX);
+  const report = await (await connectCluster(flags)).usage({ ...buildFilter(flags), days });
   if (flags.json === true) json(report);
   else data(per === "tool" ? formatToolUsage(report) : formatUsage(report, per));
   const failed = (report.tools ?? []).reduce((sum, tool) => sum + tool.failedCalls, 0);
@@ -110,7 +110,7 @@ function formatUsage(report: UsageReport, per: "agent" | "model" | "day"): strin
 }
 
 export async function runHistory(flags: Flags): Promise<number> {
-  const limit = countOf("--limit", flags.limit ?? "20", limits.HISTORY_KEPT);
+  const limit = parseCount("--limit", flags.limit ?? "20", limits.HISTORY_KEPT);
   const client = await connectCluster(flags);
   const history: HistoryEntry[] = [];
   while (history.length < limit) {

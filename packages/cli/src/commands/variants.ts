@@ -43,11 +43,11 @@ export async function runVariants(flags: Flags): Promise<number> {
   if (agents.length === 0)
     data(`${flags.agent === undefined ? "no agent has" : `${flags.agent} has no`} variants`);
   for (const [i, view] of agents.entries()) {
-    const [whole = view] =
+    const [viewWithHistory = view] =
       view.history === undefined && agents.length <= PLOTS_MAX
         ? await client.variants({ agent: view.agent })
         : [];
-    data(`${i === 0 ? "" : "\n"}${showAgent(whole)}`);
+    data(`${i === 0 ? "" : "\n"}${showAgent(viewWithHistory)}`);
   }
   if (agents.length > 0)
     note("SCORE and DIFFERENCE have 95 % intervals, which hold however often you look");
@@ -57,9 +57,9 @@ export async function runVariants(flags: Flags): Promise<number> {
 function showAgent({ agent, learnsFrom, variants, history = [] }: AgentVariantsView): string {
   const rows = variants.map((one) => [
     one.name,
-    stateOf(one),
+    formatState(one),
     `${Math.round(100 * one.share)} %`,
-    plotOf(
+    drawSparkline(
       history.map(({ shares }) => (Object.hasOwn(shares, one.name) ? shares[one.name] : undefined)),
     ),
     one.conversations,
@@ -76,15 +76,15 @@ function showAgent({ agent, learnsFrom, variants, history = [] }: AgentVariantsV
           `${name} was stopped: ${stopped.reason}. To start it anew: ${hint(`variants start ${name} --agent ${agent}`)}`,
         ],
   );
-  const shown = table(COLUMNS, rows, { optional: ["CONVERSATIONS", "TOOK", "OVER TIME", "COST"] });
+  const variantTable = table(COLUMNS, rows, { optional: ["CONVERSATIONS", "TOOK", "OVER TIME", "COST"] });
   return [
     `${styled("bold", agent)} learns from ${learnsFrom === RATING_SCORE ? "people's ratings" : learnsFrom}`,
-    shown,
+    variantTable,
     ...reasons,
   ].join("\n");
 }
 
-function stateOf({ state }: VariantView): string {
+function formatState({ state }: VariantView): string {
   if (state === undefined) return "";
   return state === "better"
     ? styled("green", state)
@@ -93,7 +93,7 @@ function stateOf({ state }: VariantView): string {
       : state;
 }
 
-function plotOf(shares: readonly (number | undefined)[]): string {
+function drawSparkline(shares: readonly (number | undefined)[]): string {
   const count = Math.min(PLOT_COLUMNS, shares.length);
   return Array.from({ length: count }, (_, i) => {
     const share = shares[Math.round((i * (shares.length - 1)) / Math.max(1, count - 1))] ?? 0;
@@ -104,11 +104,11 @@ function plotOf(shares: readonly (number | undefined)[]): string {
 /** Without `--agent`, for every agent that has the variant. */
 export async function runSetVariant(variant: string, runs: boolean, flags: Flags): Promise<number> {
   const client = await connectCluster(flags);
-  const having = async (): Promise<readonly string[]> =>
+  const findAgentsWithVariant = async (): Promise<readonly string[]> =>
     (await client.variants()).flatMap(({ agent, variants }) =>
       variants.some(({ name }) => name === variant) ? [agent] : [],
     );
-  const agents = flags.agent === undefined ? await having() : [flags.agent];
+  const agents = flags.agent === undefined ? await findAgentsWithVariant() : [flags.agent];
   if (agents.length === 0)
     throw new TriadError("TRIAD_VARIANT_NOT_FOUND", `no agent has a variant "${variant}"`);
   for (const agent of agents) {

@@ -53,13 +53,13 @@ function chooseInstallCommand({ manager, root }: UserProject): string {
  * @throws TriadError TRIAD_USAGE for other dependencies outside the project
  */
 export function listOutsideTarballs(project: UserProject): readonly string[] {
-  return Object.entries(listDependencies(project)).flatMap(([name, wanted]) => {
-    const [, path] = /^(?:file:|link:|git\+file:|(?=\.*\/))(.*)/.exec(wanted) ?? [];
+  return Object.entries(listDependencies(project)).flatMap(([name, specifier]) => {
+    const [, path] = /^(?:file:|link:|git\+file:|(?=\.*\/))(.*)/.exec(specifier) ?? [];
     if (path === undefined) return [];
     const file = resolve(project.folder, path);
     if (!relative(project.root, file).startsWith("..")) return [];
     if (file.endsWith(".tgz") && existsSync(file)) return [path];
-    const message = `an image can't install ${name} from ${wanted}; pack it, and install the tarball`;
+    const message = `an image can't install ${name} from ${specifier}; pack it, and install the tarball`;
     throw new TriadError("TRIAD_USAGE", message);
   });
 }

@@ -20,22 +20,22 @@ const TRIES = 3;
 
 /** `where` tells the reader whose address it is. */
 export async function checkServers(addresses: string, where: string): Promise<Finding[]> {
-  const parts = addresses.split(",").map((address) => address.trim());
+  const servers = addresses.split(",").map((address) => address.trim());
   const findings = (
-    await Promise.all(parts.map((address) => checkServer(address, addresses, where)))
+    await Promise.all(servers.map((address) => checkServer(address, addresses, where)))
   ).flat();
-  if (parts.length === 1 || findings.some(({ status }) => status === "fail")) return findings;
-  const apart = judgeRoutes(await reachedThrough(parts, addresses));
-  return apart === undefined ? findings : [...findings, apart];
+  if (servers.length === 1 || findings.some(({ status }) => status === "fail")) return findings;
+  const partitionFinding = judgeRoutes(await reachedThrough(servers, addresses));
+  return partitionFinding === undefined ? findings : [...findings, partitionFinding];
 }
 
-async function checkServer(address: string, all: string, where: string): Promise<Finding[]> {
+async function checkServer(address: string, allAddresses: string, where: string): Promise<Finding[]> {
   const shown = shownNatsUrl(address);
   try {
-    let [info, rttMs] = await timed(address, all);
+    let [info, rttMs] = await timeProbe(address, allAddresses);
     // Keeps the fastest of a few tries, because this process is busy while it starts.
     for (let more = 1; more < TRIES; more++) {
-      const again = await timed(address, all);
+      const again = await timeProbe(address, allAddresses);
       if (again[1] < rttMs) [info, rttMs] = again;
     }
     return judgeServer(info, {
@@ -54,13 +54,14 @@ async function checkServer(address: string, all: string, where: string): Promise
   }
 }
 
-async function timed(address: string, all: string): Promise<[NatsInfo, number]> {
+async function timeProbe(address: string, allAddresses: string): Promise<[NatsInfo, number]> {
   const startedAt = performance.now();
-  const info = await probeOne(address, all);
+  const info = await probeOne(address, allAddresses);
   return [info, performance.now() - startedAt];
 }
 
 export interface ServerFacts {
+  /** The server's address without credentials. */
   readonly shown: string;
   readonly where: string;
   readonly host: string;
@@ -75,13 +76,13 @@ export function judgeServer(
   { shown, where, host, rttMs, hasToken }: ServerFacts,
 ): Finding[] {
   const values = { url: shown, ...info, connectMs: Math.round(rttMs * 10) / 10 };
-  const at = `nats-server ${info.version} at ${shown} (${where})`;
+  const serverLabel = `nats-server ${info.version} at ${shown} (${where})`;
   const problems: Finding[] = [];
   if (info.maxPayloadBytes < limits.FRAME_BYTES_MAX)
     problems.push(
       fail(
         "nats",
-        `${at} accepts messages of up to ${info.maxPayloadBytes} bytes; Triad sends up to ${limits.FRAME_BYTES_MAX}`,
+        `${serverLabel} accepts messages of up to ${info.maxPayloadBytes} bytes; Triad sends up to ${limits.FRAME_BYTES_MAX}`,
         "set max_payload: 1MB in its configuration",
         values,
       ),
@@ -90,7 +91,7 @@ export function judgeServer(
     problems.push(
       warn(
         "nats",
-        `${at} is older than ${TESTED_FROM}, the oldest tested version`,
+        `${serverLabel} is older than ${TESTED_FROM}, the oldest tested version`,
         "install a newer one",
         values,
       ),
@@ -99,7 +100,7 @@ export function judgeServer(
     problems.push(
       warn(
         "nats",
-        `${at} requires no login and can be reached over the network`,
+        `${serverLabel} requires no login and can be reached over the network`,
         "configure users or a token, and firewall its port: anyone who can reach it can run steps",
         values,
       ),
@@ -108,7 +109,7 @@ export function judgeServer(
     problems.push(
       warn(
         "nats",
-        `${at} requires no login, so every user of this machine gets in without the API's token`,
+        `${serverLabel} requires no login, so every user of this machine gets in without the API's token`,
         "configure users for it, or let `triad up` start a nats-server, which has them",
         values,
       ),
@@ -117,7 +118,7 @@ export function judgeServer(
     problems.push(
       warn(
         "nats",
-        `${at} took ${Math.round(rttMs)} ms to connect`,
+        `${serverLabel} took ${Math.round(rttMs)} ms to connect`,
         "run it near the coordinators and workers: every step sends several messages through it",
         values,
       ),
@@ -127,7 +128,7 @@ export function judgeServer(
   return [
     ok(
       "nats",
-      `${at}: max_payload ${info.maxPayloadBytes}, ${auth}, ${info.jetStream ? "JetStream on (not needed)" : "no JetStream (not needed)"}`,
+      `${serverLabel}: max_payload ${info.maxPayloadBytes}, ${auth}, ${info.jetStream ? "JetStream on (not needed)" : "no JetStream (not needed)"}`,
       values,
     ),
   ];
@@ -147,8 +148,8 @@ export function checkBinary(): Finding {
       "Debian and Ubuntu: apt-get install nats-server; macOS: brew install nats-server; containers: the image nats:2; elsewhere: a binary from nats.io on PATH; or name a running one with --nats nats://host:4222 or TRIAD_NATS_URL",
     );
   }
-  const answer = spawnSync(file, ["--version"], { encoding: "utf8", timeout: VERSION_MS });
-  const version = /v?(\d+\.\d+\.\d+\S*)/.exec(answer.stdout ?? "")?.[1];
+  const result = spawnSync(file, ["--version"], { encoding: "utf8", timeout: VERSION_MS });
+  const version = /v?(\d+\.\d+\.\d+\S*)/.exec(result.stdout ?? "")?.[1];
   if (version === undefined)
     return fail(
       "nats",

@@ -14,7 +14,7 @@ import { describeUnusedPools } from "../cluster/unused-pools.ts";
 import { suggestDefaults } from "../terminal/defaults-hint.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
 
-const LOOK_MS = 3_000;
+const PROBE_TIMEOUT_MS = 3_000;
 
 /** What one coordinator answered. */
 export interface CoordinatorLook {
@@ -32,12 +32,12 @@ export interface CoordinatorLook {
 
 export async function lookAt(http: string, token: string | undefined): Promise<CoordinatorLook> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const ask = (path: string): Promise<Response> =>
-    fetch(`${http}${path}`, { headers, signal: AbortSignal.timeout(LOOK_MS) });
+  const get = (path: string): Promise<Response> =>
+    fetch(`${http}${path}`, { headers, signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
   try {
     const sentAt = Date.now();
-    const response = await ask("/v1/cluster");
-    const heardAt = Date.now();
+    const response = await get("/v1/cluster");
+    const receivedAt = Date.now();
     if (response.status !== 200) {
       await response.body?.cancel();
       return {
@@ -51,24 +51,24 @@ export async function lookAt(http: string, token: string | undefined): Promise<C
     const version =
       response.headers.get("triad-api-version") ??
       (
-        (await (await ask("/openapi.json")).json()) as {
+        (await (await get("/openapi.json")).json()) as {
           readonly info?: { readonly version?: string };
         }
       ).info?.version;
-    const dated = Date.parse(response.headers.get("date") ?? "");
+    const serverTime = Date.parse(response.headers.get("date") ?? "");
     return {
       http,
       view,
       ...(version === undefined ? {} : { version }),
-      ...(Number.isNaN(dated)
+      ...(Number.isNaN(serverTime)
         ? {}
-        : { clockMs: { least: dated - heardAt, most: dated + 1_000 - sentAt } }),
+        : { clockMs: { least: serverTime - receivedAt, most: serverTime + 1_000 - sentAt } }),
     };
   } catch (error) {
     return {
       http,
       problem:
-        error instanceof DOMException ? `no answer in ${LOOK_MS} ms` : messageOf(causeOf(error)),
+        error instanceof DOMException ? `no answer in ${PROBE_TIMEOUT_MS} ms` : messageOf(causeOf(error)),
     };
   }
 }
@@ -80,10 +80,10 @@ function causeOf(error: unknown): unknown {
 
 const CHECK = "cluster";
 
-export function judgeCluster(looks: readonly CoordinatorLook[]): Finding[] {
-  const views = looks.flatMap(({ view }) => (view === undefined ? [] : [view]));
-  const silent = looks.filter(({ view }) => view === undefined);
-  if (looks.some(({ unauthorized }) => unauthorized === true))
+export function judgeCluster(probes: readonly CoordinatorLook[]): Finding[] {
+  const views = probes.flatMap(({ view }) => (view === undefined ? [] : [view]));
+  const silent = probes.filter(({ view }) => view === undefined);
+  if (probes.some(({ unauthorized }) => unauthorized === true))
     return [
       fail(
         CHECK,
@@ -91,18 +91,18 @@ export function judgeCluster(looks: readonly CoordinatorLook[]): Finding[] {
         "set TRIAD_API_TOKEN, or TRIAD_API_TOKEN_FILE",
       ),
     ];
-  const said = silent.map(({ http, problem }) => `${http} (${problem})`).join(", ");
+  const failures = silent.map(({ http, problem }) => `${http} (${problem})`).join(", ");
   const [first] = views;
   if (first === undefined)
     return [
       fail(
         CHECK,
-        `no coordinator answers: ${said}`,
+        `no coordinator answers: ${failures}`,
         "check the logs in logs/ of the data directory; `triad down`, then `triad up` restarts the cluster",
       ),
     ];
   return [
-    judgeReach(looks, first, said),
+    judgeReach(probes, first, failures),
     judgeMembers(first),
     judgeLeader(views),
     judgeLag(views),
@@ -112,46 +112,47 @@ export function judgeCluster(looks: readonly CoordinatorLook[]): Finding[] {
     ...judgeStorage(first),
     judgeWorkers(first),
     judgeDefaults(first),
-    ...judgeRefusals(looks),
-    judgeVersions(looks),
-    judgeClocks(looks),
+    ...judgeRefusals(probes),
+    judgeVersions(probes),
+    judgeClocks(probes),
   ].filter((finding) => finding !== undefined);
 }
 
-function judgeReach(looks: readonly CoordinatorLook[], view: ClusterView, said: string): Finding {
+function judgeReach(probes: readonly CoordinatorLook[], view: ClusterView, failures: string): Finding {
   const { cluster, coordinators } = view;
-  const up = looks.filter(({ view }) => view !== undefined).length;
+  const up = probes.filter(({ view }) => view !== undefined).length;
   const down = coordinators.filter(({ role }) => role === "down").map(({ id }) => id);
-  const found = `${cluster}: ${up} of ${looks.length} coordinators answer${said === "" ? "" : `; no view from ${said}`}`;
-  const values = { cluster, up, asked: looks.length, down };
-  const fault = faultOf(view, "majority") ?? faultOf(view, "down");
-  const more = fault === undefined ? found : `${found}; ${fault.title}. ${fault.what}`;
-  if (up <= looks.length / 2)
+  const summary = `${cluster}: ${up} of ${probes.length} coordinators answer${failures === "" ? "" : `; no view from ${failures}`}`;
+  const values = { cluster, up, asked: probes.length, down };
+  const fault = findFault(view, "majority") ?? findFault(view, "down");
+  const details = fault === undefined ? summary : `${summary}; ${fault.title}. ${fault.what}`;
+  if (up <= probes.length / 2)
     return fail(
       CHECK,
-      more,
+      details,
       fault?.next ??
         "without a majority the cluster accepts nothing: start the other coordinators again",
       values,
     );
-  if (up < looks.length || down.length > 0)
+  if (up < probes.length || down.length > 0)
     return warn(
       CHECK,
-      more,
+      details,
       fault?.next ??
         "the other coordinators hear from it: check the network between it and this machine",
       values,
     );
-  return ok(CHECK, found, values);
+  return ok(CHECK, summary, values);
 }
 
 /** The messages are the same as in the dashboard and in `triad status`. */
-function faultOf(view: ClusterView, key: ClusterFault["key"]): ClusterFault | undefined {
+function findFault(view: ClusterView, key: ClusterFault["key"]): ClusterFault | undefined {
   return clusterFaults(view, Date.now()).find((fault) => fault.key === key);
 }
 
+/** Warns of crashes, or of a failed snapshot or a nearly full disk (both have the key "copy"). */
 function checkIncident(view: ClusterView, key: "copy" | "crashed"): Finding | undefined {
-  const fault = faultOf(view, key);
+  const fault = findFault(view, key);
   return fault === undefined
     ? undefined
     : warn(key === "copy" ? "copy" : "crashes", `${fault.title}. ${fault.what}`, fault.next);
@@ -216,12 +217,12 @@ function judgeLeader(views: readonly ClusterView[]): Finding {
 const LAG_LARGE = 2_000;
 
 function judgeLag(views: readonly ClusterView[]): Finding {
-  const own = views.flatMap(({ coordinators }) =>
+  const liveCoordinators = views.flatMap(({ coordinators }) =>
     coordinators.filter(({ role }) => role !== "down"),
   );
-  const commit = Math.max(0, ...own.map(({ commitIndex }) => commitIndex));
+  const commit = Math.max(0, ...liveCoordinators.map(({ commitIndex }) => commitIndex));
   const newest = new Map<string, number>();
-  for (const { id, appliedIndex } of own)
+  for (const { id, appliedIndex } of liveCoordinators)
     newest.set(id, Math.max(newest.get(id) ?? 0, appliedIndex));
   const behind = [...newest]
     .map(([id, applied]) => [id, commit - applied] as const)
@@ -237,7 +238,7 @@ function judgeLag(views: readonly ClusterView[]): Finding {
   return warn(
     "lag",
     `behind entry ${commit}: ${description}`,
-    views.some((view) => faultOf(view, "copy") !== undefined)
+    views.some((view) => findFault(view, "copy") !== undefined)
       ? "it waits for a copy of the state: see `copy`"
       : "it should catch up by itself; if it falls further behind, its disk or its machine is too slow",
     values,
@@ -284,9 +285,9 @@ const VERSION_LENGTH = 12;
 
 function judgeWorkers(view: ClusterView): Finding {
   const { workers } = view;
-  const of = (state: string): string[] =>
+  const listByState = (state: string): string[] =>
     workers.filter((worker) => worker.state === state).map(({ id }) => id);
-  const [up, draining, down] = [of("up"), of("draining"), of("down")];
+  const [up, draining, down] = [listByState("up"), listByState("draining"), listByState("down")];
   const values = { up, draining, down };
   if (view.loadError !== undefined)
     return fail(
@@ -314,9 +315,9 @@ function judgeWorkers(view: ClusterView): Finding {
   const versions = [...running].map(
     ([version, own]) => `${version} on ${own.map(({ id }) => id).join(" ")}`,
   );
-  const side =
+  const versionsNote =
     versions.length < 2 ? "" : `; several versions of the team are running: ${versions.join(", ")}`;
-  const description = `${up.length} up${draining.length > 0 ? `, ${draining.length} draining` : ""}${down.length > 0 ? `, down: ${down.join(", ")}` : ""}${side}`;
+  const description = `${up.length} up${draining.length > 0 ? `, ${draining.length} draining` : ""}${down.length > 0 ? `, down: ${down.join(", ")}` : ""}${versionsNote}`;
   return ok("workers", description, values);
 }
 
@@ -325,8 +326,8 @@ function judgeDefaults(view: ClusterView): Finding | undefined {
   return hint === undefined ? undefined : ok("defaults", hint);
 }
 
-function judgeRefusals(looks: readonly CoordinatorLook[]): readonly Finding[] {
-  const refusals = looks.flatMap(({ http, view }) =>
+function judgeRefusals(probes: readonly CoordinatorLook[]): readonly Finding[] {
+  const refusals = probes.flatMap(({ http, view }) =>
     (view?.refuses ?? []).map((refusal) => ({ ...refusal, http })),
   );
   return [...Map.groupBy(refusals, ({ feature }) => feature)].map(([feature, all]) =>
@@ -334,14 +335,14 @@ function judgeRefusals(looks: readonly CoordinatorLook[]): readonly Finding[] {
   );
 }
 
-function judgeVersions(looks: readonly CoordinatorLook[]): Finding | undefined {
+function judgeVersions(probes: readonly CoordinatorLook[]): Finding | undefined {
   const versions = [
-    ...new Set(looks.flatMap(({ version }) => (version === undefined ? [] : [version]))),
+    ...new Set(probes.flatMap(({ version }) => (version === undefined ? [] : [version]))),
   ];
   if (versions.length === 0) return undefined;
   if (versions.length === 1)
     return ok("versions", `every coordinator serves API ${versions[0]}`, { versions });
-  const description = looks
+  const description = probes
     .flatMap(({ http, version }) => (version === undefined ? [] : [`${http} ${version}`]))
     .join(", ");
   return warn(
@@ -355,8 +356,8 @@ function judgeVersions(looks: readonly CoordinatorLook[]): Finding | undefined {
 /** With a larger offset, deadlines are visibly early or late after a change of leader. */
 const CLOCK_OFFSET_MS = 2_000;
 
-function judgeClocks(looks: readonly CoordinatorLook[]): Finding | undefined {
-  const offsets = looks.flatMap(({ http, clockMs }) =>
+function judgeClocks(probes: readonly CoordinatorLook[]): Finding | undefined {
+  const offsets = probes.flatMap(({ http, clockMs }) =>
     clockMs === undefined ? [] : [{ http, ...clockMs }],
   );
   if (offsets.length === 0) return undefined;

@@ -135,21 +135,21 @@ function nearestFolder(dataDir: string): string {
 function measureSyncs(folder: string): number[] {
   const file = join(folder, `.triad-doctor-${process.pid}`);
   const handle = openSync(file, "wx", 0o600);
-  const taken: number[] = [];
+  const durationsMs: number[] = [];
   try {
     const record = Buffer.alloc(RECORD_BYTES, 1);
     const until = performance.now() + SYNC_TOTAL_MS_MAX;
-    while (taken.length < SYNCS && performance.now() < until) {
+    while (durationsMs.length < SYNCS && performance.now() < until) {
       const startedAt = performance.now();
       writeSync(handle, record);
       fdatasyncSync(handle);
-      taken.push(performance.now() - startedAt);
+      durationsMs.push(performance.now() - startedAt);
     }
   } finally {
     closeSync(handle);
     rmSync(file, { force: true });
   }
-  return taken.sort((a, b) => a - b);
+  return durationsMs.sort((a, b) => a - b);
 }
 
 export function percentile(ascending: readonly number[], share: number): number {
@@ -165,49 +165,49 @@ export function judgeDisk(facts: DiskFacts): Finding[] {
 function judgeSyncs({ folder, syncMs }: DiskFacts): Finding {
   const [p50, p99] = [percentile(syncMs, 0.5), percentile(syncMs, 0.99)];
   const values = { folder, p50Ms: round(p50), p99Ms: round(p99), samples: syncMs.length };
-  const found = `a sync in ${folder} takes p50 ${round(p50)} ms, p99 ${round(p99)} ms`;
+  const summary = `a sync in ${folder} takes p50 ${round(p50)} ms, p99 ${round(p99)} ms`;
   if (p50 > SYNC_P50_MS_HOPELESS)
     return fail(
       "disk",
-      found,
+      summary,
       "choose another disk: a leader that waits so long for its disk loses its leadership",
       values,
     );
   if (p50 > SYNC_P50_MS_SLOW || p99 > SYNC_P99_MS_SLOW)
     return warn(
       "disk",
-      found,
+      summary,
       "every commit waits for a sync: choose an SSD, or check what else is writing to this disk",
       values,
     );
   if (p50 < SYNC_MS_TOO_GOOD)
     return warn(
       "disk",
-      found,
+      summary,
       "no disk is that fast: synced data may not survive a power cut; make sure that the disk does not ignore flushes",
       values,
     );
-  return ok("disk", found, values);
+  return ok("disk", summary, values);
 }
 
 function judgeSpace({ folder, freeBytes }: DiskFacts): Finding {
   const values = { folder, freeBytes };
-  const found = `${sizeText(freeBytes)} free in ${folder}`;
+  const summary = `${sizeText(freeBytes)} free in ${folder}`;
   if (freeBytes < FREE_BYTES_NONE)
     return fail(
       "space",
-      found,
+      summary,
       "free some space: a coordinator stops when it can't write its log",
       values,
     );
   if (freeBytes < FREE_BYTES_LOW)
     return warn(
       "space",
-      found,
+      summary,
       "leave space for the log (TRIAD_LOG_BYTES_MAX, 512 MiB per coordinator), two copies of the state, and the tasks that retention keeps",
       values,
     );
-  return ok("space", found, values);
+  return ok("space", summary, values);
 }
 
 function judgeKind({ folder, kind }: DiskFacts): Finding[] {

@@ -46,22 +46,22 @@ export function checkOpenFiles(): Finding | undefined {
   } catch {
     return undefined; // only Linux has this file
   }
-  const found = /^Max open files\s+(\S+)/m.exec(text)?.[1];
-  return found === undefined
+  const limit = /^Max open files\s+(\S+)/m.exec(text)?.[1];
+  return limit === undefined
     ? undefined
-    : judgeOpenFiles(found === "unlimited" ? Number.POSITIVE_INFINITY : Number(found));
+    : judgeOpenFiles(limit === "unlimited" ? Number.POSITIVE_INFINITY : Number(limit));
 }
 
-export function judgeOpenFiles(most: number): Finding {
-  const found = Number.isFinite(most)
-    ? `a process may open ${most} files`
+export function judgeOpenFiles(limit: number): Finding {
+  const summary = Number.isFinite(limit)
+    ? `a process may open ${limit} files`
     : "a process may open any number of files";
-  const values = { openFilesMax: Number.isFinite(most) ? most : null };
+  const values = { openFilesMax: Number.isFinite(limit) ? limit : null };
   const advice = "raise it: ulimit -n 65536, or LimitNOFILE= of the service";
-  if (most < OPEN_FILES_NONE) return fail("open files", found, advice, values);
-  return most < OPEN_FILES_LOW
-    ? warn("open files", found, advice, values)
-    : ok("open files", found, values);
+  if (limit < OPEN_FILES_NONE) return fail("open files", summary, advice, values);
+  return limit < OPEN_FILES_LOW
+    ? warn("open files", summary, advice, values)
+    : ok("open files", summary, values);
 }
 
 /** The six processes of a small cluster use about 100 MiB each. */
@@ -74,29 +74,29 @@ export function checkMemory(): Finding {
 }
 
 export function judgeMemory(availableBytes: number): Finding {
-  const found = `${sizeText(availableBytes)} of memory available`;
+  const summary = `${sizeText(availableBytes)} of memory available`;
   const values = { availableBytes };
   const advice =
     "three coordinators, two workers and a nats-server need about 600 MiB when idle: run fewer workers, or add memory";
-  if (availableBytes < MEMORY_BYTES_NONE) return fail("memory", found, advice, values);
+  if (availableBytes < MEMORY_BYTES_NONE) return fail("memory", summary, advice, values);
   return availableBytes < MEMORY_BYTES_LOW
-    ? warn("memory", found, advice, values)
-    : ok("memory", found, values);
+    ? warn("memory", summary, advice, values)
+    : ok("memory", summary, values);
 }
 
 export function checkProcessors(): Finding {
   const count = availableParallelism();
-  const found = `${count} processor${count === 1 ? "" : "s"}`;
+  const summary = `${count} processor${count === 1 ? "" : "s"}`;
   return count < 2
     ? warn(
         "processors",
-        found,
+        summary,
         "a coordinator misses heartbeats while a worker uses the only processor: use at least two",
         {
           processors: count,
         },
       )
-    : ok("processors", found, { processors: count });
+    : ok("processors", summary, { processors: count });
 }
 
 export async function checkPorts(host: string, ports: readonly number[]): Promise<Finding> {

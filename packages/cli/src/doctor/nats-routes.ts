@@ -23,13 +23,13 @@ export async function reachedThrough(
   servers: readonly string[],
   all: string,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const found = await Promise.all(
-    servers.map(async (server) => [shownNatsUrl(server), await reached(server, all)] as const),
+  const entries = await Promise.all(
+    servers.map(async (server) => [shownNatsUrl(server), await discoverCoordinators(server, all)] as const),
   );
-  return new Map(found);
+  return new Map(entries);
 }
 
-async function reached(server: string, all: string): Promise<readonly string[]> {
+async function discoverCoordinators(server: string, all: string): Promise<readonly string[]> {
   const url = new URL(server);
   const [first = ""] = all.split(",");
   const { username, password } = new URL(url.username === "" ? first.trim() : server);
@@ -58,8 +58,8 @@ export function judgeRoutes(
   reachedBy: ReadonlyMap<string, readonly string[]>,
 ): Finding | undefined {
   const everybody = new Set([...reachedBy.values()].flat());
-  const cut = [...reachedBy].filter(([, ids]) => ids.length < everybody.size);
-  if (cut.length === 0) return undefined;
+  const partitioned = [...reachedBy].filter(([, ids]) => ids.length < everybody.size);
+  if (partitioned.length === 0) return undefined;
   const description = [...reachedBy]
     .map(
       ([server, ids]) =>

@@ -25,7 +25,7 @@ import { recordFileOf } from "../run/run-record.ts";
 const CODE = /\.[cm]?[jt]sx?$/;
 const TEXT = /\.(?:json|jsonl|md|txt)$/;
 /** Editors write a file in several steps, so wait this long after the first. */
-const SETTLE_MS = 150;
+const DEBOUNCE_MS = 150;
 /** A text file that changes more often than this is not saved by a person. */
 const CHANGES_MAX = 5;
 const CHANGES_MS = 10_000;
@@ -50,18 +50,18 @@ export class SourceWatch implements Disposable {
   private readonly options: SourceWatchOptions;
   private readonly folders = new Map<string, FSWatcher>();
   /** Folders of the team's code. Folders directly below them are watched too. */
-  private beside: ReadonlySet<string> = new Set();
+  private codeFolders: ReadonlySet<string> = new Set();
   /** Folders that are watched only for `files`. */
-  private readonly outside = new Set<string>();
+  private readonly extraFolders = new Set<string>();
   /** Each of `files`, by its own path and by the target of its symbolic link. */
-  private readonly named = new Map<string, string>();
+  private readonly extraFiles = new Map<string, string>();
   /** The loaded text, by its path. */
   private code: ReadonlyMap<string, string> = new Map();
   private loadedAtMs = 0;
-  private readonly changes = new Map<string, number[]>();
+  private readonly changeTimes = new Map<string, number[]>();
   private readonly pending = new Set<string>();
   private timer: NodeJS.Timeout | undefined;
-  private isFull = false;
+  private isWatchLimitReached = false;
 
   constructor(options: SourceWatchOptions) {
     this.options = options;
@@ -72,23 +72,23 @@ export class SourceWatch implements Disposable {
   refresh(): void {
     this.code = new Map([...this.options.code()].map(([url, text]) => [fileURLToPath(url), text]));
     this.loadedAtMs = Date.now();
-    this.beside = new Set([this.options.team, ...this.code.keys()].map((file) => dirname(file)));
-    const own = [...this.beside, ...[...this.beside].flatMap(foldersIn)];
+    this.codeFolders = new Set([this.options.team, ...this.code.keys()].map((file) => dirname(file)));
+    const teamFolders = [...this.codeFolders, ...[...this.codeFolders].flatMap(listSubfolders)];
     for (const file of this.options.files ?? []) {
-      this.named.set(file, file);
-      if (isFile(file)) this.named.set(realpathSync(file), file);
+      this.extraFiles.set(file, file);
+      if (isFile(file)) this.extraFiles.set(realpathSync(file), file);
     }
-    const others = [...this.named.keys()].map((file) => dirname(file));
-    for (const folder of others) this.outside.add(folder);
-    for (const folder of own) this.outside.delete(folder);
-    for (const folder of [...own, ...others])
-      if (!this.isFull && !this.folders.has(folder)) this.watch(folder);
+    const others = [...this.extraFiles.keys()].map((file) => dirname(file));
+    for (const folder of others) this.extraFolders.add(folder);
+    for (const folder of teamFolders) this.extraFolders.delete(folder);
+    for (const folder of [...teamFolders, ...others])
+      if (!this.isWatchLimitReached && !this.folders.has(folder)) this.watch(folder);
   }
 
   /** Reports the code and the named files that were saved while the team first loaded. */
   catchUp(sinceMs: number): void {
     for (const file of [...this.code.keys(), ...(this.options.files ?? [])]) {
-      if (isFile(file) && statSync(file).mtimeMs > sinceMs) this.note(file);
+      if (isFile(file) && statSync(file).mtimeMs > sinceMs) this.queueChange(file);
     }
   }
 
@@ -111,10 +111,10 @@ export class SourceWatch implements Disposable {
       const watcher = watch(folder, (event, name) => {
         if (name === null) return;
         const mayGetCode =
-          this.beside.has(folder) || (this.code.size === 0 && !this.outside.has(folder));
-        if (event === "rename" && mayGetCode) this.renew(join(folder, name));
-        if (event === "rename") this.noteCodeBelow(join(folder, name));
-        this.note(join(folder, name));
+          this.codeFolders.has(folder) || (this.code.size === 0 && !this.extraFolders.has(folder));
+        if (event === "rename" && mayGetCode) this.rewatch(join(folder, name));
+        if (event === "rename") this.queueMovedCode(join(folder, name));
+        this.queueChange(join(folder, name));
       });
       watcher.on("error", () => this.folders.delete(folder)); // the folder was removed
       this.folders.set(folder, watcher);
@@ -122,7 +122,7 @@ export class SourceWatch implements Disposable {
       const { code = "" } = error as NodeJS.ErrnoException;
       // The folder is gone, or may not be read, so the team does not read it either.
       if (!["ENOSPC", "EMFILE"].includes(code)) return;
-      this.isFull = true;
+      this.isWatchLimitReached = true;
       this.options.unwatched(folder);
     }
   }
@@ -131,23 +131,23 @@ export class SourceWatch implements Disposable {
    * A folder that was removed and made again, as git does when it changes the branch, has lost its
    * watcher.
    */
-  private renew(path: string): void {
+  private rewatch(path: string): void {
     const isFolder =
       statSync(path, { throwIfNoEntry: false })?.isDirectory() === true &&
-      (isWatchable(basename(path)) || this.outside.has(path));
+      (isWatchable(basename(path)) || this.extraFolders.has(path));
     this.folders.get(path)?.close();
     this.folders.delete(path);
-    if (!isFolder || this.isFull) return;
+    if (!isFolder || this.isWatchLimitReached) return;
     this.watch(path);
     // Written before the watcher was there.
-    for (const { name } of entriesOf(path)) this.note(join(path, name));
-    if (this.code.size === 0) for (const folder of foldersIn(path)) this.renew(folder);
+    for (const { name } of readEntries(path)) this.queueChange(join(path, name));
+    if (this.code.size === 0) for (const folder of listSubfolders(path)) this.rewatch(folder);
   }
 
   /** A folder that is moved has no events for its files. */
-  private noteCodeBelow(folder: string): void {
+  private queueMovedCode(folder: string): void {
     for (const file of this.code.keys()) {
-      if (file.startsWith(folder + sep) && !existsSync(file)) this.note(file);
+      if (file.startsWith(folder + sep) && !existsSync(file)) this.queueChange(file);
     }
   }
 
@@ -156,32 +156,32 @@ export class SourceWatch implements Disposable {
     for (const watcher of this.folders.values()) watcher.close();
   }
 
-  private note(file: string): void {
-    const counts = TEXT.test(file)
+  private queueChange(file: string): void {
+    const triggersReload = TEXT.test(file)
       ? !this.isWrittenByPrograms(file)
       : this.code.has(file) || (this.code.size === 0 && CODE.test(file));
-    const isNamed = this.named.has(file);
-    if (!isNamed && (!counts || this.outside.has(dirname(file)))) return;
-    this.pending.add(this.named.get(file) ?? file);
-    this.timer ??= setTimeout(() => this.settle(), SETTLE_MS);
+    const isNamed = this.extraFiles.has(file);
+    if (!isNamed && (!triggersReload || this.extraFolders.has(dirname(file)))) return;
+    this.pending.add(this.extraFiles.get(file) ?? file);
+    this.timer ??= setTimeout(() => this.flushChanges(), DEBOUNCE_MS);
   }
 
   private isWrittenByPrograms(file: string): boolean {
-    return (this.changes.get(file)?.length ?? 0) >= CHANGES_MAX || existsSync(recordFileOf(file));
+    return (this.changeTimes.get(file)?.length ?? 0) >= CHANGES_MAX || existsSync(recordFileOf(file));
   }
 
-  private settle(): void {
+  private flushChanges(): void {
     this.timer = undefined;
     const files = [...this.pending];
     this.pending.clear();
-    for (const file of files) if (TEXT.test(file)) this.count(file);
+    for (const file of files) if (TEXT.test(file)) this.recordChangeTime(file);
     this.options.changed(files);
   }
 
-  private count(file: string): void {
+  private recordChangeTime(file: string): void {
     const nowMs = performance.now();
-    const recent = (this.changes.get(file) ?? []).filter((atMs) => atMs > nowMs - CHANGES_MS);
-    this.changes.set(file, [...recent, nowMs]);
+    const recent = (this.changeTimes.get(file) ?? []).filter((atMs) => atMs > nowMs - CHANGES_MS);
+    this.changeTimes.set(file, [...recent, nowMs]);
     if (recent.length + 1 === CHANGES_MAX) this.options.ignored(file);
   }
 }
@@ -193,12 +193,12 @@ const isWatchable = (folder: string): boolean =>
   folder !== "node_modules" && !folder.startsWith(".");
 
 /** Without packages and hidden folders, such as Triad's own data. */
-const foldersIn = (folder: string): readonly string[] =>
-  entriesOf(folder)
+const listSubfolders = (folder: string): readonly string[] =>
+  readEntries(folder)
     .filter((entry) => entry.isDirectory() && isWatchable(entry.name))
     .map(({ name }) => join(folder, name));
 
-function entriesOf(folder: string): readonly Dirent[] {
+function readEntries(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {

@@ -28,14 +28,14 @@ export function originOf(packageFolder: string): Origin {
   // The project that depends on the package. Some package managers keep the files elsewhere, so it
   // may only be above the working directory.
   for (const folder of [...listParents(dirname(modules)), ...listParents(process.cwd())]) {
-    const wanted = dependencyOf(readJson(join(folder, "package.json")));
-    if (wanted !== undefined) return originFrom(wanted, folder, commitOf(packageFolder));
+    const specifier = findSpecifier(readJson(join(folder, "package.json")));
+    if (specifier !== undefined) return parseSpecifier(specifier, folder, readCommit(packageFolder));
   }
   const resolved = globalInstallation(readJson(join(modules, ".package-lock.json")));
   if (resolved === undefined) return { kind: "unknown" };
   return /^https?:/.test(resolved)
     ? { kind: "registry" }
-    : originFrom(resolved, dirname(modules), undefined);
+    : parseSpecifier(resolved, dirname(modules), undefined);
 }
 
 /** The folder and all folders around it. */
@@ -55,7 +55,7 @@ function field(value: unknown, name: string): unknown {
  * What a project's manifest says about our package: `^1.2.0`, `file:../triad-1.2.0.tgz`,
  * `git+https://…`.
  */
-function dependencyOf(manifest: unknown): string | undefined {
+function findSpecifier(manifest: unknown): string | undefined {
   return ["dependencies", "devDependencies"]
     .flatMap((list) => OWN_NAMES.map((name) => field(field(manifest, list), name)))
     .find((wanted) => typeof wanted === "string");
@@ -75,7 +75,7 @@ function globalInstallation(lockfile: unknown): string | undefined {
  * The commit that a package from a git repository was built from. scripts/prepare.js notes it in
  * the manifest.
  */
-function commitOf(packageFolder: string): string | undefined {
+function readCommit(packageFolder: string): string | undefined {
   const commit = listParents(packageFolder)
     .map((folder) => field(readJson(join(folder, "package.json")), "gitHead"))
     .find((found) => found !== undefined);
@@ -83,13 +83,13 @@ function commitOf(packageFolder: string): string | undefined {
 }
 
 /** @param folder the folder that a relative path starts from */
-function originFrom(wanted: string, folder: string, commit: string | undefined): Origin {
-  if (/^[\d^~<>=*]|^latest$/.test(wanted) && !wanted.startsWith("~/")) return { kind: "registry" };
-  if (wanted.endsWith(".tgz") && !/^https?:/.test(wanted))
-    return { kind: "tarball", file: resolve(folder, wanted.replace(/^file:/, "")) };
-  if (!/[/]/.test(wanted)) return { kind: "unknown" }; // `workspace:*`, `catalog:`
+function parseSpecifier(specifier: string, folder: string, commit: string | undefined): Origin {
+  if (/^[\d^~<>=*]|^latest$/.test(specifier) && !specifier.startsWith("~/")) return { kind: "registry" };
+  if (specifier.endsWith(".tgz") && !/^https?:/.test(specifier))
+    return { kind: "tarball", file: resolve(folder, specifier.replace(/^file:/, "")) };
+  if (!/[/]/.test(specifier)) return { kind: "unknown" }; // `workspace:*`, `catalog:`
   return {
     kind: "url",
-    url: commit === undefined ? wanted : `${wanted.replace(/#.*$/, "")}#${commit}`,
+    url: commit === undefined ? specifier : `${specifier.replace(/#.*$/, "")}#${commit}`,
   };
 }

@@ -59,7 +59,7 @@ export async function probeNats(address: string): Promise<NatsInfo> {
 export function probeOne(address: string, all: string = address): Promise<NatsInfo> {
   const url = new URL(address);
   const credentials = parseNatsAddress(all);
-  const shown = shownNatsUrl(url.href);
+  const redactedUrl = shownNatsUrl(url.href);
   const host = url.hostname.replace(/^\[|\]$/g, "");
   return new Promise((resolve, reject) => {
     let socket: Socket = connect({ host, port: Number(url.port || "4222") });
@@ -67,69 +67,69 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
     let info: Readonly<Record<string, unknown>> = {};
     const settle = (error?: TriadError): void => {
       socket.destroy();
-      if (error === undefined) resolve(infoOf(info));
+      if (error === undefined) resolve(toNatsInfo(info));
       else reject(error);
     };
     const unreachable = (why: string): void =>
       settle(
-        new TriadError("TRIAD_NATS_UNREACHABLE", `no nats-server answers at ${shown} (${why})`),
+        new TriadError("TRIAD_NATS_UNREACHABLE", `no nats-server answers at ${redactedUrl} (${why})`),
       );
-    const hear = (chunk: Buffer): void => {
+    const onData = (chunk: Buffer): void => {
       text += chunk.toString("utf8");
       if (text.length > ANSWER_CHARACTERS_MAX)
         unreachable("the program there is not a nats-server");
-      for (let cut = text.indexOf("\r\n"); cut >= 0; cut = text.indexOf("\r\n")) {
-        const line = text.slice(0, cut);
-        text = text.slice(cut + 2);
-        answer(line);
+      for (let lineEnd = text.indexOf("\r\n"); lineEnd >= 0; lineEnd = text.indexOf("\r\n")) {
+        const line = text.slice(0, lineEnd);
+        text = text.slice(lineEnd + 2);
+        handleLine(line);
       }
     };
-    const answer = (line: string): void => {
-      if (line.startsWith("INFO ")) greet(line.slice(5));
+    const handleLine = (line: string): void => {
+      if (line.startsWith("INFO ")) handleInfo(line.slice(5));
       else if (line === "PONG") settle();
       else if (/^-ERR.*(authorization|authentication|credentials|permission)/i.test(line))
         settle(
           new TriadError(
             "TRIAD_NATS_UNAUTHORIZED",
-            `the nats-server at ${shown} refused the credentials`,
+            `the nats-server at ${redactedUrl} refused the credentials`,
           ),
         );
       else if (line.startsWith("-ERR")) unreachable(line.slice(0, 120));
       else if (line !== "PING" && line !== "+OK")
         unreachable("the program there is not a nats-server");
     };
-    const greet = (infoText: string): void => {
-      info = parsed(infoText);
+    const handleInfo = (infoText: string): void => {
+      info = parseInfo(infoText);
       const offersTls = info.tls_required === true || info.tls_available === true;
       if (credentials.tls !== undefined && !offersTls) {
-        settle(new TriadError("TRIAD_NATS_UNREACHABLE", withoutTls(shown)));
+        settle(new TriadError("TRIAD_NATS_UNREACHABLE", withoutTls(redactedUrl)));
         return;
       }
       if (info.tls_required !== true && credentials.tls === undefined) {
-        socket.write(hello(credentials));
+        socket.write(buildHandshake(credentials));
         return;
       }
       socket.removeAllListeners("data");
       // SNI does not allow an IP address, and the NATS clients leave it out too.
       socket = connectTls({ socket, servername: isIP(host) === 0 ? host : "" });
       listen();
-      socket.once("secureConnect", () => socket.write(hello(credentials)));
+      socket.once("secureConnect", () => socket.write(buildHandshake(credentials)));
     };
     const listen = (): void => {
       socket.setTimeout(PROBE_MS, () => unreachable(`no answer in ${PROBE_MS} ms`));
       socket.on("error", (error: NodeJS.ErrnoException) => {
-        const problem = tlsProblem(shown, error);
+        const problem = tlsProblem(redactedUrl, error);
         if (problem === undefined) unreachable(error.code ?? error.message);
         else settle(new TriadError("TRIAD_NATS_UNREACHABLE", problem));
       });
       socket.on("close", () => unreachable("the server closed the connection"));
-      socket.on("data", hear);
+      socket.on("data", onData);
     };
     listen();
   });
 }
 
-function parsed(infoText: string): Readonly<Record<string, unknown>> {
+function parseInfo(infoText: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(infoText);
     return typeof value === "object" && value !== null ? { ...value } : {};
@@ -138,7 +138,7 @@ function parsed(infoText: string): Readonly<Record<string, unknown>> {
   }
 }
 
-function infoOf(info: Readonly<Record<string, unknown>>): NatsInfo {
+function toNatsInfo(info: Readonly<Record<string, unknown>>): NatsInfo {
   return {
     version: typeof info.version === "string" ? info.version : "unknown",
     maxPayloadBytes: typeof info.max_payload === "number" ? info.max_payload : 0,
@@ -147,7 +147,7 @@ function infoOf(info: Readonly<Record<string, unknown>>): NatsInfo {
   };
 }
 
-function hello({ user, pass, token }: NatsAddress): string {
+function buildHandshake({ user, pass, token }: NatsAddress): string {
   const credentials =
     token === undefined ? (user === undefined ? {} : { user, pass }) : { auth_token: token };
   return `CONNECT ${JSON.stringify({ verbose: false, pedantic: false, lang: "triad", version: "0", protocol: 1, ...credentials })}\r\nPING\r\n`;

@@ -35,12 +35,12 @@ export async function withOwnCredentials(
   const layers = { flags: {}, env: process.env, file: await readConfigFile(process.cwd()) };
   const files = new ClusterFiles(folder ?? resolveSettings({ dataDir }, layers).dataDir);
   try {
-    const { port: own, passwords } = files.readNats();
+    const { port: localPort, passwords } = files.readNats();
     // `up --json` prints the address with the owner's credentials.
-    const isOwn =
-      own === Number(port) &&
-      (user === undefined || address === natsUrlOf(own, "owner", passwords));
-    return isOwn ? natsUrlOf(own, role, passwords) : address;
+    const isLocalServer =
+      localPort === Number(port) &&
+      (user === undefined || address === natsUrlOf(localPort, "owner", passwords));
+    return isLocalServer ? natsUrlOf(localPort, role, passwords) : address;
   } catch (cause) {
     // The file belongs to another user, and so do the credentials.
     if (cause instanceof Error && "code" in cause && cause.code === "EACCES") {

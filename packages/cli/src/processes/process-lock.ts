@@ -30,43 +30,43 @@ export function takeProcessLock(
   path: string,
   busy: (pid: number | undefined) => Error,
 ): Disposable {
-  const mine = besides(path);
-  mkdirSync(mine);
+  const candidate = createTempPath(path);
+  mkdirSync(candidate);
   try {
     const nonce = randomBytes(8).toString("hex");
     writeFileSync(
-      join(mine, HOLDER),
+      join(candidate, HOLDER),
       JSON.stringify({ ...(identityOf(process.pid) ?? { pid: process.pid, start: "" }), nonce }),
     );
     for (let tries = 0; tries < TRIES_MAX; tries++) {
-      if (moved(mine, path)) return { [Symbol.dispose]: () => letGo(path, nonce) }; // L1
-      const held = instanceOf(path);
-      const holder = holderOf(path);
+      if (tryRename(candidate, path)) return { [Symbol.dispose]: () => release(path, nonce) }; // L1
+      const lockId = readLockId(path);
+      const holder = readHolder(path);
       if (holder !== undefined && isAlive(holder)) throw busy(holder.pid);
       // Unchanged since before the read, so the holder that was read belongs to this very lock.
-      if (held !== undefined && held === instanceOf(path)) takeAway(path, busy);
+      if (lockId !== undefined && lockId === readLockId(path)) removeStaleLock(path, busy);
     }
   } finally {
-    remove(mine);
+    remove(candidate);
   }
   throw busy(undefined);
 }
 
 export function isLockHeld(path: string): boolean {
-  const holder = holderOf(path);
+  const holder = readHolder(path);
   return holder !== undefined && isAlive(holder);
 }
 
-const besides = (path: string): string =>
+const createTempPath = (path: string): string =>
   `${path}.${process.pid}-${randomBytes(4).toString("hex")}`;
 const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
 
 /** Renames the lock before it deletes it, so that no contender sees it without its holder. */
-function letGo(path: string, nonce: string): void {
-  const away = besides(path);
+function release(path: string, nonce: string): void {
+  const tempPath = createTempPath(path);
   for (let tries = 0; tries < MOVED_TRIES_MAX; tries++) {
-    if (nonceOf(path) === nonce && moved(path, away)) {
-      remove(away);
+    if (readNonce(path) === nonce && tryRename(path, tempPath)) {
+      remove(tempPath);
       return;
     }
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, MOVED_BACKOFF_MS);
@@ -74,21 +74,21 @@ function letGo(path: string, nonce: string): void {
 }
 
 /** Removes a stale lock. It is renamed back if a live process has taken it meanwhile (L2). */
-function takeAway(path: string, busy: (pid: number | undefined) => Error): void {
-  const away = besides(path);
-  if (!moved(path, away)) return;
-  const holder = holderOf(away);
+function removeStaleLock(path: string, busy: (pid: number | undefined) => Error): void {
+  const tempPath = createTempPath(path);
+  if (!tryRename(path, tempPath)) return;
+  const holder = readHolder(tempPath);
   if (holder !== undefined && isAlive(holder)) {
-    moved(away, path);
+    tryRename(tempPath, path);
     throw busy(holder.pid);
   }
-  remove(away);
+  remove(tempPath);
 }
 
 /** The lock is held, or it is gone. ENOTDIR: an earlier version left a plain file as its lock. */
 const NOT_MOVED: ReadonlySet<unknown> = new Set(["ENOTEMPTY", "EEXIST", "ENOTDIR", "ENOENT"]);
 
-function moved(from: string, to: string): boolean {
+function tryRename(from: string, to: string): boolean {
   try {
     renameSync(from, to);
     return true;
@@ -99,19 +99,19 @@ function moved(from: string, to: string): boolean {
 }
 
 /** Identifies one lock folder. Inode numbers are reused, but every rename sets a new ctime. */
-function instanceOf(path: string): string | undefined {
+function readLockId(path: string): string | undefined {
   const stat = statSync(path, { bigint: true, throwIfNoEntry: false });
   return stat === undefined ? undefined : `${stat.ino} ${stat.ctimeNs}`;
 }
 
-function nonceOf(path: string): unknown {
+function readNonce(path: string): unknown {
   const holder = readJson(join(path, HOLDER));
   return typeof holder === "object" && holder !== null && "nonce" in holder
     ? holder.nonce
     : undefined;
 }
 
-function holderOf(path: string): ProcessIdentity | undefined {
+function readHolder(path: string): ProcessIdentity | undefined {
   const holder = readJson(join(path, HOLDER)) ?? readJson(path);
   return isIdentity(holder) ? holder : undefined;
 }

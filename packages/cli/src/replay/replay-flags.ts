@@ -39,8 +39,8 @@ export interface ReplayPlan {
   readonly show: number;
 }
 
-const SELECTING = ["last", "agent", "score", "below", "since", "find"] as const;
-const OF_ONE_TASK = ["input", "fact", "keep"] as const;
+const FILTER_FLAGS = ["last", "agent", "score", "below", "since", "find"] as const;
+const SINGLE_TASK_FLAGS = ["input", "fact", "keep"] as const;
 
 const usage = (problem: string): TriadError => new TriadError("TRIAD_USAGE", `replay: ${problem}`);
 
@@ -48,7 +48,7 @@ const usage = (problem: string): TriadError => new TriadError("TRIAD_USAGE", `re
 export function planOf(flags: ReplayFlags): ReplayPlan {
   const { variant, ...selection } = flags;
   const { task, input, fact, runtimeContext, keep, budget = "5" } = flags;
-  const [misplaced] = (task === undefined ? OF_ONE_TASK : SELECTING).filter(
+  const [misplaced] = (task === undefined ? SINGLE_TASK_FLAGS : FILTER_FLAGS).filter(
     (name) => flags[name] !== undefined,
   );
   if (misplaced !== undefined)
@@ -65,28 +65,28 @@ export function planOf(flags: ReplayFlags): ReplayPlan {
   return {
     task,
     filter: filterOf({ ...selection, status: ["completed", "failed"] }),
-    last: whole("last", flags.last ?? "100", 1, 10_000),
+    last: parseIntegerFlag("last", flags.last ?? "100", 1, 10_000),
     changes: {
       ...(input === undefined ? {} : { input }),
-      ...(fact === undefined ? {} : { facts: Object.fromEntries(fact.map(factOf)) }),
+      ...(fact === undefined ? {} : { facts: Object.fromEntries(fact.map(parseFact)) }),
       ...(variant === undefined ? {} : { variant }),
       ...(runtimeContext === undefined ? {} : { runtimeContext: readContext(runtimeContext) }),
     },
-    // To keep a task, no model is needed.
+    // `--keep` only saves the task as a test, which needs no model.
     budgetUsd: keep === undefined ? Number(budget) : 0,
-    concurrency: whole("concurrency", flags.concurrency ?? "4", 1, 64),
-    show: whole("show", flags.show ?? "3", 0, 10_000),
+    concurrency: parseIntegerFlag("concurrency", flags.concurrency ?? "4", 1, 64),
+    show: parseIntegerFlag("show", flags.show ?? "3", 0, 10_000),
   };
 }
 
-function whole(flag: string, word: string, min: number, max: number): number {
-  const parsed = parseWhole(word, min, max);
+function parseIntegerFlag(flag: string, text: string, min: number, max: number): number {
+  const parsed = parseWhole(text, min, max);
   if (!parsed.ok) throw usage(`--${flag} ${parsed.problem}`);
   return parsed.value;
 }
 
-function factOf(word: string): readonly [string, Json] {
-  const [, name = "", text = ""] = /^([^=]*)=(.*)$/s.exec(word) ?? [];
+function parseFact(assignment: string): readonly [string, Json] {
+  const [, name = "", text = ""] = /^([^=]*)=(.*)$/s.exec(assignment) ?? [];
   if (!isFactName(name)) throw usage("--fact must be NAME=VALUE, such as tier=gold or items=3");
   try {
     return [name, JSON.parse(text) as Json];

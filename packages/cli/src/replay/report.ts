@@ -35,7 +35,7 @@ const isCompared = ({ verdict }: Replayed): boolean =>
 export function reportOf(
   tasks: readonly Replayed[],
   scores: readonly ScoreChange[],
-  paid: Allowance,
+  budget: Allowance,
   tooLarge: readonly string[],
 ): Report {
   const verdicts = Object.fromEntries(
@@ -47,16 +47,16 @@ export function reportOf(
     verdicts,
     scores,
     live: {
-      modelCalls: paid.modelCalls,
+      modelCalls: budget.modelCalls,
       reads: tasks.reduce((sum, { live }) => sum + live.reads, 0),
-      costUsd: paid.spentUsd,
+      costUsd: budget.spentUsd,
     },
     problems: [
       ...(failed === 0 ? [] : [`${plural(failed, "task")} failed that had not failed before`]),
       ...scores.flatMap(({ name, comparison }) =>
         comparison === "worse" ? [`the score ${name} is worse`] : [],
       ),
-      ...[...paid.refusals].map((why) => `the replay is incomplete: ${why}`),
+      ...[...budget.refusals].map((why) => `the replay is incomplete: ${why}`),
       ...(tasks.some(isCompared) ? [] : ["no task could be compared"]),
     ],
     tooLarge,
@@ -69,22 +69,22 @@ export function reportText(
   { conversations, verdicts, scores, live, tooLarge, tasks }: Report,
   show: number | "side by side",
 ): string {
-  const paid = `really called: ${plural(live.modelCalls, "model call")} for ${usd(live.costUsd)}, ${plural(live.reads, "read")}`;
-  if (show === "side by side") return [...tasks.map(sideBySide), "", paid].join("\n");
+  const liveCallsLine = `really called: ${plural(live.modelCalls, "model call")} for ${usd(live.costUsd)}, ${plural(live.reads, "read")}`;
+  if (show === "side by side") return [...tasks.map(sideBySide), "", liveCallsLine].join("\n");
   const differing = tasks.filter(
-    (one) => isCompared(one) && (one.verdict !== "same" || lossOf(one) > 0),
+    (one) => isCompared(one) && (one.verdict !== "same" || sumScoreDrops(one) > 0),
   );
-  const worstFirst = differing.toSorted((a, b) => weightOf(b) - weightOf(a));
+  const worstFirst = differing.toSorted((a, b) => rankSeverity(b) - rankSeverity(a));
   return [
     `${plural(tasks.length, "task")} of ${plural(conversations, "conversation")}`,
     ...Object.entries(verdicts).flatMap(([verdict, count]) =>
       count === 0 ? [] : [`  ${verdict.padEnd(15)}${String(count).padStart(5)}`],
     ),
     ...scores.map((change) => scoreLine(change, tasks)),
-    paid,
+    liveCallsLine,
     ...reasonLines(tasks),
     ...(tooLarge.length === 0 ? [] : [`left out for their size: ${tooLarge.join(", ")}`]),
-    ...worstFirst.slice(0, show).map(inShort),
+    ...worstFirst.slice(0, show).map(formatSummary),
     ...(differing.length > show
       ? [
           `\n${differing.length - show} more differ. --show lists more, and --task ID shows one side by side.`,
@@ -93,7 +93,7 @@ export function reportText(
   ].join("\n");
 }
 
-function lossOf({ before, now }: Replayed): number {
+function sumScoreDrops({ before, now }: Replayed): number {
   const pairs = Object.entries(now.scores ?? {}).map(
     ([name, { score }]) => [before.scores?.[name]?.score, score] as const,
   );
@@ -104,8 +104,8 @@ function lossOf({ before, now }: Replayed): number {
 }
 
 /** New failures come first, then lost scores, then other actions. */
-const weightOf = (one: Replayed): number =>
-  (one.verdict === "failed" ? 100 : 0) + lossOf(one) + VERDICTS.indexOf(one.verdict) / 1000;
+const rankSeverity = (one: Replayed): number =>
+  (one.verdict === "failed" ? 100 : 0) + sumScoreDrops(one) + VERDICTS.indexOf(one.verdict) / 1000;
 
 function scoreLine(
   { name, tasks, before, now, difference, comparison, up, down, errors }: ScoreChange,
@@ -116,10 +116,10 @@ function scoreLine(
   )[0];
   const failures = errors === 0 ? "" : `\n  it failed for ${plural(errors, "task")}: ${error}`;
   if (difference === null) return `${name}: no task has this score on both sides${failures}`;
-  const said =
+  const outcome =
     up + down === 0 ? "unchanged" : comparison === "worse" ? styled("red", comparison) : comparison;
   const change = up + down === 0 ? "" : `, ${intervalWords(difference, true)}`;
-  return `${name}: ${before?.toFixed(2)} -> ${now?.toFixed(2)}${change}, ${said} (${up} up, ${down} down, of ${tasks})${failures}`;
+  return `${name}: ${before?.toFixed(2)} -> ${now?.toFixed(2)}${change}, ${outcome} (${up} up, ${down} down, of ${tasks})${failures}`;
 }
 
 function reasonLines(tasks: readonly Replayed[]): readonly string[] {
@@ -137,22 +137,22 @@ const actionText = ({ name, input }: ReplayAction): string => `${name} ${JSON.st
 const endText = ({ status, output, error }: ReplaySide): string =>
   status === "completed" ? output : `(${status}${error === undefined ? "" : `: ${error.message}`})`;
 
-function inShort(one: Replayed): string {
+function formatSummary(one: Replayed): string {
   const { before, now } = one;
   const columns = Math.min(windowColumns(), COLUMNS_MAX) - LABEL_COLUMNS;
-  const did = (side: ReplaySide, other: ReplaySide): string => {
-    const own = side.actions.filter(
+  const describeDifference = (side: ReplaySide, other: ReplaySide): string => {
+    const uniqueActions = side.actions.filter(
       (action) => !other.actions.some((its) => isDeepStrictEqual(its, action)),
     );
     const agents = isDeepStrictEqual(side.agents, other.agents)
       ? ""
       : `[${side.agents.join(", ")}] `;
-    return agents + (own.map(actionText).join("; ") || endText(side));
+    return agents + (uniqueActions.map(actionText).join("; ") || endText(side));
   };
   const lines = Object.entries({
     user: now.input,
-    before: did(before, now),
-    now: did(now, before),
+    before: describeDifference(before, now),
+    now: describeDifference(now, before),
   });
   return [
     "",
@@ -168,10 +168,10 @@ function sideBySide(one: Replayed): string {
     20,
     Math.floor((Math.min(windowColumns(), COLUMNS_MAX) - LABEL_COLUMNS) / 2) - 2,
   );
-  const wrapped = (text: string): string[] =>
+  const wrapLines = (text: string): string[] =>
     text.match(new RegExp(`\\S.{0,${width - 1}}(?=\\s|$)|\\S.{0,${width - 1}}`, "gu")) ?? [];
   const rows = (label: string, textsOf: (side: ReplaySide) => readonly string[]): string[][] => {
-    const [left = [], right = []] = [before, now].map((side) => textsOf(side).flatMap(wrapped));
+    const [left = [], right = []] = [before, now].map((side) => textsOf(side).flatMap(wrapLines));
     return Array.from({ length: Math.max(left.length, right.length) }, (_, i) => [
       i === 0 ? label : "",
       left[i] ?? "",

@@ -21,16 +21,18 @@ export const PROBLEMS_SHOWN_MAX = 10;
 /** Limited, because the user's id is repeated in the result. */
 const OWN_ID_LENGTH_MAX = 256;
 
-/** 96 bits. The record of a run has one for each task. */
+/** 16 characters of base64url are 96 bits. A run's progress file has one digest for each task. */
 const DIGEST_LENGTH = 16;
 
+/** The `id` that the user has given a line. It is copied to the result, and not submitted. */
 export type OwnId = string | number;
 
 export interface BatchLine {
   /** F1: starts at 1. */
   readonly line: number;
-  /** Its number among the tasks, from 1. */
+  /** Its position among the tasks, from 1. Unlike `line`, this does not count blank lines. */
   readonly place: number;
+  /** `start` and `end` are byte offsets into the input, after its conversion to JSON Lines. */
   readonly start: number;
   readonly end: number;
   /** Tasks of one conversation are submitted in order. */
@@ -43,6 +45,10 @@ export interface BatchTask {
   readonly body: SubmitRequest;
 }
 
+/**
+ * The hashes tell whether a resumed run still has the same input. New runs use `hash`. The other
+ * two only recognize runs that earlier releases began.
+ */
 export interface Batch {
   /** SHA-256 of the tasks, in hex (F3). */
   readonly hash: string;
@@ -85,19 +91,19 @@ export function readBatch(
   const lineOfId = new Map<OwnId, number>();
   let sameId: string | undefined;
   let problemCount = 0;
-  for (const place of listLineRanges(bytes)) {
-    const found = readLine(bytes, place, check);
-    if (found === undefined) continue;
-    if (typeof found !== "string") {
-      const { id, task, ...line } = found;
+  for (const range of listLineRanges(bytes)) {
+    const lineOrProblem = readLine(bytes, range, check);
+    if (lineOrProblem === undefined) continue;
+    if (typeof lineOrProblem !== "string") {
+      const { id, task, ...line } = lineOrProblem;
       lines.push({ ...line, place: lines.length + 1 });
       hash.update(sortedJson(task)).update("\n");
-      const before = id === undefined ? undefined : lineOfId.get(id);
-      if (id !== undefined && before !== undefined)
-        sameId ??= `${unit}s ${before} and ${line.line} have the same id ${JSON.stringify(id)}`;
+      const firstLineWithId = id === undefined ? undefined : lineOfId.get(id);
+      if (id !== undefined && firstLineWithId !== undefined)
+        sameId ??= `${unit}s ${firstLineWithId} and ${line.line} have the same id ${JSON.stringify(id)}`;
       else if (id !== undefined) lineOfId.set(id, line.line);
     } else if (++problemCount <= PROBLEMS_SHOWN_MAX)
-      problems.push(`${unit} ${place.line}: ${found}`);
+      problems.push(`${unit} ${range.line}: ${lineOrProblem}`);
   }
   if (problemCount > 0) {
     const more =
@@ -113,25 +119,25 @@ export function readBatch(
       "TRIAD_USAGE",
       `${name} contains no tasks; write one JSON object per line, as for POST /v1/tasks`,
     );
-  const sorted = (line: BatchLine): string => `${sortedJson(JSON.parse(textOf(bytes, line)))}\n`;
+  const toCanonicalJson = (line: BatchLine): string => `${sortedJson(JSON.parse(decodeLine(bytes, line)))}\n`;
   return {
-    hashesOf: (some) => ({
-      hash: some
-        .reduce((sum, line) => sum.update(sorted(line)), createHash("sha256"))
+    hashesOf: (subset) => ({
+      hash: subset
+        .reduce((sum, line) => sum.update(toCanonicalJson(line)), createHash("sha256"))
         .digest("hex"),
-      writtenHash: hashOf(bytes, some),
+      writtenHash: hashRawLines(bytes, subset),
     }),
     digestOf: (line) =>
-      createHash("sha256").update(sorted(line)).digest("base64url").slice(0, DIGEST_LENGTH),
+      createHash("sha256").update(toCanonicalJson(line)).digest("base64url").slice(0, DIGEST_LENGTH),
     hash: hash.digest("hex"),
-    writtenHash: hashOf(bytes, lines),
+    writtenHash: hashRawLines(bytes, lines),
     fileHash: createHash("sha256").update(file).digest("hex"),
     lines,
     warnings,
     ...(delimiter === undefined ? {} : { delimiter }),
     ...(sameId === undefined ? {} : { sameId }),
     task: (line) => {
-      const { id, ...body } = JSON.parse(textOf(bytes, line)) as { id?: OwnId } & SubmitRequest;
+      const { id, ...body } = JSON.parse(decodeLine(bytes, line)) as { id?: OwnId } & SubmitRequest;
       return { ...(id === undefined ? {} : { id }), body: withInputText(body) };
     },
   };
@@ -146,18 +152,21 @@ interface LineRange {
 const NEWLINE = 0x0a;
 const SPACE = 0x20;
 
-/** For a plain JSON Lines file, this equals the hash of its bytes. */
-function hashOf(bytes: Uint8Array, lines: readonly BatchLine[]): string {
+/**
+ * Computes `writtenHash`: hashes each task's text without trailing whitespace, and the blank lines
+ * before it. For a plain JSON Lines file, this equals the hash of its bytes.
+ */
+function hashRawLines(bytes: Uint8Array, lines: readonly BatchLine[]): string {
   const hash = createHash("sha256");
-  let at = 1;
+  let nextLine = 1;
   for (const { line, start, end } of lines) {
-    let last = end;
-    while (last > start && (bytes[last - 1] ?? 0) <= SPACE) last--;
+    let trimmedEnd = end;
+    while (trimmedEnd > start && (bytes[trimmedEnd - 1] ?? 0) <= SPACE) trimmedEnd--;
     hash
-      .update("\n".repeat(Math.max(0, line - at)))
-      .update(bytes.subarray(start, last))
+      .update("\n".repeat(Math.max(0, line - nextLine)))
+      .update(bytes.subarray(start, trimmedEnd))
       .update("\n");
-    at = line + 1;
+    nextLine = line + 1;
   }
   return hash.digest("hex");
 }
@@ -165,18 +174,18 @@ function hashOf(bytes: Uint8Array, lines: readonly BatchLine[]): string {
 function* listLineRanges(bytes: Uint8Array): Generator<LineRange, void, undefined> {
   let start = 0;
   for (let line = 1; start < bytes.length; line++) {
-    const found = bytes.indexOf(NEWLINE, start);
-    const end = found < 0 ? bytes.length : found;
+    const newline = bytes.indexOf(NEWLINE, start);
+    const end = newline < 0 ? bytes.length : newline;
     yield { line, start, end };
     start = end + 1;
   }
 }
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-const textOf = (bytes: Uint8Array, place: Pick<LineRange, "start" | "end">): string =>
-  decoder.decode(bytes.subarray(place.start, place.end));
+const decodeLine = (bytes: Uint8Array, range: Pick<LineRange, "start" | "end">): string =>
+  decoder.decode(bytes.subarray(range.start, range.end));
 
-interface ReadLine extends Omit<BatchLine, "place"> {
+interface ParsedLine extends Omit<BatchLine, "place"> {
   readonly id?: OwnId;
   readonly task: object;
 }
@@ -184,10 +193,10 @@ interface ReadLine extends Omit<BatchLine, "place"> {
 /** Returns the line, or a text that says what is wrong with it, or undefined if it is blank. */
 function readLine(
   bytes: Uint8Array,
-  place: LineRange,
+  range: LineRange,
   check: BodyCheck,
-): ReadLine | string | undefined {
-  const text = textOf(bytes, place);
+): ParsedLine | string | undefined {
+  const text = decodeLine(bytes, range);
   if (text.trim() === "") return undefined;
   let value: unknown;
   try {
@@ -198,16 +207,16 @@ function readLine(
   }
   if (typeof value !== "object" || value === null || Array.isArray(value))
     return "is not a JSON object";
-  const long = longNumberIn(text);
-  if (long !== undefined) return `${long.path.join(".")}: ${longNumberProblem(long)}`;
+  const unsafeNumber = longNumberIn(text);
+  if (unsafeNumber !== undefined) return `${unsafeNumber.path.join(".")}: ${longNumberProblem(unsafeNumber)}`;
   const { id, ...body } = value as { id?: unknown; conversation?: string };
   if (id !== undefined && !isOwnId(id))
     return `id: must be a number, or a text of at most ${OWN_ID_LENGTH_MAX} characters`;
-  const refusal = check(withInputText(body));
-  // More text follows.
-  if (refusal !== undefined) return withTexts(refusal.message.replace(/\.$/, ""), body);
+  const validationError = check(withInputText(body));
+  // The final period is removed, because the caller joins several problems into one sentence.
+  if (validationError !== undefined) return addOffendingValues(validationError.message.replace(/\.$/, ""), body);
   return {
-    ...place,
+    ...range,
     task: value,
     ...(id === undefined ? {} : { id }),
     ...(body.conversation === undefined ? {} : { conversation: body.conversation }),
@@ -223,10 +232,10 @@ const NOT_A_STRING = /([\w.]+)(: must be [^;]*, not a string)/g;
 const SHOWN_LENGTH_MAX = 40;
 
 /**
- * Adds the text to "must be a number, not a string". In a table, a person looks for a cell, and
- * often finds a comma: 0,5.
+ * Adds the offending value to "must be a number, not a string", so that the user can find the cell.
+ * If the value has a decimal comma, such as 0,5, it also suggests 0.5.
  */
-function withTexts(message: string, body: object): string {
+function addOffendingValues(message: string, body: object): string {
   return message.replaceAll(NOT_A_STRING, (all, path: string) => {
     const value = path
       .split(".")

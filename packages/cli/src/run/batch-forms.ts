@@ -23,7 +23,7 @@ export interface JsonLines {
   readonly warnings?: readonly string[];
 }
 
-const FORMS =
+const FORMATS =
   "JSON Lines, a JSON array, a table with a column `input` (CSV, TSV), or a .txt file with one input per line";
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -36,11 +36,11 @@ export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly str
   const start = bytes.findIndex((byte) => byte > 0x20);
   if (start < 0) return { bytes, unit: "line" };
   const first = String.fromCharCode(bytes[start] ?? 0);
-  if (first === "{" && !isSpread(bytes, start) && !isWrapped(bytes, start))
+  if (first === "{" && !isPrettyPrinted(bytes, start) && !isWrapped(bytes, start))
     return { bytes, unit: "line" };
   const text = decoder.decode(bytes);
   if (first === "{" || (first === "[" && !beginsWithTag(name, text)))
-    return { bytes: asLines(tasksOfJson(name, text, first)), unit: "task" };
+    return { bytes: asLines(parseJsonTasks(name, text, first)), unit: "task" };
   const header = findHeader(text, /\.txt$/i.test(name));
   if (header !== undefined) {
     const rows = readTable(name, text, header, fields);
@@ -54,7 +54,7 @@ export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly str
   // One bad line among good ones is reported by its number, like any other problem.
   if (/^\s*\{/m.test(text)) return { bytes, unit: "line" };
   if (/\.txt$/i.test(name) && !text.includes("\t")) {
-    const rows = inputsOf(text);
+    const rows = parseTextInputs(text);
     const warnings = rows.flatMap(
       ({ line, task }) => describeOddRow({ line, cells: [String(task["input"])] }) ?? [],
     );
@@ -69,12 +69,12 @@ export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly str
   }
   throw new TriadError(
     "TRIAD_USAGE",
-    `${name} has none of the formats that triad run reads: ${FORMS}`,
+    `${name} has none of the formats that triad run reads: ${FORMATS}`,
   );
 }
 
 /** Whether the first object continues on the next line, as in pretty-printed JSON. */
-function isSpread(bytes: Uint8Array, start: number): boolean {
+function isPrettyPrinted(bytes: Uint8Array, start: number): boolean {
   const newline = bytes.indexOf(0x0a, start);
   const line = decoder
     .decode(bytes.subarray(start, newline < 0 ? bytes.length : newline))
@@ -101,13 +101,13 @@ function beginsWithTag(name: string, text: string): boolean {
 }
 
 /** The list in an object's only field; undefined if there is none. */
-function listWithin(value: unknown): readonly unknown[] | undefined {
+function unwrapList(value: unknown): readonly unknown[] | undefined {
   const [only, ...others] =
     typeof value === "object" && value !== null ? (Object.values(value) as readonly unknown[]) : [];
   return Array.isArray(only) && others.length === 0 ? (only as readonly unknown[]) : undefined;
 }
 
-function tasksOfJson(name: string, text: string, first: "{" | "["): readonly TableRow[] {
+function parseJsonTasks(name: string, text: string, first: "{" | "["): readonly TableRow[] {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -124,27 +124,27 @@ function tasksOfJson(name: string, text: string, first: "{" | "["): readonly Tab
       { cause },
     );
   }
-  const long = longNumberIn(text);
-  const within = Array.isArray(value) ? undefined : listWithin(value);
-  if (long !== undefined) {
+  const unsafeNumber = longNumberIn(text);
+  const wrappedList = Array.isArray(value) ? undefined : unwrapList(value);
+  if (unsafeNumber !== undefined) {
     const [index, ...path] = Array.isArray(value)
-      ? long.path
-      : within === undefined
-        ? [0, ...long.path]
-        : long.path.slice(1);
+      ? unsafeNumber.path
+      : wrappedList === undefined
+        ? [0, ...unsafeNumber.path]
+        : unsafeNumber.path.slice(1);
     throw new TriadError(
       "TRIAD_USAGE",
-      `${name}: task ${Number(index) + 1}: ${path.join(".")}: ${longNumberProblem(long)}`,
+      `${name}: task ${Number(index) + 1}: ${path.join(".")}: ${longNumberProblem(unsafeNumber)}`,
     );
   }
-  const list = Array.isArray(value) ? (value as readonly unknown[]) : (within ?? [value]);
+  const list = Array.isArray(value) ? (value as readonly unknown[]) : (wrappedList ?? [value]);
   return list.map((task, index) => ({
     line: index + 1,
     task: (typeof task === "string" ? { input: task } : task) as TableRow["task"],
   }));
 }
 
-function inputsOf(text: string): readonly TableRow[] {
+function parseTextInputs(text: string): readonly TableRow[] {
   return text
     .split("\n")
     .flatMap((line, index) =>
@@ -155,10 +155,10 @@ function inputsOf(text: string): readonly TableRow[] {
 /** Puts every task on the line of its number and leaves the lines between empty. */
 function asLines(rows: readonly TableRow[]): Uint8Array {
   const parts: string[] = [];
-  let at = 1;
+  let nextLine = 1;
   for (const { line, task } of rows) {
-    parts.push("\n".repeat(line - at), JSON.stringify(task), "\n");
-    at = line + 1;
+    parts.push("\n".repeat(line - nextLine), JSON.stringify(task), "\n");
+    nextLine = line + 1;
   }
   return Buffer.from(parts.join(""), "utf8");
 }

@@ -63,14 +63,14 @@ export function progressLine(
 ): string {
   const done = doneOf(counts);
   const { waiting = 0 } = counts;
-  const left = counts.total - done - waiting;
+  const remaining = counts.total - done - waiting;
   const share = counts.total === 0 ? 1 : done / counts.total;
   const summary = [
     `${done}/${counts.total}`,
     `${Math.floor(share * 100)}%`,
     ...(perSecond === undefined ? [] : [`${perSecond.toFixed(perSecond < 10 ? 1 : 0)}/s`]),
     ...(waiting === 0 ? [] : [`${waiting} ${waiting === 1 ? "waits" : "wait"} for a person`]),
-    ...(perSecond === undefined || left <= 0 ? [] : [`${clock(left / perSecond)} left`]),
+    ...(perSecond === undefined || remaining <= 0 ? [] : [`${formatClock(remaining / perSecond)} left`]),
     `${counts.running - waiting} running`,
     ...(counts.failed + counts.refused === 0 ? [] : [`${counts.failed + counts.refused} failed`]),
   ].join("  ");
@@ -81,12 +81,12 @@ export function progressLine(
 }
 
 /** `0:25`, `1:02:03` */
-function clock(seconds: number): string {
-  const whole = Math.ceil(seconds);
+function formatClock(seconds: number): string {
+  const totalSeconds = Math.ceil(seconds);
   const [hours, minutes, rest] = [
-    Math.floor(whole / 3600),
-    Math.floor(whole / 60) % 60,
-    whole % 60,
+    Math.floor(totalSeconds / 3600),
+    Math.floor(totalSeconds / 60) % 60,
+    totalSeconds % 60,
   ];
   const two = (value: number): string => String(value).padStart(2, "0");
   return hours > 0 ? `${hours}:${two(minutes)}:${two(rest)}` : `${minutes}:${two(rest)}`;
@@ -115,7 +115,7 @@ export function batchProgress(stream: ProgressStream, now: () => number): BatchP
 function onTerminal(stream: ProgressStream, now: () => number): BatchProgress {
   const rate = new Rate();
   let latest: Readonly<BatchCounts> | undefined;
-  let shown = "";
+  let lastLine = "";
   const draw = (): void => {
     if (latest === undefined) return;
     const line = progressLine(
@@ -123,12 +123,12 @@ function onTerminal(stream: ProgressStream, now: () => number): BatchProgress {
       rate.perSecond(now()),
       (stream.columns || COLUMNS_DEFAULT) - 1,
     );
-    if (line !== shown) stream.write(`\r\x1b[K${line}`);
-    shown = line;
+    if (line !== lastLine) stream.write(`\r\x1b[K${line}`);
+    lastLine = line;
   };
   const clear = (): void => {
-    if (shown !== "") stream.write("\r\x1b[K");
-    shown = "";
+    if (lastLine !== "") stream.write("\r\x1b[K");
+    lastLine = "";
   };
   const timer = setInterval(draw, REDRAW_MS);
   return {

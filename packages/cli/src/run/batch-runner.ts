@@ -126,7 +126,7 @@ export class BatchRunner {
    */
   async run(): Promise<Readonly<BatchCounts>> {
     for (;;) {
-      this.#fill();
+      this.#startReadyLines();
       if (this.#schedule.running === 0) break;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -136,25 +136,25 @@ export class BatchRunner {
     return this.#counts;
   }
 
-  #fill(): void {
+  #startReadyLines(): void {
     while (!this.#stopped && !this.#signal.aborted) {
       const line = this.#schedule.next();
       if (line === undefined) return;
-      this.#changed();
-      void this.#line(line);
+      this.#notifyChange();
+      void this.#runLine(line);
     }
   }
 
-  #changed(): void {
+  #notifyChange(): void {
     this.#counts.running = this.#schedule.running;
     this.#options.changed(this.#counts);
     this.#wake();
   }
 
   /** Never rejects: an error stops the batch. */
-  async #line(line: BatchLine): Promise<void> {
+  async #runLine(line: BatchLine): Promise<void> {
     try {
-      const result = await this.#resultOf(line, this.#batch.task(line));
+      const result = await this.#submitAndWait(line, this.#batch.task(line));
       if (result !== undefined) {
         await this.#results.append(JSON.stringify(result));
         this.#count(result); // B1
@@ -166,7 +166,7 @@ export class BatchRunner {
       }
     } finally {
       this.#schedule.ended(line);
-      this.#changed();
+      this.#notifyChange();
     }
   }
 
@@ -177,7 +177,7 @@ export class BatchRunner {
   }
 
   /** Undefined if the batch was stopped before the cluster accepted the line. */
-  async #resultOf(line: BatchLine, { id, body }: BatchTask): Promise<LineResult | undefined> {
+  async #submitAndWait(line: BatchLine, { id, body }: BatchTask): Promise<LineResult | undefined> {
     const startedAt = this.#options.now();
     const submitted = await this.#submit(line, body);
     if (submitted === undefined) return undefined;
@@ -203,16 +203,16 @@ export class BatchRunner {
 
   /** Submits a line, or follows its task from an earlier start. Errors are handled by rule B2. */
   async #submit(line: BatchLine, body: SubmitRequest): Promise<Submitted | undefined> {
-    const known = this.#results.tasks.get(line.line);
-    const followed = known === undefined ? undefined : await this.#follow(known);
-    if (followed !== undefined && (await this.#goesOn(followed.id)))
-      return { kind: "task", task: followed };
+    const earlierTaskId = this.#results.tasks.get(line.line);
+    const earlierTask = earlierTaskId === undefined ? undefined : await this.#follow(earlierTaskId);
+    if (earlierTask !== undefined && (await this.#tryResume(earlierTask.id)))
+      return { kind: "task", task: earlierTask };
     // A task that can't continue is replaced by one new task. The new key is derived from the old
     // task's id, so repeated attempts create only one.
     const idempotencyKey =
-      followed === undefined
+      earlierTask === undefined
         ? (body.idempotencyKey ?? lineKey(this.#results.run, line, body))
-        : lineKey(`${this.#results.run}+${followed.id}`, line, body);
+        : lineKey(`${this.#results.run}+${earlierTask.id}`, line, body);
     const request = { ...body, idempotencyKey };
     for (;;) {
       try {
@@ -232,7 +232,7 @@ export class BatchRunner {
    * Whether the line keeps the task of an earlier start. With `retryFailed`, a failed task is
    * restarted from its failed step.
    */
-  async #goesOn(task: string): Promise<boolean> {
+  async #tryResume(task: string): Promise<boolean> {
     if (this.#options.retryFailed !== true) return true;
     const { status } = await this.#client.task(task, { signal: this.#signal });
     if (status === "cancelled" || status === "expired") return false;

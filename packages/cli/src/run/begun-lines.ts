@@ -26,35 +26,36 @@ export interface Begun {
  */
 export function begunLines(
   out: string,
-  begun: Begun,
+  header: Begun,
   batch: Batch,
 ): readonly BatchLine[] | undefined {
-  const numbered = (lines: readonly BatchLine[]): readonly BatchLine[] =>
-    lines.map((line, i) => ({ ...line, line: begun.at?.[i] ?? i + 1 }));
-  if (begun.input === batch.hash) return numbered(batch.lines);
-  if (begun.digests !== undefined) {
-    const found = matched(batch.lines, (line) => batch.digestOf(line), begun.digests);
-    return found && numbered(found);
+  const renumber = (lines: readonly BatchLine[]): readonly BatchLine[] =>
+    lines.map((line, i) => ({ ...line, line: header.at?.[i] ?? i + 1 }));
+  if (header.input === batch.hash) return renumber(batch.lines);
+  if (header.digests !== undefined) {
+    const matches = matchLines(batch.lines, (line) => batch.digestOf(line), header.digests);
+    return matches && renumber(matches);
   }
-  if (begun.input === batch.fileHash) return batch.lines;
+  // Earlier releases stored `fileHash` or `writtenHash`, which depend on the input's formatting.
+  if (header.input === batch.fileHash) return batch.lines;
   // Without digests, only the hash of the whole input can confirm that these are the run's tasks.
-  const confirmed = (lines: readonly BatchLine[] = []): readonly BatchLine[] | undefined => {
+  const confirmByHash = (lines: readonly BatchLine[] = []): readonly BatchLine[] | undefined => {
     const { hash, writtenHash } = batch.hashesOf(lines);
-    if (begun.input === hash) return numbered(lines);
-    return begun.input === writtenHash ? lines : undefined;
+    if (header.input === hash) return renumber(lines);
+    return header.input === writtenHash ? lines : undefined;
   };
-  return confirmed(batch.lines.slice(0, begun.lines)) ?? confirmed(linesWithResults(out, batch));
+  return confirmByHash(batch.lines.slice(0, header.lines)) ?? confirmByHash(linesWithResults(out, batch));
 }
 
 /** The line for each wanted key. Lines with the same key are taken in their order. */
-function matched(
+function matchLines(
   lines: readonly BatchLine[],
   keyOf: (line: BatchLine) => string,
-  wanted: readonly string[],
+  keys: readonly string[],
 ): BatchLine[] | undefined {
   const byKey = Map.groupBy(lines.toReversed(), keyOf);
-  const found = wanted.flatMap((key) => byKey.get(key)?.pop() ?? []);
-  return found.length === wanted.length ? found : undefined;
+  const matches = keys.flatMap((key) => byKey.get(key)?.pop() ?? []);
+  return matches.length === keys.length ? matches : undefined;
 }
 
 interface Row {
@@ -64,19 +65,19 @@ interface Row {
 
 /** The lines whose ids are in the results, with the numbers that they have there. */
 function linesWithResults(out: string, batch: Batch): readonly BatchLine[] | undefined {
-  const rows = resultsIn(out)
+  const rows = readResultRows(out)
     .map(({ line, id }) => ({ line: Number(line), id: String(id) }))
     .filter(({ line }) => line > 0)
     .sort((a, b) => a.line - b.line);
   const ids = rows.map(({ id }) => id);
-  return matched(batch.lines, (line) => String(batch.task(line).id), ids)?.map((line, i) => ({
+  return matchLines(batch.lines, (line) => String(batch.task(line).id), ids)?.map((line, i) => ({
     ...line,
     line: rows[i]?.line ?? 0,
   }));
 }
 
 /** Leaves out what it can't read. Damage is reported when the results are opened. */
-function resultsIn(out: string): readonly Row[] {
+function readResultRows(out: string): readonly Row[] {
   if (!existsSync(out)) return [];
   const rows: Row[] = [];
   let first = "";

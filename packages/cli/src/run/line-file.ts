@@ -23,13 +23,13 @@ const NEWLINE = 0x0a;
 export function readLines(file: string, take: (text: string, line: number) => void): number {
   const handle = openSync(file, "r");
   try {
-    let whole = 0;
+    let completeBytes = 0;
     let line = 0;
     let parts: Buffer[] = [];
-    for (let at = 0; ; ) {
+    for (let offset = 0; ; ) {
       const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-      const read = readSync(handle, chunk, 0, CHUNK_BYTES, at);
-      if (read === 0) return whole;
+      const read = readSync(handle, chunk, 0, CHUNK_BYTES, offset);
+      if (read === 0) return completeBytes;
       let start = 0;
       for (
         let end = chunk.indexOf(NEWLINE);
@@ -39,11 +39,11 @@ export function readLines(file: string, take: (text: string, line: number) => vo
         const text = Buffer.concat([...parts, chunk.subarray(start, end)]).toString("utf8");
         parts = [];
         start = end + 1;
-        whole = at + start;
+        completeBytes = offset + start;
         take(text, ++line);
       }
       parts.push(chunk.subarray(start, read));
-      at += read;
+      offset += read;
     }
   } finally {
     closeSync(handle);
@@ -51,11 +51,11 @@ export function readLines(file: string, take: (text: string, line: number) => vo
 }
 
 /** L1. Returns the number of bytes that were removed. */
-export function cutTornLine(file: string, wholeBytes: number): number {
+export function cutTornLine(file: string, completeBytes: number): number {
   const handle = openSync(file, "r+");
   try {
-    const torn = fstatSync(handle).size - wholeBytes;
-    if (torn > 0) ftruncateSync(handle, wholeBytes);
+    const torn = fstatSync(handle).size - completeBytes;
+    if (torn > 0) ftruncateSync(handle, completeBytes);
     return torn;
   } finally {
     closeSync(handle);

@@ -64,8 +64,9 @@ export async function openResults(
 ): Promise<Results> {
   const lock = lockRun(out);
   try {
-    const size = sizeOf(out);
+    const size = checkFileAndGetSize(out);
     // Version 0.1 wrote JSON Lines whatever the file's name, and such a run can still be resumed.
+    // Its first byte is `{` (0x7b).
     const table =
       isTable(out) && (size === 0 || firstBytes(out)[0] !== 0x7b)
         ? new ResultTable(out, batch)
@@ -89,14 +90,14 @@ export async function openResults(
     if (retryFailed) await forgetFailed(out, before, table);
     if (fresh || size === 0) table?.begin();
     const appender = await LineAppender.open(out, { sync: true });
-    const textOf = (result: string): string =>
+    const formatResult = (result: string): string =>
       table?.row(JSON.parse(result) as LineResult) ?? result;
     return {
       run: record.run,
       before,
       tasks: record.tasks,
       accepted: record.accepted,
-      append: (result) => kept(out, appender, textOf(result)),
+      append: (result) => appendResult(out, appender, formatResult(result)),
       close: async () => {
         try {
           await Promise.all([record.close(), appender.close()]);
@@ -121,15 +122,15 @@ async function forgetFailed(
   if (failed.length === 0) return;
   for (const [line] of failed) before.delete(line);
   if (table !== undefined) return table.keep(before);
-  const kept: string[] = [];
+  const completedLines: string[] = [];
   readLines(out, (text) => {
-    if (before.has(parseResult(text)?.line ?? 0)) kept.push(`${text}\n`);
+    if (before.has(parseResult(text)?.line ?? 0)) completedLines.push(`${text}\n`);
   });
-  writeWhole(out, kept.join(""), { sync: true });
+  writeWhole(out, completedLines.join(""), { sync: true });
 }
 
 /** A failed write ends the run; the next start resumes from the stored results. */
-async function kept(out: string, appender: LineAppender, text: string): Promise<void> {
+async function appendResult(out: string, appender: LineAppender, text: string): Promise<void> {
   try {
     await appender.append(text);
   } catch (cause) {
@@ -177,13 +178,13 @@ function firstBytes(file: string): Uint8Array {
  * line and removed.
  */
 function endLastLine(out: string): void {
-  const whole = readLines(out, () => undefined);
+  const completeBytes = readLines(out, () => undefined);
   const { size } = statSync(out);
-  if (whole === size) return;
+  if (completeBytes === size) return;
   const handle = openSync(out, "r");
-  const rest = Buffer.alloc(size - whole);
+  const rest = Buffer.alloc(size - completeBytes);
   try {
-    readSync(handle, rest, 0, rest.length, whole);
+    readSync(handle, rest, 0, rest.length, completeBytes);
   } finally {
     closeSync(handle);
   }
@@ -191,16 +192,16 @@ function endLastLine(out: string): void {
 }
 
 /** 0 if the file does not exist. Throws TRIAD_USAGE if it can't be a results file. */
-function sizeOf(out: string): number {
-  const found = statSync(out, { throwIfNoEntry: false });
-  if (found === undefined) return 0;
-  if (!found.isFile()) throw new TriadError("TRIAD_USAGE", `--out ${out} is not a file`);
+function checkFileAndGetSize(out: string): number {
+  const stats = statSync(out, { throwIfNoEntry: false });
+  if (stats === undefined) return 0;
+  if (!stats.isFile()) throw new TriadError("TRIAD_USAGE", `--out ${out} is not a file`);
   if (utf16Of(firstBytes(out)) !== undefined)
     throw new TriadError(
       "TRIAD_USAGE",
       `--out ${out} is UTF-16: save it again as UTF-8, then run the same command again`,
     );
-  return found.size;
+  return stats.size;
 }
 
 /** Reads the earlier results. Throws if the file is not a results file of this command (R2). */

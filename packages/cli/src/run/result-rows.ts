@@ -1,6 +1,6 @@
 /**
- * Reads a results table back, row by row. It tells a last row that a crash left incomplete from
- * damage that a person did.
+ * Reads the CSV or TSV results of `triad run` when the run is resumed. A last row that a crash left
+ * incomplete (a torn write) is skipped. Other damage, as from editing by hand, is an error.
  */
 import { createReadStream, statSync } from "node:fs";
 import { appendFile, open } from "node:fs/promises";
@@ -16,23 +16,26 @@ export interface TableForm {
 }
 
 const NEWLINE = 0x0a;
-const TASK = /^t-[0-9a-z]{26}$/;
+const TASK_ID = /^t-[0-9a-z]{26}$/;
 
 export const refused = (out: string, why: string): TriadError =>
   new TriadError("TRIAD_USAGE", `--out ${out} ${why}`);
 
 /**
- * Calls `take` with the cells of each complete row below the header. Bytes after `wholeBytes` are
- * the start of one row that a crash left incomplete. Throws TRIAD_USAGE if they can't be that.
+ * Calls `onRow` with the cells of each complete row below the header, and repairs the file: if the
+ * last row is complete but has no line ending, one is appended, so that further rows can follow.
+ * @param out the path of the results file
+ * @returns `wholeBytes`, the length of the complete rows. The caller truncates the file to it
+ * @throws TriadError TRIAD_USAGE if a torn write can't explain the damage
  */
 export async function readRows(
   out: string,
   { columns, delimiter, rowEnd }: TableForm,
-  take: (cells: readonly string[]) => void,
+  onRow: (cells: readonly string[]) => void,
 ): Promise<{ readonly wholeBytes: number }> {
   const { size } = statSync(out);
-  let [wholeBytes, rows, last] = [0, 0, NEWLINE];
-  let held: readonly string[] | undefined;
+  let [wholeBytes, rowCount, lastByte] = [0, 0, NEWLINE];
+  let lastRow: readonly string[] | undefined;
   const parser = parse({
     delimiter,
     bom: true,
@@ -41,19 +44,19 @@ export async function readRows(
     relax_quotes: true,
     on_record: (cells: readonly string[], { bytes }) => {
       // The last row may lack its line ending, so it is held back until it is known to be complete.
-      if (bytes === size) held = cells;
+      if (bytes === size) lastRow = cells;
       else wholeBytes = bytes;
-      if (rows++ > 0 && held === undefined && cells.some((cell) => cell !== "")) take(cells);
+      if (rowCount++ > 0 && lastRow === undefined && cells.some((cell) => cell !== "")) onRow(cells);
       return null;
     },
   });
   parser.resume();
-  const checked = async function* (
+  const validateUtf8 = async function* (
     source: AsyncIterable<Buffer>,
   ): AsyncGenerator<Buffer, void, undefined> {
     const decoder = new TextDecoder("utf-8", { fatal: true });
     for await (const chunk of source) {
-      last = chunk.at(-1) ?? last;
+      lastByte = chunk.at(-1) ?? lastByte;
       try {
         decoder.decode(chunk, { stream: true });
       } catch {
@@ -66,21 +69,24 @@ export async function readRows(
     }
   };
   try {
-    await pipeline(createReadStream(out), checked, parser);
+    await pipeline(createReadStream(out), validateUtf8, parser);
   } catch (cause) {
     if (!(cause instanceof CsvError)) throw cause;
+    // A torn write may end inside a quoted cell.
     if (cause.code !== "CSV_QUOTE_NOT_CLOSED" || (await hasRowsAfter(out, wholeBytes, delimiter)))
-      throw refused(out, `can't be read after row ${rows}: ${cause.message}`);
+      throw refused(out, `can't be read after row ${rowCount}: ${cause.message}`);
   }
-  if (held === undefined) return { wholeBytes };
-  const isHeader = rows === 1;
-  const isWhole =
-    last === NEWLINE ||
+  if (lastRow === undefined) return { wholeBytes };
+  const isHeader = rowCount === 1;
+  // Without a line ending, a row is known to be complete only if its last column has a full task
+  // id.
+  const isComplete =
+    lastByte === NEWLINE ||
     isHeader ||
-    (held.length === columns.length && columns.at(-1) === "task" && TASK.test(held.at(-1) ?? ""));
-  if (!isWhole) return { wholeBytes };
-  if (!isHeader && held.some((cell) => cell !== "")) take(held);
-  if (last === NEWLINE) return { wholeBytes: size };
+    (lastRow.length === columns.length && columns.at(-1) === "task" && TASK_ID.test(lastRow.at(-1) ?? ""));
+  if (!isComplete) return { wholeBytes };
+  if (!isHeader && lastRow.some((cell) => cell !== "")) onRow(lastRow);
+  if (lastByte === NEWLINE) return { wholeBytes: size };
   await appendFile(out, rowEnd); // an editor dropped the last line ending
   return { wholeBytes: size + rowEnd.length };
 }
@@ -95,6 +101,7 @@ async function hasRowsAfter(out: string, start: number, delimiter: string): Prom
     const rest = Buffer.alloc(statSync(out).size - start);
     await handle.read(rest, 0, rest.length, start);
     const text = rest.toString("utf8");
+    // A row begins with its line number, which may be quoted.
     return text
       .split("\n")
       .some(

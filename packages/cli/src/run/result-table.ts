@@ -47,8 +47,8 @@ export class ResultTable {
   readonly #out: string;
   readonly #batch: Batch;
   /** T2: the format that the file has. */
-  #form: TableForm;
-  #places: ReadonlyMap<number, Batch["lines"][number]> | undefined;
+  #format: TableForm;
+  #linesByNumber: ReadonlyMap<number, Batch["lines"][number]> | undefined;
 
   constructor(out: string, batch: Batch) {
     this.#out = out;
@@ -57,16 +57,16 @@ export class ResultTable {
     const delimiter = /\.csv$/i.test(out)
       ? (DELIMITERS.find((one) => one === batch.delimiter) ?? ",")
       : "\t";
-    this.#form = { columns: COLUMNS, delimiter, rowEnd: "\r\n" }; // as in RFC 4180
+    this.#format = { columns: COLUMNS, delimiter, rowEnd: "\r\n" }; // as in RFC 4180
   }
 
   /** The statuses by line, and the length in bytes of the complete rows (T3). */
   async read(): Promise<{ readonly before: Map<number, string>; readonly wholeBytes: number }> {
-    this.#form = await this.#readHeader();
-    const { columns } = this.#form;
+    this.#format = await this.#readHeader();
+    const { columns } = this.#format;
     const [lineAt, statusAt] = [columns.indexOf("line"), columns.indexOf("status")];
     const before = new Map<number, string>();
-    const { wholeBytes } = await readRows(this.#out, this.#form, (cells) => {
+    const { wholeBytes } = await readRows(this.#out, this.#format, (cells) => {
       const [line, status] = [Number(cells[lineAt]), cells[statusAt] ?? ""];
       // A missing quote shifts the cells after it.
       if (!Number.isInteger(line) || line < 1 || !STATUSES.has(status)) {
@@ -83,27 +83,27 @@ export class ResultTable {
 
   /** Creates the table with only its header. */
   begin(): void {
-    const { columns, rowEnd } = this.#form;
-    writeWhole(this.#out, `${BYTE_ORDER_MARK}${this.#text(columns, false)}${rowEnd}`, {
+    const { columns, rowEnd } = this.#format;
+    writeWhole(this.#out, `${BYTE_ORDER_MARK}${this.#formatRow(columns, false)}${rowEnd}`, {
       sync: true,
     });
   }
 
   /** Keeps only the rows of these lines. */
   async keep(lines: ReadonlyMap<number, string>): Promise<void> {
-    const { columns, rowEnd } = this.#form;
-    const kept = [BYTE_ORDER_MARK, this.#text(columns, false), rowEnd];
-    await readRows(this.#out, this.#form, (cells) => {
+    const { columns, rowEnd } = this.#format;
+    const chunks = [BYTE_ORDER_MARK, this.#formatRow(columns, false), rowEnd];
+    await readRows(this.#out, this.#format, (cells) => {
       if (lines.has(Number(cells[columns.indexOf("line")])))
-        kept.push(this.#text(cells, false), rowEnd);
+        chunks.push(this.#formatRow(cells, false), rowEnd);
     });
-    writeWhole(this.#out, kept.join(""), { sync: true });
+    writeWhole(this.#out, chunks.join(""), { sync: true });
   }
 
   /** A result as a row without its final newline, which the appender adds. */
   row(result: LineResult): string {
-    this.#places ??= new Map(this.#batch.lines.map((lineRange) => [lineRange.line, lineRange]));
-    const lineRange = this.#places.get(result.line);
+    this.#linesByNumber ??= new Map(this.#batch.lines.map((lineRange) => [lineRange.line, lineRange]));
+    const lineRange = this.#linesByNumber.get(result.line);
     const { error } = result;
     const cells: Readonly<Record<Column, string | number | null>> = {
       ...result,
@@ -111,23 +111,23 @@ export class ResultTable {
       input: lineRange === undefined ? null : this.#batch.task(lineRange).body.input,
       error: error === undefined ? null : `${error.code}: ${error.message}`,
     };
-    const known: Readonly<Record<string, string | number | null>> = cells;
-    const { columns, rowEnd } = this.#form;
-    return `${this.#text(
-      columns.map((column) => known[column] ?? null),
+    const cellsByName: Readonly<Record<string, string | number | null>> = cells;
+    const { columns, rowEnd } = this.#format;
+    return `${this.#formatRow(
+      columns.map((column) => cellsByName[column] ?? null),
       true,
     )}${rowEnd.slice(0, -1)}`;
   }
 
   /** T1. Line breaks within a cell become single newlines, as spreadsheets write them. */
-  #text(cells: readonly (string | number | null)[], isNew: boolean): string {
+  #formatRow(cells: readonly (string | number | null)[], escapesFormulas: boolean): string {
     const plain = cells.map((cell) =>
       typeof cell === "string" ? cell.replaceAll(/\r\n?/g, "\n") : cell,
     );
     return stringify([plain], {
-      delimiter: this.#form.delimiter,
+      delimiter: this.#format.delimiter,
       eof: false,
-      escape_formulas: isNew,
+      escape_formulas: escapesFormulas,
     });
   }
 

@@ -33,15 +33,18 @@ interface Header extends Begun {
 export const recordFileOf = (out: string): string => `${out}.run`;
 
 /** The prefix of the identity of runs whose keys don't depend on how the tasks are written. */
-const BY_TASKS = "tasks-";
+const RUN_ID_PREFIX = "tasks-";
 
-/** K2. Runs that the second release began keep its keys. */
+/**
+ * A line's idempotency key (K2). `place` is its position among the tasks. A run whose id lacks the
+ * prefix began in an earlier release, and keeps that release's formula.
+ */
 export function lineKey(
   run: string,
   { line, place }: Pick<BatchLine, "line" | "place">,
   body: unknown,
 ): string {
-  const text = run.startsWith(BY_TASKS)
+  const text = run.startsWith(RUN_ID_PREFIX)
     ? sortedJson([run, place, body])
     : JSON.stringify([run, line, body]);
   return `run-${createHash("sha256").update(text).digest("base64url")}`;
@@ -52,7 +55,7 @@ export function lineKey(
  * keeps its idempotency keys.
  */
 export function runOfInput(batch: Batch, fresh: boolean): string {
-  return BY_TASKS + (fresh ? randomUUID() : batch.hash);
+  return RUN_ID_PREFIX + (fresh ? randomUUID() : batch.hash);
 }
 
 /** The identity that the second release gave to this input. */
@@ -64,13 +67,13 @@ export const earlierRunOfInput = (batch: Batch): string => `input-${batch.writte
  */
 export function numberedAsBegun(out: string, batch: Batch): Batch {
   const file = recordFileOf(out);
-  const header = existsSync(file) ? contentOf(file).header : undefined;
-  const begun = header && begunLines(out, header, batch);
-  if (begun === undefined) return batch;
-  const known = new Map(begun.map((line, i) => [line.start, { ...line, place: i + 1 }]));
-  let last = { line: begun.at(-1)?.line ?? 0, place: begun.length };
+  const header = existsSync(file) ? parseRecordFile(file).header : undefined;
+  const earlierLines = header && begunLines(out, header, batch);
+  if (earlierLines === undefined) return batch;
+  const earlierByOffset = new Map(earlierLines.map((line, i) => [line.start, { ...line, place: i + 1 }]));
+  let last = { line: earlierLines.at(-1)?.line ?? 0, place: earlierLines.length };
   const lines = batch.lines.map((line) => {
-    const earlier = known.get(line.start);
+    const earlier = earlierByOffset.get(line.start);
     if (earlier !== undefined) return earlier;
     last = { line: Math.max(line.line, last.line + 1), place: last.place + 1 };
     return { ...line, ...last };
@@ -95,10 +98,10 @@ export async function openRecord(out: string, batch: Batch): Promise<OpenRecord>
   const { header, tasks } = existsSync(file)
     ? readRecord(file, batch, lines)
     : { header: undefined, tasks: new Map<number, string>() };
-  const run = header?.run ?? BY_TASKS + randomUUID();
+  const run = header?.run ?? RUN_ID_PREFIX + randomUUID();
   if (header?.digests?.length !== lines.length) {
     const records = [
-      headerOf(run, batch, lines),
+      buildHeader(run, batch, lines),
       ...[...tasks].map(([line, task]) => ({ line, task })),
     ];
     writeWhole(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""), {
@@ -119,7 +122,7 @@ export function removeRecord(out: string): void {
   rmSync(recordFileOf(out), { force: true });
 }
 
-function contentOf(file: string): {
+function parseRecordFile(file: string): {
   readonly header: Header | undefined;
   readonly tasks: Map<number, string>;
   readonly wholeBytes: number;
@@ -127,21 +130,21 @@ function contentOf(file: string): {
   const tasks = new Map<number, string>();
   let header: Header | undefined;
   const wholeBytes = readLines(file, (text, line) => {
-    const value = parsed(text);
+    const value = tryParseJson(text);
     if (line === 1) header = isHeader(value) ? value : undefined;
     else if (isAccepted(value)) tasks.set(value.line, value.task);
   });
   return { header, tasks, wholeBytes };
 }
 
-function headerOf(run: string, batch: Batch, lines: readonly BatchLine[]): Header {
-  const isCounted = lines.every(({ line, place }) => line === place);
+function buildHeader(run: string, batch: Batch, lines: readonly BatchLine[]): Header {
+  const isConsecutive = lines.every(({ line, place }) => line === place);
   return {
     version: VERSION,
     run,
     input: batch.hashesOf(lines).hash,
     lines: lines.length,
-    ...(isCounted ? {} : { at: lines.map(({ line }) => line) }),
+    ...(isConsecutive ? {} : { at: lines.map(({ line }) => line) }),
     digests: lines.map((line) => batch.digestOf(line)),
   };
 }
@@ -152,7 +155,7 @@ function readRecord(
   batch: Batch,
   lines: readonly BatchLine[],
 ): { header: Header; tasks: Map<number, string> } {
-  const { header, tasks, wholeBytes } = contentOf(file);
+  const { header, tasks, wholeBytes } = parseRecordFile(file);
   if (header === undefined)
     throw new TriadError(
       "TRIAD_USAGE",
@@ -178,7 +181,7 @@ function adviceFor({ digests, at }: Header, batch: Batch): string {
   return `${i < 0 ? "a task" : `the task of line ${at?.[i] ?? i + 1}`} was changed or removed. Restore it; lines may only be added`;
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -32,8 +32,8 @@ interface Conversation<T> {
 export class Schedule<T extends Schedulable> {
   readonly #concurrency: number;
   /** Lines without a conversation, in the file's order. */
-  readonly #free: T[] = [];
-  #freeNext = 0;
+  readonly #independentLines: T[] = [];
+  #nextIndependent = 0;
   readonly #conversations = new Map<string, Conversation<T>>();
   /** The next lines of conversations that may run: a binary heap ordered by line number. */
   readonly #heap: T[] = [];
@@ -46,7 +46,7 @@ export class Schedule<T extends Schedulable> {
     for (const line of lines) {
       this.#left++;
       if (line.conversation === undefined) {
-        this.#free.push(line);
+        this.#independentLines.push(line);
         continue;
       }
       const known = this.#conversations.get(line.conversation);
@@ -60,7 +60,7 @@ export class Schedule<T extends Schedulable> {
           listed: false,
         });
     }
-    for (const conversation of this.#conversations.values()) this.#list(conversation);
+    for (const conversation of this.#conversations.values()) this.#enqueueIfReady(conversation);
   }
 
   get running(): number {
@@ -75,19 +75,19 @@ export class Schedule<T extends Schedulable> {
   /** The next line to submit. Undefined if none may run until another line is accepted or ends. */
   next(): T | undefined {
     if (this.#running >= this.#concurrency) return undefined; // S1
-    const free = this.#free[this.#freeNext];
+    const independent = this.#independentLines[this.#nextIndependent];
     const head = this.#heap[0];
     // S3.
-    const line = head === undefined || (free !== undefined && free.line < head.line) ? free : head;
+    const line = head === undefined || (independent !== undefined && independent.line < head.line) ? independent : head;
     if (line === undefined) return undefined;
     this.#running++;
     this.#left--;
-    if (line === free) {
-      this.#freeNext++;
+    if (line === independent) {
+      this.#nextIndependent++;
       return line;
     }
     this.#takeHead();
-    const conversation = this.#of(line);
+    const conversation = this.#findConversation(line);
     if (conversation !== undefined) {
       conversation.listed = false;
       conversation.next++;
@@ -99,27 +99,27 @@ export class Schedule<T extends Schedulable> {
 
   /** Call this when the cluster has accepted the line or rejected it permanently. */
   accepted(line: T): void {
-    const conversation = this.#of(line);
+    const conversation = this.#findConversation(line);
     if (conversation === undefined) return;
     conversation.submitting = false;
-    this.#list(conversation);
+    this.#enqueueIfReady(conversation);
   }
 
   /** Call this when the line has its result. */
   ended(line: T): void {
     this.#running--;
-    const conversation = this.#of(line);
+    const conversation = this.#findConversation(line);
     if (conversation === undefined) return;
     conversation.running--;
-    this.#list(conversation);
+    this.#enqueueIfReady(conversation);
   }
 
-  #of(line: T): Conversation<T> | undefined {
+  #findConversation(line: T): Conversation<T> | undefined {
     return line.conversation === undefined ? undefined : this.#conversations.get(line.conversation);
   }
 
   /** Puts the conversation's next line into the heap, if rules S2 and S4 allow it to run. */
-  #list(conversation: Conversation<T>): void {
+  #enqueueIfReady(conversation: Conversation<T>): void {
     const next = conversation.waiting[conversation.next];
     if (
       next === undefined ||

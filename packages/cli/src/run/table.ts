@@ -54,8 +54,8 @@ function searchHeader(text: string, column: RegExp): Header | undefined {
   for (let line = 1; line <= HEADER_LINES_MAX && start < text.length; line++) {
     const newline = text.indexOf("\n", start);
     const end = newline < 0 ? text.length : newline;
-    const found = text.slice(start, end);
-    const names = (delimiter: string): string[] => found.split(delimiter).map(plainName);
+    const lineText = text.slice(start, end);
+    const names = (delimiter: string): string[] => lineText.split(delimiter).map(plainName);
     const delimiter = [NO_DELIMITER, ...DELIMITERS].find((one) =>
       names(one).some((name) => column.test(name)),
     );
@@ -80,22 +80,22 @@ export function readTable(
   fields: readonly string[],
 ): readonly TableRow[] {
   const rows: TableRow[] = [];
-  let last = header.line;
+  let lastLine = header.line;
   let columns: readonly (readonly string[])[] | undefined;
   let names: readonly string[] | undefined;
-  const take = (cells: readonly string[], endLine: number): void => {
+  const addRow = (cells: readonly string[], endLine: number): void => {
     const line = endLine - cells.reduce((sum, cell) => sum + cell.split("\n").length - 1, 0);
-    last = endLine;
+    lastLine = endLine;
     if (
       cells.every((cell) => cell === "") ||
       (header.delimiter === "|" && cells.every((cell) => RULE.test(cell)))
     )
       return;
-    if (columns === undefined) columns = columnsOf(name, cells, fields);
+    if (columns === undefined) columns = parseColumns(name, cells, fields);
     else
       rows.push({
         line,
-        task: taskOf(`${name}: line ${line}`, cells, columns),
+        task: buildTask(`${name}: line ${line}`, cells, columns),
         warning: describeOddRow({ line, cells }, names),
       });
     names ??= cells;
@@ -109,14 +109,14 @@ export function readTable(
       skip_empty_lines: true,
       trim: true,
       on_record: (cells: readonly string[], { lines }) => {
-        take(cells, header.line - 1 + lines);
+        addRow(cells, header.line - 1 + lines);
         return null;
       },
     });
   } catch (cause) {
     if (!(cause instanceof CsvError)) throw cause;
     if (cause.code === "CSV_QUOTE_NOT_CLOSED") {
-      const message = `${name}: line ${last + 1}: a cell starts with a quote that is never closed; double the quotes inside a text`;
+      const message = `${name}: line ${lastLine + 1}: a cell starts with a quote that is never closed; double the quotes inside a text`;
       throw new TriadError("TRIAD_USAGE", message, undefined, { cause });
     }
     const from = header.line === 1 ? "" : ` (lines counted from the header in line ${header.line})`;
@@ -131,21 +131,21 @@ export function readTable(
 }
 
 /** Normalizes a column's name: `Deadline ms` and `deadline_ms` both mean deadlineMs. */
-const wordOf = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, "");
+const normalizeName = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, "");
 
 /** For each column, the path of its value in a task (T2). Empty if the column has no name. */
-function columnsOf(
+function parseColumns(
   name: string,
   cells: readonly string[],
   fields: readonly string[],
 ): readonly (readonly string[])[] {
-  const known = new Map(["id", ...fields].map((field) => [wordOf(field), field]));
+  const fieldsByName = new Map(["id", ...fields].map((field) => [normalizeName(field), field]));
   const columns = cells.map((cell): readonly string[] => {
     if (cell === "") return [];
-    const field = known.get(wordOf(cell));
+    const field = fieldsByName.get(normalizeName(cell));
     if (field !== undefined) return [field];
     const dot = cell.indexOf(".");
-    const outer = dot < 0 ? undefined : known.get(wordOf(cell.slice(0, dot)));
+    const outer = dot < 0 ? undefined : fieldsByName.get(normalizeName(cell.slice(0, dot)));
     return outer === undefined ? ["facts", cell] : [outer, cell.slice(dot + 1)];
   });
   const seen = new Set<string>();
@@ -167,8 +167,8 @@ function columnsOf(
   return columns;
 }
 
-function taskOf(
-  place: string,
+function buildTask(
+  location: string,
   cells: readonly string[],
   columns: readonly (readonly string[])[],
 ): Readonly<Record<string, unknown>> {
@@ -189,7 +189,7 @@ function taskOf(
       const advice = "name the column, or put quotes around a text that contains the separator";
       throw new TriadError(
         "TRIAD_USAGE",
-        `${place}: cell ${index + 1} has no column name; ${advice}`,
+        `${location}: cell ${index + 1} has no column name; ${advice}`,
       );
     }
     if (inner === undefined) task[field] = TEXT_FIELDS.has(field) ? cell : jsonOrText(cell);

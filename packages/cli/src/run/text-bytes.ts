@@ -13,10 +13,10 @@ const startsWith = (bytes: Uint8Array, ...start: readonly number[]): boolean =>
 
 /** Throws TRIAD_USAGE if the bytes can't be decoded unambiguously. */
 export function utf8Of(name: string, bytes: Uint8Array): Uint8Array {
-  const foreign = foreignForm(bytes);
-  if (foreign !== undefined) throw new TriadError("TRIAD_USAGE", `${name} ${foreign}`);
-  const wide = utf16Of(bytes);
-  if (wide !== undefined) return withNewlines(Buffer.from(decodeUtf16(name, bytes, wide), "utf8"));
+  const problem = describeUnsupportedFormat(bytes);
+  if (problem !== undefined) throw new TriadError("TRIAD_USAGE", `${name} ${problem}`);
+  const utf16Encoding = utf16Of(bytes);
+  if (utf16Encoding !== undefined) return withNewlines(Buffer.from(decodeUtf16(name, bytes, utf16Encoding), "utf8"));
   if (!isUtf8(bytes)) {
     const advice = "save the file again as UTF-8 (in a spreadsheet: CSV UTF-8)";
     throw new TriadError(
@@ -36,7 +36,7 @@ export function utf16Of(bytes: Uint8Array): "utf-16le" | "utf-16be" | undefined 
     : undefined;
 }
 
-function foreignForm(bytes: Uint8Array): string | undefined {
+function describeUnsupportedFormat(bytes: Uint8Array): string | undefined {
   if (startsWith(bytes, 0x50, 0x4b, 0x03, 0x04))
     return "is a workbook or a zip file: save the sheet as CSV UTF-8 and use that file";
   if (startsWith(bytes, 0x1f, 0x8b))

@@ -35,43 +35,43 @@ export interface Layers {
 
 export function resolveSettings<S extends Settings>(settings: S, layers: Layers): Values<S> {
   const problems: string[] = [];
-  let flagsAlone = true;
+  let onlyFlagsAreInvalid = true;
   const values: Record<string, unknown> = {};
   for (const [name, setting] of Object.entries(settings)) {
-    const found = layerOf(name, setting, layers);
-    if (found === undefined) {
+    const raw = findRawValue(name, setting, layers);
+    if (raw === undefined) {
       values[name] = setting.fallback;
       continue;
     }
     const parsed: Parsed<unknown> =
-      found.word === undefined
+      raw.word === undefined
         ? { ok: false, problem: "must be a string or a number" }
-        : setting.parse(found.word);
+        : setting.parse(raw.word);
     if (parsed.ok) values[name] = parsed.value;
     else {
-      problems.push(`${found.where} ${parsed.problem}`);
-      flagsAlone &&= found.flag;
+      problems.push(`${raw.where} ${parsed.problem}`);
+      onlyFlagsAreInvalid &&= raw.flag;
     }
   }
   if (problems.length > 0)
-    throw new TriadError(flagsAlone ? "TRIAD_USAGE" : "TRIAD_CONFIG_INVALID", problems.join("; "), {
+    throw new TriadError(onlyFlagsAreInvalid ? "TRIAD_USAGE" : "TRIAD_CONFIG_INVALID", problems.join("; "), {
       problems,
     });
   return Object.freeze(values) as Values<S>;
 }
 
-interface Found {
-  /** Undefined if the value has a type that no setting accepts. */
+interface RawValue {
+  /** The text to parse. Undefined if the value has a type that no setting accepts. */
   readonly word: string | undefined;
   readonly where: string;
   readonly flag: boolean;
 }
 
-function layerOf(
+function findRawValue(
   name: string,
   setting: Setting<unknown, unknown>,
   layers: Layers,
-): Found | undefined {
+): RawValue | undefined {
   const flag = layers.flags[name];
   if (flag !== undefined) return { word: String(flag), where: setting.flag, flag: true };
   const env = layers.env[setting.env];
@@ -79,14 +79,14 @@ function layerOf(
   const file = layers.file[setting.key];
   return file === undefined
     ? undefined
-    : { word: wordOf(file, setting), where: `${CONFIG_FILE}: ${setting.key}`, flag: false };
+    : { word: toSettingText(file, setting), where: `${CONFIG_FILE}: ${setting.key}`, flag: false };
 }
 
 /**
  * Turns a config file's value into the text that the parser reads. Undefined for types that no
  * setting accepts.
  */
-function wordOf(value: unknown, { fallback }: Setting<unknown, unknown>): string | undefined {
+function toSettingText(value: unknown, { fallback }: Setting<unknown, unknown>): string | undefined {
   if (typeof value === "boolean" && typeof fallback === "boolean") return String(value);
   return typeof value === "string" || typeof value === "number" || typeof value === "bigint"
     ? String(value)
@@ -202,8 +202,8 @@ function readToken(
   env: Readonly<Record<string, string | undefined>>,
   name: string,
 ): string | undefined {
-  const { [name]: given, [`${name}_FILE`]: file } = env;
-  if (given) return checkedToken(name, given);
+  const { [name]: inlineToken, [`${name}_FILE`]: file } = env;
+  if (inlineToken) return checkedToken(name, inlineToken);
   if (!file) return undefined;
   let token: string;
   try {

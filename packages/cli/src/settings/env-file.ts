@@ -51,10 +51,10 @@ export function loadEnvFile(
 ): readonly string[] {
   let text: string;
   try {
-    const found = statSync(file, { throwIfNoEntry: false });
+    const stats = statSync(file, { throwIfNoEntry: false });
     // Python's virtual environments are often folders of this name.
-    if (found === undefined || found.isDirectory()) return [];
-    if (!found.isFile()) return [`${file} is not read: it is not a regular file`];
+    if (stats === undefined || stats.isDirectory()) return [];
+    if (!stats.isFile()) return [`${file} is not read: it is not a regular file`];
     text = readText(file);
   } catch (error) {
     return [`${file} is not read: ${messageOf(error)}`];
@@ -64,12 +64,12 @@ export function loadEnvFile(
   const settings = names.filter(
     (name) => SETTING.test(name) && takeSetting?.(name, variables[name] ?? "") !== true,
   );
-  const present = names.filter((name) => !SETTING.test(name) && env[name] !== undefined);
-  const taken = names.filter((name) => !SETTING.test(name) && env[name] === undefined);
-  for (const name of taken) addVariable(env, name, variables[name]);
+  const alreadySet = names.filter((name) => !SETTING.test(name) && env[name] !== undefined);
+  const newNames = names.filter((name) => !SETTING.test(name) && env[name] === undefined);
+  for (const name of newNames) addVariable(env, name, variables[name]);
   return [
-    `read ${file}: ${taken.length > 0 ? taken.join(", ") : "no variable is taken from it"}`,
-    ...(present.length > 0 ? [`the environment wins over ${file}: ${present.join(", ")}`] : []),
+    `read ${file}: ${newNames.length > 0 ? newNames.join(", ") : "no variable is taken from it"}`,
+    ...(alreadySet.length > 0 ? [`the environment wins over ${file}: ${alreadySet.join(", ")}`] : []),
     ...(settings.length > 0
       ? [`settings are not taken from ${file}; set them in the environment: ${settings.join(", ")}`]
       : []),

@@ -10,11 +10,11 @@ import type { Parsed } from "./values.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-const word = <F>(
+const defineEnvSetting = <F>(
   env: string,
   key: string,
   fallback: F,
-  parse = parseWords,
+  parse = parseAscii,
 ): Setting<string, F> => ({
   flag: env,
   env,
@@ -24,17 +24,17 @@ const word = <F>(
 });
 
 const SETTINGS = {
-  issuer: word("TRIAD_OIDC_ISSUER", "oidcIssuer", undefined, parseIssuer),
-  clientId: word("TRIAD_OIDC_CLIENT_ID", "oidcClientId", undefined),
-  scope: word("TRIAD_OIDC_SCOPE", "oidcScope", "openid email"),
-  rightsClaim: word("TRIAD_OIDC_RIGHTS_CLAIM", "oidcRightsClaim", "roles"),
-  spaceClaim: word("TRIAD_OIDC_SPACE_CLAIM", "oidcSpaceClaim", undefined),
-  userClaim: word("TRIAD_OIDC_USER_CLAIM", "oidcUserClaim", undefined),
-  chatRole: word("TRIAD_OIDC_CHAT_ROLE", "oidcChatRole", undefined),
-  mcpUrl: word("TRIAD_OIDC_MCP_URL", "oidcMcpUrl", undefined, parseIssuer),
+  issuer: defineEnvSetting("TRIAD_OIDC_ISSUER", "oidcIssuer", undefined, parseIssuer),
+  clientId: defineEnvSetting("TRIAD_OIDC_CLIENT_ID", "oidcClientId", undefined),
+  scope: defineEnvSetting("TRIAD_OIDC_SCOPE", "oidcScope", "openid email"),
+  rightsClaim: defineEnvSetting("TRIAD_OIDC_RIGHTS_CLAIM", "oidcRightsClaim", "roles"),
+  spaceClaim: defineEnvSetting("TRIAD_OIDC_SPACE_CLAIM", "oidcSpaceClaim", undefined),
+  userClaim: defineEnvSetting("TRIAD_OIDC_USER_CLAIM", "oidcUserClaim", undefined),
+  chatRole: defineEnvSetting("TRIAD_OIDC_CHAT_ROLE", "oidcChatRole", undefined),
+  mcpUrl: defineEnvSetting("TRIAD_OIDC_MCP_URL", "oidcMcpUrl", undefined, parseIssuer),
 };
 
-function parseWords(text: string): Parsed<string> {
+function parseAscii(text: string): Parsed<string> {
   return /^[\x20-\x7e]{1,1024}$/.test(text)
     ? { ok: true, value: text }
     : { ok: false, problem: "must be 1 to 1024 visible ASCII characters" };

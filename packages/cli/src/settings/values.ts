@@ -131,7 +131,7 @@ export function parseHttpUrl(word: string): Parsed<string> {
 }
 
 export function parseNatsUrl(word: string): Parsed<string> {
-  const fit = word.split(",").every((part) => {
+  const isValid = word.split(",").every((part) => {
     const url = URL.canParse(part.trim()) ? new URL(part.trim()) : undefined;
     return (
       url !== undefined &&
@@ -139,7 +139,7 @@ export function parseNatsUrl(word: string): Parsed<string> {
       url.hostname !== ""
     );
   });
-  return fit
+  return isValid
     ? good(word)
     : bad(
         "must be a nats:// address such as nats://127.0.0.1:4222, or several separated by commas",
@@ -155,13 +155,13 @@ const ORIGINS_MAX = 16;
  */
 export function parseOrigins(word: string): Parsed<readonly string[]> {
   const origins = word.split(",").map((part) => part.trim());
-  const fit =
+  const isValid =
     origins.length <= ORIGINS_MAX &&
     origins.every(
       (one) =>
         URL.canParse(one) && /^https?:$/.test(new URL(one).protocol) && new URL(one).origin === one,
     );
-  return fit
+  return isValid
     ? good(origins)
     : bad(
         `must be at most ${ORIGINS_MAX} origins such as https://triad.example.com, separated by commas, not "${word}"`,

@@ -55,22 +55,25 @@ export class SupervisedChild {
   readonly #log: (line: string) => void;
   readonly #finished: () => void;
   #phase: Phase = { kind: "ended" };
+  /** Set by `stop()`, or when the child has finished. No process starts after that (C2, C3). */
   #stopping = false;
+  /** Set by `letGo()` (C5). */
   #leaving = false;
+  /** The child leaves because its pool was scaled down, so it needs no replacement. */
   #surplus = false;
   #starts = 0;
   #deaths = 0;
-  /** Deaths in a row from causes that a restart does not fix. */
-  #hopeless = 0;
+  /** Deaths in a row that a restart does not fix. A transient one (`mendable`) resets the count. */
+  #permanentFailures = 0;
   #lastDeath: Death | undefined;
   readonly #ended = Promise.withResolvers<void>();
 
-  constructor(spec: ChildSpec, timing: BackOffTiming, around: ChildDependencies) {
+  constructor(spec: ChildSpec, timing: BackOffTiming, dependencies: ChildDependencies) {
     this.spec = spec;
     this.#timing = timing;
-    this.#changed = around.changed;
-    this.#log = around.log;
-    this.#finished = around.finished;
+    this.#changed = dependencies.changed;
+    this.#log = dependencies.log;
+    this.#finished = dependencies.finished;
   }
 
   get stopping(): boolean {
@@ -93,24 +96,24 @@ export class SupervisedChild {
         closeSync(log); // the child has its own descriptor
       }
     } catch (error) {
-      this.#died({ how: `could not start: ${String(error)}`, kind: "mendable" }, 0);
+      this.#handleDeath({ how: `could not start: ${String(error)}`, kind: "mendable" }, 0);
       return;
     }
     let settled = false;
-    const once = (death: Death): void => {
+    const reportDeathOnce = (death: Death): void => {
       if (settled) return;
       settled = true;
-      this.#died(death, performance.now() - startedAt);
+      this.#handleDeath(death, performance.now() - startedAt);
     };
     process.once("exit", (code, name) => {
       if ((code === 0 || this.#leaving) && this.spec.mayFinish && !this.#stopping) this.#finish();
-      else once(deathOf(code, name));
+      else reportDeathOnce(deathOf(code, name));
     });
     process.once("error", (error) => {
       // Some errors don't end a process, such as a signal that could not be sent. Without a pid, it
       // never ran.
       if (process.pid === undefined)
-        once({ how: `could not start: ${error.message}`, kind: "mendable" });
+        reportDeathOnce({ how: `could not start: ${error.message}`, kind: "mendable" });
     });
     const identity = process.pid === undefined ? undefined : identityOf(process.pid);
     this.#phase = { kind: "running", process, identity, startedAt };
@@ -129,13 +132,13 @@ export class SupervisedChild {
       clearInterval(polling);
       if (this.spec.mayFinish && !this.#stopping) this.#finish();
       else
-        this.#died({ how: "exit code unknown", kind: "mendable" }, performance.now() - startedAt);
+        this.#handleDeath({ how: "exit code unknown", kind: "mendable" }, performance.now() - startedAt);
     }, ADOPTED_POLL_MS);
     this.#log(`${this.spec.name} was taken over as ${identity.pid}`);
     this.#changed();
   }
 
-  #died(death: Death, livedMs: number): void {
+  #handleDeath(death: Death, livedMs: number): void {
     const { how } = death;
     this.#lastDeath = death;
     if (this.#stopping) {
@@ -146,11 +149,11 @@ export class SupervisedChild {
       return;
     }
     this.#deaths = deathsInARow(this.#deaths, livedMs, this.#timing);
-    this.#hopeless =
-      death.kind === "mendable" ? 0 : deathsInARow(this.#hopeless, livedMs, this.#timing);
-    if (this.#hopeless >= (this.spec.giveUpAfter ?? Number.POSITIVE_INFINITY)) {
+    this.#permanentFailures =
+      death.kind === "mendable" ? 0 : deathsInARow(this.#permanentFailures, livedMs, this.#timing);
+    if (this.#permanentFailures >= (this.spec.giveUpAfter ?? Number.POSITIVE_INFINITY)) {
       this.#log(
-        `${this.spec.name} died (${how}) after ${Math.round(livedMs)} ms, ${this.#hopeless} times in a row, and restarting does not help; ` +
+        `${this.spec.name} died (${how}) after ${Math.round(livedMs)} ms, ${this.#permanentFailures} times in a row, and restarting does not help; ` +
           `it stays down until the next \`triad up\` or SIGHUP (log: ${this.spec.logFile})`,
       );
       this.#phase = { kind: "gaveUp" };
@@ -161,7 +164,7 @@ export class SupervisedChild {
     this.#log(
       `${this.spec.name} died (${how}) after ${Math.round(livedMs)} ms; restarting in ${delayMs} ms`,
     );
-    this.#phase = { kind: "waiting", timer: setTimeout(() => this.#again(), delayMs) };
+    this.#phase = { kind: "waiting", timer: setTimeout(() => this.#restart(), delayMs) };
     this.#changed();
   }
 
@@ -182,11 +185,11 @@ export class SupervisedChild {
   /** Counts the child as stopped, because it has finished its work (C3). */
   #finish(): void {
     this.#stopping = true;
-    this.#died({ how: "exit 0", kind: "mendable" }, 0);
+    this.#handleDeath({ how: "exit 0", kind: "mendable" }, 0);
     this.#finished();
   }
 
-  #again(): void {
+  #restart(): void {
     this.#phase = { kind: "ended" };
     this.start();
   }
@@ -194,8 +197,8 @@ export class SupervisedChild {
   /** C4: call this when the cause may have been fixed. */
   revive(): void {
     if (this.#phase.kind !== "gaveUp") return;
-    this.#hopeless = 0;
-    this.#again();
+    this.#permanentFailures = 0;
+    this.#restart();
   }
 
   /**

@@ -57,7 +57,7 @@ export interface AskedBy {
 }
 
 /** Called tasks that are checked per level. A person answers only one at a time anyway. */
-const CALLS_LOOKED_AT = 8;
+const SUBAGENTS_MAX = 8;
 
 /** All questions in a row of the task list. */
 export function rowQuestions({
@@ -76,14 +76,14 @@ export async function questionsOf(
   signal?: AbortSignal,
 ): Promise<readonly AskedBy[]> {
   const { task, waitingFor = [], awaits = [] } = view;
-  const own = waitingFor.map((waiting) => ({ task, waiting, isOnly: waitingFor.length === 1 }));
-  const called: AskedBy[] = [];
-  for (const call of awaits.slice(0, CALLS_LOOKED_AT)) {
+  const directQuestions = waitingFor.map((waiting) => ({ task, waiting, isOnly: waitingFor.length === 1 }));
+  const subagentQuestions: AskedBy[] = [];
+  for (const call of awaits.slice(0, SUBAGENTS_MAX)) {
     const options = signal === undefined ? {} : { signal };
     if (call.status !== "queued")
-      called.push(...(await questionsOf(client, await client.task(call.task, options), signal)));
+      subagentQuestions.push(...(await questionsOf(client, await client.task(call.task, options), signal)));
   }
-  return [...own, ...called];
+  return [...directQuestions, ...subagentQuestions];
 }
 
 /** The full question, its possible answers, and the command to answer it. */
@@ -94,27 +94,28 @@ export function questionLines(
 ): readonly string[] {
   const { n, name, agent, question, choices = [], until, input, schema, error } = waiting;
   const shape = choices.length === 0 ? answerShape(schema) : choices.map(shellWord).join(" or ");
-  const named = waiting.questionId === undefined ? "" : ` --question ${waiting.questionId}`;
-  const effect = (isOnly ? "" : ` --effect ${n}`) + named;
+  const questionFlag = waiting.questionId === undefined ? "" : ` --question ${waiting.questionId}`;
+  const flags = (isOnly ? "" : ` --effect ${n}`) + questionFlag;
   const isJson = choices.length === 0 && shape !== undefined && /^[{[]/.test(shape);
   const answer = isJson ? "'JSON'" : shellWord(choices[0] ?? "ANSWER");
-  const how =
+  // Without a question, the task waits for a decision about a call whose outcome is unknown.
+  const instructions =
     question === undefined
       ? [
           ...(input === undefined ? [] : [`it was called with ${input}`]),
           ...(error === undefined ? [] : [`it threw: ${error}`]),
-          `to give its result: ${hint(`tasks answer ${task} VALUE${effect}`)}`,
-          `to call it again: ${hint(`tasks resolve ${task} ${n} --repeat${named}`)}`,
-          `to say that it failed: ${hint(`tasks resolve ${task} ${n} --failed${named}`)}`,
+          `to give its result: ${hint(`tasks answer ${task} VALUE${flags}`)}`,
+          `to call it again: ${hint(`tasks resolve ${task} ${n} --repeat${questionFlag}`)}`,
+          `to say that it failed: ${hint(`tasks resolve ${task} ${n} --failed${questionFlag}`)}`,
         ]
       : [
           ...(shape === undefined ? [] : [`the answer must be: ${shape}`]),
           ...(waiting.answeredBy === "user"
             ? ["only the task's user may answer; name them with --by"]
             : []),
-          `answer with: ${hint(`tasks answer ${task} ${waiting.undo ? "done" : answer}${effect}`)}`,
+          `answer with: ${hint(`tasks answer ${task} ${waiting.undo ? "done" : answer}${flags}`)}`,
           ...(waiting.undo
-            ? [`to run the undo again: ${hint(`tasks answer ${task} retry${effect}`)}`]
+            ? [`to run the undo again: ${hint(`tasks answer ${task} retry${flags}`)}`]
             : []),
         ];
   return [
@@ -122,7 +123,7 @@ export function questionLines(
     ...(waiting.wholeAt === undefined
       ? []
       : [`  read all of it first: ${hint(`tasks show ${task}`)}`]),
-    ...[...(until === undefined ? [] : [`it waits until ${until}`]), ...how].map(
+    ...[...(until === undefined ? [] : [`it waits until ${until}`]), ...instructions].map(
       (line) => `  ${line}`,
     ),
   ];

@@ -41,42 +41,42 @@ const MESSAGES_SHOWN = 4;
 const TITLE_COLUMNS_MIN = 12;
 const TIME_COLUMNS = 14;
 
-interface Part {
+interface TimelineEntry {
   readonly at: string;
   readonly lines: readonly string[];
 }
 
 /** Empty if the step has ended, made no outside call and never failed. */
 export function stepLines(step: ShownStep, columns: number): readonly string[] {
-  const room = (Number.isFinite(columns) ? columns : TEXT_COLUMNS) - INDENT.length;
+  const width = (Number.isFinite(columns) ? columns : TEXT_COLUMNS) - INDENT.length;
   const { failedAttempts = [] } = step;
   // The task's input is shown already, and only workers can read this record of it.
-  const called = (step.effects ?? []).filter(({ name }) => name !== PARSED_INPUT_NOTE);
-  const isEnsemble = [...called, ...failedAttempts].some(({ member }) => member > 0);
-  const by = (member: number, [first = "", ...more]: readonly string[]): readonly string[] => [
+  const calls = (step.effects ?? []).filter(({ name }) => name !== PARSED_INPUT_NOTE);
+  const isEnsemble = [...calls, ...failedAttempts].some(({ member }) => member > 0);
+  const prefixMember = (member: number, [first = "", ...more]: readonly string[]): readonly string[] => [
     isEnsemble ? `member ${member + 1}: ${first}` : first,
     ...more,
   ];
-  const effects = called.map(
-    (effect): Part => ({
+  const effects = calls.map(
+    (effect): TimelineEntry => ({
       at: effect.startedAt ?? "",
-      lines: by(effect.member, effectLines(effect, room)),
+      lines: prefixMember(effect.member, effectLines(effect, width)),
     }),
   );
   const failed = failedAttempts.map(
-    (attempt): Part => ({
+    (attempt): TimelineEntry => ({
       at: attempt.endedAt,
-      lines: by(attempt.member, attemptLines(attempt, room)),
+      lines: prefixMember(attempt.member, attemptLines(attempt, width)),
     }),
   );
-  const parts = [...effects, ...failed].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
+  const entries = [...effects, ...failed].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
   // A running step without calls still gets its title, which says where it runs.
-  if (parts.length === 0)
-    return step.outcome === "open" && step.agent !== null ? [styled("bold", titleOf(step))] : [];
+  if (entries.length === 0)
+    return step.outcome === "open" && step.agent !== null ? [styled("bold", formatTitle(step))] : [];
   return [
-    styled("bold", titleOf(step)),
-    ...parts.flatMap(({ at, lines }) =>
-      lines.map((line, i) => (i === 0 ? `  ${timeOf(at)}${line}` : line)),
+    styled("bold", formatTitle(step)),
+    ...entries.flatMap(({ at, lines }) =>
+      lines.map((line, i) => (i === 0 ? `  ${formatTime(at)}${line}` : line)),
     ),
   ];
 }
@@ -97,7 +97,7 @@ export function memberLines({ n, members = [], verdict }: StepView): readonly st
   return [`\n${styled("bold", `Answers of step ${n}`)}`, answers, ...words];
 }
 
-function titleOf(step: ShownStep): string {
+function formatTitle(step: ShownStep): string {
   // A cancelled or expired task has no record of who had its step.
   if (step.agent === null && step.outcome === "failed") return `What step ${step.n} did`;
   const who =
@@ -110,9 +110,9 @@ function titleOf(step: ShownStep): string {
 }
 
 /** The time of day, as in the log. */
-const timeOf = (at: string): string => (at === "" ? "" : `${at.slice(11, 23)}  `);
+const formatTime = (at: string): string => (at === "" ? "" : `${at.slice(11, 23)}  `);
 
-function effectLines(effect: EffectView, room: number): readonly string[] {
+function effectLines(effect: EffectView, width: number): readonly string[] {
   const { startedAt, endedAt, usage, error, outputBytes, state, call, request } = effect;
   const { title, input, output } = effectWords(effect);
   const { endedBy, operation } = effectKind(effect);
@@ -123,7 +123,7 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
       ? ""
       : duration(Date.parse(endedAt) - Date.parse(startedAt));
   const idle = isSignalWait(effect) ? "waits" : "sleeps";
-  const facts = [
+  const figures = [
     took,
     ...(usage === undefined
       ? []
@@ -136,9 +136,9 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
   const by = answerer === undefined ? "" : ` by ${answerer}`;
   const size = outputBytes === undefined ? "" : ` (first part of ${whole(outputBytes)} bytes)`;
   const line = (what: string, text: string): string[] =>
-    text === "" ? [] : [`${INDENT}${clip(`${what} ${text}`, room)}`];
+    text === "" ? [] : [`${INDENT}${clip(`${what} ${text}`, width)}`];
   return [
-    `${clip(title, Math.max(TITLE_COLUMNS_MIN, room - TIME_COLUMNS - facts.join(", ").length))}${facts.map((fact) => `, ${fact}`).join("")}`,
+    `${clip(title, Math.max(TITLE_COLUMNS_MIN, width - TIME_COLUMNS - figures.join(", ").length))}${figures.map((fact) => `, ${fact}`).join("")}`,
     ...(call === undefined ? [] : line(`task ${call.task}:`, call.status)),
     ...(request === undefined ? [] : line("system:", request.instructions)),
     ...line(
@@ -171,14 +171,14 @@ const STATES: Readonly<Record<EffectView["state"], string>> = {
 
 function attemptLines(
   { attempt, agent, worker, startedAt, endedAt, error, stack = "" }: AttemptView,
-  room: number,
+  width: number,
 ): readonly string[] {
   const took = duration(Date.parse(endedAt) - Date.parse(startedAt));
   const frames = stack.split("\n").filter((line) => /^\s+at /.test(line));
   return [
     styled("red", `attempt ${attempt} failed after ${took}: ${agent} on ${worker}`),
-    `${INDENT}${clip(`${error.code}: ${error.message}`, room)}`,
-    ...frames.slice(0, STACK_LINES).map((place) => `${INDENT}${clip(place, room)}`),
+    `${INDENT}${clip(`${error.code}: ${error.message}`, width)}`,
+    ...frames.slice(0, STACK_LINES).map((place) => `${INDENT}${clip(place, width)}`),
   ];
 }
 
@@ -190,12 +190,12 @@ export function usageLine(
   // The end of a task adds the usage of its unfinished step to the task's.
   const isCounted = usage !== undefined && END_STATUSES.some((ended) => ended === status);
   const uncounted = isCounted ? [] : (open?.effects ?? []);
-  const used = [
+  const usages = [
     ...(usage === undefined ? steps.map((step) => step.usage) : [usage]),
     ...uncounted.map((effect) => effect.usage),
   ].filter((one) => one !== undefined);
-  const sum = (of: (one: (typeof used)[number]) => number): number =>
-    used.reduce((total, one) => total + of(one), 0);
+  const sum = (of: (one: (typeof usages)[number]) => number): number =>
+    usages.reduce((total, one) => total + of(one), 0);
   const [tokensIn, tokensOut] = [sum((one) => one.tokensIn), sum((one) => one.tokensOut)];
   if (tokensIn + tokensOut === 0) return undefined;
   return `${costWords({ tokensIn, tokensOut, costUsd: sum((one) => one.costUsd) })} for ${whole(tokensIn)} + ${whole(tokensOut)} tokens`;

@@ -64,7 +64,7 @@ export function styled(style: Style, text: string): string {
 const width = (text: string): number =>
   widthOf(stripVTControlCharacters(text.replaceAll(OWN_ESCAPE, ESCAPE)));
 /** Keeps a cell on one line, because a name may contain line breaks. */
-const cellOf = (value: string | number): string =>
+const escapeCell = (value: string | number): string =>
   String(value).replaceAll("\n", "\\n").replaceAll("\t", "\\t");
 
 /** Spaces between two columns. */
@@ -93,7 +93,7 @@ export function windowColumns(): number {
 
 /** Longer than any window shows. */
 const TEXT_LENGTH = 1_000;
-const beginningOf = (text: string): string =>
+const truncateText = (text: string): string =>
   plain(text.length > TEXT_LENGTH ? `${text.slice(0, TEXT_LENGTH)}…` : text);
 
 /**
@@ -108,23 +108,23 @@ export function table(
   const { texts = [] } = fit;
   const cells = rows.map((row) =>
     row.map((value, column) =>
-      texts.includes(head[column] ?? "") ? beginningOf(String(value)) : cellOf(value),
+      texts.includes(head[column] ?? "") ? truncateText(String(value)) : escapeCell(value),
     ),
   );
   const natural = head.map((title, column) =>
     Math.max(width(title), ...cells.map((row) => width(row[column] ?? ""))),
   );
-  const widths = fitting(head, natural, fit);
+  const widths = fitWidths(head, natural, fit);
   const numeric = head.map(
     (_, column) => rows.length > 0 && rows.every((row) => typeof row[column] === "number"),
   );
   const line = (row: readonly string[]): string =>
     row
-      .flatMap((whole, column) => {
-        const room = widths[column];
-        if (room === undefined) return [];
-        const cell = width(whole) > room ? clip(whole, room) : whole;
-        const pad = " ".repeat(room - width(cell));
+      .flatMap((text, column) => {
+        const columnWidth = widths[column];
+        if (columnWidth === undefined) return [];
+        const cell = width(text) > columnWidth ? clip(text, columnWidth) : text;
+        const pad = " ".repeat(columnWidth - width(cell));
         return [numeric[column] ? pad + cell : cell + pad];
       })
       .join(" ".repeat(GAP))
@@ -133,7 +133,7 @@ export function table(
 }
 
 /** The width of each column; undefined for a dropped one. */
-function fitting(
+function fitWidths(
   head: readonly string[],
   natural: readonly number[],
   fit: TableFit,
@@ -143,11 +143,11 @@ function fitting(
   const widths: (number | undefined)[] = natural.map((wide, column) =>
     isText[column] && !Number.isFinite(columns) ? Math.min(wide, TEXT_COLUMNS_PIPED) : wide,
   );
-  const excess = (least: number): number => {
-    const known = widths.flatMap((wide, column) =>
-      wide === undefined ? [] : [isText[column] ? Math.min(wide, least) : wide],
+  const excess = (textWidthMax: number): number => {
+    const visibleWidths = widths.flatMap((wide, column) =>
+      wide === undefined ? [] : [isText[column] ? Math.min(wide, textWidthMax) : wide],
     );
-    return known.reduce((sum, wide) => sum + wide, GAP * (known.length - 1)) - columns;
+    return visibleWidths.reduce((sum, wide) => sum + wide, GAP * (visibleWidths.length - 1)) - columns;
   };
   for (const title of optional)
     if (excess(TEXT_COLUMNS_GOOD) > 0) widths[head.indexOf(title)] = undefined;

@@ -60,28 +60,28 @@ export class ClusterPoller {
     for (const { http } of view.coordinators) this.#urls.add(http);
     const leader = view.coordinators.find(({ id }) => id === view.leader)?.http ?? urls[0] ?? "";
     const [coordinators, workers, running] = await Promise.all([
-      this.#metricsOf(view.coordinators),
-      this.#metricsOf(view.workers.filter(({ state }) => state !== "down")),
-      this.#running(leader),
+      this.#fetchMetrics(view.coordinators),
+      this.#fetchMetrics(view.workers.filter(({ state }) => state !== "down")),
+      this.#fetchRunningTasks(leader),
     ]);
     return { atMs: performance.now(), view, coordinators, workers, running };
   }
 
-  async #metricsOf(
+  async #fetchMetrics(
     processes: readonly { readonly id: string; readonly http?: string }[],
   ): Promise<ReadonlyMap<string, Metrics>> {
     const answers = await Promise.all(
       processes.map(async ({ id, http }) => {
         const text =
-          http === undefined || http === "" ? undefined : await this.#text(`${http}/metrics`);
+          http === undefined || http === "" ? undefined : await this.#fetchText(`${http}/metrics`);
         return text === undefined ? [] : [[id, parseMetrics(text)] as const];
       }),
     );
     return new Map(answers.flat());
   }
 
-  async #running(url: string): Promise<readonly RunningTask[] | undefined> {
-    const text = await this.#text(`${url}/v1/tasks?status=running,waiting&limit=${TASKS_MAX}`);
+  async #fetchRunningTasks(url: string): Promise<readonly RunningTask[] | undefined> {
+    const text = await this.#fetchText(`${url}/v1/tasks?status=running,waiting&limit=${TASKS_MAX}`);
     if (text === undefined) return undefined;
     try {
       const { tasks } = JSON.parse(text) as { readonly tasks?: readonly Record<string, unknown>[] };
@@ -99,7 +99,7 @@ export class ClusterPoller {
     }
   }
 
-  async #text(url: string): Promise<string | undefined> {
+  async #fetchText(url: string): Promise<string | undefined> {
     try {
       const response = await fetch(url, {
         signal: AbortSignal.timeout(METRICS_MS),

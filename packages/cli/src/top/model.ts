@@ -71,15 +71,15 @@ export function topModel(before: Look | undefined, now: Look): TopModel | undefi
   const seconds = before === undefined ? 0 : (now.atMs - before.atMs) / MS;
   // Every coordinator counts what it applies, so one is enough. It must be the same one in both
   // snapshots.
-  const counter = [view.leader ?? "", ...now.coordinators.keys()].find(
+  const sourceId = [view.leader ?? "", ...now.coordinators.keys()].find(
     (id) => now.coordinators.has(id) && before?.coordinators.has(id) !== false,
   );
-  const [countedBefore, counted] =
-    counter === undefined
+  const [previousMetrics, currentMetrics] =
+    sourceId === undefined
       ? [undefined, undefined]
-      : [before?.coordinators.get(counter), now.coordinators.get(counter)];
+      : [before?.coordinators.get(sourceId), now.coordinators.get(sourceId)];
   const rate = (name: string, labels: Readonly<Record<string, string>> = {}): number | undefined =>
-    counted === undefined ? undefined : rateOf(countedBefore, counted, name, labels, seconds);
+    currentMetrics === undefined ? undefined : computeRate(previousMetrics, currentMetrics, name, labels, seconds);
   const leader = view.leader === null ? undefined : now.coordinators.get(view.leader);
   const leaderBefore = view.leader === null ? undefined : before?.coordinators.get(view.leader);
   const commit = (share: number): number | undefined =>
@@ -88,7 +88,7 @@ export function topModel(before: Look | undefined, now: Look): TopModel | undefi
     cluster: view.cluster,
     leader: view.leader,
     term: view.term,
-    problems: problemsOf(view, now),
+    problems: listProblems(view, now),
     tasks: view.tasks,
     tasksPerSecond: rate("triad_tasks_total"),
     stepsPerSecond: rate("triad_steps_total", { outcome: "committed" }),
@@ -97,16 +97,16 @@ export function topModel(before: Look | undefined, now: Look): TopModel | undefi
     commitP99Ms: commit(0.99),
     coordinators: coordinatorRows(view, before, now, seconds),
     workers: workerRows(view, before, now, seconds),
-    agents: counted === undefined ? [] : agentRows(countedBefore, counted, seconds),
+    agents: currentMetrics === undefined ? [] : agentRows(previousMetrics, currentMetrics, seconds),
     running: now.running,
   };
 }
 
-function problemsOf(view: ClusterView, now: Look): string[] {
-  const named = (list: readonly { readonly id: string }[]): string =>
+function listProblems(view: ClusterView, now: Look): string[] {
+  const joinIds = (list: readonly { readonly id: string }[]): string =>
     list.map(({ id }) => id).join(", ");
   const down = view.coordinators.filter(({ role }) => role === "down");
-  const mute = view.coordinators.filter(
+  const unreachable = view.coordinators.filter(
     ({ id, role }) => role !== "down" && !now.coordinators.has(id),
   );
   const behind = view.coordinators.filter(
@@ -115,9 +115,9 @@ function problemsOf(view: ClusterView, now: Look): string[] {
   const up = view.workers.filter(({ state }) => state === "up");
   return [
     ...(view.leader === null ? ["no leader"] : []),
-    ...(down.length > 0 ? [`down: ${named(down)}`] : []),
-    ...(mute.length > 0 ? [`can't be reached from here: ${named(mute)}`] : []),
-    ...(behind.length > 0 ? [`lags: ${named(behind)}`] : []),
+    ...(down.length > 0 ? [`down: ${joinIds(down)}`] : []),
+    ...(unreachable.length > 0 ? [`can't be reached from here: ${joinIds(unreachable)}`] : []),
+    ...(behind.length > 0 ? [`lags: ${joinIds(behind)}`] : []),
     ...(up.length === 0 ? [view.loadError ? "the team does not load" : "no worker is up"] : []),
   ];
 }
@@ -165,7 +165,7 @@ function workerRows(
       threads,
       inFlight,
       mailbox: metrics && total(metrics, "triad_mailbox_depth"),
-      stepsPerSecond: metrics && rateOf(then, metrics, "triad_steps_total", {}, seconds),
+      stepsPerSecond: metrics && computeRate(then, metrics, "triad_steps_total", {}, seconds),
       loopLagMs: lag === undefined ? undefined : lag * MS,
     };
   });
@@ -177,7 +177,7 @@ function processFigures(
   seconds: number,
 ): Pick<CoordinatorRow, "cpuShare" | "memoryBytes" | "anonymousBytes"> {
   return {
-    cpuShare: metrics && rateOf(then, metrics, "process_cpu_seconds_total", {}, seconds),
+    cpuShare: metrics && computeRate(then, metrics, "process_cpu_seconds_total", {}, seconds),
     memoryBytes: metrics && total(metrics, "process_resident_memory_bytes"),
     anonymousBytes: metrics && total(metrics, "triad_anonymous_memory_bytes"),
   };
@@ -188,7 +188,7 @@ function agentRows(before: Metrics | undefined, now: Metrics, seconds: number): 
     const count = (outcome: string): number =>
       total(now, "triad_steps_total", { agent, outcome }) ?? 0;
     const rate = (outcome: string): number | undefined =>
-      rateOf(before, now, "triad_steps_total", { agent, outcome }, seconds);
+      computeRate(before, now, "triad_steps_total", { agent, outcome }, seconds);
     return {
       agent,
       committed: count("committed"),
@@ -202,7 +202,7 @@ function agentRows(before: Metrics | undefined, now: Metrics, seconds: number): 
 }
 
 /** A counter that went down belongs to a restarted process and started from 0. */
-function rateOf(
+function computeRate(
   before: Metrics | undefined,
   now: Metrics,
   name: string,
@@ -223,7 +223,7 @@ function quantileMs(
   labels: Readonly<Record<string, string>> = {},
 ): number | undefined {
   // Without a previous snapshot, the quantile would cover the process's whole life.
-  const found =
+  const seconds =
     before === undefined ? undefined : quantileBetween(before, now, name, share, labels);
-  return found === undefined ? undefined : found * MS;
+  return seconds === undefined ? undefined : seconds * MS;
 }

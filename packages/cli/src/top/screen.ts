@@ -36,12 +36,12 @@ interface Span {
 
 /** Cuts each span to the remaining width, and only then styles it (V1). */
 function paintLine(spans: readonly Span[], columns: number, paint: Paint): string {
-  let left = columns;
+  let remainingColumns = columns;
   let line = "";
   for (const { text, style } of spans) {
-    const clipped = cut(text, left);
+    const clipped = cut(text, remainingColumns);
     // If half of a wide character would still fit, the line ends here.
-    left = clipped === text ? left - widthOf(clipped) : 0;
+    remainingColumns = clipped === text ? remainingColumns - widthOf(clipped) : 0;
     line += style === undefined || clipped.trim() === "" ? clipped : paint(style, clipped);
   }
   return line.trimEnd();
@@ -94,13 +94,13 @@ export function screenLines(input: ScreenInput, size: ScreenSize): string[] {
     size.columns,
     input.paint,
   );
-  const room = size.rows - head.length - 1;
-  const shownTables = listVisibleTables(tables, room, input.state.focus);
+  const availableRows = size.rows - head.length - 1;
+  const shownTables = listVisibleTables(tables, availableRows, input.state.focus);
   // Each table needs a blank line and its titles. The remaining rows are shared, small tables
   // first.
   const shares = shareRows(
     shownTables.map((position) => tables[position]?.rows.length ?? 0),
-    room - 2 * shownTables.length,
+    availableRows - 2 * shownTables.length,
   );
   const body = shownTables.flatMap((position, index) => {
     const table = tables[position];
@@ -116,27 +116,27 @@ export function screenLines(input: ScreenInput, size: ScreenSize): string[] {
 const TABLE_ROWS_MIN = 2;
 
 /** All tables if each has enough room, else only the one with the focus. */
-function listVisibleTables(tables: readonly TopTable[], room: number, focus: number): number[] {
+function listVisibleTables(tables: readonly TopTable[], availableRows: number, focus: number): number[] {
   const needed = tables.reduce(
     (sum, { rows }) => sum + 2 + Math.min(rows.length, TABLE_ROWS_MIN),
     0,
   );
-  return needed <= room
+  return needed <= availableRows
     ? tables.map((_, position) => position)
     : [Math.min(focus, tables.length - 1)];
 }
 
 /** Shares `room` rows among the tables, shortest first. No table gets more rows than it has. */
-export function shareRows(wanted: readonly number[], room: number): number[] {
-  const shares = wanted.map(() => 0);
-  let left = Math.max(0, room);
-  const order = wanted
+export function shareRows(rowCounts: readonly number[], room: number): number[] {
+  const shares = rowCounts.map(() => 0);
+  let remainingRows = Math.max(0, room);
+  const order = rowCounts
     .map((_, position) => position)
-    .sort((a, b) => (wanted[a] ?? 0) - (wanted[b] ?? 0));
+    .sort((a, b) => (rowCounts[a] ?? 0) - (rowCounts[b] ?? 0));
   for (const [served, position] of order.entries()) {
-    const fair = Math.floor(left / (order.length - served));
-    shares[position] = Math.min(wanted[position] ?? 0, fair);
-    left -= shares[position];
+    const fair = Math.floor(remainingRows / (order.length - served));
+    shares[position] = Math.min(rowCounts[position] ?? 0, fair);
+    remainingRows -= shares[position];
   }
   return shares;
 }
@@ -195,42 +195,42 @@ function tableLines(
   { state, paint }: ScreenInput,
   { columns }: ScreenSize,
   rowsMax: number,
-  keys: boolean,
+  isInteractive: boolean,
 ): string[] {
   const sort = sortOf(state, position);
   const widths = table.columns.map(({ title }, column) =>
     Math.max(widthOf(title) + 1, ...table.rows.map((row) => widthOf(row[column]?.text ?? ""))),
   );
   // One long name must not push the figures out of the window.
-  const names = table.columns.findIndex(({ title }) => title === "AGENT");
+  const nameColumn = table.columns.findIndex(({ title }) => title === "AGENT");
   const excess = widths.reduce((sum, width) => sum + width + 2, -2) - columns;
-  const wanted = widths[names];
-  if (wanted !== undefined)
-    widths[names] = Math.min(wanted, Math.max(NAME_COLUMNS_MIN, wanted - excess));
+  const nameWidth = widths[nameColumn];
+  if (nameWidth !== undefined)
+    widths[nameColumn] = Math.min(nameWidth, Math.max(NAME_COLUMNS_MIN, nameWidth - excess));
   const rows = sorted(table, sort);
-  const from = keys ? Math.max(0, Math.min(state.scroll[position] ?? 0, rows.length - rowsMax)) : 0;
-  const shown = rows.slice(from, from + rowsMax);
-  const focused = keys && state.focus === position;
+  const from = isInteractive ? Math.max(0, Math.min(state.scroll[position] ?? 0, rows.length - rowsMax)) : 0;
+  const visibleRows = rows.slice(from, from + rowsMax);
+  const focused = isInteractive && state.focus === position;
   const titles = table.columns.map(({ title, right }, column): Span[] => {
-    const mark = keys && sort.column === column ? (sort.reversed ? "▴" : "▾") : "";
+    const sortArrow = isInteractive && sort.column === column ? (sort.reversed ? "▴" : "▾") : "";
     return [
-      { text: pad(`${title}${mark}`, widths[column] ?? 0, right), style: focused ? "cyan" : "dim" },
+      { text: pad(`${title}${sortArrow}`, widths[column] ?? 0, right), style: focused ? "cyan" : "dim" },
       { text: "  " },
     ];
   });
   // V2: the hint always stays, even if it covers titles.
-  const hint = `  ${shown.length === 0 ? 0 : `${from + 1}–${from + shown.length}`} of ${rows.length}`;
-  const hinted = shown.length < rows.length && columns > 2 * hint.length;
+  const hint = `  ${visibleRows.length === 0 ? 0 : `${from + 1}–${from + visibleRows.length}`} of ${rows.length}`;
+  const hinted = visibleRows.length < rows.length && columns > 2 * hint.length;
   const heading = paintLine(titles.flat(), hinted ? columns - hint.length : columns, paint);
   return [
     hinted ? heading + paint("dim", hint) : heading,
     ...(rows.length === 0
       ? [paintLine([{ text: `no ${table.name}`, style: "dim" }], columns, paint)].slice(
           0,
-          keys ? rowsMax : 1,
+          isInteractive ? rowsMax : 1,
         )
       : []),
-    ...shown.map((row) => paintLine(rowSpans(row, table, widths), columns, paint)),
+    ...visibleRows.map((row) => paintLine(rowSpans(row, table, widths), columns, paint)),
   ];
 }
 

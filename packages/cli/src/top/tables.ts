@@ -17,12 +17,12 @@ export interface TopTable {
   readonly rows: readonly (readonly Cell[])[];
 }
 
-const word = (text: string, style?: Style): Cell => ({
+const textCell = (text: string, style?: Style): Cell => ({
   text: plain(text),
   key: text,
   ...(style === undefined ? {} : { style }),
 });
-const whole = (value: number): Cell => ({ text: String(value), key: value });
+const integerCell = (value: number): Cell => ({ text: String(value), key: value });
 /** Sorts below every known number. */
 const UNKNOWN: Cell = { text: "—", key: -1 };
 const number = (value: number | undefined, digits: (value: number) => number, unit = ""): Cell =>
@@ -34,7 +34,7 @@ const share = (value: number | undefined): Cell =>
   value === undefined ? UNKNOWN : { text: `${Math.round(value * 100)}%`, key: value };
 const bytes = (value: number | undefined): Cell =>
   value === undefined ? UNKNOWN : { text: sizeText(value), key: value };
-const alarming = (cell: Cell, when: boolean, style: Style): Cell =>
+const highlightIf = (cell: Cell, when: boolean, style: Style): Cell =>
   when ? { ...cell, style } : cell;
 
 const left = (title: string): TopTable["columns"][number] => ({ title, right: false });
@@ -72,11 +72,11 @@ function coordinatorTable(model: TopModel): TopTable {
       right("ANON"),
     ],
     rows: model.coordinators.map((c) => [
-      word(c.id),
-      word(c.role, ROLE_STYLES[c.role]),
-      whole(c.term),
-      whole(c.applied),
-      alarming(whole(c.lag), c.lag > 100, "yellow"),
+      textCell(c.id),
+      textCell(c.role, ROLE_STYLES[c.role]),
+      integerCell(c.term),
+      integerCell(c.applied),
+      highlightIf(integerCell(c.lag), c.lag > 100, "yellow"),
       millis(c.commitP50Ms),
       millis(c.commitP99Ms),
       millis(c.fsyncP99Ms),
@@ -100,13 +100,13 @@ function workerTable(model: TopModel): TopTable {
       right("LOOP LAG MS"),
     ],
     rows: model.workers.map((w) => [
-      word(w.id),
-      word(w.state, STATE_STYLES[w.state]),
-      whole(w.threads),
-      whole(w.inFlight),
+      textCell(w.id),
+      textCell(w.state, STATE_STYLES[w.state]),
+      integerCell(w.threads),
+      integerCell(w.inFlight),
       number(w.mailbox, () => 0),
       perSecond(w.stepsPerSecond),
-      alarming(millis(w.loopLagMs), (w.loopLagMs ?? 0) > 200, "yellow"),
+      highlightIf(millis(w.loopLagMs), (w.loopLagMs ?? 0) > 200, "yellow"),
     ]),
   };
 }
@@ -124,13 +124,13 @@ function agentTable(model: TopModel): TopTable {
       right("FAILED/S"),
     ],
     rows: model.agents.map((a) => [
-      word(a.agent),
+      textCell(a.agent),
       perSecond(a.stepsPerSecond),
       millis(a.stepP50Ms),
       millis(a.stepP99Ms),
-      whole(a.committed),
-      alarming(whole(a.failed), a.failed > 0, "yellow"),
-      alarming(perSecond(a.failedPerSecond), (a.failedPerSecond ?? 0) > 0, "red"),
+      integerCell(a.committed),
+      highlightIf(integerCell(a.failed), a.failed > 0, "yellow"),
+      highlightIf(perSecond(a.failedPerSecond), (a.failedPerSecond ?? 0) > 0, "red"),
     ]),
   };
 }
@@ -147,12 +147,12 @@ function runningTable(running: NonNullable<TopModel["running"]>, nowMs: number):
       left("INPUT"),
     ],
     rows: running.map((task) => [
-      word(task.task),
-      word(task.status, STATE_STYLES[task.status]),
+      textCell(task.task),
+      textCell(task.status, STATE_STYLES[task.status]),
       number(ageSeconds(task.openedAt, nowMs), () => 0),
-      whole(task.steps),
-      word(task.agent),
-      word(task.input),
+      integerCell(task.steps),
+      textCell(task.agent),
+      textCell(task.input),
     ]),
   };
 }

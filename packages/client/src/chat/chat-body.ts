@@ -28,17 +28,17 @@ export function allowedBody(
   } = parsedChat(new TextDecoder().decode(bytes)) ?? {};
   // If the body also has `messages`, then `message` is a custom field of the application.
   const message = messages === undefined || isStored ? last : undefined;
-  const sent = messages ?? (message !== undefined || isStored ? [] : undefined);
-  if (!Array.isArray(sent))
-    return refusal(400, "TRIAD_BAD_REQUEST", "This is no request of useChat: it has no messages.");
-  if (![...sent, ...(message === undefined ? [] : [message])].every(isOfChat))
-    return refusal(
+  const history = messages ?? (message !== undefined || isStored ? [] : undefined);
+  if (!Array.isArray(history))
+    return errorResponse(400, "TRIAD_BAD_REQUEST", "This is no request of useChat: it has no messages.");
+  if (![...history, ...(message === undefined ? [] : [message])].every(hasAllowedRole))
+    return errorResponse(
       403,
       "TRIAD_FORBIDDEN",
       "A page can send only messages of the user and the assistant.",
     );
-  if (typeof model !== "string" || !agents.some((agent) => agentIn(agent) === agentIn(model)))
-    return refusal(
+  if (typeof model !== "string" || !agents.some((agent) => toAgentName(agent) === toAgentName(model)))
+    return errorResponse(
       403,
       "TRIAD_FORBIDDEN",
       "This page may not ask this agent. Its server lists the allowed ones in `agents`.",
@@ -46,14 +46,14 @@ export function allowedBody(
   return JSON.stringify({ id, messages, message, trigger, messageId, parentId, model });
 }
 
-const isOfChat = (message: { readonly role?: unknown } | null): boolean =>
+const hasAllowedRole = (message: { readonly role?: unknown } | null): boolean =>
   message?.role === "user" || message?.role === "assistant";
 
 /**
  * As the coordinator reads it: `triad/desk` and `desk` are the same, and `triad` names no agent.
  */
-const agentIn = (model: string): string => model.replace(/^triad(?:\/|$)/, "");
+const toAgentName = (model: string): string => model.replace(/^triad(?:\/|$)/, "");
 
-function refusal(status: number, code: string, message: string): Response {
+function errorResponse(status: number, code: string, message: string): Response {
   return new Response(message, { status, headers: { "triad-error-code": code } });
 }

@@ -31,40 +31,40 @@ interface StreamedCall {
  * that is still incomplete at the end of its step ends with an error.
  */
 export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerator<Chunk, void> {
-  const open = new Map<unknown, StreamedCall>();
+  const streamingCalls = new Map<unknown, StreamedCall>();
   let start: Chunk = { type: "start" };
   let hasUnmadeCall = false;
-  const whole = new Set<unknown>();
+  const completeCallIds = new Set<unknown>();
   for await (const chunk of chunks) {
     if (chunk.type === "data-triad-input") {
       const { toolCall: toolCallId, tool: toolName, dynamic, at, text } = Object(chunk["data"]);
-      if (whole.has(toolCallId)) continue;
-      const call = open.get(toolCallId) ?? {
+      if (completeCallIds.has(toolCallId)) continue;
+      const call = streamingCalls.get(toolCallId) ?? {
         about: { toolCallId, toolName, ...(dynamic && { dynamic }) },
         text: "",
       };
-      if (!open.has(toolCallId)) yield { type: "tool-input-start", ...call.about };
-      open.set(toolCallId, call);
-      // A stream that has broken repeats its pieces.
+      if (!streamingCalls.has(toolCallId)) yield { type: "tool-input-start", ...call.about };
+      streamingCalls.set(toolCallId, call);
+      // A reopened stream repeats its pieces. `at` is a piece's offset in the input.
       if (at !== call.text.length || text === "") continue;
       call.text += text;
       yield { type: "tool-input-delta", toolCallId, inputTextDelta: text };
       continue;
     }
-    open.delete(chunk["toolCallId"]);
-    whole.add(chunk["toolCallId"]);
+    streamingCalls.delete(chunk["toolCallId"]);
+    completeCallIds.add(chunk["toolCallId"]);
     if (chunk.type === "start") start = chunk;
     // The chat UI finds a call only within its step, so open calls must end before the step.
     if (chunk.type === "finish-step") {
-      hasUnmadeCall = open.size > 0;
-      for (const { about } of open.values())
+      hasUnmadeCall = streamingCalls.size > 0;
+      for (const { about } of streamingCalls.values())
         yield {
           type: "tool-input-error",
           ...about,
           input: {},
           errorText: "This call was not made.",
         };
-      open.clear();
+      streamingCalls.clear();
     }
     // If the last step has only calls that have ended, the chat UI may send the chat again by
     // itself. An empty last step prevents that.

@@ -11,18 +11,18 @@ type Mask = (text: string) => string;
 
 /** Masks a stream, an opened chat or an error response. Never call this for a file's response. */
 export async function maskErrors(
-  answer: Response,
+  response: Response,
   onError: (error: Error) => string,
 ): Promise<Response["body"] | string> {
-  const code = answer.headers.get("triad-error-code");
+  const code = response.headers.get("triad-error-code");
   const mask: Mask = (text) => String(onError(Object.assign(new Error(text), code && { code })));
-  const type = answer.headers.get("content-type") ?? "";
-  if (answer.body === null) return null;
-  if (type.startsWith("text/event-stream")) return answer.body.pipeThrough(maskStream(mask));
+  const type = response.headers.get("content-type") ?? "";
+  if (response.body === null) return null;
+  if (type.startsWith("text/event-stream")) return response.body.pipeThrough(maskStream(mask));
   if (!type.startsWith("application/json"))
-    return answer.ok ? takeBody(answer) : mask(await answer.text());
-  const body = (await answer.json()) as Fields;
-  if (!answer.ok) {
+    return response.ok ? takeBody(response) : mask(await response.text());
+  const body = (await response.json()) as Fields;
+  if (!response.ok) {
     const { details: _, ...error } = Object(body["error"]);
     return JSON.stringify({ error: maskField(error, "message", mask) });
   }

@@ -16,41 +16,44 @@ import { createTryHeader, type TryHeader } from "../try-header.ts";
  * The statuses after which the next coordinator is tried. A coordinator that is not ready responds
  * with 503. The other two come from a proxy in front of a coordinator.
  */
-const ANOTHER_CAN: ReadonlySet<number> = new Set([502, 503, 504]);
+const FAILOVER_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
 /** A deletion waits for the undos of its chat. */
 const DELETE_MS = 40_000;
 
-interface Forwarded extends RequestInit {
+interface ForwardInit extends RequestInit {
   readonly signal: AbortSignal;
 }
 
 export class ChatForwarder {
   readonly #addresses: readonly string[];
   readonly #fetch: Fetch;
-  readonly #turns: AddressTurns;
+  readonly #balancer: AddressTurns;
 
   constructor(addresses: readonly string[], fetch: Fetch) {
     this.#addresses = addresses;
     // The `fetch` of some runtimes refuses to be called as a method.
     this.#fetch = (url, init) => fetch(url, init);
-    this.#turns = new AddressTurns({ addresses, fetch: this.#fetch });
+    this.#balancer = new AddressTurns({ addresses, fetch: this.#fetch });
   }
 
-  /** Waits out a short overload. @param isSpread the coordinators take turns with such requests */
-  async send(target: string, init: Forwarded, isSpread: boolean = false): Promise<Response> {
+  /**
+   * Waits out a short overload.
+   * @param isRoundRobin if false, the first healthy coordinator gets the request
+   */
+  async send(target: string, init: ForwardInit, isRoundRobin: boolean = false): Promise<Response> {
     const tryHeader = createTryHeader();
     const endMs = performance.now() + RETRY_MS_DEFAULT;
     for (let tries = 1; ; tries++) {
-      const first = isSpread ? this.#turns.takeTurn() : this.#turns.findReady(0);
-      const answer = await this.#tryEach(first, target, init, tryHeader);
+      const first = isRoundRobin ? this.#balancer.takeTurn() : this.#balancer.findReady(0);
+      const response = await this.#tryEach(first, target, init, tryHeader);
 
-      const { retryAfterMs = 0 } = retryAfterOf(answer.headers);
+      const { retryAfterMs = 0 } = retryAfterOf(response.headers);
       const waitMs = Math.max(retryAfterMs, backOffMs(tries, 1, Math.random()));
-      const isOverloaded = answer.headers.get("triad-error-code") === "TRIAD_OVERLOADED";
+      const isOverloaded = response.headers.get("triad-error-code") === "TRIAD_OVERLOADED";
       if (!isOverloaded || performance.now() + waitMs > endMs) {
-        return answer;
+        return response;
       }
-      await answer.body?.cancel();
+      await response.body?.cancel();
       await pause(waitMs, init.signal);
     }
   }
@@ -58,54 +61,54 @@ export class ChatForwarder {
   async #tryEach(
     first: number,
     target: string,
-    init: Forwarded,
+    init: ForwardInit,
     tryHeader: TryHeader,
   ): Promise<Response> {
     init.signal.throwIfAborted();
     const addresses = this.#addresses;
     const limitMs = init.method === "DELETE" ? DELETE_MS : TRY_MS_DEFAULT;
     const beganAtMs = performance.now();
-    let answer: Response | undefined;
+    let response: Response | undefined;
     for (let tries = 1, isLast = false; !isLast; tries++) {
       const address = addresses[(first + tries - 1) % addresses.length] ?? "";
-      isLast = tries >= this.#turns.countTriesNeeded(beganAtMs);
+      isLast = tries >= this.#balancer.countTriesNeeded(beganAtMs);
       // The last try has no timeout, so a request that is slow everywhere can still succeed.
-      const isLastChance = isLast && answer === undefined;
-      const late = new AbortController();
-      const timer = isLastChance ? undefined : setTimeout(() => late.abort(), limitMs);
+      const isLastChance = isLast && response === undefined;
+      const timeout = new AbortController();
+      const timer = isLastChance ? undefined : setTimeout(() => timeout.abort(), limitMs);
       try {
-        answer = await explainProxyAnswer(
+        response = await replaceProxyError(
           await this.#fetch(`${address}${target}`, {
             ...init,
             headers: new Headers([...new Headers(init.headers), ...Object.entries(tryHeader())]),
-            signal: isLastChance ? init.signal : AbortSignal.any([init.signal, late.signal]),
+            signal: isLastChance ? init.signal : AbortSignal.any([init.signal, timeout.signal]),
           }),
         );
-        if (!ANOTHER_CAN.has(answer.status)) {
-          this.#turns.noteAnswer(address);
-          return answer;
+        if (!FAILOVER_STATUSES.has(response.status)) {
+          this.#balancer.noteAnswer(address);
+          return response;
         }
         // More tries without a backoff would add to the load of a busy cluster.
-        isLast ||= tries >= addresses.length && answer.headers.has("retry-after");
+        isLast ||= tries >= addresses.length && response.headers.has("retry-after");
       } catch {
         init.signal.throwIfAborted();
       } finally {
         clearTimeout(timer);
       }
-      this.#turns.noteFailure(address);
+      this.#balancer.noteFailure(address);
     }
-    return answer ?? new Response("The agents can't be reached. Try again later.", { status: 503 });
+    return response ?? new Response("The agents can't be reached. Try again later.", { status: 503 });
   }
 }
 
 /** Replaces a proxy's error page, which the chat UI would show as HTML source. */
-async function explainProxyAnswer(answer: Response): Promise<Response> {
-  const { status } = answer;
-  if (status < 400 || answer.headers.has("triad-error-code")) return answer;
-  const text = await answer.text();
-  if (readErrorPart(text) !== undefined) return new Response(text, answer);
+async function replaceProxyError(response: Response): Promise<Response> {
+  const { status } = response;
+  if (status < 400 || response.headers.has("triad-error-code")) return response;
+  const text = await response.text();
+  if (readErrorPart(text) !== undefined) return new Response(text, response);
   const headers = new Headers({ "triad-error-code": "TRIAD_CLUSTER_UNREACHABLE" });
-  const retryAfter = answer.headers.get("retry-after");
+  const retryAfter = response.headers.get("retry-after");
   if (retryAfter !== null) headers.set("retry-after", retryAfter);
   return new Response(describeProxyAnswer(status), { status, headers });
 }

@@ -78,11 +78,11 @@ const ROUTES = /^(?:\/[^/]+\/(?:stream|stop))?\/?$/;
 /** The routes of stored chats, with their methods: `POST /completions` is another protocol's. */
 const STORED_ROUTES = /^(?:(?:GET|PATCH|DELETE) \/[^/]+|GET \/[^/]+\/files\/[^/]+)\/?$/;
 /**
- * The headers that are forwarded to the coordinator (`SENT`) and back to the browser. Without
+ * The headers that are forwarded to the coordinator and back to the browser. Without
  * `x-accel-buffering`, nginx holds a streamed answer back until its end.
  */
-const SENT = ["accept", "content-type", "last-event-id", "idempotency-key"];
-const ANSWERED = [
+const REQUEST_HEADERS = ["accept", "content-type", "last-event-id", "idempotency-key"];
+const RESPONSE_HEADERS = [
   "content-type",
   "cache-control",
   "retry-after",
@@ -90,7 +90,7 @@ const ANSWERED = [
   "x-vercel-ai-ui-message-stream",
 ];
 /** The headers that keep a browser from executing a downloaded file. */
-const OF_FILES = ["content-disposition", "content-security-policy", "x-content-type-options"];
+const FILE_HEADERS = ["content-disposition", "content-security-policy", "x-content-type-options"];
 const QUERY = ["after", "archived", "before", "limit", "since"];
 
 /**
@@ -113,71 +113,71 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     fetch = globalThis.fetch,
   } = options;
   const addresses = baseUrls([...(url === undefined ? [] : [url]), ...urls]);
-  const own = path.replace(/\/+$/, "");
+  const basePath = path.replace(/\/+$/, "");
   const isStored = options.history === "stored";
   if (options.history !== undefined && !isStored)
     throw new TriadError("TRIAD_BAD_REQUEST", '`history` must be "stored", or absent.');
   if (options.importChat !== undefined && !isStored)
     throw new TriadError("TRIAD_BAD_REQUEST", '`importChat` needs `history: "stored"`.');
-  const keepsBody = (options.facts ?? options.importChat ?? options.runtimeContext) !== undefined;
+  const callbacksMayReadBody = (options.facts ?? options.importChat ?? options.runtimeContext) !== undefined;
   const key = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const forwarder = new ChatForwarder(addresses, fetch);
   return async (request) => {
     const { pathname, search, searchParams } = new URL(request.url);
-    const route = pathname.slice(own.length);
+    const route = pathname.slice(basePath.length);
     if (
-      !pathname.startsWith(own) ||
+      !pathname.startsWith(basePath) ||
       !(ROUTES.test(route) || (isStored && STORED_ROUTES.test(`${request.method} ${route}`)))
     )
-      return new Response(`This handler serves ${own}, not ${pathname}.`, { status: 404 });
+      return new Response(`This handler serves ${basePath}, not ${pathname}.`, { status: 404 });
     const isRoot = route.length <= "/".length;
     if (isRoot && request.method !== "POST" && !(isStored && user !== undefined))
       return new Response('A list of chats needs the options `history: "stored"` and `user`.', {
         status: 405,
         headers: { allow: "POST" },
       }); // Follows H4.
-    const headers = headersOf(request, SENT); // Follows H2.
+    const headers = pickHeaders(request, REQUEST_HEADERS); // Follows H2.
     for (const header of isStored
-      ? Object.entries({ "triad-history": "stored", "triad-chat-path": own })
+      ? Object.entries({ "triad-history": "stored", "triad-chat-path": basePath })
       : [])
       headers.set(...header);
     if (key.authorization !== undefined) headers.set("authorization", key.authorization);
-    const person = await user?.(request);
+    const userId = await user?.(request);
     if (user !== undefined) {
-      if (!person) return new Response("Sign in to use this chat.", { status: 401 });
-      headers.set("triad-user", encodeURIComponent(person));
+      if (!userId) return new Response("Sign in to use this chat.", { status: 401 });
+      headers.set("triad-user", encodeURIComponent(userId));
     }
     const { method, signal } = request;
-    const allowed = typeof agents === "function" ? [...(await agents(request))] : agents;
-    const given = await readBody(keepsBody ? request.clone() : request);
-    if (given === undefined)
+    const allowedAgents = typeof agents === "function" ? [...(await agents(request))] : agents;
+    const buffered = await readBody(callbacksMayReadBody ? request.clone() : request);
+    if (buffered === undefined)
       return new Response(`The request has more than ${CHAT_BODY_BYTES_MAX} bytes.`, {
         status: 413,
       });
     const isMessage = method === "POST" && isRoot;
-    const checked =
-      allowed !== undefined && isMessage ? allowedBody(given.body, allowed, isStored) : given.body; // Follows H3.
-    if (checked instanceof Response) return checked;
-    const sender = [...headers].filter(
+    const filteredBody =
+      allowedAgents !== undefined && isMessage ? allowedBody(buffered.body, allowedAgents, isStored) : buffered.body; // Follows H3.
+    if (filteredBody instanceof Response) return filteredBody;
+    const identityHeaders = [...headers].filter(
       ([name]) => name === "authorization" || name === "triad-user",
     );
     const upload = (bytes: ArrayBuffer): Promise<Response> =>
       forwarder.send("/v1/files", {
         method,
-        headers: Object.fromEntries(sender),
+        headers: Object.fromEntries(identityHeaders),
         signal,
         body: bytes,
       });
-    const body = isMessage && checked !== undefined ? await withFileIds(checked, upload) : checked;
+    const body = isMessage && filteredBody !== undefined ? await withFileIds(filteredBody, upload) : filteredBody;
     if (body instanceof Response) return body;
     const hasChat = async (id: string): Promise<boolean> => {
       const target = `/v1/chat/${encodeURIComponent(id.toWellFormed())}?limit=1`;
-      const opened = await forwarder.send(target, { headers: Object.fromEntries(sender), signal });
+      const opened = await forwarder.send(target, { headers: Object.fromEntries(identityHeaders), signal });
       await opened.body?.cancel();
       return opened.ok;
     };
-    const extended = isMessage
-      ? await addToMessage(options, { request, user: person, body, hasChat })
+    const extendedBody = isMessage
+      ? await addToMessage(options, { request, user: userId, body, hasChat })
       : undefined;
     const context = isMessage ? await options.runtimeContext?.(request) : undefined;
     if (context !== undefined)
@@ -185,18 +185,18 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     const query = isStored
       ? queryOf(Object.fromEntries([...searchParams].filter(([name]) => QUERY.includes(name))))
       : "";
-    const target = `/v1/chat${route}${allowed === undefined && !isStored ? search : query}`;
-    const answer = await (extended === undefined
+    const target = `/v1/chat${route}${allowedAgents === undefined && !isStored ? search : query}`;
+    const response = await (extendedBody === undefined
       ? forwarder.send(target, { method, headers, signal, ...(body && { body }) }, isMessage)
-      : forwarder.send("/v1/server-chat", { method, headers, signal, body: extended }, isMessage));
-    const isFile = answer.headers.has("content-disposition");
-    const shown =
+      : forwarder.send("/v1/server-chat", { method, headers, signal, body: extendedBody }, isMessage));
+    const isFile = response.headers.has("content-disposition");
+    const responseBody =
       options.onError === undefined || isFile
-        ? takeBody(answer)
-        : await maskErrors(answer, options.onError);
-    return new Response(shown, {
-      status: answer.status,
-      headers: headersOf(answer, [...ANSWERED, ...OF_FILES]),
+        ? takeBody(response)
+        : await maskErrors(response, options.onError);
+    return new Response(responseBody, {
+      status: response.status,
+      headers: pickHeaders(response, [...RESPONSE_HEADERS, ...FILE_HEADERS]),
     });
   };
 }
@@ -217,7 +217,7 @@ async function readBody({ body }: Request): Promise<{ readonly body?: ArrayBuffe
   return bytes === 0 ? {} : { body: await new Blob(pieces).arrayBuffer() };
 }
 
-function headersOf({ headers }: Request | Response, names: readonly string[]): Headers {
+function pickHeaders({ headers }: Request | Response, names: readonly string[]): Headers {
   return new Headers(
     names.flatMap((name) => (headers.has(name) ? [[name, headers.get(name) ?? ""]] : [])) as [
       string,

@@ -19,11 +19,11 @@ import { note } from "../../terminal/output.ts";
 export const TEAM_WARNING = "warning: ";
 
 export async function runCheckTeam(
-  word: string,
+  teamPath: string,
   { workerVariables }: { readonly workerVariables?: string } = {},
 ): Promise<number> {
   const inherited = new Set(Object.keys(process.env));
-  const file = resolve(word);
+  const file = resolve(teamPath);
   if (!existsSync(file))
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${file}`);
   resolveTriadFromHere();
@@ -31,12 +31,13 @@ export async function runCheckTeam(
     { manifestOf, digestOf },
     { CodeKeeper, findTeam, packageWarnings, teamWarnings, versionOf },
   ] = await Promise.all([import("@triad/agent-worker"), import("@triad/agent-worker/team-file")]);
+  // Records the source of the team's files while they are imported.
   const keeper = new CodeKeeper(undefined);
   let team: TeamDefinition | undefined;
   try {
     team = findTeam(await import(pathToFileURL(file).href));
   } catch (cause) {
-    throw await unloadable(file, cause);
+    throw await createLoadError(file, cause);
   }
   if (team === undefined)
     throw new TriadError("TRIAD_TEAM_INVALID", `${file} must \`export default defineTeam({…})\``);
@@ -45,9 +46,9 @@ export async function runCheckTeam(
   try {
     digest = digestOf(manifestOf(team));
   } catch (cause) {
-    throw await unloadable(file, cause);
+    throw await createLoadError(file, cause);
   }
-  await handOver(
+  await sendToParent(
     JSON.stringify({
       version: versionOf(digest, code, pathToFileURL(file).href),
       code,
@@ -70,11 +71,11 @@ export async function runCheckTeam(
  * @param inherited the variables that this process had before it loaded the team
  */
 function describeWorkerEnvironment(
-  ofWorkers: readonly string[],
+  workerNames: readonly string[],
   inherited: ReadonlySet<string>,
 ): NodeJS.ProcessEnv {
-  const ofTeam = Object.keys(process.env).filter((name) => !inherited.has(name));
-  return Object.fromEntries([...ofWorkers, ...ofTeam].map((name) => [name, "set"]));
+  const teamNames = Object.keys(process.env).filter((name) => !inherited.has(name));
+  return Object.fromEntries([...workerNames, ...teamNames].map((name) => [name, "set"]));
 }
 
 /**
@@ -82,17 +83,17 @@ function describeWorkerEnvironment(
  * prints. Does nothing if the command was run by hand. Must be awaited, because the process exits
  * afterwards.
  */
-async function handOver(text: string): Promise<void> {
+async function sendToParent(text: string): Promise<void> {
   try {
-    if (!fstatSync(HAND_OVER).isSocket() && !fstatSync(HAND_OVER).isFIFO()) return;
+    if (!fstatSync(RESULT_FD).isSocket() && !fstatSync(RESULT_FD).isFIFO()) return;
   } catch {
     return; // not open
   }
-  const socket = new Socket({ fd: HAND_OVER, readable: false, writable: true }).end(text);
+  const socket = new Socket({ fd: RESULT_FD, readable: false, writable: true }).end(text);
   await finished(socket, { readable: false });
 }
 
-const HAND_OVER = 3;
+const RESULT_FD = 3;
 
 async function warnOfModels(
   { agents, scores = [] }: TeamDefinition,
@@ -100,7 +101,7 @@ async function warnOfModels(
   env: NodeJS.ProcessEnv,
 ): Promise<void> {
   const variants = new Map(agents.flatMap(({ changes }) => [...(changes ?? [])]));
-  const users = [
+  const modelUsers = [
     ...agents.map((agent) => ({ ...agent, name: `agent ${agent.name}` })),
     ...[...variants].map(([name, change]) => ({ ...change, name: `variant ${name}` })),
     // The team's model is named with its agents.
@@ -109,21 +110,21 @@ async function warnOfModels(
       .map((score) => ({ ...score, name: `score ${score.name}` })),
   ];
   const embedding = agents[0]?.embedding?.model;
-  if (embedding === undefined && users.every(({ model }) => model === undefined)) return;
+  if (embedding === undefined && modelUsers.every(({ model }) => model === undefined)) return;
   const { modelLacks } = await import("@triad/agent-worker/team-file");
   const missing =
     typeof embedding === "string" ? modelLacks(embedding, { teamUrl, env }) : undefined;
   if (missing !== undefined)
     note(`${TEAM_WARNING}the embedding model ${withoutLogins(String(embedding))} ${missing}`);
-  for (const { name, model, modelObject, pickModel } of users) {
+  for (const { name, model, modelObject, pickModel } of modelUsers) {
     // A model object made by the author brings its own provider and key, so there is nothing to
     // check.
-    const lacks =
+    const problem =
       model === undefined || (modelObject ?? pickModel) !== undefined
         ? undefined
         : modelLacks(model, { teamUrl, env });
-    if (lacks !== undefined)
-      note(`${TEAM_WARNING}${name} can't answer yet: ${withoutLogins(String(model))} ${lacks}`);
+    if (problem !== undefined)
+      note(`${TEAM_WARNING}${name} can't answer yet: ${withoutLogins(String(model))} ${problem}`);
   }
 }
 
@@ -131,16 +132,17 @@ async function warnOfModels(
  * Recognises our errors by name and code, not by class: a team may bring its own copy of the
  * package. Every other error is the team's fault.
  */
-async function unloadable(file: string, cause: unknown): Promise<TriadError> {
-  const own = cause instanceof Error && cause.name === "TriadError";
+async function createLoadError(file: string, cause: unknown): Promise<TriadError> {
+  const isTriadError = cause instanceof Error && cause.name === "TriadError";
   const code =
-    own && "code" in cause && isErrorCode(cause.code) ? cause.code : "TRIAD_TEAM_INVALID";
-  const why = own
+    isTriadError && "code" in cause && isErrorCode(cause.code) ? cause.code : "TRIAD_TEAM_INVALID";
+  const why = isTriadError
     ? messageOf(cause)
     : (await import("@triad/agent-worker/team-file")).loadProblem(cause);
   return new TriadError(code, `${file} can't be loaded: ${why}`, undefined, { cause });
 }
 
+/** Resolves imports of Triad from this installation if the team's project can't resolve them. */
 export function resolveTriadFromHere(): void {
   registerHooks({
     resolve(specifier, context, next) {

@@ -72,8 +72,8 @@ const httpPort: Setting<number, undefined> = {
   parse: (word) => parseWhole(word, 1, PORT_MAX),
 };
 
-function pathOf(flag: string, word: string): string {
-  const parsed = parsePath(word);
+function parsePathFlag(flag: string, text: string): string {
+  const parsed = parsePath(text);
   if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `${flag} ${parsed.problem}`);
   return resolve(parsed.value);
 }
@@ -99,8 +99,8 @@ export function runCoordinator(flags: CoordinatorFlags): Promise<number> {
  * folder, if `dataDir` lies in such a directory.
  */
 function sharedFilesFolder(dataDir: string): string | undefined {
-  const around = new ClusterFiles(dirname(resolve(dataDir)));
-  return existsSync(around.clusterFile) ? around.filesFolder : undefined;
+  const parentFiles = new ClusterFiles(dirname(resolve(dataDir)));
+  return existsSync(parentFiles.clusterFile) ? parentFiles.filesFolder : undefined;
 }
 
 function makeDataDir(dataDir: string): void {
@@ -117,9 +117,9 @@ function makeDataDir(dataDir: string): void {
 }
 
 async function coordinate(flags: CoordinatorFlags): Promise<number> {
-  const dataDir = pathOf("--data-dir", flags.dataDir);
+  const dataDir = parsePathFlag("--data-dir", flags.dataDir);
   const clusterFile =
-    flags.clusterFile === undefined ? undefined : pathOf("--cluster-file", flags.clusterFile);
+    flags.clusterFile === undefined ? undefined : parsePathFlag("--cluster-file", flags.clusterFile);
   if (clusterFile === undefined && flags.join !== true)
     throw new TriadError(
       "TRIAD_USAGE",
@@ -131,14 +131,14 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     file: await readConfigFile(process.cwd()),
   };
   const settings = resolveSettings(SETTINGS, layers);
-  const shared = readCoordinatorSettings(layers);
+  const commonSettings = readCoordinatorSettings(layers);
   if (settings.nats === undefined)
     throw new TriadError(
       "TRIAD_USAGE",
       "--nats is required: the nats-server of the cluster (or TRIAD_NATS_URL)",
     );
   const natsUrl = await withOwnCredentials(settings.nats, "coordinator");
-  const started = clusterFile === undefined ? undefined : readIdentityFile(clusterFile);
+  const clusterFileIdentity = clusterFile === undefined ? undefined : readIdentityFile(clusterFile);
   const token = apiToken();
   if (!isLoopback(settings.httpHost) && token === undefined) {
     throw new TriadError(
@@ -148,10 +148,10 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
   }
   const signIn = signInOptions(token);
   makeDataDir(dataDir);
-  const { self, cluster, coordinators, ...place } = await readCoordinatorFolder(
+  const { self, cluster, coordinators, ...bootstrapOptions } = await readCoordinatorFolder(
     { ...flags, nats: natsUrl },
     dataDir,
-    started,
+    clusterFileIdentity,
     {
       host: settings.httpHost,
       port: settings.httpPort,
@@ -169,11 +169,11 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     nats: natsUrl,
     host: settings.httpHost,
     port: settings.httpPort ?? portOf(self.http),
-    ...place,
+    ...bootstrapOptions,
     checkStore: flags.checkStore === true,
     ...(token === undefined ? {} : { token }),
     signIn,
-    ...shared,
+    ...commonSettings,
     trustedOrigins: settings.httpOrigins,
     logLevel: settings.logLevel,
     ...(settings.retention === undefined ? {} : { retentionMs: settings.retention }),

@@ -26,7 +26,7 @@ export async function runCoordinatorsList(flags: Flags): Promise<number> {
   else {
     const rows = view.coordinators.map((one) => [
       one.id,
-      roleOf(one, view),
+      formatRole(one, view),
       one.live ? "up" : styled("red", "down"),
       one.http,
       one.node,
@@ -37,7 +37,7 @@ export async function runCoordinatorsList(flags: Flags): Promise<number> {
   return EXIT.done;
 }
 
-function roleOf(
+function formatRole(
   { id, role, catchUp, replaces }: ClusterMemberView,
   { leader }: ClusterMembersView,
 ): string {
@@ -47,7 +47,7 @@ function roleOf(
 }
 
 export async function runCoordinatorsAdd(flags: ManagedFlags): Promise<number> {
-  return change(
+  return runMembershipChange(
     flags,
     "adding a coordinator",
     async (members, say) => (await members.add(undefined, say)).view,
@@ -55,7 +55,7 @@ export async function runCoordinatorsAdd(flags: ManagedFlags): Promise<number> {
 }
 
 export async function runCoordinatorsReplace(id: string, flags: ManagedFlags): Promise<number> {
-  return change(
+  return runMembershipChange(
     flags,
     `replacing ${id}`,
     async (members, say) => (await members.add(id, say)).view,
@@ -76,21 +76,21 @@ export async function runCoordinatorsRemove(
     flags.nats === undefined &&
     (await managedFiles(flags)) !== undefined
   )
-    return change(flags, `removing ${id}`, (members, say) => members.remove(id, force, say));
+    return runMembershipChange(flags, `removing ${id}`, (members, say) => members.remove(id, force, say));
   const client = await connectCluster(flags);
   report(await client.removeCoordinator(id, { force }), flags.json === true);
   await client.close();
   return EXIT.done;
 }
 
-export async function runScaleCoordinators(word: string, flags: ManagedFlags): Promise<number> {
-  const count = parseWhole(word, 1, limits.COORDINATORS_MAX);
+export async function runScaleCoordinators(countText: string, flags: ManagedFlags): Promise<number> {
+  const count = parseWhole(countText, 1, limits.COORDINATORS_MAX);
   if (!count.ok) throw new TriadError("TRIAD_USAGE", `scale coordinators: N ${count.problem}`);
-  return change(flags, `scaling to ${count.value} coordinators`, async (members, say, client) => {
+  return runMembershipChange(flags, `scaling to ${count.value} coordinators`, async (members, say, client) => {
     let view = await client.coordinators();
     while (view.coordinators.length < count.value) view = (await members.add(undefined, say)).view;
     while (view.coordinators.length > count.value)
-      view = await members.remove(dispensable(view), false, say);
+      view = await members.remove(chooseCoordinatorToRemove(view), false, say);
     return view;
   });
 }
@@ -99,7 +99,7 @@ export async function runScaleCoordinators(word: string, flags: ManagedFlags): P
  * Chooses the coordinator to remove: one that is down first, then the newest. The leader comes
  * last, because it would have to hand over its leadership.
  */
-function dispensable({ coordinators, leader }: ClusterMembersView): string {
+function chooseCoordinatorToRemove({ coordinators, leader }: ClusterMembersView): string {
   const cost = ({ id, live }: ClusterMemberView): number => (id === leader ? 2 : live ? 1 : 0);
   return coordinators.toSorted((a, b) => cost(a) - cost(b) || b.raftId - a.raftId)[0]!.id;
 }
@@ -110,7 +110,7 @@ type Change = (
   client: TriadClient,
 ) => Promise<ClusterMembersView>;
 
-async function change(flags: ManagedFlags, title: string, run: Change): Promise<number> {
+async function runMembershipChange(flags: ManagedFlags, title: string, run: Change): Promise<number> {
   const files = await managedFiles(flags);
   if (files === undefined) {
     throw new TriadError(
@@ -129,10 +129,10 @@ async function change(flags: ManagedFlags, title: string, run: Change): Promise<
 
 /** Undefined if no supervisor of `triad up` runs on the data directory. */
 async function managedFiles(flags: ManagedFlags): Promise<ClusterFiles | undefined> {
-  const given = flags.dataDir === undefined ? {} : { dataDir: flags.dataDir };
+  const settingFlags = flags.dataDir === undefined ? {} : { dataDir: flags.dataDir };
   const settings = resolveSettings(
     { dataDir },
-    { flags: given, env: process.env, file: await readConfigFile(process.cwd()) },
+    { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) },
   );
   const files = new ClusterFiles(settings.dataDir);
   const state = readState(files.stateFile);

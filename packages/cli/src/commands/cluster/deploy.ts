@@ -1,4 +1,8 @@
-/** `triad deploy`: deploys another version of the team without downtime. */
+/**
+ * `triad deploy`: deploys another version of the team without downtime. With `--share`, it runs as
+ * a canary (`plan.next`) that gets only that fraction of the new conversations. `--back` rolls
+ * back, and `--check` only replays the waiting tasks with the new code.
+ */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { getDefaults, TriadError } from "@triad/protocol";
@@ -43,52 +47,54 @@ export interface DeployFlags {
   readonly json?: boolean;
 }
 
-export async function runDeploy(word: string | undefined, flags: DeployFlags): Promise<number> {
-  const share = flags.share === undefined ? undefined : parsePart(flags.share);
-  if (share?.ok === false) throw new TriadError("TRIAD_USAGE", `--share ${share.problem}`);
-  checkCombination(word, flags);
+export async function runDeploy(teamArgument: string | undefined, flags: DeployFlags): Promise<number> {
+  const parsedShare = flags.share === undefined ? undefined : parsePart(flags.share);
+  if (parsedShare?.ok === false) throw new TriadError("TRIAD_USAGE", `--share ${parsedShare.problem}`);
+  checkCombination(teamArgument, flags);
   const layers = {
-    flags: { dataDir: flags.dataDir, team: word, skipModelCheck: flags.skipModelCheck },
+    flags: { dataDir: flags.dataDir, team: teamArgument, skipModelCheck: flags.skipModelCheck },
     env: process.env,
     file: await readConfigFile(process.cwd()),
   };
-  const found = resolveSettings(
+  const config = resolveSettings(
     { dataDir: settings.dataDir, team: settings.team, skipModelCheck: settings.skipModelCheck },
     layers,
   );
-  const files = new ClusterFiles(found.dataDir);
-  const named = word === undefined ? undefined : found.team;
+  const files = new ClusterFiles(config.dataDir);
+  const explicitTeamFile = teamArgument === undefined ? undefined : config.team;
   if (flags.check === true) {
     // Only `triad up` records its team file, and --url may name another cluster.
     const isUp = flags.url === undefined && findSupervisor(files) !== undefined;
-    const team = isUp ? chooseTeamFile(readPlan(files), named) : (found.team ?? resolve("team.ts"));
+    const team = isUp ? chooseTeamFile(readPlan(files), explicitTeamFile) : (config.team ?? resolve("team.ts"));
     return runCheck(requireFile(team), files, flags);
   }
 
+  // These are the names of the environment variables that the workers get.
   const { variables } = supervisorOf(files);
+  // Only one command at a time may start or deploy to this data directory.
   using _lock = takeUpLock(files.lockFile);
   const client = await connectCluster({ dataDir: files.dataDir });
-  const part = share?.value;
+  const trafficShare = parsedShare?.value;
   const plan = readPlan(files);
-  // A share without a file applies to the version that is being tried.
-  const tried = named === undefined && part !== undefined ? plan.next : undefined;
+  // A share without a team file changes the share of the running canary.
+  const canary = explicitTeamFile === undefined && trafficShare !== undefined ? plan.next : undefined;
   let check: CheckReport | undefined;
   if (flags.back === true) {
     await withProgress("returning to the previous version", (say) =>
-      goBack({ files, client, say }),
+      rollBack({ files, client, say }),
     );
-  } else if (tried !== undefined && part !== undefined) {
-    const next = { ...tried, workers: workersFor(plan, part), share: part };
+  } else if (canary !== undefined && trafficShare !== undefined) {
+    const next = { ...canary, workers: countWorkersForShare(plan, trafficShare), share: trafficShare };
     await withProgress("deploying", (say) => deploy({ files, client, say }, next));
   } else {
-    const { kept, defaults } = await checkTeamWithDefaults(
-      requireFile(chooseTeamFile(plan, named)),
+    const { kept: teamCode, defaults } = await checkTeamWithDefaults(
+      requireFile(chooseTeamFile(plan, explicitTeamFile)),
       variables,
     );
-    if (getDefaults({ defaults }).verifiesDeployments && kept.version !== plan.teamVersion)
-      check = await checkBeforeDeploying(kept.team, files);
+    if (getDefaults({ defaults }).verifiesDeployments && teamCode.version !== plan.teamVersion)
+      check = await checkBeforeDeploying(teamCode.team, files);
     await withProgress("deploying", (say) =>
-      bring({ files, client, say }, kept, part ?? 1, found.skipModelCheck),
+      deployNewCode({ files, client, say }, teamCode, trafficShare ?? 1, config.skipModelCheck),
     );
   }
   const versions = await client.versions();
@@ -101,10 +107,10 @@ export async function runDeploy(word: string | undefined, flags: DeployFlags): P
 }
 
 function checkCombination(
-  word: string | undefined,
+  teamArgument: string | undefined,
   { back, check, share, url }: DeployFlags,
 ): void {
-  if (back === true && (word !== undefined || share !== undefined))
+  if (back === true && (teamArgument !== undefined || share !== undefined))
     throw new TriadError("TRIAD_USAGE", "--back can't be combined with a team file or --share");
   if (check === true && (back === true || share !== undefined))
     throw new TriadError(
@@ -118,8 +124,8 @@ function checkCombination(
     );
 }
 
-const chooseTeamFile = (plan: ClusterPlan, named: string | undefined): string =>
-  named ?? plan.next?.team ?? plan.team;
+const chooseTeamFile = (plan: ClusterPlan, explicitTeamFile: string | undefined): string =>
+  explicitTeamFile ?? plan.next?.team ?? plan.team;
 
 function requireFile(file: string): string {
   if (existsSync(file)) return file;
@@ -132,49 +138,51 @@ function describeUntested(agents: readonly string[]): string {
   return `these agents have not run in this version yet: ${names}${more}. If they fail, run \`triad deploy --back\``;
 }
 
-async function bring(
-  deploying: Deploying,
-  kept: KeptVersion,
+/** Stores the code for restarts and rollbacks, and deploys it unless it already runs. */
+async function deployNewCode(
+  context: Deploying,
+  teamCode: KeptVersion,
   share: number,
   skipModelCheck: boolean,
 ): Promise<void> {
-  const { files } = deploying;
+  const { files } = context;
   const plan = readPlan(files);
-  keepCode(files, kept);
-  if (kept.version === plan.teamVersion) {
-    await removeNext(deploying, plan);
-    note(`version ${kept.version} of the team is already running`);
+  keepCode(files, teamCode);
+  if (teamCode.version === plan.teamVersion) {
+    await removeNext(context, plan);
+    note(`version ${teamCode.version} of the team is already running`);
     return;
   }
-  await deploy(deploying, { ...nextOf(plan, kept, share), skipModelCheck });
-  noteWanted(files, kept.version);
+  await deploy(context, { ...buildNextVersion(plan, teamCode, share), skipModelCheck });
+  noteWanted(files, teamCode.version);
 }
 
-async function goBack(deploying: Deploying): Promise<void> {
-  const { files } = deploying;
+/** Removes the canary if there is one. Otherwise deploys the previous version again. */
+async function rollBack(context: Deploying): Promise<void> {
+  const { files } = context;
   const plan = readPlan(files);
-  const left = plan.next?.version ?? plan.teamVersion;
-  if (plan.next !== undefined) await removeNext(deploying, plan);
+  const abandonedVersion = plan.next?.version ?? plan.teamVersion;
+  if (plan.next !== undefined) await removeNext(context, plan);
   else {
-    const before =
+    const previousVersion =
       plan.teamVersion === undefined ? undefined : versionBefore(files, plan.teamVersion);
-    if (before === undefined)
+    if (previousVersion === undefined)
       throw new TriadError(
         "TRIAD_VERSION_NOT_FOUND",
         `${files.dataDir} has no earlier version of the team to return to`,
       );
-    await deploy(deploying, nextOf(plan, before, 1));
+    await deploy(context, buildNextVersion(plan, previousVersion, 1));
   }
-  if (left !== undefined) noteLeft(files, left);
+  if (abandonedVersion !== undefined) noteLeft(files, abandonedVersion);
 }
 
-const nextOf = (plan: ClusterPlan, { team, version }: KeptVersion, share: number) => ({
+const buildNextVersion = (plan: ClusterPlan, { team, version }: KeptVersion, share: number) => ({
   team,
   version,
   share,
-  workers: workersFor(plan, share),
+  workers: countWorkersForShare(plan, share),
 });
 
-/** The share's part of the workers, but at least one. */
-const workersFor = ({ workers }: ClusterPlan, share: number): number =>
+/** A version gets workers in proportion to its share of the traffic, but at least one. */
+const countWorkersForShare = ({ workers }: ClusterPlan, share: number): number =>
   Math.max(1, Math.round(workers * share));

@@ -36,25 +36,25 @@ export interface DoctorFlags {
 }
 
 export async function runDoctor(flags: DoctorFlags): Promise<number> {
-  const { json: asJson, ...given } = flags;
-  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+  const { json: asJson, ...settingFlags } = flags;
+  const layers = { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) };
   const settings = resolveSettings({ nats, dataDir, url, http, host, coordinators }, layers);
   const files = new ClusterFiles(settings.dataDir);
-  const seen = lookAround(files, settings.url);
+  const localState = readLocalState(files, settings.url);
   const [servers, clock, cluster, ports] = await Promise.all([
     settings.nats !== undefined
       ? checkServers(
           await withOwnCredentials(settings.nats, "client", settings.dataDir),
           "from your settings",
         )
-      : seen.natsUrl !== undefined
-        ? checkServers(seen.natsUrl, "the cluster's own")
+      : localState.natsUrl !== undefined
+        ? checkServers(localState.natsUrl, "the cluster's own")
         : [checkBinary()],
     checkClock(),
-    checkCluster(seen, files),
-    seen.running || isLockHeld(files.lockFile)
+    checkCluster(localState, files),
+    localState.running || isLockHeld(files.lockFile)
       ? ok("ports", "the running cluster uses its ports")
-      : checkPorts(settings.host, portsOf(settings, seen)),
+      : checkPorts(settings.host, listPorts(settings, localState)),
   ]);
   // The disk check runs after the network checks: its syncs block this process, which would look
   // like a slow network.
@@ -76,7 +76,7 @@ export async function runDoctor(flags: DoctorFlags): Promise<number> {
 }
 
 /** Where a cluster may be. Nothing has been asked over the network yet. */
-interface Seen {
+interface LocalState {
   readonly urls: readonly string[];
   /** The user gave the address, so a coordinator should answer there. */
   readonly named: boolean;
@@ -91,25 +91,25 @@ interface Seen {
   readonly problem?: string;
 }
 
-function lookAround(files: ClusterFiles, named: string | undefined): Seen {
+function readLocalState(files: ClusterFiles, explicitUrl: string | undefined): LocalState {
   try {
     const running = runningProcesses(files).length > 0;
     const urls =
-      named !== undefined
-        ? [named]
+      explicitUrl !== undefined
+        ? [explicitUrl]
         : (files.readIdentity()?.coordinators.map((one) => one.http) ?? []);
     const died = !running && readState(files.stateFile) !== undefined;
     return {
       urls,
-      named: named !== undefined,
+      named: explicitUrl !== undefined,
       running,
       died,
       ...(running ? { natsUrl: natsUrlFor(readPlan(files), "client") } : {}),
     };
   } catch (error) {
     return {
-      urls: named === undefined ? [] : [named],
-      named: named !== undefined,
+      urls: explicitUrl === undefined ? [] : [explicitUrl],
+      named: explicitUrl !== undefined,
       running: false,
       died: false,
       problem: messageOf(error),
@@ -120,9 +120,9 @@ function lookAround(files: ClusterFiles, named: string | undefined): Seen {
 const HTTP_DEFAULT = 7_070;
 const COORDINATORS_DEFAULT = 3;
 
-function portsOf(
+function listPorts(
   settings: { readonly http: number | undefined; readonly coordinators: number | undefined },
-  { urls, named }: Seen,
+  { urls, named }: LocalState,
 ): number[] {
   if (settings.http === undefined && !named && urls.length > 0) return urls.map(portOf);
   return Array.from(
@@ -136,19 +136,19 @@ const DIED =
   "the cluster's processes ended without `triad down`, for example because the machine stopped or ran out of memory";
 
 async function checkCluster(
-  { urls, named, running, died, problem }: Seen,
+  { urls, named, running, died, problem }: LocalState,
   files: ClusterFiles,
 ): Promise<Finding[]> {
   if (problem !== undefined) return [fail("cluster", problem, "choose another --data-dir")];
   if (urls.length === 0)
     return [ok("cluster", "no cluster was started here yet; `triad up` starts one")];
   const token = apiToken();
-  let looks = await Promise.all(urls.map((one) => lookAt(one, token)));
+  let probes = await Promise.all(urls.map((one) => lookAt(one, token)));
   // If the user named only one coordinator, it knows the addresses of the others.
-  const [known] = looks;
-  if (looks.length === 1 && known?.view !== undefined && known.view.coordinators.length > 1)
-    looks = await Promise.all(known.view.coordinators.map((one) => lookAt(one.http, token)));
-  if (!running && looks.every(({ problem: silent }) => silent !== undefined) && !named)
+  const [firstProbe] = probes;
+  if (probes.length === 1 && firstProbe?.view !== undefined && firstProbe.view.coordinators.length > 1)
+    probes = await Promise.all(firstProbe.view.coordinators.map((one) => lookAt(one.http, token)));
+  if (!running && probes.every(({ problem: silent }) => silent !== undefined) && !named)
     return [
       died
         ? fail(
@@ -159,8 +159,8 @@ async function checkCluster(
         : ok("cluster", DOWN),
     ];
   return judgeCluster(
-    looks.map((look) =>
-      look.view === undefined ? look : { ...look, view: withLogs(look.view, files) },
+    probes.map((probe) =>
+      probe.view === undefined ? probe : { ...probe, view: withLogs(probe.view, files) },
     ),
   );
 }

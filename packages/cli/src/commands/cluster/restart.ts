@@ -39,13 +39,13 @@ export async function runRestart(
     readonly team?: string;
   },
 ): Promise<number> {
-  const { json: asJson, fromHere, ...given } = flags;
+  const { json: asJson, fromHere, ...settingFlags } = flags;
   if (flags.team !== undefined && fromHere !== true)
     throw new TriadError("TRIAD_USAGE", "--team goes only with --from-here");
-  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+  const layers = { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) };
   const settings = resolveSettings({ dataDir, drain }, layers);
   const files = new ClusterFiles(settings.dataDir);
-  const children = childrenOf(files);
+  const children = listRestartable(files);
   const unknown = names.filter((name) => !children.some((child) => child.name === name));
   if (unknown.length > 0) {
     const known = children.map(({ name }) => name).join(", ");
@@ -57,7 +57,7 @@ export async function runRestart(
   const chosen =
     names.length === 0 ? children : children.filter(({ name }) => names.includes(name));
   const plan = readPlan(files);
-  await assertServed(plan);
+  await assertLevelSupported(plan);
   if (fromHere === true)
     await replaceSupervisor(files, resolveSettings({ team }, layers).team ?? resolve("team.ts"));
   const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
@@ -65,7 +65,7 @@ export async function runRestart(
     `restarting ${chosen.length} processes, one at a time`,
     async (say) => {
       const done: Restarted[] = [];
-      for (const child of await inOrder(chosen, plan))
+      for (const child of await sortForRestart(chosen, plan))
         done.push(await replace(child, plan, { files, drainMs, say }));
       return done;
     },
@@ -81,7 +81,7 @@ export async function runRestart(
  * Coordinators and workers only: nats-server has its own version, so an upgrade of Triad does not
  * restart it.
  */
-function childrenOf(files: ClusterFiles): readonly ChildState[] {
+function listRestartable(files: ClusterFiles): readonly ChildState[] {
   const state = readState(files.stateFile);
   if (state === undefined || !isAlive(state.supervisor)) {
     throw new TriadError(
@@ -98,7 +98,7 @@ function childrenOf(files: ClusterFiles): readonly ChildState[] {
  * Throws if the cluster's feature level is too old for this version. A restarted process could not
  * work with the others then, so no process is stopped.
  */
-async function assertServed(plan: ClusterPlan): Promise<void> {
+async function assertLevelSupported(plan: ClusterPlan): Promise<void> {
   const views = await Promise.all(
     plan.identity.coordinators.map(({ http }) => clusterView(http, apiToken())),
   );
@@ -115,7 +115,7 @@ async function assertServed(plan: ClusterPlan): Promise<void> {
  * Coordinators first, because workers of the previous version can talk to them. The leader last of
  * these, so that leadership moves only once.
  */
-async function inOrder(
+async function sortForRestart(
   children: readonly ChildState[],
   plan: ClusterPlan,
 ): Promise<readonly ChildState[]> {
@@ -130,29 +130,29 @@ async function inOrder(
 async function replace(
   child: ChildState,
   plan: ClusterPlan,
-  draining: Draining,
+  drainOptions: Draining,
 ): Promise<Restarted> {
-  const { files, say } = draining;
+  const { files, say } = drainOptions;
   const workers = new Set(
-    childrenOf(files).flatMap(({ kind, process }) =>
+    listRestartable(files).flatMap(({ kind, process }) =>
       kind === "worker" && process !== undefined ? [process.pid] : [],
     ),
   );
   say(`stopping ${child.name}`);
   let cut = 0;
   if (child.process !== undefined && child.kind === "worker")
-    cut = await drainWorkers([child.process], draining);
+    cut = await drainWorkers([child.process], drainOptions);
   else if (child.process !== undefined) signal(child.process, "SIGTERM");
   const until = performance.now() + REPLACE_MS_MAX;
   for (;;) {
-    const started = successorOf(child, childrenOf(files), workers);
-    if (started?.process !== undefined && (await isReady(child, started.process, plan)))
-      return { name: started.name, pid: started.process.pid, cut };
+    const successor = findSuccessor(child, listRestartable(files), workers);
+    if (successor?.process !== undefined && (await isReady(child, successor.process, plan)))
+      return { name: successor.name, pid: successor.process.pid, cut };
     if (performance.now() > until && !isSendingSnapshot(files, plan.identity.coordinators)) {
       const message = `${child.name} was not replaced within ${REPLACE_MS_MAX / 1_000} s; the remaining processes were not restarted (log: ${child.logFile})`;
       throw new TriadError("TRIAD_UP_FAILED", message);
     }
-    say(started === undefined ? `stopping ${child.name}` : `starting ${started.name}`);
+    say(successor === undefined ? `stopping ${child.name}` : `starting ${successor.name}`);
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 }
@@ -160,17 +160,17 @@ async function replace(
 /**
  * A coordinator comes back under its own name. A drained worker is replaced by one with a new name.
  */
-function successorOf(
+function findSuccessor(
   child: ChildState,
-  now: readonly ChildState[],
+  children: readonly ChildState[],
   workersBefore: ReadonlySet<number>,
 ): ChildState | undefined {
   if (child.kind === "worker")
-    return now.find(
+    return children.find(
       ({ kind, process }) =>
         kind === "worker" && process !== undefined && !workersBefore.has(process.pid),
     );
-  return now.find(
+  return children.find(
     ({ name, process }) =>
       name === child.name && process !== undefined && process.pid !== child.process?.pid,
   );
@@ -182,8 +182,8 @@ async function isReady(
   plan: ClusterPlan,
 ): Promise<boolean> {
   const token = apiToken();
-  const own = plan.identity.coordinators.find(({ id }) => id === child.name);
-  if (own !== undefined) return coordinatorReady(own.http, token);
+  const coordinator = plan.identity.coordinators.find(({ id }) => id === child.name);
+  if (coordinator !== undefined) return coordinatorReady(coordinator.http, token);
   for (const { http } of plan.identity.coordinators) {
     const view = await clusterView(http, token);
     if (view !== undefined)

@@ -22,7 +22,7 @@ const SCALE_MS_MAX = 45_000;
 const POLL_MS = 100;
 
 export async function runScaleWorkers(
-  word: string,
+  countText: string,
   flags: {
     readonly dataDir?: string;
     readonly pool?: string;
@@ -30,9 +30,9 @@ export async function runScaleWorkers(
     readonly json?: boolean;
   },
 ): Promise<number> {
-  const count = parseWhole(word, 0, WORKERS_MAX);
+  const count = parseWhole(countText, 0, WORKERS_MAX);
   if (!count.ok) throw new TriadError("TRIAD_USAGE", `scale workers: N ${count.problem}`);
-  const { json: asJson, pool = DEFAULT_POOL, ...given } = flags;
+  const { json: asJson, pool = DEFAULT_POOL, ...settingFlags } = flags;
   if (!isToken(pool))
     throw new TriadError(
       "TRIAD_USAGE",
@@ -40,7 +40,7 @@ export async function runScaleWorkers(
     );
   const settings = resolveSettings(
     { dataDir, drain },
-    { flags: given, env: process.env, file: await readConfigFile(process.cwd()) },
+    { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) },
   );
   const files = new ClusterFiles(settings.dataDir);
   const state = readState(files.stateFile);
@@ -68,7 +68,7 @@ export async function runScaleWorkers(
   signal(state.supervisor, "SIGHUP");
   const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
   const { workers, cut } = await withProgress(`scaling to ${count.value} workers`, (say) =>
-    settled(plan, pool, { files, drainMs, say }),
+    waitForPoolSize(plan, pool, { files, drainMs, say }),
   );
   noteCut(cut, drainMs);
   if (asJson === true)
@@ -80,12 +80,15 @@ export async function runScaleWorkers(
   return EXIT.done;
 }
 
-async function settled(
+/**
+ * Drains the surplus workers while it waits. `cut` counts the steps that a drain's timeout aborted.
+ */
+async function waitForPoolSize(
   plan: ClusterPlan,
   pool: string,
-  leaving: Draining,
+  drainOptions: Draining,
 ): Promise<{ readonly workers: readonly ChildState[]; readonly cut: number }> {
-  const { files, say } = leaving;
+  const { files, say } = drainOptions;
   const count = getPoolSizes(plan).get(pool) ?? 0;
   const token = apiToken();
   let until = performance.now() + SCALE_MS_MAX;
@@ -97,7 +100,7 @@ async function settled(
         "TRIAD_CLUSTER_UNREACHABLE",
         `the cluster in ${files.dataDir} was stopped in the meantime`,
       );
-    // Excludes workers of a version that is being tried or removed.
+    // Excludes the workers of a canary, and of a version that is being removed.
     const workers = state.children.filter(
       (child) =>
         child.kind === "worker" && child.group === plan.teamVersion && getPool(child) === pool,
@@ -110,10 +113,10 @@ async function settled(
     );
     // The supervisor marks surplus workers one after the other, so wait until it has marked all.
     if (surplus.length > 0 && workers.filter((one) => one.surplus !== true).length <= count) {
-      cut += await drainWorkers(surplus, leaving);
+      cut += await drainWorkers(surplus, drainOptions);
       until = performance.now() + SCALE_MS_MAX;
     }
-    const up = await workersUp(plan, token);
+    const up = await fetchLiveWorkerPids(plan, token);
     const draining = workers.filter((one) => one.stopping || one.surplus === true).length;
     if (
       workers.length === count &&
@@ -140,7 +143,7 @@ async function settled(
   }
 }
 
-async function workersUp(
+async function fetchLiveWorkerPids(
   plan: ClusterPlan,
   token: string | undefined,
 ): Promise<ReadonlySet<number>> {

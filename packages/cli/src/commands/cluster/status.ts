@@ -23,13 +23,13 @@ import { showVersions } from "./versions.ts";
 
 const STYLES: Readonly<Record<HealthState, Style>> = { ok: "green", warn: "yellow", bad: "red" };
 
-function roleOf({ role, learner }: CoordinatorView): string {
+function formatRole({ role, learner }: CoordinatorView): string {
   if (role === "down") return styled("red", role);
   if (role === "leader") return styled("green", role);
   return learner === true ? "learner" : role;
 }
 
-function diskOf({ diskFreeBytes, diskFull }: CoordinatorView): string {
+function formatFreeDisk({ diskFreeBytes, diskFull }: CoordinatorView): string {
   const text = diskFreeBytes === undefined ? "—" : sizeText(diskFreeBytes);
   return diskFull === true ? styled("red", text) : text;
 }
@@ -52,9 +52,9 @@ export async function runStatus(
     (view.level ?? 0) === 0
       ? []
       : view.leader
-        ? await client.versions().catch(notNow("versions of the team"))
+        ? await client.versions().catch(warnUnavailable("versions of the team"))
         : undefined;
-  const schedules = view.leader ? await client.schedules().catch(notNow("schedules")) : undefined;
+  const schedules = view.leader ? await client.schedules().catch(warnUnavailable("schedules")) : undefined;
   const failingSchedules = schedules?.filter(({ lastError }) => lastError !== undefined) ?? [];
   if (flags.json === true) {
     json({
@@ -82,13 +82,13 @@ export async function runStatus(
       ["COORDINATOR", "ROLE", "TERM", "COMMIT", "APPLIED", "PID", "HTTP", "DISK FREE", "BUSY"],
       view.coordinators.map((c) => [
         c.id,
-        roleOf(c),
+        formatRole(c),
         c.term,
         c.commitIndex,
         c.appliedIndex,
         c.pid ?? "—",
         c.http,
-        diskOf(c),
+        formatFreeDisk(c),
         describeBusyRatio(c.busyRatio),
       ]),
       { optional: ["PID", "TERM", "COMMIT", "DISK FREE", "BUSY"] },
@@ -157,6 +157,6 @@ export async function runStatus(
 }
 
 /** Without a leader these can't be read, but the rest of the status matters even more. */
-function notNow(what: string): (error: unknown) => undefined {
+function warnUnavailable(what: string): (error: unknown) => undefined {
   return (error) => void note(`the ${what} can't be read now: ${messageOf(error)}`);
 }

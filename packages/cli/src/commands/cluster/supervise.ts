@@ -48,11 +48,11 @@ export async function runSupervise(flags: {
 }): Promise<number> {
   const files = new ClusterFiles(flags.dataDir);
   const plan = readPlan(files);
-  const before = readState(files.stateFile);
-  if (before !== undefined && isAlive(before.supervisor))
+  const previousState = readState(files.stateFile);
+  if (previousState !== undefined && isAlive(previousState.supervisor))
     throw new TriadError(
       "TRIAD_CLUSTER_RUNNING",
-      `process ${before.supervisor.pid} already supervises ${files.dataDir}`,
+      `process ${previousState.supervisor.pid} already supervises ${files.dataDir}`,
     );
   provideContextKey(files.dataDir);
   outliveReaders(); // stdout is a file: a full disk must not end the supervisor
@@ -82,32 +82,32 @@ export async function runSupervise(flags: {
     supervisor.revive();
     reloadPlan(supervisor, files, log, retired);
   };
-  const looking = setInterval(() => {
-    if (isOurs(files, plan)) return rotateLogs(supervisor, files, log);
+  const maintenanceTimer = setInterval(() => {
+    if (ownsDataDir(files, plan)) return rotateLogs(supervisor, files, log);
     // The data directory is gone or belongs to another cluster. There is nothing to save, and no
     // file there may be touched.
     supervisor.kill();
     process.exit(EXIT.failed);
   }, LOG_LOOK_MS);
 
-  const following = everyTurn(
+  const membersTimer = repeatWithoutOverlap(
     FOLLOW_MS,
     () => followMembers({ supervisor, files, token: apiToken(), log }),
     log,
   );
-  const ending = new AbortController();
-  const adopted = flags.adopt === true ? before?.children : undefined;
+  const shutdown = new AbortController();
+  const adopted = flags.adopt === true ? previousState?.children : undefined;
   if (adopted !== undefined) adoptAll(supervisor, plan, files, adopted);
   const starting =
-    adopted === undefined ? startAll(supervisor, plan, files, log, ending.signal) : undefined;
+    adopted === undefined ? startAll(supervisor, plan, files, log, shutdown.signal) : undefined;
   const running = starting?.catch((error: unknown) => log(errorLine(error)));
   await stopping.promise;
   log("stopping");
-  ending.abort();
+  shutdown.abort();
   await supervisor.stop();
   await running;
-  clearInterval(looking);
-  clearInterval(following);
+  clearInterval(maintenanceTimer);
+  clearInterval(membersTimer);
   log("stopped");
   // Nothing runs any more, so the plan and the state must go.
   rmSync(files.planFile, { force: true });
@@ -119,7 +119,7 @@ export async function runSupervise(flags: {
  * Whether the data directory still exists and belongs to this cluster. Without it, the coordinators
  * would keep accepting work into deleted files, and `down` could not find them.
  */
-function isOurs(files: ClusterFiles, { identity }: ClusterPlan): boolean {
+function ownsDataDir(files: ClusterFiles, { identity }: ClusterPlan): boolean {
   try {
     return files.readIdentity()?.cluster === identity.cluster;
   } catch {
@@ -218,20 +218,20 @@ function setWorkers(
   retired: ReadonlySet<string>,
 ): void {
   const all = supervisor.active("worker");
-  const wanted = workersOf(plan);
-  for (const one of wanted) {
-    const active = all.filter(({ group, pool }) => group === one.version && pool === one.pool);
-    for (let n = active.length; n < one.workers; n++)
+  const workerGroups = workersOf(plan);
+  for (const target of workerGroups) {
+    const active = all.filter(({ group, pool }) => group === target.version && pool === target.pool);
+    for (let n = active.length; n < target.workers; n++)
       supervisor.add(
-        workerChild(plan, files, freeWorkerId(new Set([...supervisor.names, ...retired])), one),
+        workerChild(plan, files, freeWorkerId(new Set([...supervisor.names, ...retired])), target),
       );
-    for (const worker of active.slice(one.workers)) {
+    for (const worker of active.slice(target.workers)) {
       log(`${worker.name} is no longer wanted; it stops when it is drained`);
       supervisor.letGo(worker.name, true);
     }
   }
   for (const { name, group } of all) {
-    if (wanted.some(({ version }) => version === group)) continue;
+    if (workerGroups.some(({ version }) => version === group)) continue;
     log(
       `${name} runs a version of the team that is no longer deployed; it stops when its steps have ended`,
     );
@@ -239,10 +239,10 @@ function setWorkers(
   }
 }
 
-/** Runs `turn` periodically, and skips a turn while the last one still runs. */
-function everyTurn(
+/** Runs `action` periodically, unless its previous run has not ended. */
+function repeatWithoutOverlap(
   ms: number,
-  turn: () => Promise<void>,
+  action: () => Promise<void>,
   log: (line: string) => void,
 ): NodeJS.Timeout {
   let busy = false;
@@ -250,7 +250,7 @@ function everyTurn(
   return setInterval(() => {
     if (busy) return;
     busy = true;
-    turn()
+    action()
       .catch((error: unknown) => {
         if (messageOf(error) !== problem)
           log(`the member list can't be read now: ${messageOf(error)}`);

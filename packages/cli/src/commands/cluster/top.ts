@@ -26,7 +26,7 @@ export interface TopFlags extends ClusterFlags {
 }
 
 export async function runTop(flags: TopFlags): Promise<number> {
-  const intervalMs = intervalOf(flags.interval);
+  const intervalMs = parseInterval(flags.interval);
   const view = await (await connectCluster(flags)).cluster();
   const urls = [
     ...(flags.url === undefined ? [] : [flags.url.replace(/\/+$/, "")]),
@@ -34,21 +34,21 @@ export async function runTop(flags: TopFlags): Promise<number> {
   ];
   const poller = new ClusterPoller(urls, apiToken());
   if (flags.once === true || flags.json === true || !process.stdout.isTTY)
-    return once(poller, intervalMs, flags.json === true);
+    return printOnce(poller, intervalMs, flags.json === true);
   return new LiveTop(poller, intervalMs).run();
 }
 
-function intervalOf(word: string | undefined): number {
-  if (word === undefined) return INTERVAL_MS_MIN;
-  const parsed = parseDurationMs(word);
+function parseInterval(text: string | undefined): number {
+  if (text === undefined) return INTERVAL_MS_MIN;
+  const parsed = parseDurationMs(text);
   if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `--interval ${parsed.problem}`);
   if (parsed.value < INTERVAL_MS_MIN || parsed.value > INTERVAL_MS_MAX)
-    throw new TriadError("TRIAD_USAGE", `--interval must be from 1s to 1h, not "${word}"`);
+    throw new TriadError("TRIAD_USAGE", `--interval must be from 1s to 1h, not "${text}"`);
   return parsed.value;
 }
 
 /** Reads the cluster twice, because rates need two samples. */
-async function once(poller: ClusterPoller, intervalMs: number, asJson: boolean): Promise<number> {
+async function printOnce(poller: ClusterPoller, intervalMs: number, asJson: boolean): Promise<number> {
   const before = await poller.look();
   await new Promise((resolve) => setTimeout(resolve, intervalMs));
   const model = topModel(before, await poller.look());
@@ -65,7 +65,7 @@ async function once(poller: ClusterPoller, intervalMs: number, asJson: boolean):
 }
 
 class LiveTop {
-  readonly #lookout: ClusterPoller;
+  readonly #poller: ClusterPoller;
   readonly #intervalMs: number;
   #state: ScreenState = START;
   #model: TopModel | undefined;
@@ -75,7 +75,7 @@ class LiveTop {
   readonly #ended = new AbortController();
 
   constructor(poller: ClusterPoller, intervalMs: number) {
-    this.#lookout = poller;
+    this.#poller = poller;
     this.#intervalMs = intervalMs;
   }
 
@@ -84,7 +84,7 @@ class LiveTop {
     const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
     for (const signal of signals) process.on(signal, end);
     const screen = new FullScreen(process.stdout, process.stdin, {
-      keys: (chunk) => this.#keys(chunk),
+      keys: (chunk) => this.#handleInput(chunk),
       resize: () => this.#draw(),
     });
     this.#screen = screen;
@@ -101,14 +101,14 @@ class LiveTop {
     let before: Look | undefined;
     while (!this.#ended.signal.aborted) {
       const startedAt = performance.now();
-      const look = await Promise.race([this.#lookout.look(), this.#end()]);
-      if (look === undefined) return;
-      const model = topModel(before, look);
+      const snapshot = await Promise.race([this.#poller.look(), this.#waitForQuit()]);
+      if (snapshot === undefined) return;
+      const model = topModel(before, snapshot);
       if (model === undefined) this.#silentSince ??= Date.now();
       else {
         this.#silentSince = undefined;
         this.#model = model;
-        before = look;
+        before = snapshot;
       }
       this.#draw();
       await this.#pause(this.#intervalMs - (performance.now() - startedAt));
@@ -116,7 +116,7 @@ class LiveTop {
   }
 
   /** Resolves when the user quits, so that a hanging request does not block the terminal. */
-  #end(): Promise<undefined> {
+  #waitForQuit(): Promise<undefined> {
     return new Promise((resolve) => {
       if (this.#ended.signal.aborted) resolve(undefined);
       else this.#ended.signal.addEventListener("abort", () => resolve(undefined), { once: true });
@@ -127,7 +127,7 @@ class LiveTop {
     if (ms <= 0) return;
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([
-      this.#end(),
+      this.#waitForQuit(),
       new Promise((resolve) => {
         timer = setTimeout(resolve, ms);
       }),
@@ -135,12 +135,12 @@ class LiveTop {
     clearTimeout(timer);
   }
 
-  #keys(chunk: string): void {
-    for (const key of keysOf(chunk)) this.#key(key);
+  #handleInput(chunk: string): void {
+    for (const key of keysOf(chunk)) this.#handleKey(key);
     this.#draw();
   }
 
-  #key(key: Key): void {
+  #handleKey(key: Key): void {
     if (key === "quit" && !this.#state.help) this.#ended.abort();
     else if (key === "quit") this.#state = { ...this.#state, help: false };
     else if (key === "suspend") this.#screen?.suspend();
@@ -161,7 +161,7 @@ class LiveTop {
       return;
     }
     const model =
-      this.#silentSince === undefined ? this.#model : silent(this.#model, this.#silentSince);
+      this.#silentSince === undefined ? this.#model : markStale(this.#model, this.#silentSince);
     screen.draw(
       screenLines({ model, nowMs: Date.now(), state: this.#state, paint: styled }, screen.size).map(
         shown,
@@ -171,7 +171,7 @@ class LiveTop {
 }
 
 /** Keeps the last view on the screen, marked as outdated. */
-function silent(model: TopModel, since: number): TopModel {
+function markStale(model: TopModel, since: number): TopModel {
   return {
     ...model,
     problems: [

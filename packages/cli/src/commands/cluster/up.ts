@@ -69,12 +69,12 @@ async function assertHoldable(files: ClusterFiles): Promise<void> {
 }
 
 export async function runUp(flags: UpFlags): Promise<number> {
-  const { files, token, grown, ...wanted } = await settingsOf(flags);
+  const { files, token, grown: targetCoordinators, ...upSettings } = await readSettings(flags);
   if (flags.envFile === undefined) for (const line of unreadEnvFile(".env")) note(line);
-  if (wanted.holdLevel) await assertHoldable(files);
-  const { kept, ...checked } = await preflight({ ...wanted, token }, files);
-  let { plan } = checked;
-  using interrupted = interruptions();
+  if (upSettings.holdLevel) await assertHoldable(files);
+  const { kept: teamCode, ...preflightResult } = await preflight({ ...upSettings, token }, files);
+  let { plan } = preflightResult;
+  using interrupted = trapSignals();
   let launched: Launched;
   {
     using _lock = takeUpLock(files.lockFile);
@@ -82,15 +82,15 @@ export async function runUp(flags: UpFlags): Promise<number> {
     // command's.
     refuseRunning(files);
     try {
-      keepCode(files, kept);
-      noteWanted(files, kept.version);
+      keepCode(files, teamCode);
+      noteWanted(files, teamCode.version);
       launched = await withProgress(
-        `starting ${counted(plan.identity.coordinators.length, "coordinator")} and ${counted(countWorkers(plan), "worker")}`,
+        `starting ${formatCount(plan.identity.coordinators.length, "coordinator")} and ${formatCount(countWorkers(plan), "worker")}`,
         (say) => launch(plan, files, { token, signal: interrupted.signal, say }),
       );
-      if (plan.identity.coordinators.length < grown) {
-        plan = await withProgress(`adding coordinators until there are ${grown}`, (say) =>
-          addCoordinators(grown, plan, files, { token, signal: interrupted.signal, say }),
+      if (plan.identity.coordinators.length < targetCoordinators) {
+        plan = await withProgress(`adding coordinators until there are ${targetCoordinators}`, (say) =>
+          addCoordinators(targetCoordinators, plan, files, { token, signal: interrupted.signal, say }),
         );
         launched = { ...launched, state: readState(files.stateFile) ?? launched.state };
       }
@@ -126,14 +126,14 @@ export async function runUp(flags: UpFlags): Promise<number> {
   if (flags.detach === true) return EXIT.done;
   const { followCluster } = await import("../../cluster/follow-cluster.ts");
   note("press Ctrl-C to stop it");
-  const how = await followCluster(plan, files, { token, signal: interrupted.signal });
-  if (how === "interrupted") {
-    let cut = 0;
-    await withProgress("stopping", (say) => stopCluster(files, say, (steps) => (cut = steps)));
-    noteCut(cut, DRAIN_MS);
+  const endReason = await followCluster(plan, files, { token, signal: interrupted.signal });
+  if (endReason === "interrupted") {
+    let abortedSteps = 0;
+    await withProgress("stopping", (say) => stopCluster(files, say, (steps) => (abortedSteps = steps)));
+    noteCut(abortedSteps, DRAIN_MS);
     return EXIT.done;
   }
-  if (how === "down") return EXIT.done;
+  if (endReason === "down") return EXIT.done;
   const lost = new TriadError(
     "TRIAD_UP_FAILED",
     `the supervisor died; \`triad down --data-dir "${files.dataDir}"\` stops the remaining processes (log: ${files.logFile("supervisor")})`,
@@ -159,9 +159,9 @@ interface Settings extends UpSettings {
   readonly grown: number;
 }
 
-async function settingsOf(flags: UpFlags): Promise<Settings> {
-  const { detach: _detach, json: _json, from, ...given } = flags;
-  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+async function readSettings(flags: UpFlags): Promise<Settings> {
+  const { detach: _detach, json: _json, from, ...settingFlags } = flags;
+  const layers = { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) };
   const {
     team,
     host,
@@ -199,33 +199,33 @@ async function settingsOf(flags: UpFlags): Promise<Settings> {
   const file = values.team ?? settings.defaultTeamFile();
   if (file === undefined)
     throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
-  const settled = { ...values, team: file, token: apiToken(), grown: 0 };
-  if (from === undefined) return { ...settled, files: new ClusterFiles(values.dataDir) };
+  const baseSettings = { ...values, team: file, token: apiToken(), grown: 0 };
+  if (from === undefined) return { ...baseSettings, files: new ClusterFiles(values.dataDir) };
   if (flags.dataDir !== undefined)
     throw new TriadError(
       "TRIAD_USAGE",
       "--from can't be combined with --data-dir: the cluster keeps its data in the folder given with --from",
     );
-  return { ...settled, ...settingsFrom(from, values) };
+  return { ...baseSettings, ...readFolderSettings(from, values) };
 }
 
 /** With --from, the cluster starts with the folder's own coordinators; others are added later. */
-function settingsFrom(
+function readFolderSettings(
   from: string,
   { coordinators, http }: Pick<UpSettings, "coordinators" | "http">,
 ): Pick<Settings, "files" | "grown" | "coordinators" | "http"> {
   const folder = settings.dataDir.parse(from);
   if (!folder.ok) throw new TriadError("TRIAD_USAGE", `--from ${folder.problem}`);
   const files = new ClusterFiles(folder.value);
-  const known = files.readIdentity();
-  if (known === undefined)
+  const identity = files.readIdentity();
+  if (identity === undefined)
     throw new TriadError(
       "TRIAD_USAGE",
       `--from ${from} contains no data of \`triad dev\` or \`startTriad\``,
     );
   // Reports a process that uses the folder, before its port is reported as taken.
   takeUpLock(files.lockFile)[Symbol.dispose]();
-  const port = settings.portOf(known.coordinators[0]?.http ?? "");
+  const port = settings.portOf(identity.coordinators[0]?.http ?? "");
   return {
     files,
     grown: coordinators ?? COORDINATORS_DEFAULT,
@@ -234,7 +234,7 @@ function settingsFrom(
   };
 }
 
-const counted = (count: number, what: string): string =>
+const formatCount = (count: number, what: string): string =>
   `${count} ${what}${count === 1 ? "" : "s"}`;
 
 /** The output of `--json`; its fields are a public contract. */
@@ -261,15 +261,15 @@ function report(plan: ClusterPlan, files: ClusterFiles, state: SupervisorState):
 /**
  * The first signal requests a clean end. Further signals are caught and ignored while that goes on.
  */
-function interruptions(): Disposable & { readonly signal: AbortSignal } {
+function trapSignals(): Disposable & { readonly signal: AbortSignal } {
   const controller = new AbortController();
   const names = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-  const hear = (): void => controller.abort();
-  for (const name of names) process.on(name, hear);
+  const onSignal = (): void => controller.abort();
+  for (const name of names) process.on(name, onSignal);
   return {
     signal: controller.signal,
     [Symbol.dispose]: () => {
-      for (const name of names) process.off(name, hear);
+      for (const name of names) process.off(name, onSignal);
     },
   };
 }

@@ -69,19 +69,21 @@ async function work(flags: WorkerFlags): Promise<number> {
   if (teamFile === undefined)
     throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
   const id = flags.id ?? `w-${randomBytes(4).toString("hex")}`;
-  for (const [flag, word] of [
+  for (const [flag, value] of [
     ["--id", id],
     ["--cluster", flags.cluster],
   ] as const) {
-    if (word !== undefined && !isToken(word))
+    if (value !== undefined && !isToken(value))
       throw new TriadError(
         "TRIAD_USAGE",
-        `${flag} must consist of at most 64 letters, digits, - and _, not "${word}"`,
+        `${flag} must consist of at most 64 letters, digits, - and _, not "${value}"`,
       );
   }
   const share = flags.share === undefined ? undefined : parsePart(flags.share);
   if (share?.ok === false) throw new TriadError("TRIAD_USAGE", `--share ${share.problem}`);
-  const kept = isSupervised("worker") ? readKept(process.env[CODE_FILE] ?? "") : undefined;
+  // A supervised worker runs the code that was stored at its deployment, even if the files have
+  // changed since.
+  const deployedVersion = isSupervised("worker") ? readKept(process.env[CODE_FILE] ?? "") : undefined;
   const { runWorkerProcess } = await import("@triad/agent-worker/main");
   const options = {
     nats: await withOwnCredentials(settings.nats, "worker"),
@@ -95,7 +97,7 @@ async function work(flags: WorkerFlags): Promise<number> {
     ...(settings.drain === undefined ? {} : { drainMs: settings.drain }),
     ...(settings.pool && { pools: settings.pool }),
     ...(share === undefined ? {} : { share: share.value }),
-    ...(kept === undefined ? {} : { code: kept.code }),
+    ...(deployedVersion === undefined ? {} : { code: deployedVersion.code }),
   };
   return isSupervised("worker")
     ? runWorkerProcess(options, supervisedExitCodeOf)

@@ -39,39 +39,39 @@ interface CheckedFiles extends CopiedFiles {
 /** A running cluster, or the folder of a stopped one. */
 type Origin = { readonly urls: readonly string[] } | { readonly from: string };
 
-export async function runBackup(word: string, flags: BackupFlags): Promise<number> {
-  const file = pathOf("FILE", word);
+export async function runBackup(path: string, flags: BackupFlags): Promise<number> {
+  const file = pathOf("FILE", path);
   const folder = flags.files === undefined ? undefined : pathOf("--files", flags.files);
   const keyFile =
     flags.contextKey === undefined ? undefined : pathOf("--context-key", flags.contextKey);
-  const origin = await originOf(flags);
+  const origin = await resolveOrigin(flags);
   using _pause =
     folder !== undefined && "urls" in origin ? await pauseRetention(origin.urls) : undefined;
   const contents = await withProgress(`writing ${file}`, (say) =>
     "urls" in origin
-      ? fromCluster(file, origin.urls, progressOf(say))
-      : fromFolder(file, origin.from, progressOf(say)),
+      ? backUpRunningCluster(file, origin.urls, progressOf(say))
+      : backUpStoppedCluster(file, origin.from, progressOf(say)),
   );
   const copied =
     folder === undefined
       ? undefined
-      : await withProgress(`copying files to ${folder}`, () => takeFiles(file, origin, folder));
+      : await withProgress(`copying files to ${folder}`, () => copyUploadedFiles(file, origin, folder));
   if (keyFile !== undefined) await copyKey(file, keyFile, flags);
   else if (flags.json !== true) note(WITHOUT_KEY);
   if (copied === undefined && flags.json !== true) note(WITHOUT_FILES);
   reportBackup(file, contents, copied, flags.json === true);
 
   const { faults = [], files = 0 } = copied ?? {};
-  const gone = faults.filter(({ problem }) => problem === "missing").length;
-  if (gone > 0) {
+  const missingCount = faults.filter(({ problem }) => problem === "missing").length;
+  if (missingCount > 0) {
     note(
-      `warning: ${gone} of ${files} files are missing: the store has lost them, or somebody deleted them meanwhile`,
+      `warning: ${missingCount} of ${files} files are missing: the store has lost them, or somebody deleted them meanwhile`,
     );
   }
-  if (faults.length > gone) {
+  if (faults.length > missingCount) {
     throw new TriadError(
       "TRIAD_BACKUP_FAILED",
-      `${file} is written, but ${plural(faults.length - gone, "file")} could not be copied whole; run the command again, and if that does not help, upload them again`,
+      `${file} is written, but ${plural(faults.length - missingCount, "file")} could not be copied whole; run the command again, and if that does not help, upload them again`,
     );
   }
   return EXIT.done;
@@ -107,7 +107,7 @@ async function copyKey(backup: string, keyFile: string, flags: BackupFlags): Pro
   );
 }
 
-async function originOf(flags: BackupFlags): Promise<Origin> {
+async function resolveOrigin(flags: BackupFlags): Promise<Origin> {
   if (flags.from === undefined) return { urls: await clusterUrls(flags) };
   if (flags.url !== undefined || flags.dataDir !== undefined)
     throw new TriadError(
@@ -117,7 +117,7 @@ async function originOf(flags: BackupFlags): Promise<Origin> {
   return { from: pathOf("--from", flags.from) };
 }
 
-async function takeFiles(file: string, origin: Origin, folder: string): Promise<CheckedFiles> {
+async function copyUploadedFiles(file: string, origin: Origin, folder: string): Promise<CheckedFiles> {
   const { backUpFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import(
     "@triad/coordinator/backup"
   );
@@ -125,11 +125,11 @@ async function takeFiles(file: string, origin: Origin, folder: string): Promise<
     const source =
       "urls" in origin
         ? filesOfCluster(origin.urls)
-        : sourceOf(await storeOf(process.env, filesFolderOf(origin.from)));
+        : sourceOf(await storeOf(process.env, locateUploads(origin.from)));
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const named = await filesOfBackup(file);
-    const faults = await backUpFiles(named, source, folderStore(folder));
-    return { files: named.length, missingFiles: faults.length, faults };
+    const referencedFiles = await filesOfBackup(file);
+    const faults = await backUpFiles(referencedFiles, source, folderStore(folder));
+    return { files: referencedFiles.length, missingFiles: faults.length, faults };
   } catch (cause) {
     const message = `${file} is written, but ${folder} lacks some of its files: ${messageOf(cause)}`;
     throw new TriadError("TRIAD_BACKUP_FAILED", message, { file, folder }, { cause });
@@ -137,16 +137,16 @@ async function takeFiles(file: string, origin: Origin, folder: string): Promise<
 }
 
 /** @param from a data directory, or the folder of a coordinator in one */
-function filesFolderOf(from: string): string {
-  const own = new ClusterFiles(from).filesFolder;
-  return existsSync(own) || existsSync(join(from, "cluster.json"))
-    ? own
+function locateUploads(from: string): string {
+  const nestedFolder = new ClusterFiles(from).filesFolder;
+  return existsSync(nestedFolder) || existsSync(join(from, "cluster.json"))
+    ? nestedFolder
     : new ClusterFiles(dirname(from)).filesFolder;
 }
 
 /** The folder of an existing backup's files. */
-export function findFilesFolder(word: string | undefined): string | undefined {
-  const folder = word === undefined ? undefined : pathOf("--files", word);
+export function findFilesFolder(path: string | undefined): string | undefined {
+  const folder = path === undefined ? undefined : pathOf("--files", path);
   if (folder !== undefined && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
     throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `--files ${folder} is not a folder`, {
       file: folder,
@@ -155,18 +155,18 @@ export function findFilesFolder(word: string | undefined): string | undefined {
   return folder;
 }
 
-export function pathOf(name: string, word: string): string {
-  const parsed = parsePath(word);
+export function pathOf(name: string, path: string): string {
+  const parsed = parsePath(path);
   if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `${name} ${parsed.problem}`);
   return resolve(parsed.value);
 }
 
 /** Reports the progress. In a pipe, each update is a new line, so updates are throttled. */
 export function progressOf(say: (line: string) => void): Required<BackupProgress> {
-  const shown = process.stderr.isTTY ? say : throttleProgress(say);
+  const report = process.stderr.isTTY ? say : throttleProgress(say);
   return {
-    written: (bytes) => shown(`${megabytes(bytes)} written`),
-    checked: (bytes, size) => shown(`${megabytes(bytes)} of ${megabytes(size)} checked`),
+    written: (bytes) => report(`${megabytes(bytes)} written`),
+    checked: (bytes, size) => report(`${megabytes(bytes)} of ${megabytes(size)} checked`),
   };
 }
 
@@ -174,7 +174,7 @@ export function megabytes(bytes: number): string {
   return `${(bytes / 1e6).toFixed(1)} MB`;
 }
 
-async function fromCluster(
+async function backUpRunningCluster(
   file: string,
   urls: readonly string[],
   progress: BackupProgress,
@@ -187,50 +187,50 @@ async function fromCluster(
  * `from` is one coordinator's folder, or a whole cluster's. In that case the coordinator with the
  * latest end of the log is used.
  */
-async function fromFolder(
+async function backUpStoppedCluster(
   file: string,
   from: string,
   progress: BackupProgress,
 ): Promise<BackupContents> {
   const { backupFolder } = await import("@triad/coordinator/backup");
   const [folder = from, ...others] = existsSync(join(from, "cluster.json"))
-    ? await foldersIn(new ClusterFiles(from))
+    ? await listReadableStores(new ClusterFiles(from))
     : [from];
   return backupFolder({ folder, others, file, http: addressesFor(folder), progress });
 }
 
 /** The readable folders, the one with the latest end of the log first. */
-async function foldersIn(files: ClusterFiles): Promise<readonly string[]> {
+async function listReadableStores(files: ClusterFiles): Promise<readonly string[]> {
   const { logEnd } = await import("@triad/coordinator/backup");
   refuseRunning(files);
   const coordinators = files.readIdentity()?.coordinators ?? [];
-  const found: { readonly folder: string; readonly term: number; readonly index: number }[] = [];
+  const stores: { readonly folder: string; readonly term: number; readonly index: number }[] = [];
   for (const { id } of coordinators) {
     const folder = files.storeFolder(id);
     try {
-      if (existsSync(join(folder, "identity.json"))) found.push({ folder, ...logEnd(folder) });
+      if (existsSync(join(folder, "identity.json"))) stores.push({ folder, ...logEnd(folder) });
       else note(`warning: ${id} is skipped: ${folder} holds no data`);
     } catch (error) {
       note(`warning: ${id} is skipped: ${messageOf(error)}`);
     }
   }
-  if (found.length === 0)
+  if (stores.length === 0)
     throw new TriadError(
       "TRIAD_STORE_EMPTY",
       `no coordinator's folder in ${files.dataDir} can be read`,
     );
-  if (found.length * 2 <= coordinators.length)
+  if (stores.length * 2 <= coordinators.length)
     note(
       "warning: less than a majority of the coordinators can be read; the backup may lack the latest changes",
     );
-  return found.sort((a, b) => b.term - a.term || b.index - a.index).map(({ folder }) => folder);
+  return stores.sort((a, b) => b.term - a.term || b.index - a.index).map(({ folder }) => folder);
 }
 
 /** The addresses from the cluster.json beside the folder, if there is one. */
 function addressesFor(folder: string): readonly string[] {
-  const beside = new ClusterFiles(dirname(folder));
-  if (!existsSync(beside.clusterFile)) return [];
-  return beside.readIdentity()?.coordinators.map(({ http }) => http) ?? [];
+  const parentFiles = new ClusterFiles(dirname(folder));
+  if (!existsSync(parentFiles.clusterFile)) return [];
+  return parentFiles.readIdentity()?.coordinators.map(({ http }) => http) ?? [];
 }
 
 const WITHOUT_FILES = "a backup has no uploaded files; if tasks have any, add --files DIR";

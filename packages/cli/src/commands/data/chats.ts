@@ -33,20 +33,20 @@ export async function runChatsExport(flags: ExportFlags): Promise<number> {
   const client = await connectCluster(flags);
   const report = throttleProgress(note);
   let chats = 0;
-  let cutLines = 0;
+  let truncatedLines = 0;
   for await (const line of client.chats.export({ since: flags.since, space: flags.space })) {
     process.stdout.write(toJsonLine(line));
     if (process.stdout.writableNeedDrain) await once(process.stdout, "drain");
     if (line.type === "chat") chats++;
-    if ("isCut" in line && line.isCut) cutLines++;
+    if ("isCut" in line && line.isCut) truncatedLines++;
     if (line.type !== "cursor") continue;
     const done = `exported ${plural(chats, "chat")}`;
     if (line.isLast) note(`${done}; for later changes, add --since ${line.cursor}`);
     else report(`${done} so far`);
   }
-  if (cutLines > 0)
+  if (truncatedLines > 0)
     note(
-      `warning: the cluster has only the beginning of a text for ${plural(cutLines, "line")}; see \`isCut\``,
+      `warning: the cluster has only the beginning of a text for ${plural(truncatedLines, "line")}; see \`isCut\``,
     );
   return EXIT.done;
 }
@@ -56,15 +56,15 @@ export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
   if (!age.ok) throw new TriadError("TRIAD_USAGE", `--older-than ${age.problem}`);
   const client = await connectCluster(flags);
   const usedBefore = new Date(Date.now() - age.value.ms);
-  const old = { usedBefore, space: flags.space };
-  const found = await client.chats.countOld(old);
-  const all = await client.chats.countOld({ ...old, usedBefore: END_OF_TIME });
-  const countStaying = (removed: number): number => Math.max(0, all.chats + all.open - removed);
+  const filter = { usedBefore, space: flags.space };
+  const matches = await client.chats.countOld(filter);
+  const totals = await client.chats.countOld({ ...filter, usedBefore: END_OF_TIME });
+  const countStaying = (removed: number): number => Math.max(0, totals.chats + totals.open - removed);
   const unused = `not used for ${age.value.words}`;
-  const open = found.open === 0 ? "" : `; ${found.open} more with open tasks will stay`;
-  const summary = `found ${plural(found.chats, "chat")} last used before ${usedBefore.toISOString()}, so ${unused}${open}; in all, ${plural(countStaying(found.chats), "chat")} will stay`;
-  if (flags.dryRun === true || found.chats === 0) {
-    if (flags.json === true) json({ ...found, removed: 0, staying: countStaying(found.chats) });
+  const open = matches.open === 0 ? "" : `; ${matches.open} more with open tasks will stay`;
+  const summary = `found ${plural(matches.chats, "chat")} last used before ${usedBefore.toISOString()}, so ${unused}${open}; in all, ${plural(countStaying(matches.chats), "chat")} will stay`;
+  if (flags.dryRun === true || matches.chats === 0) {
+    if (flags.json === true) json({ ...matches, removed: 0, staying: countStaying(matches.chats) });
     else data(summary);
     return EXIT.done;
   }
@@ -76,10 +76,10 @@ export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
     );
   const report = throttleProgress(note);
   const { chats: removed } = await client.chats.removeOld({
-    ...old,
-    onProgress: ({ chats }) => report(`removed ${chats} of ${found.chats}`),
+    ...filter,
+    onProgress: ({ chats }) => report(`removed ${chats} of ${matches.chats}`),
   });
-  if (flags.json === true) json({ ...found, removed, staying: countStaying(removed) });
+  if (flags.json === true) json({ ...matches, removed, staying: countStaying(removed) });
   else data(`removed ${plural(removed, "chat")}`);
   note(
     `the removed chats were ${unused}; ${plural(countStaying(removed), "chat stays", "chats stay")}`,

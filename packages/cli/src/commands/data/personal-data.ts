@@ -28,7 +28,7 @@ export interface WhoseFlags extends ClusterFlags {
   readonly cancel?: boolean;
 }
 
-interface Found {
+interface PersonalData {
   readonly client: TriadClient;
   readonly conversations: Set<string>;
   readonly schedules: readonly ScheduleView[];
@@ -38,7 +38,7 @@ interface Found {
   readonly remembered?: UserView | undefined;
 }
 
-async function find(flags: WhoseFlags): Promise<Found> {
+async function find(flags: WhoseFlags): Promise<PersonalData> {
   const { user, conversation } = flags;
   if ((user === undefined) === (conversation === undefined))
     throw new TriadError("TRIAD_USAGE", "name either a --user or a --conversation");
@@ -49,7 +49,7 @@ async function find(flags: WhoseFlags): Promise<Found> {
     );
   const space = flags.space === false ? "" : flags.space;
   const client = await connectCluster(flags);
-  if (user !== undefined) return { client, ...(await ofUser(client, user, space)) };
+  if (user !== undefined) return { client, ...(await findUserData(client, user, space)) };
   const name = conversation ?? "";
   if (space === "" && spaceOf(name) !== "")
     throw new TriadError("TRIAD_USAGE", `--no-space does not fit ${name}, which is in a space`);
@@ -64,32 +64,32 @@ async function find(flags: WhoseFlags): Promise<Found> {
 }
 
 /** A user is a name within a tenant (`space`). The same name in another tenant is somebody else. */
-async function ofUser(
+async function findUserData(
   client: TriadClient,
   user: string,
   space: string | undefined,
-): Promise<Omit<Found, "client">> {
-  const isWanted = (id: string): boolean => space === undefined || spaceOf(id) === space;
+): Promise<Omit<PersonalData, "client">> {
+  const isInTenant = (id: string): boolean => space === undefined || spaceOf(id) === space;
   const conversations = new Set<string>();
   try {
     for await (const id of client.users.conversations(user, space ? { space } : {}))
-      if (isWanted(id)) conversations.add(id);
+      if (isInTenant(id)) conversations.add(id);
   } catch (error) {
-    ofEarlierRelease(error);
+    ignoreMissingRoute(error);
   }
   // The list above lacks the tasks from feature level 3, so the tasks are searched too.
   const filter = { user, oldChats: false, ...(space ? { space } : {}) };
   await eachTask(client, filter, ({ conversation }) => {
-    if (isWanted(conversation)) conversations.add(conversation);
+    if (isInTenant(conversation)) conversations.add(conversation);
     return true;
   });
   const schedules = (await client.schedules()).filter(
-    (schedule) => schedule.user === user && isWanted(schedule.id),
+    (schedule) => schedule.user === user && isInTenant(schedule.id),
   );
-  const people = (await client.users.find(user).catch(ofEarlierRelease)).filter(
+  const people = (await client.users.find(user).catch(ignoreMissingRoute)).filter(
     (one) => space === undefined || one.space === space,
   );
-  const files = (await listFiles(client, { user, space })).filter(({ id }) => isWanted(id));
+  const files = (await listFiles(client, { user, space })).filter(({ id }) => isInTenant(id));
   const ids = [...conversations, ...[...schedules, ...files].map(({ id }) => id)];
   const spaces = [...new Set([...ids.map(spaceOf), ...people.map((one) => one.space)])].sort();
   if (spaces.length > 1) {
@@ -106,7 +106,7 @@ async function ofUser(
 }
 
 /** Returns an empty list if the cluster's release is too old to have the route. */
-function ofEarlierRelease(error: unknown): readonly never[] {
+function ignoreMissingRoute(error: unknown): readonly never[] {
   if (
     error instanceof TriadError &&
     ["TRIAD_ROUTE_NOT_FOUND", "TRIAD_METHOD_NOT_ALLOWED"].includes(error.code)
@@ -123,7 +123,7 @@ async function listFiles(
   try {
     for await (const file of client.files.list(holder)) files.push(file);
   } catch (error) {
-    ofEarlierRelease(error);
+    ignoreMissingRoute(error);
     if ("user" in holder)
       note("warning: the cluster is too old to list a user's uploads, so these are left out");
   }
@@ -156,8 +156,8 @@ async function exportMemory(client: TriadClient, { user, space, facts }: UserVie
 
 /** Prints one JSON object a line: conversations, their tasks, and what each step did. */
 export async function runDataExport(flags: WhoseFlags): Promise<number> {
-  const { client, conversations, schedules, remembered, files: own } = await find(flags);
-  const files = new Map<string, FileView>(own.map((file) => [file.id, file]));
+  const { client, conversations, schedules, remembered, files: userFiles } = await find(flags);
+  const files = new Map<string, FileView>(userFiles.map((file) => [file.id, file]));
   for (const schedule of schedules) jsonLine({ schedule });
   if (remembered !== undefined) await exportMemory(client, remembered);
   // A set may grow while it is iterated. The conversations of called tasks are added.
@@ -177,7 +177,7 @@ export async function runDataExport(flags: WhoseFlags): Promise<number> {
       const task = await client.task(taskId);
       jsonLine({ task });
       for (const file of task.outputFiles ?? []) files.set(file.id, file);
-      for (const step of await stepsOf(client, task)) {
+      for (const step of await fetchSteps(client, task)) {
         jsonLine({ step });
         for (const { call } of step.effects ?? [])
           if (call !== undefined) conversations.add(call.conversation);
@@ -196,17 +196,17 @@ export async function runDataExport(flags: WhoseFlags): Promise<number> {
 }
 
 /** The committed steps, and the one that is open or failed, if there is one. */
-async function stepsOf(
+async function fetchSteps(
   client: TriadClient,
   { task, steps }: TaskView,
 ): Promise<readonly Awaited<ReturnType<TriadClient["step"]>>[]> {
-  const found = await Promise.all(
+  const committedSteps = await Promise.all(
     steps.map(({ n }) => client.step(task, n, { request: false, whole: true })),
   );
   try {
-    return [...found, await client.step(task, steps.length + 1, { whole: true })];
+    return [...committedSteps, await client.step(task, steps.length + 1, { whole: true })];
   } catch (error) {
-    if (error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND") return found;
+    if (error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND") return committedSteps;
     throw error;
   }
 }

@@ -22,13 +22,13 @@ export interface RestoreFlags {
   readonly json?: boolean;
 }
 
-export async function runRestore(word: string, flags: RestoreFlags): Promise<number> {
-  const { json: asJson, files: named, contextKey, ...given } = flags;
+export async function runRestore(path: string, flags: RestoreFlags): Promise<number> {
+  const { json: asJson, files: filesFlag, contextKey, ...settingFlags } = flags;
   const key =
     contextKey === undefined ? undefined : readKeyFile(pathOf("--context-key", contextKey));
-  const file = pathOf("FILE", word);
-  const folder = findFilesFolder(named);
-  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+  const file = pathOf("FILE", path);
+  const folder = findFilesFolder(filesFlag);
+  const layers = { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) };
   const settings = resolveSettings({ dataDir, coordinators }, layers);
   const files = new ClusterFiles(settings.dataDir);
   const { readBackup } = await import("@triad/coordinator/backup");
@@ -36,10 +36,10 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
   const { contents, identity } = await withProgress(
     `restoring ${file} into ${files.dataDir}`,
     async (say) => {
-      const shown = process.stderr.isTTY ? say : throttleProgress(say);
+      const report = process.stderr.isTTY ? say : throttleProgress(say);
       const contents = await readBackup(file, { progress: progressOf(say).checked });
       const progress = (read: number, size: number): void =>
-        shown(`${megabytes(read)} of ${megabytes(size)} restored`);
+        report(`${megabytes(read)} of ${megabytes(size)} restored`);
       return {
         contents,
         identity: await restoreCluster(files, {
@@ -128,9 +128,9 @@ async function restoreFiles(
     "@triad/coordinator/backup"
   );
   try {
-    const named = filesIn(stateFolder(files.storeFolder(coordinator)));
+    const referencedFiles = filesIn(stateFolder(files.storeFolder(coordinator)));
     const source = folder === undefined ? undefined : sourceOf(folderStore(folder));
-    return await copyFiles(named, source, await storeOf(process.env, files.filesFolder));
+    return await copyFiles(referencedFiles, source, await storeOf(process.env, files.filesFolder));
   } catch (cause) {
     if (folder !== undefined) {
       const message = `the cluster is restored, but not all files; copy ${folder} to ${getFileStoreLocation(files)}: ${messageOf(cause)}`;

@@ -22,7 +22,7 @@ import { suggestDefaults } from "../../terminal/defaults-hint.ts";
 import { EXIT, errorLine } from "../../terminal/exit-code.ts";
 import { data, note, styled } from "../../terminal/output.ts";
 
-const WARN = 40;
+const PINO_WARN_LEVEL = 40;
 const QUIET_STOP_MS = 2_000;
 const INSPECTOR_PORT = 9229;
 
@@ -37,8 +37,8 @@ interface LoadState {
   error: string | undefined;
 }
 
-export async function runDev(team: string | undefined, given: DevFlags): Promise<number> {
-  const { envFile: envFiles = [], inspect, inspectPort, ...flags } = given;
+export async function runDev(team: string | undefined, devFlags: DevFlags): Promise<number> {
+  const { envFile: envFiles = [], inspect, inspectPort, ...flags } = devFlags;
   const layers = {
     flags: { ...flags, team },
     env: process.env,
@@ -50,7 +50,7 @@ export async function runDev(team: string | undefined, given: DevFlags): Promise
   const closeInspector = isInspected ? await openInspector(inspectPort) : undefined;
   for (const line of loadEnvFile(".env", process.env)) note(line);
   for (const line of unheldLevel(layers)) note(line);
-  const log = await loggerOf(files.logFile("dev"));
+  const log = await createLogger(files.logFile("dev"));
   const onFatal = (error: Error): void => {
     note(errorLine(error));
     process.exit(EXIT.failed);
@@ -68,7 +68,7 @@ export async function runDev(team: string | undefined, given: DevFlags): Promise
   const hint = suggestDefaults(await clusterView(running.url, token));
   if (hint !== undefined) note(hint);
   const stop = new AbortController();
-  const shown = await showTasks({ ...feedOf(running.url, token, stop.signal), readLoadError });
+  const taskFeed = await showTasks({ ...feedOf(running.url, token, stop.signal), readLoadError });
   const unwatch = reloadOnSave(options.team, envFiles, running, load);
   const stopped = untilStopped(process, ["SIGINT", "SIGTERM", "SIGHUP"]);
   data(`${styled("green", "ready")}  ${running.url} serves the dashboard and the HTTP API`);
@@ -84,7 +84,7 @@ export async function runDev(team: string | undefined, given: DevFlags): Promise
   closeInspector?.();
   unwatch();
   stop.abort();
-  await shown.over;
+  await taskFeed.over;
   await running.close();
   return EXIT.done;
 }
@@ -93,8 +93,8 @@ export async function runDev(team: string | undefined, given: DevFlags): Promise
  * Only on loopback, whatever `--host` says: a debugger can run any code. Call the returned function
  * to close it.
  */
-async function openInspector(word: string = `${INSPECTOR_PORT}`): Promise<() => void> {
-  const port = parseWhole(word, 0, settings.PORT_MAX);
+async function openInspector(portText: string = `${INSPECTOR_PORT}`): Promise<() => void> {
+  const port = parseWhole(portText, 0, settings.PORT_MAX);
   if (!port.ok) {
     throw new TriadError("TRIAD_USAGE", `the debugger's port ${port.problem}`);
   }
@@ -128,7 +128,7 @@ export function unheldLevel({ env, file }: Pick<Layers, "env" | "file">): readon
  * Writes every line to the file. Warnings and errors are also shown in the terminal, with their
  * place in the source.
  */
-async function loggerOf(file: string): Promise<Logger> {
+async function createLogger(file: string): Promise<Logger> {
   const { pino } = await import("pino");
   makeDataFolder(dirname(file));
   const destination = pino.destination({ dest: file, sync: true });
@@ -140,7 +140,7 @@ async function loggerOf(file: string): Promise<Logger> {
       stack?: string;
       agent?: string;
     };
-    if (level < WARN || msg === undefined) return;
+    if (level < PINO_WARN_LEVEL || msg === undefined) return;
     const location = stack
       ?.split("\n")
       .find((text) => /^\s+at .*\/(?!node_modules)[^/]+\.\w+:\d+/.test(text));

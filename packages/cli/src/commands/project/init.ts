@@ -30,8 +30,8 @@ export interface InitFlags {
   readonly json?: boolean;
 }
 
-export async function runInit(word: string | undefined, flags: InitFlags): Promise<number> {
-  const folder = resolve(word ?? ".");
+export async function runInit(path: string | undefined, flags: InitFlags): Promise<number> {
+  const folder = resolve(path ?? ".");
   const origin: Origin =
     flags.from === undefined
       ? originOf(PACKAGE_FOLDER)
@@ -54,7 +54,7 @@ interface Outcome {
 }
 
 function createProject(folder: string, origin: Origin, flags: InitFlags): Outcome {
-  const triad = packageFrom(origin, folder);
+  const triad = chooseDependencySpec(origin, folder);
   const manager = packageManagerOf(process.env["npm_config_user_agent"] ?? "", triad);
   const files = new Map([...projectFiles(folder, triad), ...Object.entries(manager.files)]);
   refuseOverwriting(folder, [...files.keys()], flags.from);
@@ -66,7 +66,7 @@ function createProject(folder: string, origin: Origin, flags: InitFlags): Outcom
 function extendProject(folder: string, origin: Origin, flags: InitFlags): Outcome {
   const project = readUserProject(folder);
   const hasTriad = "triad" in listDependencies(project);
-  const triad = hasTriad ? undefined : packageFrom(origin, folder);
+  const triad = hasTriad ? undefined : chooseDependencySpec(origin, folder);
   const files = renderTeamFiles(project);
   refuseOverwriting(folder, ["team.ts", ...files.keys()], flags.from);
   writeFiles(folder, files);
@@ -95,7 +95,7 @@ function writeFiles(folder: string, files: ReadonlyMap<string, string>): void {
 }
 
 /** By default, the package comes from where this command was installed from. */
-function packageFrom(origin: Origin, folder: string): string {
+function chooseDependencySpec(origin: Origin, folder: string): string {
   switch (origin.kind) {
     case "registry":
       return publishedPackage();
@@ -120,24 +120,24 @@ function refuseOverwriting(
 ): void {
   if (existsSync(folder) && !statSync(folder).isDirectory())
     throw new TriadError("TRIAD_USAGE", `${folder} is a file; name a folder for the project`);
-  const there = names.filter((name) => existsSync(join(folder, name)));
-  if (there.length === 0) return;
+  const conflicts = names.filter((name) => existsSync(join(folder, name)));
+  if (conflicts.length === 0) return;
   // A user who names a tarball and an existing project probably wants to add Triad to that project.
   const instead =
     from !== undefined && existsSync(join(folder, "package.json"))
       ? `, or add Triad to this project: npm install ${shellWord(from)}/triad-${packageVersion()}.tgz`
       : "";
-  const message = `${folder} already has ${there.join(", ")}, which \`triad init\` does not overwrite; choose another folder${instead}`;
+  const message = `${folder} already has ${conflicts.join(", ")}, which \`triad init\` does not overwrite; choose another folder${instead}`;
   throw new TriadError("TRIAD_USAGE", message);
 }
 
 /** @param origin undefined if the project has Triad already */
 function listFirstCommands(folder: string, origin: Origin | undefined): readonly string[] {
-  const here = relative(process.cwd(), folder);
+  const relativePath = relative(process.cwd(), folder);
   return [
     ...(origin?.kind === "checkout"
       ? [`(cd ${shellWord(origin.root)} && ${packCommand(join(folder, TARBALLS_FOLDER))})`]
       : []),
-    ...(here === "" ? [] : [`cd ${shellWord(here)}`]),
+    ...(relativePath === "" ? [] : [`cd ${shellWord(relativePath)}`]),
   ];
 }

@@ -34,11 +34,12 @@ export async function runReplay(file: string | undefined, flags: ReplayFlags): P
   const plan = planOf(flags);
   const teamFile = resolve(file ?? "team.ts");
   const client = await connectCluster(flags);
-  const { recordings, tooLarge } = await recordingsOf(client, plan);
+  const { recordings, tooLarge } = await fetchRecordings(client, plan);
   // What the team prints must not mix with the report.
   globalThis.console = new Console(process.stderr);
   resolveTriadFromHere();
   const { team, ...adapters } = await loadForReplay(pathToFileURL(teamFile).href);
+  // Limits what live model calls may cost, and which models they may use.
   const allowance = new Allowance(plan.budgetUsd, [
     ...recordings.flatMap(modelsIn),
     ...(flags.allowModel ?? []),
@@ -50,7 +51,7 @@ export async function runReplay(file: string | undefined, flags: ReplayFlags): P
     asksAlways: flags.ask === "always",
     liveReads: flags.liveReads === true,
   };
-  const replayed = await withBar(
+  const replayed = await mapWithProgressBar(
     `replaying ${plural(recordings.length, "task")}`,
     recordings,
     plan.concurrency,
@@ -60,7 +61,7 @@ export async function runReplay(file: string | undefined, flags: ReplayFlags): P
     },
   );
   if (flags.keep !== undefined)
-    return keepFirst(flags, teamFile, recordings[0] as Recording, replayed[0] as Replayed);
+    return saveAsTest(flags, teamFile, recordings[0] as Recording, replayed[0] as Replayed);
   const names = (team.scores ?? []).map(({ name }) => name);
   const report = reportOf(replayed, scoreChanges(names, replayed), allowance, tooLarge);
   if (flags.json === true) json(report);
@@ -69,7 +70,7 @@ export async function runReplay(file: string | undefined, flags: ReplayFlags): P
   return report.problems.length === 0 ? EXIT.done : EXIT.failed;
 }
 
-function keepFirst(
+function saveAsTest(
   { keep: name = "", json: isJson }: ReplayFlags,
   teamFile: string,
   past: Recording,
@@ -85,7 +86,7 @@ function keepFirst(
 }
 
 /** Newest first. @throws TriadError TRIAD_TASK_NOT_FOUND if there is none */
-async function recordingsOf(
+async function fetchRecordings(
   client: TriadClient,
   plan: ReplayPlan,
 ): Promise<{ recordings: readonly Recording[]; tooLarge: readonly string[] }> {
@@ -104,7 +105,7 @@ async function recordingsOf(
       "no completed or failed task was found, so there is nothing to replay",
     );
   const tooLarge: string[] = [];
-  const recordings = await withBar(`reading ${plural(tasks.length, "task")}`, tasks, 2, (task) =>
+  const recordings = await mapWithProgressBar(`reading ${plural(tasks.length, "task")}`, tasks, 2, (task) =>
     read(task).catch((error: unknown) => {
       const { code } = error as { readonly code?: string };
       if (code === "TRIAD_BODY_TOO_LARGE") tooLarge.push(task);
@@ -117,26 +118,26 @@ async function recordingsOf(
 }
 
 /** Works on several items at once, and keeps their order. A pipe gets a line for each tenth. */
-function withBar<T, R>(
+function mapWithProgressBar<T, R>(
   title: string,
   items: readonly T[],
-  atOnce: number,
+  concurrency: number,
   work: (item: T) => Promise<R>,
 ): Promise<readonly R[]> {
   return withProgress(title, async (say) => {
     const results: R[] = [];
-    const left = items.entries();
-    const every = process.stderr.isTTY ? 1 : Math.max(10, Math.ceil(items.length / 10));
+    const queue = items.entries();
+    const reportInterval = process.stderr.isTTY ? 1 : Math.max(10, Math.ceil(items.length / 10));
     let done = 0;
-    const lane = async (): Promise<void> => {
-      for (const [i, item] of left) {
+    const drainQueue = async (): Promise<void> => {
+      for (const [i, item] of queue) {
         results[i] = await work(item);
         const filled = Math.round((BAR_COLUMNS * ++done) / items.length);
-        if (done % every === 0)
+        if (done % reportInterval === 0)
           say(`${"█".repeat(filled).padEnd(BAR_COLUMNS, "░")} ${done} of ${items.length}`);
       }
     };
-    await Promise.all(Array.from({ length: atOnce }, lane));
+    await Promise.all(Array.from({ length: concurrency }, drainQueue));
     return results;
   });
 }

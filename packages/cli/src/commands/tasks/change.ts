@@ -41,8 +41,8 @@ export async function runTasksAnswer(
   answer: string,
   flags: AnswerFlags,
 ): Promise<number> {
-  const n = wholeOf("--effect", flags.effect, 1);
-  const member = wholeOf("--member", flags.member, 0);
+  const n = parseIntegerFlag("--effect", flags.effect, 1);
+  const member = parseIntegerFlag("--member", flags.member, 0);
   const by = flags.by ?? userName();
   const options = {
     questionId: flags.question,
@@ -63,9 +63,9 @@ export async function runTasksAnswer(
   return EXIT.done;
 }
 
-function wholeOf(flag: string, word: string | undefined, min: number): number | undefined {
-  if (word === undefined) return undefined;
-  const parsed = parseWhole(word, min, NUMBER_MAX);
+function parseIntegerFlag(flag: string, text: string | undefined, min: number): number | undefined {
+  if (text === undefined) return undefined;
+  const parsed = parseWhole(text, min, NUMBER_MAX);
   if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `tasks answer: ${flag} ${parsed.problem}`);
   return parsed.value;
 }
@@ -93,8 +93,8 @@ export async function runTasksChange(
     );
   if (isAll) return changeAll(change, filter, flags);
   const client = await connectCluster(flags);
-  if (change !== "retry") return eachOf(ids, flags, (id) => client[change](id));
-  return eachOf(ids, flags, async (id) => {
+  if (change !== "retry") return changeEach(ids, flags, (id) => client[change](id));
+  return changeEach(ids, flags, async (id) => {
     const keptCalls = await readKeptCalls(client, id);
     const task = await client.retry(id);
     if (keptCalls !== undefined) note(keptCalls);
@@ -138,7 +138,7 @@ async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): 
 }
 
 /** Changes each task, and continues after an error. The exit code is that of the first error. */
-async function eachOf(
+async function changeEach(
   ids: readonly string[],
   flags: Flags,
   change: (

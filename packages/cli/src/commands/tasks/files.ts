@@ -16,13 +16,13 @@ export function checkFiles(paths: readonly string[]): void {
   if (paths.length > limits.FILES_MAX)
     throw new TriadError("TRIAD_USAGE", `a task may have ${limits.FILES_MAX} files`);
   for (const path of paths) {
-    const found = statSync(path, { throwIfNoEntry: false });
+    const stats = statSync(path, { throwIfNoEntry: false });
     const problem =
-      found === undefined
+      stats === undefined
         ? "does not exist"
-        : !found.isFile()
+        : !stats.isFile()
           ? "is not a file"
-          : found.size === 0
+          : stats.size === 0
             ? "is empty"
             : undefined;
     if (problem !== undefined) throw new TriadError("TRIAD_USAGE", `--file ${path} ${problem}`);

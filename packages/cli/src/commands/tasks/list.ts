@@ -54,10 +54,10 @@ export interface ListFlags extends ClusterFlags, Labels {
 }
 
 export async function runTasksList(flags: ListFlags): Promise<number> {
-  const limit = limitOf("tasks list", flags.limit);
+  const limit = parseLimit("tasks list", flags.limit);
   const filter = filterOf(flags);
   const rows: TaskRow[] = [];
-  const isWhole = await eachTask(
+  const isComplete = await eachTask(
     await connectCluster(flags),
     filter,
     (row) => rows.push(row) < limit,
@@ -69,39 +69,39 @@ export async function runTasksList(flags: ListFlags): Promise<number> {
   if (rows.length === 0) data("no tasks found");
   else
     data(
-      tableOf(
+      formatTable(
         rows,
         flags.score ?? ((flags.below ?? flags.above) === undefined ? undefined : RATING_SCORE),
       ),
     );
-  const asked = rows.flatMap(rowQuestions);
-  for (const { task, waiting, isOnly } of asked.slice(0, QUESTIONS_SHOWN)) {
-    const [question = "", ...how] = questionLines(task, waiting, isOnly);
-    data(["", clip(question, Math.min(windowColumns(), QUESTION_COLUMNS)), ...how].join("\n"));
+  const questions = rows.flatMap(rowQuestions);
+  for (const { task, waiting, isOnly } of questions.slice(0, QUESTIONS_SHOWN)) {
+    const [question = "", ...instructions] = questionLines(task, waiting, isOnly);
+    data(["", clip(question, Math.min(windowColumns(), QUESTION_COLUMNS)), ...instructions].join("\n"));
   }
-  if (asked.length > QUESTIONS_SHOWN)
-    data(`\n${plural(asked.length - QUESTIONS_SHOWN, "more question")}: ${hint("questions")}`);
-  if (!isWhole) note(`only the first ${rows.length} are shown; --limit shows more`);
+  if (questions.length > QUESTIONS_SHOWN)
+    data(`\n${plural(questions.length - QUESTIONS_SHOWN, "more question")}: ${hint("questions")}`);
+  if (!isComplete) note(`only the first ${rows.length} are shown; --limit shows more`);
   return EXIT.done;
 }
 
 const FIT = { texts: ["ASKED"], optional: ["STEPS", "COST", "AGENT", "TOOK"] };
 
 /** @param score the name of a score to show */
-function tableOf(rows: readonly TaskRow[], score: string | undefined): string {
+function formatTable(rows: readonly TaskRow[], score: string | undefined): string {
   const head = ["TASK", "STATUS", "TOOK", "COST", "STEPS", "AGENT", "ASKED"];
-  if (score === undefined) return table(head, rows.map(cellsOf), FIT);
+  if (score === undefined) return table(head, rows.map(formatRow), FIT);
   const scored = rows.map((row) =>
-    cellsOf(row).toSpliced(2, 0, row.scores?.[score]?.score?.toFixed(2) ?? ""),
+    formatRow(row).toSpliced(2, 0, row.scores?.[score]?.score?.toFixed(2) ?? ""),
   );
   return table(head.toSpliced(2, 0, "SCORE"), scored, FIT);
 }
 
-function cellsOf(row: TaskRow): readonly (string | number)[] {
+function formatRow(row: TaskRow): readonly (string | number)[] {
   const took = Date.parse(row.endedAt ?? new Date().toISOString()) - Date.parse(row.openedAt);
   return [
     row.task,
-    statusOf(row),
+    formatStatus(row),
     duration(took),
     row.usage === undefined ? usd(0) : costWords(row.usage),
     row.steps,
@@ -111,7 +111,7 @@ function cellsOf(row: TaskRow): readonly (string | number)[] {
 }
 
 /** Adds what the status does not say, such as why the task waits. */
-function statusOf(row: TaskRow): string {
+function formatStatus(row: TaskRow): string {
   const { status, startAt, refusal, steeredBy, failedCalls } = row;
   if (refusal !== undefined) return `${status}, refused`;
   if (steeredBy !== undefined) return `${status}, steered`;
@@ -119,33 +119,33 @@ function statusOf(row: TaskRow): string {
     return `${status}, ${failedCalls.every(isRetriedCall) ? "after a retry" : "a call failed"}`;
   const wait = status === "queued" ? undefined : findMainWait(row);
   if (row.waitingFor !== undefined) return status;
-  if (wait?.calledTask !== undefined) return `${status}, ${describeWait(wait, minuteOf)}`;
-  if (wait !== undefined) return describeWait(wait, minuteOf);
-  return startAt === undefined ? status : `${status} until ${minuteOf(startAt)}`;
+  if (wait?.calledTask !== undefined) return `${status}, ${describeWait(wait, trimToMinute)}`;
+  if (wait !== undefined) return describeWait(wait, trimToMinute);
+  return startAt === undefined ? status : `${status} until ${trimToMinute(startAt)}`;
 }
 
-const minuteOf = (at: string): string => at.replace(/:\d\d\.\d+Z$/, "Z");
+const trimToMinute = (at: string): string => at.replace(/:\d\d\.\d+Z$/, "Z");
 
 /** Conversations are sorted by their latest task, in the order of the task list. */
 export async function runConversationsList(flags: Omit<ListFlags, "status">): Promise<number> {
-  const limit = limitOf("conversations list", flags.limit);
+  const limit = parseLimit("conversations list", flags.limit);
   const filter = filterOf(flags);
   const latest = new Map<string, TaskRow>();
-  const isWhole = await eachTask(await connectCluster(flags), filter, (row) => {
+  const isComplete = await eachTask(await connectCluster(flags), filter, (row) => {
     if (!latest.has(row.conversation)) latest.set(row.conversation, row);
     return latest.size < limit;
   });
-  const found = [...latest.values()];
+  const latestTasks = [...latest.values()];
   if (flags.json === true) {
     json({
-      conversations: found.map((row) => ({ conversation: row.conversation, latestTask: row })),
+      conversations: latestTasks.map((row) => ({ conversation: row.conversation, latestTask: row })),
     });
     return EXIT.done;
   }
-  const rows = found.map((row) => [
+  const rows = latestTasks.map((row) => [
     row.conversation,
     row.status,
-    ageOf(row),
+    formatAge(row),
     row.lastAgent ?? "",
     row.input,
   ]);
@@ -155,23 +155,23 @@ export async function runConversationsList(flags: Omit<ListFlags, "status">): Pr
       ? "no conversations found"
       : table(["CONVERSATION", "STATUS", "AGO", "AGENT", "ASKED LAST"], rows, fit),
   );
-  if (!isWhole) note(`only the first ${rows.length} are shown; --limit shows more`);
+  if (!isComplete) note(`only the first ${rows.length} are shown; --limit shows more`);
   return EXIT.done;
 }
 
-const ageOf = ({ openedAt, endedAt = openedAt }: TaskRow): string =>
+const formatAge = ({ openedAt, endedAt = openedAt }: TaskRow): string =>
   duration(Math.max(0, Date.now() - Date.parse(endedAt)));
 
-function limitOf(command: string, word: string | undefined): number {
-  const limit = parseWhole(word ?? String(LIMIT_DEFAULT), 1, LIMIT_MAX);
+function parseLimit(command: string, text: string | undefined): number {
+  const limit = parseWhole(text ?? String(LIMIT_DEFAULT), 1, LIMIT_MAX);
   if (!limit.ok) throw new TriadError("TRIAD_USAGE", `${command}: --limit ${limit.problem}`);
   return limit.value;
 }
 
-function boundOf(flag: string, word: string): number {
-  const value = word.trim() === "" ? Number.NaN : Number(word);
+function parseScoreBound(flag: string, text: string): number {
+  const value = text.trim() === "" ? Number.NaN : Number(text);
   if (!(value >= 0 && value <= 1))
-    throw new TriadError("TRIAD_USAGE", `${flag} must be a number from 0 to 1, not "${word}"`);
+    throw new TriadError("TRIAD_USAGE", `${flag} must be a number from 0 to 1, not "${text}"`);
   return value;
 }
 
@@ -190,21 +190,21 @@ export function filterOf({
 }: ListFlags): TaskFilter {
   const span = since === undefined ? undefined : parseAgeMs(since);
   if (span?.ok === false) throw new TriadError("TRIAD_USAGE", `--since ${span.problem}`);
-  const wanted = (status ?? []).flatMap((word) => word.split(","));
-  const unknown = wanted.find((word) => !(TASK_STATUSES as readonly string[]).includes(word));
+  const statuses = (status ?? []).flatMap((word) => word.split(","));
+  const unknown = statuses.find((word) => !(TASK_STATUSES as readonly string[]).includes(word));
   if (unknown !== undefined)
     throw new TriadError(
       "TRIAD_USAGE",
       `--status must be one of ${TASK_STATUSES.join(", ")}, not "${unknown}"`,
     );
   return {
-    ...(wanted.length === 0 ? {} : { status: wanted as TaskStatus[] }),
+    ...(statuses.length === 0 ? {} : { status: statuses as TaskStatus[] }),
     ...(agent === undefined ? {} : { agent }),
     ...(failedCall === undefined ? {} : { failedCall: checkFailedCall(failedCall) }),
     ...(refused === true ? { refusal: "any" } : {}),
     ...(score === undefined ? {} : { score }),
-    ...(below === undefined ? {} : { below: boundOf("--below", below) }),
-    ...(above === undefined ? {} : { above: boundOf("--above", above) }),
+    ...(below === undefined ? {} : { below: parseScoreBound("--below", below) }),
+    ...(above === undefined ? {} : { above: parseScoreBound("--above", above) }),
     ...(variant === undefined ? {} : { variant }),
     ...labelsOf(others),
     ...(find === undefined ? {} : { q: find }),

@@ -42,10 +42,10 @@ export async function resolveAll(
   const open = await withProgress("reading the open questions", () =>
     readAllQuestions((after) => client.questions({ ...filter, ...(after && { after }) })),
   );
-  const matching = open.filter(({ waiting }) => isChosen(waiting, flags));
+  const matching = open.filter(({ waiting }) => matchesFlags(waiting, flags));
   const repeatsCalls = "repeat" in decision && !undos;
   const chosen = matching.filter(({ isUndoing }) => !(repeatsCalls && isUndoing));
-  const what = undos ? "failed undo" : "call";
+  const noun = undos ? "failed undo" : "call";
 
   for (const question of chosen) note(describeQuestion(question));
   if (chosen.length < matching.length) {
@@ -57,28 +57,28 @@ export async function resolveAll(
     note(undos ? "no failed undo matches" : hint);
   }
   if (chosen.length > 0 && flags.yes !== true) {
-    const proposal = describeDecision(decision, plural(chosen.length, what), undos);
+    const proposal = describeDecision(decision, plural(chosen.length, noun), undos);
     if (!(await confirm(`${proposal}?`))) {
-      const message = `nothing was answered; check the ${plural(chosen.length, what)} above, and answer yes in a terminal, or add --yes`;
+      const message = `nothing was answered; check the ${plural(chosen.length, noun)} above, and answer yes in a terminal, or add --yes`;
       throw new TriadError("TRIAD_USAGE", message);
     }
   }
 
   const send = ({ task: id, waiting }: OpenQuestion): Promise<unknown> => {
     const { n, step, member, questionId = "" } = waiting;
-    const about = { step, member, questionId, ...(by && { by }) };
-    return client.resolveEffect(id, n, { ...decision, ...about });
+    const questionFields = { step, member, questionId, ...(by && { by }) };
+    return client.resolveEffect(id, n, { ...decision, ...questionFields });
   };
   const answered = await withProgress("answering", (say) =>
     answerEach(chosen, send, (count) => say(`${count} of ${chosen.length}`)),
   );
   if (answered < chosen.length) note(`${chosen.length - answered} had been answered meanwhile`);
   if (flags.json === true) json({ answered });
-  else data(`${plural(answered, what)} answered`);
+  else data(`${plural(answered, noun)} answered`);
   return EXIT.done;
 }
 
-function isChosen(waiting: WaitingView, { undos, match = "" }: ResolveAllFlags): boolean {
+function matchesFlags(waiting: WaitingView, { undos, match = "" }: ResolveAllFlags): boolean {
   const { name, question, error = "", undo } = waiting;
   const isOfKind = undos === true ? undo === true : question === undefined;
   const text = question ?? `${name}\n${error}`;

@@ -26,7 +26,7 @@ const NUMBER_MAX = 999_999;
 
 export async function runTasksResolve(
   id: string | undefined,
-  place: string | undefined,
+  effectNumber: string | undefined,
   flags: ResolveFlags,
 ): Promise<number> {
   const { done, repeat, failed } = flags;
@@ -37,24 +37,24 @@ export async function runTasksResolve(
   }
   const decision = failed === true ? ({ failed } as const) : ({ repeat: true } as const);
   if (flags.all === true) {
-    checkAll(place, flags);
+    checkFlagsForAll(effectNumber, flags);
     return resolveAll(id, decision, flags);
   }
 
   const filter = (["undos", "agent", "match", "yes"] as const).find((name) => name in flags);
   if (filter !== undefined) throw createUsageError(`--${filter} goes only with --all`);
-  if (id === undefined || place === undefined)
+  if (id === undefined || effectNumber === undefined)
     throw createUsageError("give a task id and the number of its effect, or --all");
-  const n = wholeOf("N", place, 1);
-  const member = flags.member === undefined ? undefined : wholeOf("--member", flags.member, 0);
-  const word = done === undefined ? decision : { done: parseValue(done) };
+  const n = parseIntegerArgument("N", effectNumber, 1);
+  const member = flags.member === undefined ? undefined : parseIntegerArgument("--member", flags.member, 0);
+  const resolution = done === undefined ? decision : { done: parseValue(done) };
   const client = await connectCluster(flags);
-  const about = {
+  const questionFields = {
     ...(flags.question === undefined ? {} : { questionId: flags.question }),
     ...(member === undefined ? {} : { member }),
     ...(flags.by === undefined ? {} : { by: flags.by }),
   };
-  const task = await client.resolveEffect(id, n, { ...word, ...about });
+  const task = await client.resolveEffect(id, n, { ...resolution, ...questionFields });
   if (flags.json === true) json(task);
   else data(`${task.task}  ${task.status}`);
   return EXIT.done;
@@ -63,17 +63,17 @@ export async function runTasksResolve(
 const createUsageError = (problem: string): TriadError =>
   new TriadError("TRIAD_USAGE", `tasks resolve: ${problem}`);
 
-function checkAll(place: string | undefined, flags: ResolveFlags): void {
+function checkFlagsForAll(effectNumber: string | undefined, flags: ResolveFlags): void {
   if (flags.done !== undefined)
     throw createUsageError("--done answers only one call, because each call has its own result");
-  if ((place ?? flags.question ?? flags.member) !== undefined)
+  if ((effectNumber ?? flags.question ?? flags.member) !== undefined)
     throw createUsageError("--all takes no effect number, --question or --member");
   if (flags.undos === true && flags.failed === true)
     throw createUsageError("--undos goes only with --repeat");
 }
 
-function wholeOf(what: string, word: string, min: number): number {
-  const parsed = parseWhole(word, min, NUMBER_MAX);
+function parseIntegerArgument(what: string, text: string, min: number): number {
+  const parsed = parseWhole(text, min, NUMBER_MAX);
   if (!parsed.ok) throw createUsageError(`${what} ${parsed.problem}`);
   return parsed.value;
 }
@@ -82,10 +82,10 @@ function wholeOf(what: string, word: string, min: number): number {
  * Parsed as JSON if possible, else used as text: `--done 7`, `--done '{"paid": true}'`,
  * `--done "the blue one"`.
  */
-function parseValue(word: string): unknown {
-  const value = parsedJson(word);
-  if (value === undefined) return word;
-  const long = longNumberIn(word);
-  if (long !== undefined) throw createUsageError(longNumberProblem(long));
+function parseValue(text: string): unknown {
+  const value = parsedJson(text);
+  if (value === undefined) return text;
+  const unsafeNumber = longNumberIn(text);
+  if (unsafeNumber !== undefined) throw createUsageError(longNumberProblem(unsafeNumber));
   return value;
 }

@@ -54,13 +54,13 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
       "--retry-failed requires --out and can't be combined with --fresh",
     );
   const name = file === "-" ? "stdin" : file;
-  const { batch: read, checkTeamLimits } = await checkBatch(name, await readInput(file));
-  const batch = out === undefined || flags.fresh === true ? read : numberedAsBegun(out, read);
+  const { batch: inputBatch, checkTeamLimits } = await checkBatch(name, await readInput(file));
+  const batch = out === undefined || flags.fresh === true ? inputBatch : numberedAsBegun(out, inputBatch);
   if (batch.sameId !== undefined) note(shown(`warning: ${batch.sameId}; both run`));
-  for (const warning of read.warnings.slice(0, PROBLEMS_SHOWN_MAX))
+  for (const warning of inputBatch.warnings.slice(0, PROBLEMS_SHOWN_MAX))
     note(shown(`warning: ${warning}; it runs as a task`));
-  if (read.warnings.length > PROBLEMS_SHOWN_MAX)
-    note(`warning: ${read.warnings.length} rows in all may be no tasks`);
+  if (inputBatch.warnings.length > PROBLEMS_SHOWN_MAX)
+    note(`warning: ${inputBatch.warnings.length} rows in all may be no tasks`);
   const client = await connectCluster(flags, RECONNECT_OPTIONS);
   await checkTeamLimits(client);
   const results =
@@ -69,7 +69,7 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
       : await openResults(out, batch, flags.fresh === true, retryFailed);
   const startedAt = performance.now();
   try {
-    const counts = await follow(batch, client, results, {
+    const counts = await runWithProgress(batch, client, results, {
       concurrency: concurrency.value,
       retryFailed,
     });
@@ -120,23 +120,23 @@ function sameFile(file: string, out: string): boolean {
 }
 
 /** Runs the batch with a progress bar, and handles both Ctrl-C. */
-async function follow(
+async function runWithProgress(
   batch: Batch,
   client: TriadClient,
   results: Results,
-  how: Pick<BatchOptions, "concurrency" | "retryFailed">,
+  options: Pick<BatchOptions, "concurrency" | "retryFailed">,
 ): Promise<Readonly<BatchCounts>> {
   const now = (): number => performance.now();
   const progress: BatchProgress = batchProgress(process.stderr, now);
-  const atOnce = new AbortController();
-  const besideBar: Results = {
+  const forceExit = new AbortController();
+  const resultsWithBar: Results = {
     ...results,
     append: (text) => progress.around(() => results.append(text)),
   };
   let latest: Readonly<BatchCounts> | undefined;
-  const runner = new BatchRunner(batch, client, besideBar, {
-    ...how,
-    signal: atOnce.signal,
+  const runner = new BatchRunner(batch, client, resultsWithBar, {
+    ...options,
+    signal: forceExit.signal,
     now,
     startedAtMs: Date.now(),
     changed: (counts) => {
@@ -144,13 +144,13 @@ async function follow(
       progress.update(counts);
     },
   });
-  let asked = false;
+  let isStopRequested = false;
   const onSignal = withoutEchoes(() => {
-    if (asked) {
-      atOnce.abort();
+    if (isStopRequested) {
+      forceExit.abort();
       return;
     }
-    asked = true;
+    isStopRequested = true;
     progress.note(
       `no more tasks are submitted; waiting for ${latest?.running ?? 0} running tasks (press Ctrl-C again to exit at once)`,
     );
@@ -158,16 +158,16 @@ async function follow(
   });
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
   const ended = new AbortController();
-  const people = {
+  const questionWatch = {
     running: () => runner.tasks,
     counted: runner.countWaiting.bind(runner),
     say: (text: string) => progress.note(shown(text)),
   };
-  void watchAwaitedPeople(client, people, ended.signal);
+  void watchAwaitedPeople(client, questionWatch, ended.signal);
   try {
     return await runner.run();
   } catch (error) {
-    throw stopped(error, latest, batch);
+    throw addProgressToError(error, latest, batch);
   } finally {
     process.off("SIGINT", onSignal).off("SIGTERM", onSignal);
     ended.abort();
@@ -179,7 +179,7 @@ async function follow(
  * Adds to the error how many lines have a result. A retryable error means that the cluster accepted
  * nothing for the whole retry time: it is reported as unreachable.
  */
-function stopped(error: unknown, counts: Readonly<BatchCounts> | undefined, batch: Batch): unknown {
+function addProgressToError(error: unknown, counts: Readonly<BatchCounts> | undefined, batch: Batch): unknown {
   if (!(error instanceof TriadError)) return error;
   const done = counts === undefined ? 0 : doneOf(counts);
   const code = error.retryable ? "TRIAD_CLUSTER_UNREACHABLE" : error.code;

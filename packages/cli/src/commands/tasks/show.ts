@@ -30,14 +30,14 @@ export async function runTasksShow(
 ): Promise<number> {
   const client = await connectCluster(flags);
   const task = await client.task(id);
-  const work = await workOf(client, task);
-  if (flags.json === true) json(withWork(task, work));
-  else await print(client, task, work);
+  const details = await fetchStepDetails(client, task);
+  if (flags.json === true) json(addStepDetails(task, details));
+  else await print(client, task, details);
   return EXIT.done;
 }
 
 /** What each of the latest steps did, including the one that is not committed yet. */
-async function workOf(
+async function fetchStepDetails(
   client: TriadClient,
   { task, steps, status }: TaskView,
 ): Promise<readonly ShownStep[]> {
@@ -45,34 +45,34 @@ async function workOf(
   const count = Math.min(last, STEPS_WITH_DETAILS);
   const numbers = Array.from({ length: count }, (_, i) => last - count + i + 1);
   if (status !== "completed") numbers.push(last + 1);
-  const work: ShownStep[] = [];
+  const details: ShownStep[] = [];
   for (const n of numbers) {
     try {
-      work.push(await client.step(task, n));
+      details.push(await client.step(task, n));
     } catch (error) {
       // The step has not begun, or this coordinator lags a little behind the one that returned the
       // task.
       if (!(error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND")) throw error;
     }
   }
-  return work;
+  return details;
 }
 
 /**
  * The task as the API returns it, with the details of each step. `openStep` is the step that is not
  * committed yet.
  */
-function withWork(task: TaskView, work: readonly ShownStep[]): object {
+function addStepDetails(task: TaskView, details: readonly ShownStep[]): object {
   const steps = task.steps.map((step) => {
-    const own = work.filter(({ n }) => n <= step.n && n >= (step.joined?.from ?? step.n));
-    if (own.every(({ effects }) => effects === undefined)) return step;
+    const stepDetails = details.filter(({ n }) => n <= step.n && n >= (step.joined?.from ?? step.n));
+    if (stepDetails.every(({ effects }) => effects === undefined)) return step;
     return {
       ...step,
-      effects: own.flatMap(({ effects = [] }) => effects),
-      failedAttempts: own.flatMap(({ failedAttempts = [] }) => failedAttempts),
+      effects: stepDetails.flatMap(({ effects = [] }) => effects),
+      failedAttempts: stepDetails.flatMap(({ failedAttempts = [] }) => failedAttempts),
     };
   });
-  const openStep = work.find(isOpen);
+  const openStep = details.find(isOpen);
   return { ...task, steps, ...(openStep === undefined ? {} : { openStep }) };
 }
 
@@ -81,33 +81,33 @@ const isOpen = ({ outcome }: ShownStep): boolean => outcome === "open" || outcom
 async function print(
   client: TriadClient,
   task: TaskView,
-  work: readonly ShownStep[],
+  details: readonly ShownStep[],
 ): Promise<void> {
   data(`${styled("bold", task.task)}  ${task.status}  in conversation ${task.conversation}`);
-  const open = work.find(isOpen);
+  const open = details.find(isOpen);
   if (task.input !== undefined) data(`asked: ${task.input}`);
   for (const file of task.files ?? []) data(`with ${describeFile(file)}`);
   if (task.calledBy !== undefined)
     data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);
   const cost = usageLine(task, open);
-  data([...timesOf(task), ...(cost === undefined ? [] : [`cost ${cost}`])].join(", "));
-  printSteps(task, work);
-  for (const step of work) {
+  data([...formatTimes(task), ...(cost === undefined ? [] : [`cost ${cost}`])].join(", "));
+  printSteps(task, details);
+  for (const step of details) {
     const lines = stepLines(step, windowColumns());
     if (lines.length > 0) data(`\n${lines.join("\n")}`);
   }
   const facts = Object.entries(task.facts).map(([name, value]) => [name, JSON.stringify(value)]);
   if (facts.length > 0) data(`\n${table(["FACT", "VALUE"], facts, { texts: ["VALUE"] })}`);
   printScores(task);
-  const asked = await questionsOf(client, task);
-  if (asked.length > 0) data("");
-  for (const { task: by, waiting, isOnly } of asked)
+  const questions = await questionsOf(client, task);
+  if (questions.length > 0) data("");
+  for (const { task: by, waiting, isOnly } of questions)
     data(questionLines(by, waiting, isOnly).join("\n"));
-  const standstill =
-    task.endedAt === undefined && asked.length === 0
+  const stallReason =
+    task.endedAt === undefined && questions.length === 0
       ? describeStall(task, await client.cluster())
       : undefined;
-  if (standstill !== undefined) data(`\n${standstill}`);
+  if (stallReason !== undefined) data(`\n${stallReason}`);
   for (const line of task.steps.flatMap(memberLines)) data(line);
   if (task.refusal !== undefined) data(`\n${refusalWords(task.refusal)}`);
   if (task.output !== undefined) data(`\n${task.output}`);
@@ -133,16 +133,16 @@ function printScores({ scores = {}, variants = {}, steps }: TaskView): void {
   if (lines.length > 0) data(`\n${lines.join("\n")}`);
 }
 
-function timesOf({ openedAt, endedAt }: TaskView): readonly string[] {
+function formatTimes({ openedAt, endedAt }: TaskView): readonly string[] {
   if (openedAt === undefined) return []; // the view does not come from a coordinator
   const took =
     endedAt === undefined ? [] : [`took ${duration(Date.parse(endedAt) - Date.parse(openedAt))}`];
   return [`opened ${openedAt}`, ...took];
 }
 
-function printSteps({ steps }: TaskView, work: readonly ShownStep[]): void {
+function printSteps({ steps }: TaskView, details: readonly ShownStep[]): void {
   if (steps.length === 0) return;
-  const byStep = new Map(work.map((step) => [step.n, step]));
+  const byStep = new Map(details.map((step) => [step.n, step]));
   const rows = steps.map((step) => [
     step.joined === undefined ? step.n : stepNumbers(step),
     step.agent,

@@ -23,7 +23,7 @@ export interface StrategyFlags {
   readonly quorum?: string;
 }
 
-const OF_ENSEMBLES = [
+const ENSEMBLE_FLAGS = [
   ["agents", "--agents"],
   ["aggregate", "--aggregate"],
   ["by", "--by"],
@@ -34,13 +34,13 @@ const OF_ENSEMBLES = [
 
 export function strategyOf(flags: StrategyFlags): Pick<SubmitRequest, "strategy"> {
   if (flags.strategy === "single") {
-    const [, flag] = OF_ENSEMBLES.find(([name]) => flags[name] !== undefined) ?? [];
+    const [, flag] = ENSEMBLE_FLAGS.find(([name]) => flags[name] !== undefined) ?? [];
     if (flag !== undefined) throw usage(`${flag} requires --strategy ensemble`);
     return {};
   }
   if (flags.strategy !== "ensemble")
     throw usage(`--strategy must be single or ensemble, not "${flags.strategy}"`);
-  const agents = parsedOf(
+  const agents = unwrapFlag(
     "--agents",
     parseWhole(flags.agents ?? String(limits.ENSEMBLE_DEFAULT), 1, limits.ENSEMBLE_MAX),
   );
@@ -63,28 +63,31 @@ export function strategyOf(flags: StrategyFlags): Pick<SubmitRequest, "strategy"
       kind: "ensemble",
       agents,
       aggregate,
-      ...(flags.by === undefined ? {} : { by: joinerOf(flags.by) }),
+      ...(flags.by === undefined ? {} : { by: parseJoiner(flags.by) }),
       ...(flags.moreThan === undefined
         ? {}
-        : { moreThan: parsedOf("--more-than", parseShare(flags.moreThan)) }),
+        : { moreThan: unwrapFlag("--more-than", parseShare(flags.moreThan)) }),
       ...(flags.awaitAll === true ? { awaitAll: true } : {}),
       ...(flags.quorum === undefined
         ? {}
-        : { quorum: parsedOf("--quorum", parseWhole(flags.quorum, 1, agents)) }),
+        : { quorum: unwrapFlag("--quorum", parseWhole(flags.quorum, 1, agents)) }),
     },
   };
 }
 
-/** Either one agent's name, or skills with weights. */
-function joinerOf(words: readonly string[]): Joiner {
-  const [first = ""] = words;
-  if (words.length === 1 && !first.includes("=")) return { to: first };
-  if (words.some((word) => !word.includes("=")))
+/**
+ * Parses `--by`, which chooses the agent that judges or merges the answers: by its name, or by
+ * skills with weights.
+ */
+function parseJoiner(values: readonly string[]): Joiner {
+  const [first = ""] = values;
+  if (values.length === 1 && !first.includes("=")) return { to: first };
+  if (values.some((word) => !word.includes("=")))
     throw usage("--by takes one agent's name, or skill=weight for each skill");
-  return { requires: requirementsOf(words, "--by").requires ?? {} };
+  return { requires: requirementsOf(values, "--by").requires ?? {} };
 }
 
-function parsedOf<T>(flag: string, parsed: Parsed<T>): T {
+function unwrapFlag<T>(flag: string, parsed: Parsed<T>): T {
   if (!parsed.ok) throw usage(`${flag} ${parsed.problem}`);
   return parsed.value;
 }

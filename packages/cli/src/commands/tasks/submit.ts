@@ -46,7 +46,7 @@ export interface SubmitFlags extends ClusterFlags, StrategyFlags, Labels {
 const SLOW_MS = 3_000;
 
 export async function runSubmit(text: string, flags: SubmitFlags): Promise<number> {
-  const request = requestOf(text, flags);
+  const request = buildRequest(text, flags);
   checkFiles(flags.file ?? []);
   const client = await connectCluster(flags);
   const files = await uploadFiles(client, flags.file ?? [], spaceOf(flags.conversation ?? ""));
@@ -55,21 +55,21 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
       follow: flags.stream === true,
     }),
   );
-  if (flags.startAt !== undefined) return laterTask(task, flags);
+  if (flags.startAt !== undefined) return printDelayedTask(task, flags);
   if (process.stderr.isTTY) note(`task ${task.id} in conversation ${task.conversation}`);
   const ended = new AbortController();
-  const streaming = flags.stream === true ? new Streaming(flags.json === true) : undefined;
+  const printer = flags.stream === true ? new Streaming(flags.json === true) : undefined;
   const say = (text: string): void => {
-    streaming?.breakLine();
+    printer?.breakLine();
     note(text);
   };
   const watched = watchForStall(client, task, say, ended.signal);
-  const streamed = await streaming?.follow(task);
+  const streamed = await printer?.follow(task);
   const view = await task.ended();
   ended.abort();
   await watched;
   if (flags.json === true) json(view);
-  else if (view.status === "completed") answer(view, streamed);
+  else if (view.status === "completed") printAnswer(view, streamed);
   if (flags.json !== true) for (const file of view.outputFiles ?? []) note(describeFile(file));
   // Without this note, the answer would look like a majority's.
   if (view.verdict?.majority === false) note(verdictWords(view.verdict)[0] ?? "");
@@ -95,7 +95,7 @@ function withNoteIfSlow(submitted: Promise<Task>): Promise<Task> {
 }
 
 /** A task that starts later is not waited for. */
-async function laterTask(task: Task, flags: SubmitFlags): Promise<number> {
+async function printDelayedTask(task: Task, flags: SubmitFlags): Promise<number> {
   const view = await task.view();
   if (flags.json === true) json(view);
   else
@@ -105,7 +105,7 @@ async function laterTask(task: Task, flags: SubmitFlags): Promise<number> {
   return EXIT.done;
 }
 
-function requestOf(text: string, flags: SubmitFlags): SubmitRequest {
+function buildRequest(text: string, flags: SubmitFlags): SubmitRequest {
   if (text === "") throw new TriadError("TRIAD_USAGE", "the input is empty");
   const deadline = flags.deadline === undefined ? undefined : parseDurationMs(flags.deadline);
   if (deadline?.ok === false) throw new TriadError("TRIAD_USAGE", `--deadline ${deadline.problem}`);
@@ -146,7 +146,7 @@ class Streaming {
    */
   readonly #starts = new Map<number, Start>();
   #text = "";
-  #fresh = true;
+  #isFirstDelta = true;
   #midLine = false;
 
   constructor(asJson: boolean) {
@@ -166,15 +166,15 @@ class Streaming {
     return { text: this.#text, midLine: this.#midLine };
   }
 
-  #print({ event, data: told }: TaskEvent): void {
-    if (event === "started") this.#fresh = true;
-    const start = event === "routed" ? startOf(told) : undefined;
-    if (start !== undefined) this.#noteStart(start);
+  #print({ event, data: payload }: TaskEvent): void {
+    if (event === "started") this.#isFirstDelta = true;
+    const start = event === "routed" ? parseStepStart(payload) : undefined;
+    if (start !== undefined) this.#recordStart(start);
     if (event !== "delta") return;
-    const delta = deltaText(told);
-    if (this.#fresh && this.#midLine) process.stdout.write("\n");
-    this.#text = this.#fresh ? delta : this.#text + delta;
-    this.#fresh = false;
+    const delta = deltaText(payload);
+    if (this.#isFirstDelta && this.#midLine) process.stdout.write("\n");
+    this.#text = this.#isFirstDelta ? delta : this.#text + delta;
+    this.#isFirstDelta = false;
     answerText(delta);
     this.#midLine = !this.#text.endsWith("\n") && this.#text !== "";
   }
@@ -183,7 +183,7 @@ class Streaming {
    * Only a higher attempt number means a failure: a step that lost its worker restarts with the
    * same number.
    */
-  #noteStart(start: Start): void {
+  #recordStart(start: Start): void {
     const last = this.#starts.get(start.step);
     this.#starts.set(start.step, start);
     if (start.attempt <= (last?.attempt ?? 1)) return;
@@ -200,7 +200,7 @@ interface Start {
 }
 
 /** Reads a step's start from its event. */
-function startOf(value: unknown): Start | undefined {
+function parseStepStart(value: unknown): Start | undefined {
   if (
     typeof value !== "object" ||
     value === null ||
@@ -225,7 +225,7 @@ function deltaText(value: unknown): string {
     : "";
 }
 
-function answer(view: TaskView, streamed: Streamed | undefined): void {
+function printAnswer(view: TaskView, streamed: Streamed | undefined): void {
   if (streamed?.midLine) data("");
   const { output = "" } = view;
   if (streamed === undefined || streamed.text.trim() !== output.trim())
