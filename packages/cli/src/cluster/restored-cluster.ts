@@ -34,10 +34,13 @@ export async function restoreCluster(
   assertEmpty(files);
   const isNew = !existsSync(files.dataDir);
   const stagingFolder = join(files.dataDir, RESTORING);
+  // Until this is set, the directory's files may belong to another process, so nothing is removed.
+  let ownsDirectory = false;
   try {
     makeFolder(files.dataDir);
     using _lock = takeUpLock(files.lockFile);
     assertEmpty(files);
+    ownsDirectory = true;
     removeRemains(files);
     mkdirSync(stagingFolder, { mode: 0o700 });
     const identity = mintIdentity(chooseAddresses(request));
@@ -55,10 +58,10 @@ export async function restoreCluster(
     rmSync(stagingFolder, { recursive: true, force: true });
     return identity;
   } catch (error) {
-    if (!existsSync(files.clusterFile)) removeRemains(files);
+    if (ownsDirectory && !existsSync(files.clusterFile)) removeRemains(files);
     throw failedRestore(files.dataDir, error);
   } finally {
-    files.removeRunFiles();
+    if (ownsDirectory) files.removeRunFiles();
     if (isNew && existsSync(files.dataDir) && readdirSync(files.dataDir).length === 0)
       rmdirSync(files.dataDir);
   }
