@@ -60,14 +60,14 @@ export function refusalOf(status: number, headers: Headers, text: string, url: s
   // The chat routes send a plain text, with the error's code in a header.
   const code = headers.get("triad-error-code");
   const isTransient = status === 503 || code === "TRIAD_OVERLOADED";
-  const plain = code === null ? undefined : { code, message: text, retryable: isTransient };
-  const body = readErrorPart(text) ?? plain;
-  const byStatus = status === 429 || (status >= 500 && status !== 501);
+  const plainTextError = code === null ? undefined : { code, message: text, retryable: isTransient };
+  const body = readErrorPart(text) ?? plainTextError;
+  const isRetryableStatus = status === 429 || (status >= 500 && status !== 501);
   if (body === undefined) {
     const message = describeProxyAnswer(status, url);
     return {
       error: new TriadError("TRIAD_CLUSTER_UNREACHABLE", message, { status }),
-      retryable: byStatus,
+      retryable: isRetryableStatus,
       ...retryAfterOf(headers),
     };
   }
@@ -76,6 +76,6 @@ export function refusalOf(status: number, headers: Headers, text: string, url: s
       ? body.retryable
       : isErrorCode(body.code)
         ? errorFromBody(body).retryable
-        : byStatus;
+        : isRetryableStatus;
   return { error: errorFromBody(body), retryable, ...retryAfterOf(headers) };
 }

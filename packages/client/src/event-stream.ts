@@ -59,8 +59,8 @@ export async function* taskEvents(
       throw notCoordinator("the answer is not an event stream", response);
     }
     let empty = true;
-    let clean = true;
-    let isLast = false;
+    let closedCleanly = true;
+    let sawFinalEvent = false;
     try {
       for await (const event of eventsOf(response, options.idleMs ?? IDLE_MS_DEFAULT)) {
         // Silence is no error: a step may take long, and a person may take days to answer.
@@ -71,11 +71,11 @@ export async function* taskEvents(
         yield {
           event: event.event,
           ...(event.id === undefined ? {} : { id: event.id }),
-          data: dataOf(event.data),
+          data: parseEventData(event.data),
         } as TaskEvent;
         // A retried task has events after its failure. The coordinator ends the stream after the
         // last one.
-        isLast = ENDS.has(event.event);
+        sawFinalEvent = ENDS.has(event.event);
       }
     } catch (error) {
       options.signal?.throwIfAborted();
@@ -84,20 +84,20 @@ export async function* taskEvents(
           "TRIAD_CLUSTER_UNREACHABLE",
           `The event stream is not from a coordinator: ${error.message}.`,
         );
-      clean = false;
+      closedCleanly = false;
       // Any other error means that the connection broke. The next coordinator continues after
       // lastEventId.
     } finally {
       closing.abort();
     }
-    if (isLast && clean) return;
+    if (sawFinalEvent && closedCleanly) return;
     emptyStreams = empty ? emptyStreams + 1 : 0;
     if (emptyStreams > EMPTY_STREAMS_MAX)
       throw new TriadError(
         "TRIAD_CLUSTER_UNREACHABLE",
         "The event stream keeps ending without an event.",
       );
-    if (empty && clean && hasEnded) return; // E3
+    if (empty && closedCleanly && hasEnded) return; // E3
     if (empty && lastEventId !== undefined) {
       const { status } = await requests.json<TaskView>(
         "GET",
@@ -107,11 +107,16 @@ export async function* taskEvents(
       );
       hasEnded = ENDS.has(status);
     }
+    // Makes the next request go to another coordinator.
     leave();
     await pause(backOffMs(emptyStreams, 1, Math.random()), options.signal);
   }
 }
 
+/**
+ * Yields the events of a response, and "alive" whenever bytes arrive. After `idleMs` of silence, it
+ * yields "idle" and ends.
+ */
 export async function* eventsOf(
   response: Response,
   idleMs: number,
@@ -123,7 +128,7 @@ export async function* eventsOf(
     .getReader();
   try {
     for (;;) {
-      const chunk = await within(reader.read(), idleMs);
+      const chunk = await withIdleTimeout(reader.read(), idleMs);
       if (chunk === "idle") {
         yield "idle";
         return;
@@ -137,7 +142,7 @@ export async function* eventsOf(
   }
 }
 
-async function within<T>(promise: Promise<T>, ms: number): Promise<T | "idle"> {
+async function withIdleTimeout<T>(promise: Promise<T>, ms: number): Promise<T | "idle"> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const idle = new Promise<"idle">((resolve) => {
     timer = setTimeout(() => resolve("idle"), ms);
@@ -151,7 +156,7 @@ async function within<T>(promise: Promise<T>, ms: number): Promise<T | "idle"> {
   }
 }
 
-function dataOf(text: string): Json {
+function parseEventData(text: string): Json {
   try {
     return JSON.parse(text) as Json;
   } catch {

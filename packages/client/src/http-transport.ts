@@ -6,11 +6,11 @@ export function httpTransport(urls: readonly string[], fetch: Fetch | undefined)
   const addresses = baseUrls(urls);
   return {
     addresses,
-    learn: (named) => {
+    learn: (reportedUrls) => {
       // Add the reported addresses only if one of them is already known. Behind a proxy, the
       // coordinators' own addresses may not work from here.
-      if (named.some((one) => addresses.includes(one)))
-        addresses.push(...named.filter((one) => URL.canParse(one) && !addresses.includes(one)));
+      if (reportedUrls.some((one) => addresses.includes(one)))
+        addresses.push(...reportedUrls.filter((one) => URL.canParse(one) && !addresses.includes(one)));
     },
     fetch: fetch ?? ((url, init) => globalThis.fetch(url, init)),
     close: () => Promise.resolve(),

@@ -22,24 +22,24 @@ export function parseMetrics(text: string): Metrics {
   for (const line of text.split("\n", LINES_MAX)) {
     if (line === "" || line.startsWith("#")) continue;
     const match = SAMPLE.exec(line);
-    const [name, labels, value] = [match?.[1], match?.[2], numberOf(match?.[3])];
+    const [name, labels, value] = [match?.[1], match?.[2], parseNumber(match?.[3])];
     if (name === undefined || value === undefined) continue;
     const samples = metrics.get(name) ?? [];
-    samples.push({ labels: labels === undefined ? {} : labelsOf(labels), value });
+    samples.push({ labels: labels === undefined ? {} : parseLabels(labels), value });
     metrics.set(name, samples);
   }
   return metrics;
 }
 
-function numberOf(word: string | undefined): number | undefined {
-  if (word === undefined) return undefined;
-  if (word === "+Inf") return Number.POSITIVE_INFINITY;
-  if (word === "-Inf") return Number.NEGATIVE_INFINITY;
-  const value = Number(word);
+function parseNumber(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (text === "+Inf") return Number.POSITIVE_INFINITY;
+  if (text === "-Inf") return Number.NEGATIVE_INFINITY;
+  const value = Number(text);
   return Number.isNaN(value) ? undefined : value;
 }
 
-function labelsOf(text: string): Record<string, string> {
+function parseLabels(text: string): Record<string, string> {
   const labels: Record<string, string> = {};
   for (const [, name, value] of text.matchAll(LABEL)) {
     if (name !== undefined && value !== undefined)
@@ -69,14 +69,14 @@ export function total(
   name: string,
   labels: Readonly<Record<string, string>> = {},
 ): number | undefined {
-  const found = metrics
+  const samples = metrics
     .get(name)
     ?.filter((sample) =>
       Object.entries(labels).every(([label, value]) => sample.labels[label] === value),
     );
-  return found === undefined || found.length === 0
+  return samples === undefined || samples.length === 0
     ? undefined
-    : found.reduce((sum, { value }) => sum + value, 0);
+    : samples.reduce((sum, { value }) => sum + value, 0);
 }
 
 /** All values of a label in a metric. */
@@ -99,21 +99,21 @@ export function quantileBetween(
   share: number,
   labels: Readonly<Record<string, string>> = {},
 ): number | undefined {
-  const now = bucketsOf(after, name, labels);
-  const then = before === undefined ? new Map<number, number>() : bucketsOf(before, name, labels);
+  const now = sumBuckets(after, name, labels);
+  const then = before === undefined ? new Map<number, number>() : sumBuckets(before, name, labels);
   const reset = [...now].some(([bound, count]) => count < (then.get(bound) ?? 0));
   const counts = [...now]
     .map(([bound, count]) => [bound, count - (reset ? 0 : (then.get(bound) ?? 0))] as const)
     .sort(([a], [b]) => a - b);
-  const all = counts.at(-1)?.[1] ?? 0;
-  if (all <= 0) return undefined;
+  const totalCount = counts.at(-1)?.[1] ?? 0;
+  if (totalCount <= 0) return undefined;
   let [lowerBound, lowerCount] = [0, 0];
   for (const [bound, count] of counts) {
-    if (count >= all * share && count > lowerCount) {
+    if (count >= totalCount * share && count > lowerCount) {
       // The value lies beyond the last finite bound, which is the best estimate.
       if (!Number.isFinite(bound)) return lowerBound;
       return (
-        lowerBound + ((all * share - lowerCount) / (count - lowerCount)) * (bound - lowerBound)
+        lowerBound + ((totalCount * share - lowerCount) / (count - lowerCount)) * (bound - lowerBound)
       );
     }
     [lowerBound, lowerCount] = [Number.isFinite(bound) ? bound : lowerBound, count];
@@ -122,7 +122,7 @@ export function quantileBetween(
 }
 
 /** Cumulative counts by upper bound, summed over labels that are not given. */
-function bucketsOf(
+function sumBuckets(
   metrics: Metrics,
   name: string,
   labels: Readonly<Record<string, string>>,
@@ -130,7 +130,7 @@ function bucketsOf(
   const buckets = new Map<number, number>();
   for (const sample of metrics.get(`${name}_bucket`) ?? []) {
     if (!Object.entries(labels).every(([label, value]) => sample.labels[label] === value)) continue;
-    const bound = numberOf(sample.labels.le);
+    const bound = parseNumber(sample.labels.le);
     if (bound !== undefined) buckets.set(bound, (buckets.get(bound) ?? 0) + sample.value);
   }
   return buckets;

@@ -27,7 +27,7 @@ export async function* taskParts(
   path: string,
   { idleMs = IDLE_MS_DEFAULT, ...options }: Omit<EventStreamOptions, "lastEventId">,
 ): AsyncGenerator<AnyPart, void, undefined> {
-  const known = new KnownParts();
+  const deduplicator = new KnownParts();
   let cause: unknown;
   for (
     let triesWithoutProgress = 0;
@@ -43,7 +43,7 @@ export async function* taskParts(
       for await (const event of eventsOf(response, idleMs, new SseParser(PART_LENGTH_MAX))) {
         for (const part of typeof event === "string"
           ? []
-          : known.news(JSON.parse(event.data) as AnyPart)) {
+          : deduplicator.news(JSON.parse(event.data) as AnyPart)) {
           triesWithoutProgress = 0;
           yield part;
           if (part.type === "end") return;
@@ -74,60 +74,62 @@ class KnownParts {
   #step = 0;
   #text = "";
   /** How much of that text the current stream has sent. */
-  #at = 0;
-  #thoughts = "";
-  #waits = false;
-  readonly #told = new Set<string>();
+  #textOffset = 0;
+  #reasoning = "";
+  #isWaiting = false;
+  readonly #sentKeys = new Set<string>();
 
+  /** Returns what the reader still lacks of this part. */
   news(part: AnyPart): readonly AnyPart[] {
     if (part.type === "end") return [part];
-    const news = part.type === "waits" ? (this.#waits ? [] : [part]) : [...this.#inStep(part)];
-    if (news.length > 0) this.#waits = part.type === "waits";
-    return news;
+    const newParts = part.type === "waits" ? (this.#isWaiting ? [] : [part]) : [...this.#filterStepPart(part)];
+    if (newParts.length > 0) this.#isWaiting = part.type === "waits";
+    return newParts;
   }
 
-  *#inStep(part: Extract<AnyPart, { readonly step: number }>): Generator<AnyPart> {
+  *#filterStepPart(part: Extract<AnyPart, { readonly step: number }>): Generator<AnyPart> {
     if (part.step > this.#step) {
       this.#step = part.step;
       this.#text = "";
-      this.#thoughts = "";
-      this.#told.clear();
+      this.#reasoning = "";
+      this.#sentKeys.clear();
     }
-    if (part.step < this.#step || this.#told.has("stepEnd")) return;
-    if (part.type === "text") return yield* this.#say(part.text);
-    if (part.type === "void") return yield* this.#cut(part.kept.length);
-    if (part.type === "reasoning") return yield* this.#think(part);
-    if (part.type === "step") this.#at = 0;
-    if (part.type === "stepEnd") yield* this.#cut(this.#at);
+    if (part.step < this.#step || this.#sentKeys.has("stepEnd")) return;
+    if (part.type === "text") return yield* this.#appendText(part.text);
+    if (part.type === "void") return yield* this.#truncateText(part.kept.length);
+    if (part.type === "reasoning") return yield* this.#appendReasoning(part);
+    if (part.type === "step") this.#textOffset = 0;
+    if (part.type === "stepEnd") yield* this.#truncateText(this.#textOffset);
     const key = "id" in part ? `${part.type} ${part.id}` : part.type;
-    if (!this.#told.has(key)) yield part;
-    this.#told.add(key);
+    if (!this.#sentKeys.has(key)) yield part;
+    this.#sentKeys.add(key);
   }
 
-  *#say(text: string): Generator<AnyPart> {
+  *#appendText(text: string): Generator<AnyPart> {
     if (
-      this.#at < this.#text.length &&
-      !text.startsWith(this.#text.slice(this.#at, this.#at + text.length))
+      this.#textOffset < this.#text.length &&
+      !text.startsWith(this.#text.slice(this.#textOffset, this.#textOffset + text.length))
     )
-      yield* this.#cut(this.#at);
-    const rest = text.slice(this.#text.length - this.#at);
-    this.#at += text.length;
+      yield* this.#truncateText(this.#textOffset);
+    const rest = text.slice(this.#text.length - this.#textOffset);
+    this.#textOffset += text.length;
     this.#text += rest;
     if (rest !== "") yield { type: "text", step: this.#step, text: rest };
   }
 
-  *#think(part: ReasoningPart): Generator<AnyPart> {
-    const known = this.#thoughts;
-    const whole = known.slice(0, part.at) + part.text;
-    if (part.text !== "" && known.startsWith(whole)) return;
-    this.#thoughts = whole;
-    yield whole.startsWith(known)
-      ? { ...part, at: known.length, text: whole.slice(known.length) }
+  *#appendReasoning(part: ReasoningPart): Generator<AnyPart> {
+    const known = this.#reasoning;
+    const fullText = known.slice(0, part.at) + part.text;
+    if (part.text !== "" && known.startsWith(fullText)) return;
+    this.#reasoning = fullText;
+    yield fullText.startsWith(known)
+      ? { ...part, at: known.length, text: fullText.slice(known.length) }
       : part;
   }
 
-  *#cut(length: number): Generator<AnyPart> {
-    this.#at = length;
+  /** A `void` part tells the reader to discard the step's text, except for the prefix in `kept`. */
+  *#truncateText(length: number): Generator<AnyPart> {
+    this.#textOffset = length;
     if (length === this.#text.length) return;
     this.#text = this.#text.slice(0, length);
     yield { type: "void", step: this.#step, kept: this.#text };

@@ -44,20 +44,20 @@ export function chatListener(
 ): (incoming: IncomingRequest, outgoing: OutgoingResponse) => Promise<void> {
   const handle = chatHandler(options);
   return async (incoming, outgoing) => {
-    const gone = new AbortController();
-    outgoing.once("close", () => gone.abort());
+    const disconnect = new AbortController();
+    outgoing.once("close", () => disconnect.abort());
     let wake = (): void => undefined;
-    gone.signal.addEventListener("abort", () => wake());
+    disconnect.signal.addEventListener("abort", () => wake());
     try {
-      const answer = await handle(requestOf(incoming, gone.signal)).catch((error: unknown) => {
-        gone.signal.throwIfAborted();
+      const response = await handle(toFetchRequest(incoming, disconnect.signal)).catch((error: unknown) => {
+        disconnect.signal.throwIfAborted();
         // The server's own function has thrown, and no framework sees that.
         console.error(error);
         return new Response("The server has failed.", { status: 500 });
       });
-      outgoing.writeHead(answer.status, Object.fromEntries(answer.headers));
-      for await (const piece of answer.body ?? []) {
-        if (outgoing.write(piece) || gone.signal.aborted) continue;
+      outgoing.writeHead(response.status, Object.fromEntries(response.headers));
+      for await (const piece of response.body ?? []) {
+        if (outgoing.write(piece) || disconnect.signal.aborted) continue;
         await new Promise<void>((resolve) => {
           wake = resolve;
           outgoing.once("drain", resolve);
@@ -72,23 +72,23 @@ export function chatListener(
   };
 }
 
-function requestOf(incoming: IncomingRequest, signal: AbortSignal): Request {
+function toFetchRequest(incoming: IncomingRequest, signal: AbortSignal): Request {
   const { method = "GET", headers, originalUrl, url = "/" } = incoming;
   const pairs = Object.entries(headers).flatMap(([name, value]) =>
     [value ?? []].flat().map((one): [string, string] => [name, one]),
   );
-  const own = { method, headers: pairs, signal };
+  const init = { method, headers: pairs, signal };
   const address = new URL(originalUrl ?? url, "http://localhost");
   return new Request(
     address,
     method === "GET" || method === "HEAD"
-      ? own
-      : ({ ...own, body: bodyOf(incoming), duplex: "half" } as RequestInit),
+      ? init
+      : ({ ...init, body: toRequestBody(incoming), duplex: "half" } as RequestInit),
   );
 }
 
 /** Returns bytes, because a string would get a content type that the browser did not send. */
-function bodyOf(incoming: IncomingRequest): Uint8Array | AsyncIterable<Uint8Array> {
+function toRequestBody(incoming: IncomingRequest): Uint8Array | AsyncIterable<Uint8Array> {
   const { body } = incoming;
   if (body === undefined || body === null) return incoming;
   // Express has an empty object for a request without a body.

@@ -75,8 +75,8 @@ export async function* addMetadata(
 ): AsyncGenerator<Chunk, void> {
   // A stream that has broken sends its calls again.
   const calls = new Map<string, ModelCall>();
-  let reported = 0;
-  const describe = ({ type, finishReason }: Chunk): ChatMetadataPart | undefined => {
+  let reportedCount = 0;
+  const toMetadataPart = ({ type, finishReason }: Chunk): ChatMetadataPart | undefined => {
     if (type === "start" || type === "start-step") return { type };
     if (type !== "finish" && type !== "finish-step") return undefined;
     const all = [...calls.values()];
@@ -87,14 +87,14 @@ export async function* addMetadata(
         totalUsage: sumUsage(all),
         costUsd: sum(all, "costUsd"),
       };
-    const own = all.slice(reported);
-    reported = all.length;
-    const last = own.findLast(({ isAnswer }) => isAnswer) ?? own.at(-1);
+    const stepCalls = all.slice(reportedCount);
+    reportedCount = all.length;
+    const last = stepCalls.findLast(({ isAnswer }) => isAnswer) ?? stepCalls.at(-1);
     return (
       last && {
         type,
         finishReason: last.finishReason,
-        usage: sumUsage(own),
+        usage: sumUsage(stepCalls),
         response: { modelId: last.modelId },
       }
     );
@@ -107,7 +107,7 @@ export async function* addMetadata(
       calls.set(call.id, call);
       continue;
     }
-    const part = chunk.type === "start" && hasStarted ? undefined : describe(chunk);
+    const part = chunk.type === "start" && hasStarted ? undefined : toMetadataPart(chunk);
     hasStarted = true;
     const messageMetadata = part && create?.({ part });
     if (messageMetadata == null) yield chunk;

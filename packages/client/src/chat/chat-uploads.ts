@@ -35,12 +35,14 @@ export async function withFileIds(
     for (const part of (Array.isArray(message?.parts)
       ? message.parts
       : []) as readonly (UiPart | null)[]) {
-      const bytes = part?.type === "file" ? await bytesOf(part.url) : undefined;
+      const bytes = part?.type === "file" ? await decodeDataUrl(part.url) : undefined;
       if (part === null || bytes === undefined) continue;
-      const answer =
+      // Only the user's newest message has new files. A file's id is its SHA-256, so earlier files
+      // need no request.
+      const response =
         at === messages.length - 1 && message?.role === "user" ? await upload(bytes) : undefined;
-      if (answer?.ok === false) return refusalOf(answer);
-      await answer?.body?.cancel();
+      if (response?.ok === false) return maskUploadError(response);
+      await response?.body?.cancel();
       part.url = `${FILE_URL_PREFIX}${await sha256(bytes)}`;
     }
   }
@@ -59,7 +61,7 @@ export function parsedChat(
   }
 }
 
-async function bytesOf(url: unknown): Promise<ArrayBuffer | undefined> {
+async function decodeDataUrl(url: unknown): Promise<ArrayBuffer | undefined> {
   if (typeof url !== "string" || !DATA_URL.test(url)) return undefined;
   // Fetching a data URL uses no network. A damaged URL is passed on unchanged.
   return fetch(url).then(
@@ -78,13 +80,13 @@ async function sha256(bytes: ArrayBuffer): Promise<string> {
  * Replaces the error's message, because the chat UI shows it to a visitor, who must not learn the
  * names and limits of tenants.
  */
-async function refusalOf(answer: Response): Promise<Response> {
-  const { error } = (parsedChat(await answer.text()) ?? {}) as {
+async function maskUploadError(response: Response): Promise<Response> {
+  const { error } = (parsedChat(await response.text()) ?? {}) as {
     readonly error?: { readonly code?: string };
   };
   const headers = { "triad-error-code": error?.code ?? "TRIAD_FILE_UNAVAILABLE" };
   return new Response(
     "The file can't be stored, so this message was not passed on. The chat goes on.",
-    { status: answer.status, headers },
+    { status: response.status, headers },
   );
 }

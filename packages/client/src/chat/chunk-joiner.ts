@@ -14,7 +14,7 @@ export interface Chunk {
 }
 
 /** A text or a thought that the reader has got. */
-interface Written {
+interface SentText {
   readonly kind: string;
   readonly id: string;
   readonly step: number;
@@ -22,8 +22,9 @@ interface Written {
 }
 
 export class ChunkJoiner {
-  private readonly written: Written[] = [];
-  private open: Written | undefined;
+  private readonly sentTexts: SentText[] = [];
+  /** The text whose end chunk the reader has not got yet. */
+  private open: SentText | undefined;
   /**
    * For chunks other than texts: how often the reader has got each one (`sent`), and how often it
    * has come in the current try (`seen`).
@@ -32,9 +33,9 @@ export class ChunkJoiner {
   private seen = new Map<string, number>();
   private seenInStep: string[] = [];
   /** The texts that the current try may still repeat. */
-  private repeatable: readonly Written[] = [];
+  private repeatable: readonly SentText[] = [];
   /** The incoming text, as long as it may be a repetition. */
-  private repeated: string | undefined;
+  private bufferedText: string | undefined;
 
   private get step(): number {
     return this.seen.get(toKey({ type: "start-step" })) ?? 0;
@@ -44,12 +45,12 @@ export class ChunkJoiner {
   restart(): void {
     this.seen = new Map();
     this.seenInStep = [];
-    this.repeatable = [...this.written];
+    this.repeatable = [...this.sentTexts];
   }
 
   *next(chunk: Chunk): Generator<Chunk> {
     const [, kind = "", phase] = /^(text|reasoning)-(start|delta|end)$/.exec(chunk.type) ?? [];
-    if (phase === "start") this.repeated = "";
+    if (phase === "start") this.bufferedText = "";
     else if (phase === "delta") yield* this.write(kind, String(chunk["delta"]));
     else if (phase === "end") yield* this.endIncoming(kind);
     else if (chunk.type === "reset-step") this.restartStep();
@@ -71,39 +72,39 @@ export class ChunkJoiner {
 
   private restartStep(): void {
     for (const key of this.seenInStep.splice(0)) this.seen.set(key, (this.seen.get(key) ?? 1) - 1);
-    this.repeatable = [...this.written];
+    this.repeatable = [...this.sentTexts];
   }
 
-  private findRepeated(kind: string, text: string): Written | undefined {
+  private findRepeated(kind: string, text: string): SentText | undefined {
     return this.repeatable.find(
       (one) => one.kind === kind && one.step >= this.step && one.text.startsWith(text),
     );
   }
 
   private *write(kind: string, delta: string): Generator<Chunk> {
-    if (this.repeated === undefined && this.open !== undefined)
+    if (this.bufferedText === undefined && this.open !== undefined)
       return yield append(this.open, delta);
-    const text = (this.repeated ?? "") + delta;
-    this.repeated = text;
+    const text = (this.bufferedText ?? "") + delta;
+    this.bufferedText = text;
     if (this.findRepeated(kind, text) !== undefined) return; // Follows J1.
     const { open } = this;
-    const goesOn =
+    const continuesOpenText =
       open?.kind === kind && this.repeatable.includes(open) && text.startsWith(open.text);
-    this.repeated = undefined;
-    if (goesOn) {
+    this.bufferedText = undefined;
+    if (continuesOpenText) {
       this.repeatable = [];
       return yield append(open, text.slice(open.text.length));
     }
     yield* this.close(); // Follows J2.
-    this.open = { kind, id: `${kind}-${this.written.length + 1}`, step: this.step, text: "" };
-    this.written.push(this.open);
+    this.open = { kind, id: `${kind}-${this.sentTexts.length + 1}`, step: this.step, text: "" };
+    this.sentTexts.push(this.open);
     yield* [{ type: `${kind}-start`, id: this.open.id }, append(this.open, text)];
   }
 
   private *endIncoming(kind: string): Generator<Chunk> {
-    const own = this.repeated === undefined ? this.open : this.findRepeated(kind, this.repeated);
-    this.repeatable = this.repeatable.filter((one) => one !== own);
-    if (own === this.open) yield* this.close();
+    const endedText = this.bufferedText === undefined ? this.open : this.findRepeated(kind, this.bufferedText);
+    this.repeatable = this.repeatable.filter((one) => one !== endedText);
+    if (endedText === this.open) yield* this.close();
   }
 
   private *close(): Generator<Chunk> {
@@ -112,9 +113,9 @@ export class ChunkJoiner {
   }
 }
 
-function append(written: Written, delta: string): Chunk {
-  written.text += delta;
-  return { type: `${written.kind}-delta`, id: written.id, delta };
+function append(sentText: SentText, delta: string): Chunk {
+  sentText.text += delta;
+  return { type: `${sentText.kind}-delta`, id: sentText.id, delta };
 }
 
 const toKey = (chunk: Chunk): string =>

@@ -12,7 +12,7 @@ import type { UiChunk } from "@triad/protocol/words";
  */
 export type MessageForm = "portable" | "exact";
 
-const WHOLE_PART = /^(?:data-|source-|file$|message-metadata$)/;
+const SINGLE_CHUNK_PART = /^(?:data-|source-|file$|message-metadata$)/;
 /** What the AI SDK tells the model about a denied call without a reason. */
 const DENIED = "Tool call execution denied.";
 
@@ -43,7 +43,7 @@ export class ResumedMessage {
     } else if (chunk.type === "start") {
       this.send(chunk);
       this.flush();
-    } else if (WHOLE_PART.test(chunk.type)) {
+    } else if (SINGLE_CHUNK_PART.test(chunk.type)) {
       this.beforeStart.push(chunk);
     } else {
       this.flush();
@@ -57,7 +57,7 @@ export class ResumedMessage {
       return;
     }
     if (this.form === "portable") {
-      this.noteAnsweredApprovals();
+      this.collectAnsweredApprovals();
     }
     const earlier = this.earlier.flatMap((chunk) => this.convert(chunk));
     [...hideFinishedCalls(earlier), ...this.beforeStart].forEach(this.send);
@@ -65,7 +65,7 @@ export class ResumedMessage {
   }
 
   /** The chunks of one call are neighbours, and begin with its input. */
-  private noteAnsweredApprovals(): void {
+  private collectAnsweredApprovals(): void {
     let call: UiChunk = { type: "" };
     for (const chunk of this.earlier) {
       if (chunk.type === "tool-input-available") {

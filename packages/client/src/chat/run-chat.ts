@@ -60,7 +60,7 @@ export interface RunChatOptions {
   readonly stopSignal?: AbortSignal | undefined;
 }
 
-type Reader = Pick<RunChatOptions, "id" | "user" | "onError" | "signal" | "stopSignal"> & {
+type ReaderOptions = Pick<RunChatOptions, "id" | "user" | "onError" | "signal" | "stopSignal"> & {
   readonly wholeMessage?: boolean | undefined;
   readonly messages?: RunChatOptions["messages"];
 };
@@ -94,7 +94,7 @@ export async function runChat(
   const { id, user, messages, body, agent, budgetUsd, whenBusy, temporary, runtimeContext } =
     options;
   const closing = new AbortController();
-  const sent = {
+  const request = {
     headers: { ...toUserHeader(user), ...toContextHeader(runtimeContext) },
     body: {
       id,
@@ -112,10 +112,10 @@ export async function runChat(
   };
   return followChatAgent(
     requests,
-    await requests.open(PATH, sent, "POST"),
+    await requests.open(PATH, request, "POST"),
     options,
     closing,
-    sent.tryHeader,
+    request.tryHeader,
   );
 }
 
@@ -123,7 +123,7 @@ export async function runChat(
 export function followChatAgent(
   requests: RequestSender,
   first: Opened,
-  reader: Reader,
+  reader: ReaderOptions,
   closing: AbortController,
   tryHeader: TryHeader = createTryHeader(),
 ): ChatStream {
@@ -132,14 +132,14 @@ export function followChatAgent(
     throw notCoordinator("the answer names no task", first.response);
   }
   const signal = AbortSignal.any([closing.signal, reader.signal ?? []].flat());
-  const again = {
+  const resumeRequest = {
     headers: toUserHeader(reader.user),
     body: { id: reader.id, task },
     signal,
     isSpread: true,
     tryHeader,
   };
-  const open = (): Promise<Opened> => reopen(() => requests.open(PATH, again, "POST"), signal);
+  const open = (): Promise<Opened> => reopen(() => requests.open(PATH, resumeRequest, "POST"), signal);
   const decoder = new AnswerDecoder(reader, chooseMessageForm(reader, first));
   const batches = readBatches(first, open, signal, decoder);
 
@@ -148,9 +148,9 @@ export function followChatAgent(
     if (decoder.hasEnded) {
       return;
     }
-    const sent = { headers: again.headers, body: { ...again.body, stops: true } };
+    const stopRequest = { headers: resumeRequest.headers, body: { ...resumeRequest.body, stops: true } };
     requests
-      .open(PATH, sent, "POST")
+      .open(PATH, stopRequest, "POST")
       .catch((error: unknown) => console.warn(`runChat: the answer was not stopped: ${error}`));
   };
   reader.stopSignal?.addEventListener("abort", stop, { once: true });
@@ -202,6 +202,7 @@ async function* readBatches(
         const message = "The stream of the answer keeps breaking.";
         throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", message);
       }
+      // Makes the next request go to another coordinator.
       opened.leave();
       await pause(backOffMs(triesWithoutProgress, 1, Math.random()), signal);
     }
@@ -219,7 +220,7 @@ async function* readBatches(
  * depends on the team's `defaults`.
  */
 function chooseMessageForm(
-  { wholeMessage }: Reader,
+  { wholeMessage }: ReaderOptions,
   { response }: Opened,
 ): MessageForm | undefined {
   if (wholeMessage === undefined) {
@@ -251,13 +252,17 @@ class AnswerDecoder {
   );
   private readonly resumed: ResumedMessage | undefined;
   private lines = new ChunkLines();
+  /**
+   * Identifies the current start of the step. If a reconnect brings the same fence, the lines that
+   * were already read are skipped.
+   */
   private fence = "";
   private linesRead = 0;
   private linesToSkip = 0;
   private hasError = false;
   private continuesMessage: boolean;
 
-  constructor({ onError = maskError, messages }: Reader, form: MessageForm | undefined) {
+  constructor({ onError = maskError, messages }: ReaderOptions, form: MessageForm | undefined) {
     this.continuesMessage = Object(messages?.at(-1)).role === "assistant";
     this.resumed = form && new ResumedMessage(form, (chunk) => void this.ready.push(chunk));
     this.onError = onError;

@@ -1,7 +1,7 @@
 /**
- * Joins the streams of a chat agent's starts into one answer. If the agent's step starts again, as
- * after a crash, it sends its chunks from the beginning, but the chat UI already has some of them.
- * The chunks of the first start pass unchanged. For later starts:
+ * Deduplicates the stream of a chat agent. Each run of the agent's step is called a start. A later
+ * start, as after a crash, sends its chunks from the beginning, but the chat UI already has some of
+ * them. The chunks of the first start pass unchanged. For later starts:
  *
  * - The chat UI gets nothing twice. A text that has only grown continues where it broke off.
  * - A text or a call that the new start does not repeat is closed, and its replacement follows.
@@ -13,6 +13,7 @@ import { getDeltaField, type UiChunk } from "@triad/protocol/words";
 /** A text, a piece of reasoning or a call's input, as the chat UI has it. */
 interface SentPart {
   readonly start: UiChunk;
+  /** The start chunk as JSON, without its id. Parts of different starts are matched by it. */
   readonly description: string;
   readonly step: number;
   text: string;
@@ -58,11 +59,11 @@ export class StartJoiner {
   private unmatched: SentPart[] = [];
   private readonly incoming = new Map<string, IncomingPart>();
   /**
-   * For all other chunks: how often the chat UI has got each one (`sent`), and how often it has
-   * come in this start (`seen`).
+   * For chunks outside streamed parts: how often the chat UI has got each one (`sentCounts`), and
+   * how often it has come in this start (`seenCounts`).
    */
-  private readonly sent = new Map<string, number>();
-  private readonly seen = new Map<string, number>();
+  private readonly sentCounts = new Map<string, number>();
+  private readonly seenCounts = new Map<string, number>();
   /** The data parts with an id that this start has changed. All its later values replace them. */
   private readonly changedData = new Set<string>();
   /** The calls that the chat UI has without a result. */
@@ -77,11 +78,15 @@ export class StartJoiner {
    * part.
    */
   private endsWithResult: boolean | undefined;
+  /**
+   * True from `start-step` until the step has content. Until then, `endsWithResult` still describes
+   * the previous step.
+   */
   private isStepEmpty = false;
 
   constructor(send: (chunk: UiChunk) => void) {
     this.send = (chunk) => {
-      this.noteSent(chunk);
+      this.trackSentChunk(chunk);
       send(chunk);
     };
   }
@@ -90,7 +95,7 @@ export class StartJoiner {
   restart(): void {
     this.unmatched = [...this.parts];
     this.incoming.clear();
-    this.seen.clear();
+    this.seenCounts.clear();
     this.changedData.clear();
     for (const call of this.progress.values()) {
       call.catchUp = { left: call.count, length: JSON.stringify(call.latest).length };
@@ -105,7 +110,7 @@ export class StartJoiner {
     if (phase === "start") {
       this.incoming.set(name, this.begin(chunk));
     } else if (part === undefined) {
-      this.addWhole(chunk);
+      this.addStandaloneChunk(chunk);
     } else if (phase === "delta") {
       this.write(part, chunk);
     } else {
@@ -127,7 +132,7 @@ export class StartJoiner {
     this.send({ type: "abort" });
   }
 
-  private noteSent({ type, toolCallId, preliminary, providerExecuted }: UiChunk): void {
+  private trackSentChunk({ type, toolCallId, preliminary, providerExecuted }: UiChunk): void {
     if (type === "tool-input-available" && providerExecuted !== true) {
       this.runningCalls.add(toolCallId);
     } else if (CALL_ENDS.test(type) && preliminary !== true) {
@@ -157,7 +162,7 @@ export class StartJoiner {
     const { id: _, ...fields } = start;
     const part: IncomingPart = { start, description: JSON.stringify(fields), text: "" };
     if (this.listCandidates(part).length === 0) {
-      this.release(part, undefined);
+      this.flushPart(part, undefined);
     }
     return part;
   }
@@ -172,7 +177,7 @@ export class StartJoiner {
     const text = String(delta[getDeltaField(delta) as string]);
     if (part.sent !== undefined) {
       part.sent.text += text;
-      this.send(addressTo(part.sent, delta));
+      this.send(withSentId(part.sent, delta));
       return;
     }
 
@@ -181,7 +186,7 @@ export class StartJoiner {
     part.text += text;
     const candidates = this.listCandidates(part);
     if (!candidates.some((one) => one.text.startsWith(part.text))) {
-      this.release(part, findContinued(candidates, part));
+      this.flushPart(part, findContinued(candidates, part));
     }
   }
 
@@ -190,17 +195,17 @@ export class StartJoiner {
     if (sent === undefined) {
       const candidates = this.listCandidates(part);
       const equal = candidates.find(({ text }) => text === part.text);
-      sent = this.release(part, equal ?? findContinued(candidates, part));
+      sent = this.flushPart(part, equal ?? findContinued(candidates, part));
     }
     if (sent.isOpen) {
       sent.isOpen = false;
       this.calls.whole += Number("toolCallId" in end);
-      this.send(addressTo(sent, end));
+      this.send(withSentId(sent, end));
     }
   }
 
   /** Sends what the chat UI lacks of a part. Without `earlier`, the part is new. */
-  private release(part: IncomingPart, earlier: SentPart | undefined): SentPart {
+  private flushPart(part: IncomingPart, earlier: SentPart | undefined): SentPart {
     const { start, description, text, delta } = part;
     const sent = earlier ?? { start, description, step: this.step, text: "", isOpen: true };
     if (earlier === undefined) {
@@ -239,7 +244,7 @@ export class StartJoiner {
     }
   }
 
-  private addWhole(chunk: UiChunk): void {
+  private addStandaloneChunk(chunk: UiChunk): void {
     const { type } = chunk;
     this.step += Number(type === "start-step");
     if (chunk["transient"] !== true && !this.count(chunk)) {
@@ -270,9 +275,9 @@ export class StartJoiner {
 
   /** Called at a step that the chat UI does not have yet, so all chunks that follow are new. */
   private forgetEarlierStarts(): void {
-    this.sent.clear();
-    for (const [key, count] of this.seen) {
-      this.sent.set(key, count);
+    this.sentCounts.clear();
+    for (const [key, count] of this.seenCounts) {
+      this.sentCounts.set(key, count);
     }
   }
 
@@ -292,14 +297,14 @@ export class StartJoiner {
 
   /** Returns whether the chat UI lacks the chunk. */
   private count(chunk: UiChunk): boolean {
-    const key = identify(chunk);
-    const count = (this.seen.get(key) ?? 0) + 1;
-    const isNew = count > (this.sent.get(key) ?? 0);
+    const key = toDeduplicationKey(chunk);
+    const count = (this.seenCounts.get(key) ?? 0) + 1;
+    const isNew = count > (this.sentCounts.get(key) ?? 0);
     // A preliminary result has the key of the final one, and passes until the chat UI has the final
     // result.
     if (chunk["preliminary"] !== true) {
-      this.seen.set(key, count);
-      this.sent.set(key, Math.max(count, this.sent.get(key) ?? 0));
+      this.seenCounts.set(key, count);
+      this.sentCounts.set(key, Math.max(count, this.sentCounts.get(key) ?? 0));
     }
     if (!chunk.type.startsWith("data-") || chunk["id"] === undefined) {
       return isNew;
@@ -316,10 +321,10 @@ export class StartJoiner {
 const findContinued = (sent: readonly SentPart[], { text }: IncomingPart): SentPart | undefined =>
   sent.find((one) => one.isOpen && text.startsWith(one.text));
 
-const addressTo = ({ start: { id } }: SentPart, chunk: UiChunk): UiChunk =>
+const withSentId = ({ start: { id } }: SentPart, chunk: UiChunk): UiChunk =>
   id === chunk["id"] ? chunk : { ...chunk, id };
 
-function identify(chunk: UiChunk): string {
+function toDeduplicationKey(chunk: UiChunk): string {
   const { type, toolCallId } = chunk;
   if (FRAMES.includes(type) || toolCallId !== undefined) {
     return `${type} ${toolCallId}`;

@@ -141,19 +141,19 @@ function prepareMessages(options: StreamChatOptions): StreamChatOptions["message
     return part;
   };
   // The coordinator says what is wrong with a message of another form.
-  const spoken = messages
+  const modelMessages = messages
     .filter((message) => message?.role !== "system")
     .map((message) =>
       Array.isArray(message?.parts)
         ? { ...message, parts: message.parts.map((part) => convert(part, message.role)) }
         : message,
     );
-  if (spoken.length < messages.length)
+  if (modelMessages.length < messages.length)
     problems.add(
       "the model gets no system message; pass a summary as a message of the user, and other values in `facts`",
     );
   for (const problem of problems) warn(options, problem);
-  return spoken;
+  return modelMessages;
 }
 
 export async function streamChat(
@@ -167,28 +167,31 @@ export async function streamChat(
       "TRIAD_BAD_REQUEST",
       "`messages` must be the list of the chat's UIMessages.",
     );
-  const sender = toUserHeader(user);
+  const userHeader = toUserHeader(user);
   const upload = async (bytes: ArrayBuffer): Promise<Response> => {
-    const sent = { headers: sender, body: new Blob([bytes]), ...(signal && { signal }) };
-    return (await requests.open("/v1/files", sent, "POST")).response;
+    const uploadRequest = { headers: userHeader, body: new Blob([bytes]), ...(signal && { signal }) };
+    return (await requests.open("/v1/files", uploadRequest, "POST")).response;
   };
   const undefinedFacts = Object.entries(facts ?? {}).flatMap(([name, value]) =>
     value === undefined ? name : [],
   );
-  const spoken = prepareMessages(options);
-  const page = await withFileIds(
-    JSON.stringify({ id, messages: spoken, model: agent, routeDetails: { undefinedFacts } }),
+  const modelMessages = prepareMessages(options);
+  const chatRequestJson = await withFileIds(
+    JSON.stringify({ id, messages: modelMessages, model: agent, routeDetails: { undefinedFacts } }),
     upload,
   );
   const route = { request: crypto.randomUUID(), answerId: messageId, hasBegun: false };
-  const body = { page: JSON.parse(String(page)), facts, route };
-  const headers = { ...sender, ...toContextHeader(runtimeContext) };
-  const sent = { headers, body, isSpread: true, tryHeader: createTryHeader() };
+  // `page` is the request as a browser's `useChat` would send it. `route` is what the application's
+  // server adds.
+  const body = { page: JSON.parse(String(chatRequestJson)), facts, route };
+  const headers = { ...userHeader, ...toContextHeader(runtimeContext) };
+  const request = { headers, body, isSpread: true, tryHeader: createTryHeader() };
   const stream = await openAnswer(
     requests,
-    (signal) => requests.open("/v1/server-chat", { ...sent, signal }, "POST"),
+    (signal) => requests.open("/v1/server-chat", { ...request, signal }, "POST"),
     options,
   );
+  // A reconnect sends the same body again, now with this flag set.
   route.hasBegun = true;
   if (stream === undefined)
     throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "The answer is not from a coordinator.");
@@ -208,8 +211,8 @@ export function resumeChat(
   return openAnswer(
     requests,
     async (signal) => {
-      const sent = { headers: toUserHeader(options.user), body, signal, isSpread: true };
-      const opened = await requests.open("/v1/server-chat", sent, "POST");
+      const request = { headers: toUserHeader(options.user), body, signal, isSpread: true };
+      const opened = await requests.open("/v1/server-chat", request, "POST");
       resume.answerTo ??= decodeURIComponent(opened.response.headers.get("triad-answer-to") ?? "");
       return opened;
     },
@@ -222,9 +225,9 @@ async function openAnswer(
   open: Open,
   options: Partial<StreamChatOptions> & { readonly id: string },
 ): Promise<ChatStream | undefined> {
-  const { signal: given, onError = () => "An error occurred.", messages = [] } = options;
+  const { signal: callerSignal, onError = () => "An error occurred.", messages = [] } = options;
   const closing = new AbortController();
-  const signal = AbortSignal.any([closing.signal, ...(given === undefined ? [] : [given])]);
+  const signal = AbortSignal.any([closing.signal, ...(callerSignal === undefined ? [] : [callerSignal])]);
   const first = await open(signal);
   if (first.response.status === NO_CONTENT) return undefined;
   if (first.response.headers.has(TASK_HEADER)) {

@@ -23,28 +23,28 @@ export async function discover(
   connection: NatsConnection,
   waitMs: number,
 ): Promise<readonly DiscoverReply[]> {
-  const found: DiscoverReply[] = [];
+  const replies: DiscoverReply[] = [];
   const inbox = newInbox(connection);
-  const { promise: over, resolve } = later<void>();
+  const { promise: finished, resolve } = later<void>();
   const subscription = connection.subscribe(inbox, {
     callback: (error, received) => {
       if (error !== null || received.headers?.code === NO_RESPONDERS) return resolve();
-      const reply = replyOf(received.data);
-      if (reply !== undefined) found.push(reply);
+      const reply = decodeReply(received.data);
+      if (reply !== undefined) replies.push(reply);
     },
   });
   const timer = setTimeout(resolve, waitMs);
   try {
     connection.publish(DISCOVER_SUBJECT, encodeMessage({ kind: "discover" }), { reply: inbox });
-    await over;
+    await finished;
   } finally {
     clearTimeout(timer);
     subscription.unsubscribe();
   }
-  return found;
+  return replies;
 }
 
-function replyOf(data: Uint8Array): DiscoverReply | undefined {
+function decodeReply(data: Uint8Array): DiscoverReply | undefined {
   try {
     const { message } = decodeMessage(data);
     return message.kind === "discovered" ? message : undefined;
@@ -60,11 +60,11 @@ function replyOf(data: Uint8Array): DiscoverReply | undefined {
  * @throws TriadError TRIAD_CLUSTER_AMBIGUOUS
  */
 export function chooseCluster(
-  found: readonly DiscoverReply[],
-  wanted: string | undefined,
+  replies: readonly DiscoverReply[],
+  clusterName: string | undefined,
 ): { cluster: string; ids: string[] } | undefined {
-  const names = [...new Set(found.map(({ cluster }) => cluster))].sort();
-  if (wanted === undefined && names.length > 1)
+  const names = [...new Set(replies.map(({ cluster }) => cluster))].sort();
+  if (clusterName === undefined && names.length > 1)
     throw new TriadError(
       "TRIAD_CLUSTER_AMBIGUOUS",
       `${names.length} clusters answer: ${names.join(", ")}; choose one with \`cluster\``,
@@ -72,8 +72,8 @@ export function chooseCluster(
         clusters: names,
       },
     );
-  const cluster = wanted ?? names[0];
-  const ids = found.filter((reply) => reply.cluster === cluster).map(({ id }) => id);
+  const cluster = clusterName ?? names[0];
+  const ids = replies.filter((reply) => reply.cluster === cluster).map(({ id }) => id);
   return cluster === undefined || ids.length === 0
     ? undefined
     : { cluster, ids: [...new Set(ids)].sort() };

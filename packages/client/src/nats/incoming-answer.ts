@@ -25,34 +25,36 @@ export interface AnswerPorts {
 
 export class IncomingAnswer {
   readonly response: Promise<Response>;
-  readonly #answered: PromiseWithResolvers<Response> = later();
+  readonly #pendingResponse: PromiseWithResolvers<Response> = later();
   readonly #ports: AnswerPorts;
   #queue: ApiAnswer[] = [];
-  #arrived = 0;
-  #taken = 0;
+  /** The sequence number of the latest piece. Pieces count from 1. */
+  #lastReceived = 0;
+  #lastAcknowledged = 0;
   #heardAtMs: number;
   #wake: (() => void) | undefined;
-  #broken: Error | undefined;
-  #over = false;
+  #error: Error | undefined;
+  /** No more pieces will arrive, though the reader may still have some in the queue. */
+  #hasEnded = false;
 
   constructor(ports: AnswerPorts, nowMs: number) {
     this.#ports = ports;
     this.#heardAtMs = nowMs;
-    this.response = this.#answered.promise;
+    this.response = this.#pendingResponse.promise;
   }
 
   receive(piece: ApiAnswer, nowMs: number): void {
-    if (this.#over || piece.n <= this.#arrived) return;
+    if (this.#hasEnded || piece.n <= this.#lastReceived) return;
     // A piece is missing (I1).
-    if (piece.n > this.#arrived + 1) {
-      this.fail(new Error(`piece ${this.#arrived + 1} of an answer over NATS was lost`));
+    if (piece.n > this.#lastReceived + 1) {
+      this.fail(new Error(`piece ${this.#lastReceived + 1} of an answer over NATS was lost`));
       return;
     }
-    this.#arrived = piece.n;
+    this.#lastReceived = piece.n;
     this.#heardAtMs = nowMs;
-    if (piece.head !== undefined) this.#answered.resolve(this.#responseOf(piece.head));
+    if (piece.head !== undefined) this.#pendingResponse.resolve(this.#buildResponse(piece.head));
     // An empty piece is acknowledged at once, unless earlier pieces still wait for the reader.
-    if (piece.bytes.length === 0 && !piece.last && this.#queue.length === 0) this.#took(piece.n);
+    if (piece.bytes.length === 0 && !piece.last && this.#queue.length === 0) this.#acknowledge(piece.n);
     else this.#queue.push(piece);
     if (piece.last) this.#finish();
     this.#wakeUp();
@@ -60,33 +62,33 @@ export class IncomingAnswer {
 
   /** Checks for silence (I2). The coordinator is not silent while pieces wait for the reader. */
   check(nowMs: number): void {
-    if (this.#over || this.#queue.length > 0) return;
+    if (this.#hasEnded || this.#queue.length > 0) return;
     const silentMs = nowMs - this.#heardAtMs;
     if (silentMs > limits.API_SILENT_MS)
       this.fail(new Error(`the coordinator sent nothing for ${limits.API_SILENT_MS} ms`));
-    else if (silentMs > 2 * limits.API_BEAT_MS) this.#ports.took(this.#taken, true);
+    else if (silentMs > 2 * limits.API_BEAT_MS) this.#ports.took(this.#lastAcknowledged, true);
   }
 
   /** Fails the answer, and tells the coordinator to stop. */
   fail(error: Error): void {
-    if (this.#broken !== undefined) return;
-    this.#broken = error;
+    if (this.#error !== undefined) return;
+    this.#error = error;
     this.#queue = [];
-    if (!this.#over) this.#ports.stop();
+    if (!this.#hasEnded) this.#ports.stop();
     this.#finish();
-    this.#answered.promise.catch(() => undefined); // perhaps only the body is being awaited
-    this.#answered.reject(error);
+    this.#pendingResponse.promise.catch(() => undefined); // perhaps only the body is being awaited
+    this.#pendingResponse.reject(error);
     this.#wakeUp();
   }
 
-  #took(n: number): void {
-    this.#taken = n;
+  #acknowledge(n: number): void {
+    this.#lastAcknowledged = n;
     this.#ports.took(n, false);
   }
 
   #finish(): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
     this.#ports.ended();
   }
 
@@ -95,14 +97,14 @@ export class IncomingAnswer {
     this.#wake = undefined;
   }
 
-  #responseOf({
+  #buildResponse({
     status,
     contentType,
     retryAfter,
-    headers: own,
+    headers: extraHeaders,
   }: NonNullable<ApiAnswer["head"]>): Response {
     const headers = {
-      ...own,
+      ...extraHeaders,
       "content-type": contentType,
       ...(retryAfter === "" ? {} : { "retry-after": retryAfter }),
     };
@@ -119,7 +121,7 @@ export class IncomingAnswer {
   /** Delivers the next piece with bytes, or the end. */
   async #pull(controller: ReadableStreamDefaultController<Uint8Array<ArrayBuffer>>): Promise<void> {
     for (;;) {
-      if (this.#broken !== undefined) throw this.#broken;
+      if (this.#error !== undefined) throw this.#error;
       const piece = this.#queue.shift();
       if (piece === undefined) {
         await new Promise<void>((resolve) => {
@@ -127,7 +129,7 @@ export class IncomingAnswer {
         });
         continue;
       }
-      if (!piece.last) this.#took(piece.n);
+      if (!piece.last) this.#acknowledge(piece.n);
       // A copy, because the bytes are a view into a larger buffer of the NATS client.
       if (piece.bytes.length > 0) controller.enqueue(piece.bytes.slice());
       if (piece.last) controller.close();

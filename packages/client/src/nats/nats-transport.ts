@@ -71,10 +71,10 @@ async function openConnection(
 
 class NatsTransport implements Transport {
   readonly #connection: NatsConnection;
-  readonly #wanted: string | undefined;
+  readonly #requestedCluster: string | undefined;
   readonly #search: ServerSearch;
   readonly #inbox: string;
-  readonly #open = new Map<string, IncomingAnswer>();
+  readonly #openResponses = new Map<string, IncomingAnswer>();
   /** The cluster that was found first. Another one that appears on the server later is ignored. */
   #cluster: string | undefined;
   #subjects: Subjects | undefined;
@@ -84,11 +84,11 @@ class NatsTransport implements Transport {
   #denied: PermissionViolationError | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
 
-  constructor(connection: NatsConnection, wanted: string | undefined, search: ServerSearch) {
+  constructor(connection: NatsConnection, requestedCluster: string | undefined, search: ServerSearch) {
     this.#search = search;
     this.#inbox = newInbox(connection);
     this.#connection = connection;
-    this.#wanted = wanted;
+    this.#requestedCluster = requestedCluster;
     connection.subscribe(`${this.#inbox}.*`, {
       callback: (error, received) => (error === null ? this.#receive(received) : undefined),
     });
@@ -104,11 +104,11 @@ class NatsTransport implements Transport {
     const startedAtMs = performance.now();
     for (let tries = 1; ; tries++) {
       signal?.throwIfAborted();
-      if (await this.#look(this.#wanted === undefined ? FIRST_DISCOVER_MS : DISCOVER_MS)) return;
+      if (await this.#discover(this.#requestedCluster === undefined ? FIRST_DISCOVER_MS : DISCOVER_MS)) return;
       if (this.#denied !== undefined) throw unauthorized(this.#denied);
       if (performance.now() - startedAtMs > unreachableMs) {
         const who =
-          this.#wanted === undefined ? "No cluster" : `No coordinator of cluster ${this.#wanted}`;
+          this.#requestedCluster === undefined ? "No cluster" : `No coordinator of cluster ${this.#requestedCluster}`;
         throw new TriadError(
           "TRIAD_CLUSTER_UNREACHABLE",
           `${who} answers on the nats-server at ${this.#connection.getServer()}; is it up?`,
@@ -119,19 +119,19 @@ class NatsTransport implements Transport {
   }
 
   async renew(): Promise<void> {
-    if (this.#connected && !this.#connection.isClosed()) await this.#look(DISCOVER_MS);
+    if (this.#connected && !this.#connection.isClosed()) await this.#discover(DISCOVER_MS);
   }
 
-  async #look(waitMs: number): Promise<boolean> {
-    const found = chooseCluster(
+  async #discover(waitMs: number): Promise<boolean> {
+    const discovery = chooseCluster(
       await discover(this.#connection, waitMs),
-      this.#wanted ?? this.#cluster,
+      this.#requestedCluster ?? this.#cluster,
     );
-    this.#search.turn(found !== undefined, performance.now());
-    if (found === undefined) return false;
-    this.#cluster = found.cluster;
-    this.#subjects = subjectsOf(found.cluster);
-    this.#addresses = found.ids.map((id) => `${SCHEME}${id}`);
+    this.#search.turn(discovery !== undefined, performance.now());
+    if (discovery === undefined) return false;
+    this.#cluster = discovery.cluster;
+    this.#subjects = subjectsOf(discovery.cluster);
+    this.#addresses = discovery.ids.map((id) => `${SCHEME}${id}`);
     return true;
   }
 
@@ -145,20 +145,22 @@ class NatsTransport implements Transport {
     const subject = this.#subjects.api(url.slice(SCHEME.length, slash));
     const stream = mintId("request", (count) => crypto.getRandomValues(new Uint8Array(count)));
     const reply = `${this.#inbox}.${stream}`;
-    const flow = (taken: number, stop: boolean, asks = false): void => {
+    // Acknowledges the response's pieces up to number `taken`, or tells the coordinator to stop
+    // sending.
+    const sendFlowControl = (taken: number, stop: boolean, expectsReply = false): void => {
       if (this.#connected)
         this.#connection.publish(
           subject,
           encodeMessage({ kind: "apiFlow", stream, taken, stop }),
-          asks ? { reply } : {},
+          expectsReply ? { reply } : {},
         );
     };
     const abort = (): void =>
       answer.fail(init.signal?.reason instanceof Error ? init.signal.reason : new Error("aborted"));
     const answer = new IncomingAnswer(
       {
-        took: (n, asks) => flow(n, false, asks),
-        stop: () => flow(0, true),
+        took: (n, asks) => sendFlowControl(n, false, asks),
+        stop: () => sendFlowControl(0, true),
         ended: () => {
           this.#forget(stream);
           init.signal?.removeEventListener("abort", abort);
@@ -167,15 +169,15 @@ class NatsTransport implements Transport {
       performance.now(),
     );
     init.signal?.addEventListener("abort", abort, { once: true });
-    this.#open.set(stream, answer);
+    this.#openResponses.set(stream, answer);
     this.#timer ??= setInterval(() => this.#check(), limits.API_BEAT_MS);
     try {
-      const long = encodeLongBody(init);
-      this.#connection.publish(subject, requestBytes(stream, url.slice(slash), init, long.length), {
+      const longBody = encodeLongBody(init);
+      this.#connection.publish(subject, encodeRequest(stream, url.slice(slash), init, longBody.length), {
         reply,
       });
-      for (let at = 0; at < long.length; at += limits.API_PIECE_BYTES_MAX) {
-        const body = long.subarray(at, at + limits.API_PIECE_BYTES_MAX);
+      for (let at = 0; at < longBody.length; at += limits.API_PIECE_BYTES_MAX) {
+        const body = longBody.subarray(at, at + limits.API_PIECE_BYTES_MAX);
         this.#connection.publish(
           subject,
           encodeMessage({ kind: "apiFlow", stream, taken: 0, stop: false, body }),
@@ -189,13 +191,13 @@ class NatsTransport implements Transport {
   };
 
   async close(): Promise<void> {
-    for (const answer of this.#open.values()) answer.fail(new Error("the client was closed"));
+    for (const answer of this.#openResponses.values()) answer.fail(new Error("the client was closed"));
     await this.#connection.close();
   }
 
   #receive(received: Msg): void {
     const stream = received.subject.slice(this.#inbox.length + 1);
-    const answer = this.#open.get(stream);
+    const answer = this.#openResponses.get(stream);
     if (answer === undefined) return;
     try {
       if (received.headers?.code === NO_RESPONDERS)
@@ -215,17 +217,17 @@ class NatsTransport implements Transport {
    */
   #deny(error: PermissionViolationError): void {
     this.#denied = error;
-    for (const answer of this.#open.values()) answer.fail(unauthorized(error));
+    for (const answer of this.#openResponses.values()) answer.fail(unauthorized(error));
   }
 
   #check(): void {
     const nowMs = performance.now();
-    for (const answer of this.#open.values()) answer.check(nowMs);
+    for (const answer of this.#openResponses.values()) answer.check(nowMs);
   }
 
   #forget(stream: string): void {
-    this.#open.delete(stream);
-    if (this.#open.size > 0) return;
+    this.#openResponses.delete(stream);
+    if (this.#openResponses.size > 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
   }
@@ -254,7 +256,7 @@ function unauthorized(cause: PermissionViolationError): TriadError {
   );
 }
 
-function requestBytes(
+function encodeRequest(
   stream: string,
   path: string,
   init: RequestInit,

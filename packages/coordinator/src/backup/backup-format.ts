@@ -65,26 +65,26 @@ export function invalidBackup(file: string, why: string, cause?: unknown): Triad
 
 /** Throws TRIAD_BACKUP_NEWER or TRIAD_BACKUP_INVALID if this version can't read the backup. */
 export function checkHead(file: string, text: string): void {
-  const { format, level } = fieldsOf(text);
+  const { format, level } = parseObject(text);
   if (typeof format !== "number" || typeof level !== "number")
     throw invalidBackup(file, `its ${PARTS.head} is damaged`);
   if (format > BACKUP_FORMAT || level > FEATURE_LEVEL) {
-    const found = { format, level };
+    const details = { format, level };
     throw new TriadError(
       "TRIAD_BACKUP_NEWER",
       `${file} was written by a newer version of Triad; restore it with that version`,
-      found,
+      details,
     );
   }
 }
 
 export function parseContents(file: string, text: string): BackupContents {
-  const contents = fieldsOf(text);
+  const contents = parseObject(text);
   if (isContents(contents)) return contents;
   throw invalidBackup(file, `its ${PARTS.contents} is damaged`);
 }
 
-function fieldsOf(text: string): Readonly<Record<string, unknown>> {
+function parseObject(text: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(text);
     return typeof value === "object" && value !== null ? { ...value } : {};

@@ -45,11 +45,11 @@ export async function readBackup(
   reading: BackupReading = {},
 ): Promise<BackupContents> {
   const size = sizeOf(file);
-  let read = 0;
+  let bytesRead = 0;
   const bytes = Readable.toWeb(
     createReadStream(file, { highWaterMark: 1024 * 1024 }).on("data", (piece) => {
-      read += piece.length;
-      reading.progress?.(read, size);
+      bytesRead += piece.length;
+      reading.progress?.(bytesRead, size);
     }),
   ) as ReadableStream<Uint8Array>;
   const check = new Check(file, reading);
@@ -72,13 +72,13 @@ export async function readBackup(
 class Check {
   readonly #file: string;
   readonly #take: BackupReading["take"];
-  readonly #names = createHash("sha256");
+  readonly #chunkNamesHash = createHash("sha256");
   #state: BackupContents["state"] | undefined;
-  readonly #records = createHash("sha256");
+  readonly #recordsHash = createHash("sha256");
   #recordBytes = 0;
   #chunks = { count: 0, bytes: 0 };
   #contents: { readonly text: string; readonly sha256: string } | undefined;
-  #whole = false;
+  #isComplete = false;
   /** Whether the file has identified itself as a backup. */
   begun = false;
 
@@ -97,32 +97,32 @@ class Check {
     } else if (name.startsWith(PARTS.records) && this.#state === undefined) {
       if (size > SLICE_BYTES_MAX) throw this.#damaged(name);
       const slice = await buffer(this.#pieces(name, body));
-      this.#records.update(slice);
+      this.#recordsHash.update(slice);
       this.#recordBytes += size;
       await this.#take?.("records", slice);
     } else if (name.startsWith(PARTS.chunks)) {
       const chunk = name.slice(PARTS.chunks.length);
       if (!/^[0-9a-f]{64}$/.test(chunk)) throw this.#unknown(name);
       if ((await this.#digest(name, body, { chunk })) !== chunk) throw this.#damaged(name);
-      this.#names.update(chunk);
+      this.#chunkNamesHash.update(chunk);
       this.#chunks = { count: this.#chunks.count + 1, bytes: this.#chunks.bytes + size };
     } else if (name === PARTS.contents) this.#contents = await this.#text(name, size, body);
     else if (name === PARTS.contentsDigest) {
       const { text } = await this.#text(name, size, body);
       if (text.trim() !== this.#contents?.sha256) throw this.#damaged(PARTS.contents);
-      this.#whole = true;
+      this.#isComplete = true;
     } else throw this.#unknown(name);
   }
 
   end(): BackupContents {
-    if (!this.#whole || this.#contents === undefined)
+    if (!this.#isComplete || this.#contents === undefined)
       throw invalidBackup(this.#file, "it is incomplete");
     const contents = parseContents(this.#file, this.#contents.text);
     const { state, chunks } = contents;
-    const found = this.#state ?? { bytes: this.#recordBytes, sha256: this.#records.digest("hex") };
-    if (state.sha256 !== found.sha256 || state.bytes !== found.bytes)
+    const actual = this.#state ?? { bytes: this.#recordBytes, sha256: this.#recordsHash.digest("hex") };
+    if (state.sha256 !== actual.sha256 || state.bytes !== actual.bytes)
       throw this.#damaged(this.#recordBytes > 0 ? PARTS.records : PARTS.state);
-    if (chunks.count !== this.#chunks.count || chunks.sha256 !== this.#names.digest("hex"))
+    if (chunks.count !== this.#chunks.count || chunks.sha256 !== this.#chunkNamesHash.digest("hex"))
       throw this.#damaged(PARTS.chunks);
     return contents;
   }
@@ -177,8 +177,8 @@ class Check {
 
 function sizeOf(file: string): number {
   try {
-    const found = statSync(file);
-    if (found.isFile()) return found.size;
+    const stats = statSync(file);
+    if (stats.isFile()) return stats.size;
   } catch (cause) {
     throw new TriadError(
       "TRIAD_BACKUP_NOT_FOUND",

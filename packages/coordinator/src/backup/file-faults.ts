@@ -11,7 +11,7 @@ import { messageOf, nameIn } from "@triad/protocol";
 import type { ObjectStore } from "../log/files/object-store.ts";
 import { copyFiles, type FileSource, type NamedFile } from "./backup-files.ts";
 
-const AT_ONCE = 8;
+const CONCURRENCY = 8;
 const RETRY_BACKOFFS_MS = [50, 500];
 /** If so many files in a row can't even be opened, the source itself is down. */
 const UNREADABLE_IN_A_ROW_MAX = 100;
@@ -34,20 +34,20 @@ export function backUpFiles(
 ): Promise<readonly FileFault[]> {
   let unreadableInARow = 0;
   return collectFaults(files, async (file) => {
-    let found = await tryCopy(file, source, target);
+    let fault = await tryCopy(file, source, target);
     for (const pauseMs of RETRY_BACKOFFS_MS) {
-      if (found === undefined || found.problem === "missing") {
+      if (fault === undefined || fault.problem === "missing") {
         break;
       }
       await pause(pauseMs);
-      found = await tryCopy(file, source, target);
+      fault = await tryCopy(file, source, target);
     }
 
-    unreadableInARow = found?.problem === "unreadable" ? unreadableInARow + 1 : 0;
+    unreadableInARow = fault?.problem === "unreadable" ? unreadableInARow + 1 : 0;
     if (unreadableInARow >= UNREADABLE_IN_A_ROW_MAX) {
-      throw new Error(found?.reason);
+      throw new Error(fault?.reason);
     }
-    return found;
+    return fault;
   });
 }
 
@@ -56,7 +56,8 @@ async function tryCopy(
   source: FileSource,
   target: ObjectStore,
 ): Promise<Problem | undefined> {
-  let found: Problem = { problem: "missing" };
+  // What to report if the copy fails. It is updated as the read proceeds.
+  let fault: Problem = { problem: "missing" };
   let bytes = 0;
   // An error of the source is caught here, and just ends the stream early. So any error that
   // `copyFiles` throws comes from the target.
@@ -66,20 +67,20 @@ async function tryCopy(
       if (pieces === undefined) {
         return;
       }
-      found = describeMismatch(file, 0);
+      fault = describeMismatch(file, 0);
       for await (const piece of pieces) {
         bytes += piece.length;
-        found = describeMismatch(file, bytes);
+        fault = describeMismatch(file, bytes);
         yield piece;
       }
     } catch (error) {
-      const isOpened = found.problem !== "missing";
-      found = { problem: isOpened ? "cut" : "unreadable", reason: messageOf(error) };
+      const isOpened = fault.problem !== "missing";
+      fault = { problem: isOpened ? "cut" : "unreadable", reason: messageOf(error) };
     }
   }
 
   const { missingFiles } = await copyFiles([file], async () => read(), target);
-  return missingFiles === 0 ? undefined : found;
+  return missingFiles === 0 ? undefined : fault;
 }
 
 /** Reads each byte of the folder's files. */
@@ -100,8 +101,8 @@ export function verifyFiles(
         ? { problem: "missing" }
         : { problem: "unreadable", reason: messageOf(error) };
     }
-    const isWhole = hash.digest("hex") === nameIn(file.id);
-    return isWhole ? undefined : describeMismatch(file, pieces.bytesRead);
+    const isIntact = hash.digest("hex") === nameIn(file.id);
+    return isIntact ? undefined : describeMismatch(file, pieces.bytesRead);
   });
 }
 
@@ -117,8 +118,8 @@ function collectFaults(
   check: (file: NamedFile) => Promise<Problem | undefined>,
 ): Promise<readonly FileFault[]> {
   const listFaults = async (file: NamedFile): Promise<readonly FileFault[]> => {
-    const found = await check(file);
-    return found === undefined ? [] : [{ ...file, ...found }];
+    const fault = await check(file);
+    return fault === undefined ? [] : [{ ...file, ...fault }];
   };
-  return Readable.from(files).flatMap(listFaults, { concurrency: AT_ONCE }).toArray();
+  return Readable.from(files).flatMap(listFaults, { concurrency: CONCURRENCY }).toArray();
 }

@@ -20,8 +20,8 @@ export const notForUsers = (what: string): TriadError =>
  * @throws TriadError TRIAD_FORBIDDEN if the request names somebody else than the person for whom
  *   its caller acts
  */
-export function checkNamed({ user }: Caller, named: unknown): void {
-  if (user !== undefined && typeof named === "string" && named !== "" && named !== user)
+export function checkNamed({ user }: Caller, requestedUser: unknown): void {
+  if (user !== undefined && typeof requestedUser === "string" && requestedUser !== "" && requestedUser !== user)
     throw notForUsers("naming another user");
 }
 
@@ -39,11 +39,11 @@ export function checkSpeakers(
   { user }: Caller,
   chatMessages: readonly { readonly by: string }[],
 ): void {
-  const other =
+  const forbiddenMessage =
     user === undefined
       ? undefined
       : chatMessages.find(({ by }) => by !== "user" && by !== "assistant");
-  if (other !== undefined) throw notForUsers(`messages with the role "${other.by}"`);
+  if (forbiddenMessage !== undefined) throw notForUsers(`messages with the role "${forbiddenMessage.by}"`);
 }
 
 export const mayAsk = ({ chat }: Caller, agent: string): boolean =>
@@ -64,7 +64,7 @@ export function authorizeRequest(caller: Caller, request: SubmitRequest): Submit
   return { ...request, user: caller.user };
 }
 
-const SHOWN: ReadonlySet<string> = new Set<keyof TaskView>([
+const VISIBLE_FIELDS: ReadonlySet<string> = new Set<keyof TaskView>([
   ...([
     "task",
     "conversation",
@@ -91,12 +91,12 @@ const SHOWN: ReadonlySet<string> = new Set<keyof TaskView>([
 /** An end user sees their message, its answer and its questions, but no steps, facts or costs. */
 export function redactTaskView({ user }: Caller, task: TaskView): TaskView {
   if (user === undefined) return task;
-  const shown = Object.fromEntries(Object.entries(task).filter(([name]) => SHOWN.has(name)));
+  const visibleFields = Object.fromEntries(Object.entries(task).filter(([name]) => VISIBLE_FIELDS.has(name)));
   const error = task.error && { error: { code: task.error.code, message: task.error.message } };
   const outage = task.outage && { outage: hideServices(task.outage) };
   const waitingFor = task.waitingFor?.filter(({ answeredBy }) => answeredBy !== "staff");
   return {
-    ...shown,
+    ...visibleFields,
     ...error,
     ...outage,
     ...(waitingFor && { waitingFor }),

@@ -71,7 +71,7 @@ export function allows({ can }: Caller, right: RouteRight): boolean {
 
 const BEARER = /^Bearer +(\S+) *$/i;
 /** The token of somebody who has signed in: a JWT. */
-const SIGNED = /^ey[\w-]*\.[\w-]+\.[\w-]+$/;
+const JWT_PATTERN = /^ey[\w-]*\.[\w-]+\.[\w-]+$/;
 
 export const digestOfSecret = (secret: string): string =>
   createHash("sha256").update(secret).digest("hex");
@@ -79,7 +79,7 @@ export const digestOfSecret = (secret: string): string =>
 export interface GuardOptions {
   /** TRIAD_API_TOKEN */
   readonly token?: string | undefined;
-  /** TRIAD_API_TOKEN_NEXT. It counts only beside `token`. */
+  /** TRIAD_API_TOKEN_NEXT, a second valid token during rotation. It is ignored without `token`. */
   readonly nextToken?: string | undefined;
   readonly state: Pick<StateReader, "accessKey" | "level">;
   readonly clock: Pick<Clock, "wallMs">;
@@ -108,10 +108,11 @@ export class Guard {
   }
 
   /**
-   * @throws TriadError TRIAD_UNAUTHORIZED, and those of `SignIn.callerOf`, which also explains
-   *   `local`
+   * Authenticates the value of an `Authorization` header.
+   * @param mcpLoopbackUrls for a request to the MCP server: URLs that may be a token's audience
+   * @throws TriadError TRIAD_UNAUTHORIZED, and those of `SignIn.callerOf`
    */
-  async callerOf(authorization: string | undefined, local?: readonly string[]): Promise<Caller> {
+  async callerOf(authorization: string | undefined, mcpLoopbackUrls?: readonly string[]): Promise<Caller> {
     const secret = BEARER.exec(authorization ?? "")?.[1];
     const digest = secret === undefined ? undefined : digestOfSecret(secret);
     // Digests have a fixed length, so the time of the comparison reveals neither the token nor its
@@ -122,10 +123,10 @@ export class Guard {
     )
       return THE_OWNER;
     if (secret?.startsWith(KEY_PREFIX) === true && digest !== undefined)
-      return this.holderOf(digest);
+      return this.authenticateKey(digest);
     const { signIn } = this.options;
-    if (signIn !== undefined && secret !== undefined && SIGNED.test(secret))
-      return signIn.callerOf(secret, local);
+    if (signIn !== undefined && secret !== undefined && JWT_PATTERN.test(secret))
+      return signIn.callerOf(secret, mcpLoopbackUrls);
     if (!this.needsKey) return ANYBODY; // Follows G2.
     throw new TriadError("TRIAD_UNAUTHORIZED");
   }
@@ -135,9 +136,9 @@ export class Guard {
    * a key names.
    * @throws TriadError TRIAD_USER_MISSING, TRIAD_FORBIDDEN, TRIAD_NOT_AVAILABLE
    */
-  forUser(caller: Caller, named: string | undefined): Caller & { readonly user: string } {
+  forUser(caller: Caller, requestedUser: string | undefined): Caller & { readonly user: string } {
     const { chat = CHAT_RULES_DEFAULT } = this.options;
-    const user = caller.subject === undefined ? named : caller.name;
+    const user = caller.subject === undefined ? requestedUser : caller.name;
     if (user !== undefined) return { ...caller, user, chat };
     if (caller.subject === undefined)
       throw new TriadError(
@@ -150,7 +151,7 @@ export class Guard {
     );
   }
 
-  private holderOf(digest: string): Caller {
+  private authenticateKey(digest: string): Caller {
     const { state, clock, hasLeader } = this.options;
     if (!hasLeader())
       throw new TriadError(

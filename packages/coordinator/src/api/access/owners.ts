@@ -22,21 +22,21 @@ import type { Caller } from "./guard.ts";
 
 type Person = Pick<Caller, "space" | "user">;
 
-type Thing =
+type Resource =
   | { readonly task: TaskRecord }
   | { readonly conversation: string }
   | { readonly file: string; readonly state: StateReader };
 
 /** Whether the caller may access the task, conversation or file. All ownership checks use this. */
-export function reaches({ space, user }: Person, thing: Thing): boolean {
+export function reaches({ space, user }: Person, resource: Resource): boolean {
   if (user === undefined) return true;
-  if ("conversation" in thing)
+  if ("conversation" in resource)
     return (
-      spaceOf(thing.conversation) === space && thing.conversation.startsWith(tagOf(space, user))
+      spaceOf(resource.conversation) === space && resource.conversation.startsWith(buildUserTag(space, user))
     );
-  if ("file" in thing)
-    return spaceOf(thing.file) === space && ownsFile(thing.state, user, thing.file);
-  const { task } = thing;
+  if ("file" in resource)
+    return spaceOf(resource.file) === space && ownsFile(resource.state, user, resource.file);
+  const { task } = resource;
   return (
     spaceOf(task.id) === space &&
     task.user === user &&
@@ -56,10 +56,10 @@ export function reached(caller: Person, task: TaskRecord, id: string = task.id):
 }
 
 /** 96 bits. */
-const hashOf = (...texts: readonly string[]): string =>
+const shortHash = (...texts: readonly string[]): string =>
   createHash("sha256").update(JSON.stringify(texts)).digest("hex").slice(0, 24);
 
-const tagOf = (space: string, user: string): string => `u${hashOf(space, user)}.`;
+const buildUserTag = (space: string, user: string): string => `u${shortHash(space, user)}.`;
 
 /**
  * Adds the caller's tenant to a name. A suffix counts as a tenant only if it is the caller's own:
@@ -77,9 +77,9 @@ export function conversationOf(caller: Person, name: string): string {
   const { space, user } = caller;
   const id = idOf(caller, name);
   if (user === undefined || reaches(caller, { conversation: id })) return id;
-  const tag = tagOf(space, user);
+  const tag = buildUserTag(space, user);
   // The name is hashed if it is too long to take the tag, or if its end would be read as a tenant.
-  return isId(tag + id) && spaceOf(id) === space ? tag + id : idIn(space, tag + hashOf(id));
+  return isId(tag + id) && spaceOf(id) === space ? tag + id : idIn(space, tag + shortHash(id));
 }
 
 /** The name that the caller has given to a conversation. */
@@ -87,6 +87,6 @@ export function nameOfConversation(caller: Person, conversation: string): string
   const { space, user } = caller;
   const name = space === "" ? conversation : nameIn(conversation);
   return user !== undefined && reaches(caller, { conversation })
-    ? name.slice(tagOf(space, user).length)
+    ? name.slice(buildUserTag(space, user).length)
     : name;
 }

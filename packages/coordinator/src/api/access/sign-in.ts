@@ -44,16 +44,16 @@ export interface SignInOptions {
 
 /** Clocks of the provider and of this machine may differ by this much. */
 const SKEW_SECONDS = 60;
-const ANSWER_MS = 5_000;
+const PROVIDER_TIMEOUT_MS = 5_000;
 /**
  * A key that the provider has withdrawn is rejected after this time, or later if the provider does
  * not answer.
  */
-const KEYS_MS = 600_000;
+const JWKS_REFRESH_MS = 600_000;
 /**
  * Tokens with unknown keys make this coordinator read the keys again, but not more often than this.
  */
-const KEYS_PAUSE_MS = 1_000;
+const JWKS_COOLDOWN_MS = 1_000;
 /** The value of the tenant claim that stands for all tenants. */
 const ALL_SPACES = "*";
 
@@ -74,7 +74,7 @@ const configuration = z.object({
   end_session_endpoint: address.optional(),
 });
 
-interface Known {
+interface Discovery {
   readonly provider: SignInProvider;
   readonly keys: ReturnType<typeof createRemoteJWKSet>;
 }
@@ -83,7 +83,7 @@ export class SignIn {
   private readonly options: SignInOptions;
   private readonly clock: Pick<Clock, "wallMs">;
   private readonly warn: (message: string) => void;
-  private asked: Promise<Known> | undefined;
+  private discovery: Promise<Discovery> | undefined;
   private keysReadAt = 0;
   /** Origins that the dashboard sends requests to when somebody signs in. */
   origins: readonly string[];
@@ -101,7 +101,7 @@ export class SignIn {
 
   /** @throws TriadError TRIAD_SIGN_IN_UNAVAILABLE */
   async provider(): Promise<SignInProvider> {
-    return (await this.known()).provider;
+    return (await this.discoverOnce()).provider;
   }
 
   /**
@@ -110,7 +110,7 @@ export class SignIn {
    * @throws TriadError TRIAD_SIGN_IN_UNAVAILABLE
    */
   async prepare(): Promise<void> {
-    const { keys } = await this.known();
+    const { keys } = await this.discoverOnce();
     await keys.reload().catch((error: unknown) => Promise.reject(this.unavailable(error)));
   }
 
@@ -119,22 +119,22 @@ export class SignIn {
    * @throws TriadError TRIAD_UNAUTHORIZED, TRIAD_FORBIDDEN, TRIAD_SIGN_IN_UNAVAILABLE
    */
   async callerOf(token: string, local?: readonly string[]): Promise<Caller> {
-    const { keys } = await this.known();
+    const { keys } = await this.discoverOnce();
     const now = this.clock.wallMs();
-    if (now - this.keysReadAt > KEYS_MS) {
+    if (now - this.keysReadAt > JWKS_REFRESH_MS) {
       this.keysReadAt = now;
       void keys
         .reload()
         .catch((error: unknown) =>
-          this.warn(`the keys of ${this.options.issuer} can't be read: ${reasonOf(error)}`),
+          this.warn(`the keys of ${this.options.issuer} can't be read: ${describeError(error)}`),
         ); // Follows I1.
     }
     const { issuer, clientId, mcpUrl, mcpStrict } = this.options;
-    const servers = local === undefined || mcpUrl === undefined ? (local ?? []) : [mcpUrl];
+    const mcpAudiences = local === undefined || mcpUrl === undefined ? (local ?? []) : [mcpUrl];
     const audience =
-      local !== undefined && mcpStrict === true ? [...servers] : [clientId, ...servers];
-    const keyOf: JWTVerifyGetKey = (header, input) =>
-      keys(header, input).catch((error: unknown) => Promise.reject(this.named(error)));
+      local !== undefined && mcpStrict === true ? [...mcpAudiences] : [clientId, ...mcpAudiences];
+    const getKey: JWTVerifyGetKey = (header, input) =>
+      keys(header, input).catch((error: unknown) => Promise.reject(this.mapProviderError(error)));
     const rules = {
       issuer,
       audience,
@@ -142,20 +142,20 @@ export class SignIn {
       currentDate: new Date(now),
       requiredClaims: ["exp", "sub"],
     };
-    const { payload } = await jwtVerify(token, keyOf, rules).catch((error: unknown) =>
-      Promise.reject(refusalOf(error)),
+    const { payload } = await jwtVerify(token, getKey, rules).catch((error: unknown) =>
+      Promise.reject(toAuthError(error)),
     );
     // Follows I4.
-    const isForServer = [payload.aud ?? []].flat().some((one) => servers.includes(one));
+    const isForServer = [payload.aud ?? []].flat().some((one) => mcpAudiences.includes(one));
     if (!isForServer && !wasIssuedTo(clientId, payload))
       throw new TriadError(
         "TRIAD_UNAUTHORIZED",
         `This token is not valid here: it was not issued to the client "${clientId}".`,
       );
     const { sub: subject = "", exp = 0 } = payload;
-    const name = userIn(payload, this.options.userClaim ?? "sub");
+    const name = readUserName(payload, this.options.userClaim ?? "sub");
     return {
-      ...this.personOf(payload),
+      ...this.buildCaller(payload),
       ...(name === undefined ? {} : { name }),
       subject,
       until: Math.min(Math.floor(exp * 1_000), TIME_MAX),
@@ -163,26 +163,26 @@ export class SignIn {
   }
 
   /** Runs the provider's discovery once. After a failure, the next request tries again. */
-  private known(): Promise<Known> {
-    this.asked ??= this.discover().catch((error: unknown) => {
-      this.asked = undefined;
+  private discoverOnce(): Promise<Discovery> {
+    this.discovery ??= this.discover().catch((error: unknown) => {
+      this.discovery = undefined;
       throw this.unavailable(error);
     });
-    return this.asked;
+    return this.discovery;
   }
 
-  private async discover(): Promise<Known> {
+  private async discover(): Promise<Discovery> {
     const { issuer, clientId, scope } = this.options;
     const url = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
-    const answer = await fetch(url, { signal: AbortSignal.timeout(ANSWER_MS), redirect: "error" });
-    if (!answer.ok) throw new Error(`${url} answered ${answer.status}`);
-    const found = configuration.safeParse(await answer.json());
-    if (!found.success) throw new Error(`${url} is not the configuration of a provider`);
-    const { authorization_endpoint, token_endpoint, jwks_uri, end_session_endpoint } = found.data;
-    if (found.data.issuer.includes("{tenantid}"))
+    const response = await fetch(url, { signal: AbortSignal.timeout(PROVIDER_TIMEOUT_MS), redirect: "error" });
+    if (!response.ok) throw new Error(`${url} answered ${response.status}`);
+    const parsed = configuration.safeParse(await response.json());
+    if (!parsed.success) throw new Error(`${url} is not the configuration of a provider`);
+    const { authorization_endpoint, token_endpoint, jwks_uri, end_session_endpoint } = parsed.data;
+    if (parsed.data.issuer.includes("{tenantid}"))
       throw new Error("it serves many tenants, so TRIAD_OIDC_ISSUER must name one of them");
-    if (found.data.issuer !== issuer)
-      throw new Error(`it calls itself ${found.data.issuer}, so TRIAD_OIDC_ISSUER must be that`);
+    if (parsed.data.issuer !== issuer)
+      throw new Error(`it calls itself ${parsed.data.issuer}, so TRIAD_OIDC_ISSUER must be that`);
     this.origins = [...new Set([...this.origins, new URL(token_endpoint).origin])];
     this.keysReadAt = this.clock.wallMs();
     return {
@@ -195,24 +195,24 @@ export class SignIn {
         ...(end_session_endpoint === undefined ? {} : { signOutUrl: end_session_endpoint }),
       },
       keys: createRemoteJWKSet(new URL(jwks_uri), {
-        timeoutDuration: ANSWER_MS,
-        cooldownDuration: KEYS_PAUSE_MS,
+        timeoutDuration: PROVIDER_TIMEOUT_MS,
+        cooldownDuration: JWKS_COOLDOWN_MS,
         cacheMaxAge: Number.POSITIVE_INFINITY, // Follows I1.
       }),
     };
   }
 
-  private personOf(claims: JWTPayload): Caller {
+  private buildCaller(claims: JWTPayload): Caller {
     const { rightsClaim, spaceClaim, chatRole } = this.options;
-    const who = nameOf(claims);
-    const words = wordsIn(claimOf(claims, rightsClaim));
+    const who = readAuditName(claims);
+    const roles = splitClaim(readClaim(claims, rightsClaim));
     const can: AnyRight[] = RIGHTS.filter(
-      (right) => words.includes(right) || words.includes(`triad-${right}`),
+      (right) => roles.includes(right) || roles.includes(`triad-${right}`),
     );
-    if (chatRole !== undefined && words.includes(chatRole)) can.push("chat");
+    if (chatRole !== undefined && roles.includes(chatRole)) can.push("chat");
     // This permission needs the prefix `triad-`, because a provider may have had a group named
     // `signal` before the permission existed.
-    if (words.includes("triad-signal")) can.push("signal");
+    if (roles.includes("triad-signal")) can.push("signal");
     const refuse = (why: string): TriadError =>
       new TriadError("TRIAD_FORBIDDEN", `${who} may do nothing here: ${why}`);
     if (can.length === 0)
@@ -220,7 +220,7 @@ export class SignIn {
         `the claim "${rightsClaim}" of the token has none of the rights ${RIGHTS.join(", ")}, and no role of TRIAD_OIDC_CHAT_ROLE.`,
       );
     if (spaceClaim === undefined) return { who, can, space: "" };
-    const [space = "", ...more] = spacesIn(claims, spaceClaim);
+    const [space = "", ...more] = readTenants(claims, spaceClaim);
     if (space === ALL_SPACES && more.length === 0) return { who, can, space: "" };
     if (more.length > 0 || !isSpace(space))
       throw refuse(`the claim "${spaceClaim}" of the token must name one space.`); // Follows I2.
@@ -231,13 +231,13 @@ export class SignIn {
    * Converts a failure of the provider to TRIAD_SIGN_IN_UNAVAILABLE. Other errors, such as a token
    * with an unknown key, are returned unchanged.
    */
-  private named(error: unknown): unknown {
-    const isProviders = !(error instanceof errors.JOSEError) || PROVIDER_FAILED.has(error.code);
-    return isProviders ? this.unavailable(error) : error;
+  private mapProviderError(error: unknown): unknown {
+    const isProviderFailure = !(error instanceof errors.JOSEError) || PROVIDER_FAILED.has(error.code);
+    return isProviderFailure ? this.unavailable(error) : error;
   }
 
   private unavailable(cause: unknown): TriadError {
-    const message = `The sign-in provider ${this.options.issuer} can't be used: ${reasonOf(cause)}`;
+    const message = `The sign-in provider ${this.options.issuer} can't be used: ${describeError(cause)}`;
     return new TriadError("TRIAD_SIGN_IN_UNAVAILABLE", message, undefined, { cause });
   }
 }
@@ -249,12 +249,12 @@ const PROVIDER_FAILED: ReadonlySet<string> = new Set([
 ]);
 
 /** The reason of a failed `fetch` is in its cause. */
-function reasonOf(error: unknown): string {
+function describeError(error: unknown): string {
   const { message, cause } = error instanceof Error ? error : new Error(String(error));
   return cause instanceof Error && cause.message !== "" ? `${message} (${cause.message})` : message;
 }
 
-function refusalOf(error: unknown): unknown {
+function toAuthError(error: unknown): unknown {
   if (error instanceof errors.JWTExpired)
     return new TriadError("TRIAD_UNAUTHORIZED", "Your session has ended. Sign in again.");
   return error instanceof errors.JOSEError
@@ -266,8 +266,8 @@ function refusalOf(error: unknown): unknown {
  * Rule I3. If no claim names the client that got the token, this client must be its only audience.
  */
 function wasIssuedTo(client: string, claims: JWTPayload): boolean {
-  const named = CLIENT_CLAIMS.map((claim) => claims[claim]).filter((value) => value !== undefined);
-  return (named.length > 0 ? named : [claims.aud].flat()).every((one) => one === client);
+  const clientIds = CLIENT_CLAIMS.map((claim) => claims[claim]).filter((value) => value !== undefined);
+  return (clientIds.length > 0 ? clientIds : [claims.aud].flat()).every((one) => one === client);
 }
 
 /**
@@ -283,8 +283,8 @@ const hasCheckedEmail = ({ email_verified: isVerified }: JWTPayload): boolean =>
 /**
  * Many providers let people enter any email address, so an unverified one is not used as a name.
  */
-function userIn(claims: JWTPayload, claim: string): string | undefined {
-  const name = claim === "email" && !hasCheckedEmail(claims) ? undefined : claimOf(claims, claim);
+function readUserName(claims: JWTPayload, claim: string): string | undefined {
+  const name = claim === "email" && !hasCheckedEmail(claims) ? undefined : readClaim(claims, claim);
   return typeof name === "string" &&
     name !== "" &&
     name.length <= limits.NAME_LENGTH_MAX &&
@@ -294,7 +294,7 @@ function userIn(claims: JWTPayload, claim: string): string | undefined {
 }
 
 /** The e-mail address if the provider says that it has checked it, else the subject. */
-function nameOf(claims: JWTPayload): string {
+function readAuditName(claims: JWTPayload): string {
   const { email, sub = "" } = claims;
   const isKnown = typeof email === "string" && EMAIL.test(email) && hasCheckedEmail(claims);
   return (isKnown ? email : `sub:${sub.replaceAll(/[\s\p{C}]/gu, "?")}`).slice(
@@ -304,7 +304,7 @@ function nameOf(claims: JWTPayload): string {
 }
 
 /** A claim inside others is named by its path: `resource_access.triad.roles`. */
-function claimOf(claims: JWTPayload, name: string): unknown {
+function readClaim(claims: JWTPayload, name: string): unknown {
   const inner = (from: unknown, key: string): unknown =>
     typeof from === "object" && from !== null && Object.hasOwn(from, key)
       ? (from as Readonly<Record<string, unknown>>)[key]
@@ -313,19 +313,19 @@ function claimOf(claims: JWTPayload, name: string): unknown {
 }
 
 /** Keycloak names organisations by the keys of an object, and groups by their paths. */
-function spacesIn(claims: JWTPayload, name: string): readonly string[] {
-  const value = claimOf(claims, name);
+function readTenants(claims: JWTPayload, name: string): readonly string[] {
+  const value = readClaim(claims, name);
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
   // Only a claim with the plain value `*` means all tenants. An organisation or group that is named
   // `*` does not.
   if (isObject) return Object.keys(value).map((key) => (key === ALL_SPACES ? "" : key));
-  return wordsIn(value).map((word) =>
+  return splitClaim(value).map((word) =>
     word.startsWith("/") && isSpace(word.slice(1)) ? word.slice(1) : word,
   );
 }
 
 /** The words of a claim: a list, or a text with spaces between them. */
-function wordsIn(value: unknown): readonly string[] {
+function splitClaim(value: unknown): readonly string[] {
   const words = typeof value === "string" ? value.split(" ") : Array.isArray(value) ? value : [];
   return words.filter((word): word is string => typeof word === "string" && word !== "");
 }

@@ -44,7 +44,7 @@ declare module "fastify" {
   }
 }
 
-interface Needs {
+interface AccessRequirements {
   readonly right: RouteRight;
   readonly inSpaces: boolean;
   readonly forUsers: boolean;
@@ -59,7 +59,7 @@ interface Route {
 export function needsOf({
   url,
   config: { open, right, inSpaces = false, forUsers = false } = {},
-}: Route): Needs | undefined {
+}: Route): AccessRequirements | undefined {
   if (open === true) return undefined;
   if (right === undefined) throw new Error(`the route ${url} must name a right, or be open`);
   return { right, inSpaces, forUsers };
@@ -74,14 +74,14 @@ export async function checkAccess(request: FastifyRequest, guard: Guard): Promis
   if (config.open === true || hasOnlyGrant(request)) return;
   // The MCP server's loopback URLs, as audiences of a token. They come from the socket, because the
   // sender can forge the Host header.
-  const local =
+  const mcpLoopbackUrls =
     url === "/mcp"
       ? originsOf([`http://127.0.0.1:${request.socket.localPort}`]).map((origin) => origin + url)
       : undefined;
-  const caller = await guard.callerOf(request.headers.authorization, local);
+  const caller = await guard.callerOf(request.headers.authorization, mcpLoopbackUrls);
   const needs = request.is404 ? undefined : needsOf({ url, config });
   const isChat = needs !== undefined && hasOnlyChat(caller, needs.right);
-  request.caller = isChat && needs.forUsers ? forUser(request, guard, caller) : caller;
+  request.caller = isChat && needs.forUsers ? scopeToUser(request, guard, caller) : caller;
   if (needs === undefined) return;
   const { right, inSpaces, forUsers } = needs;
   const route = `${request.method} ${url}`;
@@ -124,12 +124,12 @@ export function hasOnlyGrant({ routeOptions, headers, query }: FastifyRequest): 
   );
 }
 
-function forUser({ headers }: FastifyRequest, guard: Guard, caller: Caller): Caller {
-  const named = userIn(headers);
-  const own = guard.forUser(caller, named);
-  checkNamed(own, named);
-  headers[USER_HEADER] = encodeURIComponent(own.user);
-  return own;
+function scopeToUser({ headers }: FastifyRequest, guard: Guard, caller: Caller): Caller {
+  const requestedUser = userIn(headers);
+  const userCaller = guard.forUser(caller, requestedUser);
+  checkNamed(userCaller, requestedUser);
+  headers[USER_HEADER] = encodeURIComponent(userCaller.user);
+  return userCaller;
 }
 
 export function addCallers(server: FastifyInstance): void {

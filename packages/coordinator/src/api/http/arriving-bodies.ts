@@ -13,10 +13,11 @@ import { BODY_BYTES_MAX } from "./http-limits.ts";
 const ARRIVING_BYTES_MAX = 256 * 1024 * 1024;
 const READ_AT_ONCE_BYTES = 2 * limits.VALUE_BYTES_MAX;
 /** After this time the next body is read anyway, so that a slow sender holds nobody up. */
-const TURN_MS = 2_000;
+const PERMIT_TIMEOUT_MS = 2_000;
 /** A body that waited much longer would run into the request timeout. */
 const WAIT_MS_MAX = 20_000;
 
+/** One tenant's bodies in flight: their total size, and a semaphore that is weighted by bytes. */
 interface Arrivals {
   bytes: number;
   readonly reading: Semaphore;
@@ -38,24 +39,24 @@ export function limitArrivingBodies(
     const space = request.caller?.space ?? "";
     let counted = 0;
     const release = (): void => {
-      const own = bySpace.get(space);
-      if (own === undefined) return;
-      own.bytes -= counted;
+      const arrivals = bySpace.get(space);
+      if (arrivals === undefined) return;
+      arrivals.bytes -= counted;
       total -= counted;
       counted = 0;
-      if (own.bytes === 0) bySpace.delete(space);
+      if (arrivals.bytes === 0) bySpace.delete(space);
     };
     // A request that is rejected midway never ends, so the end of its response releases it too.
     for (const { raw } of [request, reply]) finished(raw, release);
     return {
       add(bytes) {
-        const own = bySpace.get(space) ?? { bytes: 0, reading: new Semaphore(READ_AT_ONCE_BYTES) };
-        if (!hasShare(own.bytes, total, bytesMax)) return undefined;
-        bySpace.set(space, own);
-        own.bytes += bytes;
+        const arrivals = bySpace.get(space) ?? { bytes: 0, reading: new Semaphore(READ_AT_ONCE_BYTES) };
+        if (!hasShare(arrivals.bytes, total, bytesMax)) return undefined;
+        bySpace.set(space, arrivals);
+        arrivals.bytes += bytes;
         total += bytes;
         counted += bytes;
-        return own;
+        return arrivals;
       },
     };
   };
@@ -70,13 +71,13 @@ export function limitArrivingBodies(
     const bytes = Number(request.headers["content-length"] ?? 0);
     // A body above its route's limit is not read.
     if (bytes <= BODY_BYTES_MAX || bytes > bodyLimit) return done(null, payload);
-    const own = openAccount(request, reply).add(bytes);
-    if (own === undefined) return done(createOverloadError());
+    const arrivals = openAccount(request, reply).add(bytes);
+    if (arrivals === undefined) return done(createOverloadError());
     if (!answersWhenStored(request)) return done(null, payload);
     const sinceMs = performance.now();
-    void own.reading.run(async () => {
+    void arrivals.reading.run(async () => {
       done(null, payload);
-      if (performance.now() - sinceMs < WAIT_MS_MAX) await awaitEndOfTurn(reply);
+      if (performance.now() - sinceMs < WAIT_MS_MAX) await awaitResponseOrTimeout(reply);
     }, bytes);
   });
 }
@@ -97,14 +98,14 @@ function countChunks({ raw }: FastifyRequest, reply: FastifyReply, account: Acco
 
 /**
  * Whether the route responds as soon as the body is stored. The routes of other protocols respond
- * only when the task has run, which is too long to hold a turn.
+ * only when the task has run, which is too long to hold the semaphore.
  */
 const answersWhenStored = ({ routeOptions, url }: FastifyRequest): boolean =>
   routeOptions.bodyLimit === limits.VALUE_REQUEST_BYTES_MAX && url.startsWith("/v1/");
 
-function awaitEndOfTurn({ raw }: FastifyReply): Promise<void> {
+function awaitResponseOrTimeout({ raw }: FastifyReply): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, TURN_MS);
+  const timer = setTimeout(resolve, PERMIT_TIMEOUT_MS);
   finished(raw, () => resolve());
   return promise.finally(() => clearTimeout(timer));
 }

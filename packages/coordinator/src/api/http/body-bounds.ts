@@ -13,7 +13,7 @@ const SMALL_VALUES_MAX = 2_000;
 /**
  * Makes zod stop at the first error. Its own `validate` does so too, but does not report the error.
  */
-const FIRST_MISTAKE: z.core.ParseContextInternal<z.core.$ZodIssue> = { abortEarly: true };
+const ABORT_EARLY: z.core.ParseContextInternal<z.core.$ZodIssue> = { abortEarly: true };
 
 /** Any part of a parsed body. `z.json()` would try six schemas on each of its values. */
 export const anyJson: z.ZodType<Json> = z.custom<Json>();
@@ -49,17 +49,17 @@ export function checkJsonBounds(text: string): void {
 
 /** `safeParse` for what a client has sent. In a large value, it stops at the first error. */
 export function validateBounded<T>(schema: z.ZodType<T>, value: unknown): z.ZodSafeParseResult<T> {
-  return schema.safeParse(value, isSmall(value) ? undefined : FIRST_MISTAKE);
+  return schema.safeParse(value, isSmall(value) ? undefined : ABORT_EARLY);
 }
 
-function isSmall(whole: unknown): boolean {
-  const values = [whole];
+function isSmall(root: unknown): boolean {
+  const values = [root];
   // The loop also visits the values that it adds.
   for (const value of values) {
     if (typeof value !== "object" || value === null) continue;
-    const parts = Array.isArray(value) ? value : Object.values(value);
-    if (values.length + parts.length > SMALL_VALUES_MAX) return false;
-    values.push(...parts);
+    const children = Array.isArray(value) ? value : Object.values(value);
+    if (values.length + children.length > SMALL_VALUES_MAX) return false;
+    values.push(...children);
   }
   return true;
 }

@@ -48,14 +48,14 @@ function fromFastify(error: FastifyError, bytesMax: number): TriadError | undefi
 }
 
 /** The error to show to the client, or undefined if it is an internal one. */
-function expected(error: unknown, request: FastifyRequest): TriadError | undefined {
+function toExpectedError(error: unknown, request: FastifyRequest): TriadError | undefined {
   if (error instanceof TriadError) return ERRORS[error.code].status > 0 ? error : undefined;
   return error instanceof Error
     ? fromFastify(error as FastifyError, request.routeOptions.bodyLimit)
     : undefined;
 }
 
-function internal(error: unknown): TriadError {
+function toInternalError(error: unknown): TriadError {
   return error instanceof TriadError
     ? new TriadError("TRIAD_INTERNAL", error.message, { code: error.code })
     : new TriadError(
@@ -99,22 +99,22 @@ export function toHttpResponse(error: TriadError): HttpResponse {
 
 /** What the client is told. Anything unexpected is logged. */
 export function toPublicError(error: unknown, request: FastifyRequest): TriadError {
-  const shown = expected(error, request);
-  if (shown === undefined)
+  const expectedError = toExpectedError(error, request);
+  if (expectedError === undefined)
     request.log.error(
       { err: error, method: request.method, url: request.url },
       "request failed unexpectedly",
     );
-  return shown ?? internal(error);
+  return expectedError ?? toInternalError(error);
 }
 
 /** Fastify's error handler. */
 export function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
   const publicError = withoutOtherSpace(toPublicError(error, request), request);
-  const answer = toHttpResponse(publicError);
+  const response = toHttpResponse(publicError);
   if (publicError.code === "TRIAD_BODY_TOO_LARGE" && !request.raw.readableEnded)
-    refuseUpload(request, reply, answer);
-  else void reply.code(answer.status).headers(answer.headers).send(answer.body);
+    refuseUpload(request, reply, response);
+  else void reply.code(response.status).headers(response.headers).send(response.body);
 }
 
 /**
@@ -135,15 +135,15 @@ function withoutOtherSpace(error: TriadError, { params }: FastifyRequest): Triad
  * the client might see the reset before the answer. So the rest of the upload is read and dropped,
  * up to a limit of time and bytes, and then the connection is closed.
  */
-function refuseUpload(request: FastifyRequest, reply: FastifyReply, answer: HttpResponse): void {
+function refuseUpload(request: FastifyRequest, reply: FastifyReply, response: HttpResponse): void {
   reply.hijack();
-  const length = Buffer.byteLength(answer.body);
-  reply.raw.writeHead(answer.status, {
-    ...answer.headers,
+  const length = Buffer.byteLength(response.body);
+  reply.raw.writeHead(response.status, {
+    ...response.headers,
     "content-length": length,
     connection: "close",
   });
-  reply.raw.write(answer.body);
+  reply.raw.write(response.body);
   const upload = request.raw;
   let dropped = 0;
   const drop = (chunk: Buffer): void => {

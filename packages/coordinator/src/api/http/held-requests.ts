@@ -22,18 +22,19 @@ export class HeldRequests {
     ServerResponse,
     { readonly space: string; readonly check: () => Promise<void> }
   >();
-  readonly #places: SharedSlots;
+  readonly #slots: SharedSlots;
   readonly #recheckMs: number;
   #closing = false;
 
   constructor(max: number, recheckMs: number) {
-    this.#places = new SharedSlots(max);
+    this.#slots = new SharedSlots(max);
     this.#recheckMs = recheckMs;
   }
 
   /**
-   * @param check rejects if the sender may not send this request. It is repeated if the request is
-   *   held.
+   * Registers the tenant (`space`) of a request that has passed its access check.
+   * @param check rejects if the sender may not send this request. It is repeated while the request
+   * is held.
    */
   checked(response: ServerResponse, space: string, check: () => Promise<void>): void {
     this.#senders.set(response, { space, check });
@@ -50,8 +51,8 @@ export class HeldRequests {
   /** Throws TRIAD_OVERLOADED if too many requests are open. */
   hold(response: ServerResponse): HeldRequest {
     const { space = "", check } = this.#senders.get(response) ?? {};
-    const free = this.#places.take(space);
-    if (free === undefined)
+    const releaseSlot = this.#slots.take(space);
+    if (releaseSlot === undefined)
       throw new TriadError(
         "TRIAD_OVERLOADED",
         "Too many requests are open at this coordinator. Repeat this one later.",
@@ -61,7 +62,7 @@ export class HeldRequests {
     // "close" is also emitted after a normal end, but release() has removed the listener by then.
     response.once("close", abort);
     this.#held.add(controller);
-    const repeated = setInterval(
+    const recheckTimer = setInterval(
       () => void check?.().catch((error: unknown) => isRefusal(error) && controller.abort(error)),
       this.#recheckMs,
     );
@@ -69,9 +70,9 @@ export class HeldRequests {
     return {
       signal: controller.signal,
       release: () => {
-        clearInterval(repeated);
+        clearInterval(recheckTimer);
         response.off("close", abort);
-        if (this.#held.delete(controller)) free();
+        if (this.#held.delete(controller)) releaseSlot();
       },
     };
   }

@@ -13,21 +13,21 @@ const LARGE_LENGTH = 1_048_576;
 
 /** Whether a value contains so much text that it should be sent in pieces. */
 export function isLarge(value: unknown, length: number = LARGE_LENGTH): boolean {
-  let left = length;
-  const look = (item: unknown): void => {
-    if (left < 0) return;
-    if (typeof item === "string") left -= item.length;
+  let remainingLength = length;
+  const visit = (item: unknown): void => {
+    if (remainingLength < 0) return;
+    if (typeof item === "string") remainingLength -= item.length;
     else if (typeof item === "object" && item !== null)
-      for (const inner of Object.values(item)) look(inner);
+      for (const inner of Object.values(item)) visit(inner);
   };
-  look(value);
-  return left < 0;
+  visit(value);
+  return remainingLength < 0;
 }
 
 /** Yields the JSON of a value in pieces. Like JSON.stringify, it omits values that have no JSON. */
 export function* jsonPieces(value: unknown): Generator<string> {
   let piece = "";
-  for (const part of partsOf(value)) {
+  for (const part of valueParts(value)) {
     piece += part;
     if (piece.length < PIECE_LENGTH) continue;
     yield piece;
@@ -36,7 +36,7 @@ export function* jsonPieces(value: unknown): Generator<string> {
   if (piece !== "") yield piece;
 }
 
-function* partsOf(value: unknown): Generator<string> {
+function* valueParts(value: unknown): Generator<string> {
   if (typeof value === "string") yield* textParts(value);
   else if (typeof value !== "object" || value === null) yield JSON.stringify(value) ?? "null";
   else if (Array.isArray(value)) yield* listParts(value);
@@ -44,25 +44,25 @@ function* partsOf(value: unknown): Generator<string> {
 }
 
 function* listParts(list: readonly unknown[]): Generator<string> {
-  let open = "[";
+  let separator = "[";
   for (const item of list) {
-    yield open;
-    if (isLarge(item, SLICE_LENGTH)) yield* partsOf(item);
+    yield separator;
+    if (isLarge(item, SLICE_LENGTH)) yield* valueParts(item);
     else yield JSON.stringify(item) ?? "null";
-    open = ",";
+    separator = ",";
   }
-  yield open === "[" ? "[]" : "]";
+  yield separator === "[" ? "[]" : "]";
 }
 
 function* objectParts(object: object): Generator<string> {
-  let open = "{";
+  let separator = "{";
   for (const [name, item] of Object.entries(object)) {
     if (item === undefined) continue;
-    yield `${open}${JSON.stringify(name)}:`;
-    yield* partsOf(item);
-    open = ",";
+    yield `${separator}${JSON.stringify(name)}:`;
+    yield* valueParts(item);
+    separator = ",";
   }
-  yield open === "{" ? "{}" : "}";
+  yield separator === "{" ? "{}" : "}";
 }
 
 function* textParts(text: string): Generator<string> {

@@ -21,7 +21,7 @@ export const keyHeadersSchema: z.ZodType<{ readonly [NAME]?: string | undefined 
  * Returns the key, or undefined without the header. Throws TRIAD_BAD_REQUEST if the header is
  * invalid or occurs twice.
  */
-function keyIn({ headers, raw }: FastifyRequest): string | undefined {
+function readKeyHeader({ headers, raw }: FastifyRequest): string | undefined {
   const header = headers[NAME];
   if (header === undefined) return undefined;
   // Node joins repeated headers with a comma, which a key may contain too.
@@ -47,7 +47,7 @@ export function withKeyOf<T extends { readonly idempotencyKey?: string }>(
   request: FastifyRequest,
   body: T,
 ): T {
-  const key = keyIn(request);
+  const key = readKeyHeader(request);
   if (key === undefined) return body;
   if (body.idempotencyKey !== undefined && body.idempotencyKey !== key)
     throw new TriadError(
@@ -59,7 +59,7 @@ export function withKeyOf<T extends { readonly idempotencyKey?: string }>(
 
 /** For a route that creates something new on each call unless the body has an `id`. */
 export function refuseKeyWithoutId(request: FastifyRequest, id: string | undefined): void {
-  if (id !== undefined || keyIn(request) === undefined) return;
+  if (id !== undefined || readKeyHeader(request) === undefined) return;
   const message =
     "Set `id` in the body instead of Idempotency-Key. The same request with the same `id` gets the same answer.";
   throw new TriadError("TRIAD_BAD_REQUEST", message);

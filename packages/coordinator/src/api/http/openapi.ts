@@ -29,7 +29,7 @@ const zodToJsonConfig: NonNullable<
 
 const COMPONENT = "#/components/schemas/";
 
-function componentsIn(value: unknown): ReadonlySet<string> {
+function findReferencedComponents(value: unknown): ReadonlySet<string> {
   const names = new Set<string>();
   JSON.stringify(value, (key, item: unknown) => {
     if (key === "$ref" && typeof item === "string") names.add(item.slice(COMPONENT.length));
@@ -54,9 +54,9 @@ const transformObject: SwaggerTransformObject = (source) => {
     zodToJsonConfig,
   })(source) as OpenApiDocument;
   const all = document.components?.schemas ?? {};
-  const used = new Set(componentsIn(document.paths));
+  const used = new Set(findReferencedComponents(document.paths));
   // A set may grow while it is iterated. Added names are visited too.
-  for (const name of used) for (const inner of componentsIn(all[name])) used.add(inner);
+  for (const name of used) for (const inner of findReferencedComponents(all[name])) used.add(inner);
   const schemas = Object.fromEntries(Object.entries(all).filter(([name]) => used.has(name)));
   return {
     ...document,

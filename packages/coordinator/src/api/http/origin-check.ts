@@ -41,26 +41,26 @@ export interface OriginRules {
 
 /** Returns a check that throws TRIAD_ORIGIN_REFUSED. */
 export function originCheck({ secured, trusted }: OriginRules): (caller: Caller) => void {
-  let known:
+  let cache:
     | {
         readonly list: readonly string[];
         readonly origins: ReadonlySet<string>;
         readonly hosts: ReadonlySet<string>;
       }
     | undefined;
-  const now = (): NonNullable<typeof known> => {
+  const getAllowlist = (): NonNullable<typeof cache> => {
     const list = trusted();
-    if (known?.list === list) return known;
+    if (cache?.list === list) return cache;
     const urls = list.map((origin) => new URL(origin));
-    known = {
+    cache = {
       list,
       origins: new Set(urls.map(({ origin }) => origin)),
       hosts: new Set(urls.map(({ host }) => host)),
     };
-    return known;
+    return cache;
   };
   return ({ method, host, origin, isMcp = false }) => {
-    const { origins, hosts } = now();
+    const { origins, hosts } = getAllowlist();
     // Follows O3.
     const checksHost = !secured || (isMcp && origin !== undefined && !origins.has(origin));
     if (checksHost && host !== undefined && !isLocal(host) && !hosts.has(host.toLowerCase())) {
@@ -69,7 +69,7 @@ export function originCheck({ secured, trusted }: OriginRules): (caller: Caller)
         `The Host header names ${quoted(host)}, which is not this machine. ${ADVICE}`,
       ); // Follows O2.
     }
-    if (SAFE.has(method) || origin === undefined || origins.has(origin) || isOwn(origin, host))
+    if (SAFE.has(method) || origin === undefined || origins.has(origin) || isSameOrigin(origin, host))
       return; // Follows O1.
     throw new TriadError(
       "TRIAD_ORIGIN_REFUSED",
@@ -88,9 +88,9 @@ function isLocal(host: string): boolean {
  * Whether the page has the same host and port as the request, by the page's own scheme, because a
  * proxy may add TLS. The origin `null` of a sandboxed page never matches.
  */
-function isOwn(origin: string, host: string | undefined): boolean {
+function isSameOrigin(origin: string, host: string | undefined): boolean {
   if (host === undefined || !URL.canParse(origin)) return false;
-  const { protocol, host: page } = new URL(origin);
-  const called = `${protocol}//${host}`;
-  return page !== "" && URL.canParse(called) && new URL(called).host === page;
+  const { protocol, host: pageHost } = new URL(origin);
+  const requestUrl = `${protocol}//${host}`;
+  return pageHost !== "" && URL.canParse(requestUrl) && new URL(requestUrl).host === pageHost;
 }

@@ -57,10 +57,10 @@ const EXPECTED = /^Invalid input: expected (\w+), received (\w+)$/;
 function wrongType(message: string): string {
   const [, expected, received] = EXPECTED.exec(message) ?? [];
   if (expected === undefined || received === undefined) return message;
-  return received === "undefined" ? MISSING : `must be ${named(expected)}, not ${named(received)}`;
+  return received === "undefined" ? MISSING : `must be ${withArticle(expected)}, not ${withArticle(received)}`;
 }
 
-function named(type: string): string {
+function withArticle(type: string): string {
   if (type === "null") return type;
   const name = type === "record" ? "object" : type;
   return `${/^[aeio]/.test(name) ? "an" : "a"} ${name}`;
@@ -68,17 +68,17 @@ function named(type: string): string {
 
 const MISSING = "is missing";
 
-function lineOf({ path, message }: Problem, where: string): string {
+function formatProblem({ path, message }: Problem, where: string): string {
   const location = path === "" ? where : path;
   return message === MISSING ? `\`${location}\` ${MISSING}` : `${location}: ${message}`;
 }
 
 /** Lists the known fields if the request has an unknown one. */
 function knownFields(schema: z.ZodType | undefined, issues: readonly Issue[]): readonly string[] {
-  const isAsked = issues.some(
+  const hasUnknownField = issues.some(
     ({ code, path }) => code === "unrecognized_keys" && path.length === 0,
   );
-  return isAsked && schema instanceof z.ZodObject
+  return hasUnknownField && schema instanceof z.ZodObject
     ? [`known fields are ${Object.keys(schema.shape).join(", ")}`]
     : [];
 }
@@ -90,7 +90,7 @@ export function badRequest(
   schema?: z.ZodType,
 ): TriadError {
   const problems = issues.slice(0, PROBLEMS_MAX).flatMap(problemsOfIssue).slice(0, PROBLEMS_MAX);
-  const lines = problems.map((problem) => lineOf(problem, where));
+  const lines = problems.map((problem) => formatProblem(problem, where));
   return new TriadError(
     "TRIAD_BAD_REQUEST",
     [...lines.slice(0, 8), ...knownFields(schema, issues)].join("; ") || `The ${where} is invalid.`,

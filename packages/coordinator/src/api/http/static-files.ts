@@ -48,7 +48,7 @@ export class StaticFiles {
     const files = new Map<string, StaticFile>();
     let bytes = 0;
     for (const entry of existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : []) {
-      const file = entry.isFile() ? fileOf(folder, entry.name) : undefined;
+      const file = entry.isFile() ? loadFile(folder, entry.name) : undefined;
       if (file === undefined) continue;
       bytes +=
         file.plain.length + (file.encoded.br?.length ?? 0) + (file.encoded.gzip?.length ?? 0);
@@ -68,7 +68,7 @@ export class StaticFiles {
   static readOne(folder: string, name: string): StaticFiles {
     const stat =
       basename(name) === name ? statSync(join(folder, name), { throwIfNoEntry: false }) : undefined;
-    const file = stat?.isFile() && stat.size <= FILE_BYTES_MAX ? fileOf(folder, name) : undefined;
+    const file = stat?.isFile() && stat.size <= FILE_BYTES_MAX ? loadFile(folder, name) : undefined;
     return new StaticFiles(new Map(file === undefined ? [] : [[name, file]]));
   }
 
@@ -81,13 +81,13 @@ export class StaticFiles {
     const file = this.files.get(name);
     if (file === undefined) return false;
     reply.header("etag", file.tag).header("vary", "accept-encoding").type(file.type);
-    if (asksFor(request.headers["if-none-match"], file.tag)) {
+    if (matchesEtag(request.headers["if-none-match"], file.tag)) {
       void reply.code(304).send();
       return true;
     }
     const accepted = String(request.headers["accept-encoding"] ?? "");
     const encoding = ENCODINGS.find(
-      ({ name: encoding }) => file.encoded[encoding] !== undefined && takes(accepted, encoding),
+      ({ name: encoding }) => file.encoded[encoding] !== undefined && acceptsEncoding(accepted, encoding),
     )?.name;
     if (encoding !== undefined) reply.header("content-encoding", encoding);
     void reply.send((encoding && file.encoded[encoding]) ?? file.plain);
@@ -95,14 +95,14 @@ export class StaticFiles {
   }
 }
 
-function fileOf(folder: string, name: string): StaticFile | undefined {
+function loadFile(folder: string, name: string): StaticFile | undefined {
   const type = TYPES[extname(name)];
   if (type === undefined) return undefined;
   const plain = readFileSync(join(folder, name));
   const encoded: Partial<Record<"br" | "gzip", Buffer>> = {};
   for (const { name: encoding, suffix } of ENCODINGS) {
-    const beside = join(folder, name + suffix);
-    if (existsSync(beside)) encoded[encoding] = readFileSync(beside);
+    const compressedPath = join(folder, name + suffix);
+    if (existsSync(compressedPath)) encoded[encoding] = readFileSync(compressedPath);
   }
   return {
     type,
@@ -112,12 +112,12 @@ function fileOf(folder: string, name: string): StaticFile | undefined {
   };
 }
 
-function asksFor(ifNoneMatch: string | undefined, tag: string): boolean {
+function matchesEtag(ifNoneMatch: string | undefined, tag: string): boolean {
   return (ifNoneMatch ?? "").split(",").some((word) => word.trim().replace(/^W\//, "") === tag);
 }
 
 /** Whether Accept-Encoding names the encoding, and not with weight 0. */
-function takes(accepted: string, encoding: string): boolean {
+function acceptsEncoding(accepted: string, encoding: string): boolean {
   return accepted.split(",").some((part) => {
     const [name, ...parameters] = part.split(";").map((word) => word.trim().toLowerCase());
     return name === encoding && !parameters.some((parameter) => /^q=0(\.0*)?$/.test(parameter));

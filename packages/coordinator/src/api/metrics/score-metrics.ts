@@ -10,15 +10,15 @@ import type { PaperMeasures } from "../reads/paper-measures.ts";
  * Bounds the label `score`, because each version may bring new names. Further ones become `other`.
  */
 const NAMES_MAX = 4 * SCORES_MAX;
-const OF_LAST = "over the last 100 conversations. NaN if they have none.";
+const WINDOW_HELP = "over the last 100 conversations. NaN if they have none.";
 
-type OfVariant = Gauge<"agent" | "variant">;
+type VariantGauge = Gauge<"agent" | "variant">;
 
 export class ScoreMetrics {
   readonly #names = new Set<string>();
   readonly #scores: Histogram<"score">;
   readonly #failures: Counter<"score">;
-  readonly #variants: Readonly<Record<"share" | "score" | "stopped", OfVariant>>;
+  readonly #variants: Readonly<Record<"share" | "score" | "stopped", VariantGauge>>;
   readonly #measures: Readonly<Record<keyof PaperMeasures, Gauge>>;
 
   /** @param fromLog the help text for what every coordinator counts */
@@ -26,7 +26,7 @@ export class ScoreMetrics {
     const registers = [registry];
     const gauge = (name: string, help: string): Gauge =>
       new Gauge({ name, help: `${help} ${fromLog}`, registers });
-    const ofVariant = (name: string, help: string): OfVariant =>
+    const variantGauge = (name: string, help: string): VariantGauge =>
       new Gauge({ name, help: `${help} ${fromLog}`, labelNames: ["agent", "variant"], registers });
     this.#scores = new Histogram({
       name: "triad_score",
@@ -42,25 +42,25 @@ export class ScoreMetrics {
       registers,
     });
     this.#variants = {
-      share: ofVariant(
+      share: variantGauge(
         "triad_variant_share",
         "A variant's share of its agent's new conversations.",
       ),
-      score: ofVariant("triad_variant_score", "Mean score of a variant's conversations."),
-      stopped: ofVariant("triad_variant_stopped", "1 if the variant is stopped, else 0."),
+      score: variantGauge("triad_variant_score", "Mean score of a variant's conversations."),
+      stopped: variantGauge("triad_variant_stopped", "1 if the variant is stopped, else 0."),
     };
     this.#measures = {
       contextScore: gauge(
         "triad_context_score",
-        `ROUGE-L of the texts before and after a hand-off, ${OF_LAST}`,
+        `ROUGE-L of the texts before and after a hand-off, ${WINDOW_HELP}`,
       ),
       handoffSuccess: gauge(
         "triad_handoff_success_ratio",
-        `Share of the hand-offs whose task completed, without coming back and without a question of the receiver, ${OF_LAST}`,
+        `Share of the hand-offs whose task completed, without coming back and without a question of the receiver, ${WINDOW_HELP}`,
       ),
       taskSuccess: gauge(
         "triad_task_success_ratio",
-        `Share of the tasks that completed, without cancelled ones, ${OF_LAST}`,
+        `Share of the tasks that completed, without cancelled ones, ${WINDOW_HELP}`,
       ),
     };
   }

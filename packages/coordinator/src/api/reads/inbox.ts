@@ -33,12 +33,12 @@ interface Entry {
 const digits = (value: number, length: number): string => String(value).padStart(length, "0");
 
 /** A string that sorts like the list, and serves as its cursor. */
-const orderOf = ({ task, question: { dueAt, askedAt, member, n } }: Entry): string =>
+const toSortKey = ({ task, question: { dueAt, askedAt, member, n } }: Entry): string =>
   `${digits(dueAt ?? NEVER, 16)}.${digits(askedAt, 16)}.${task}.${digits(member, 2)}.${digits(n, 3)}`;
 
-function inOrder(a: Entry, b: Entry): number {
+function compareEntries(a: Entry, b: Entry): number {
   const due = (a.question.dueAt ?? NEVER) - (b.question.dueAt ?? NEVER);
-  return due || a.question.askedAt - b.question.askedAt || (orderOf(a) < orderOf(b) ? -1 : 1);
+  return due || a.question.askedAt - b.question.askedAt || (toSortKey(a) < toSortKey(b) ? -1 : 1);
 }
 
 const isInGroup = ({ stop }: ListedQuestion, group: string): boolean =>
@@ -51,7 +51,7 @@ export class Inbox {
    * A task gets a new entry in the index whenever its questions change. So only changed tasks are
    * read again.
    */
-  private readonly known = new WeakMap<OpenTask, readonly ListedQuestion[]>();
+  private readonly questionCache = new WeakMap<OpenTask, readonly ListedQuestion[]>();
 
   constructor(state: StateReader, index: Pick<LiveIndex, "open">) {
     this.state = state;
@@ -67,33 +67,34 @@ export class Inbox {
     after = "",
   }: QuestionQuery): Promise<QuestionList> {
     const counts = new Map<string, number>();
-    const first: Entry[] = [];
+    const candidates: Entry[] = [];
     /** Entries that sort after this one can't be on the page. */
     let bound: Entry | undefined;
-    const cut = (): void => {
-      first.sort(inOrder).splice(limit + 1);
-      bound = first[limit];
+    const sortAndTrim = (): void => {
+      candidates.sort(compareEntries).splice(limit + 1);
+      bound = candidates[limit];
     };
+    // Yields to the event loop now and then, so that a long scan does not block the coordinator.
     const pace = new Pace();
-    let looked = 0;
-    for (const task of root === undefined ? this.index.open.of(space) : this.withCalled(root)) {
+    let indexLookups = 0;
+    for (const task of root === undefined ? this.index.open.of(space) : this.listWithSubagents(root)) {
       if (!task.isAsking || (space !== "" && spaceOf(task.id) !== space)) continue;
-      for (const question of task.questions ?? this.questionsOf(task)) {
+      for (const question of task.questions ?? this.readQuestions(task)) {
         if (stop !== undefined && !isInGroup(question, stop)) continue;
         const entry = { task: task.id, question };
         const asker = question.agent;
         counts.set(asker, (counts.get(asker) ?? 0) + 1);
-        if ((agent ?? asker) !== asker || (bound !== undefined && inOrder(bound, entry) < 0))
+        if ((agent ?? asker) !== asker || (bound !== undefined && compareEntries(bound, entry) < 0))
           continue;
-        if ((after === "" || orderOf(entry) > after) && first.push(entry) > 2 * limit) cut();
+        if ((after === "" || toSortKey(entry) > after) && candidates.push(entry) > 2 * limit) sortAndTrim();
       }
-      if ((task.questions === undefined || ++looked % LOOKS_PER_READ === 0) && pace.took())
+      if ((task.questions === undefined || ++indexLookups % LOOKS_PER_READ === 0) && pace.took())
         await pace.rest();
     }
-    cut();
-    const shown: OpenQuestion[] = [];
-    for (const entry of first.slice(0, limit)) {
-      shown.push(...this.viewOf(entry));
+    sortAndTrim();
+    const views: OpenQuestion[] = [];
+    for (const entry of candidates.slice(0, limit)) {
+      views.push(...this.buildView(entry));
       if (pace.took()) await pace.rest();
     }
     const agents = [...counts]
@@ -103,17 +104,17 @@ export class Inbox {
       agent === undefined
         ? agents.reduce((sum, one) => sum + one.questions, 0)
         : (counts.get(agent) ?? 0);
-    const last = first.length > limit ? first[limit - 1] : undefined;
+    const last = candidates.length > limit ? candidates[limit - 1] : undefined;
     return {
-      questions: shown,
+      questions: views,
       total,
       agents,
-      ...(last === undefined ? {} : { next: orderOf(last) }),
+      ...(last === undefined ? {} : { next: toSortKey(last) }),
     };
   }
 
   /** The task, and the unfinished ones that it waits for, at any depth. */
-  private withCalled(id: string): readonly OpenTask[] {
+  private listWithSubagents(id: string): readonly OpenTask[] {
     const { step } = this.state.task(id) ?? {};
     const called = new Set(
       step?.members.flatMap(({ member }) => [
@@ -122,22 +123,22 @@ export class Inbox {
     );
     return [
       this.index.open.get(id) ?? [],
-      ...[...called].map((call) => this.withCalled(call)),
+      ...[...called].map((call) => this.listWithSubagents(call)),
     ].flat();
   }
 
   /** Reads the questions of a task that is not suspended. */
-  private questionsOf(open: OpenTask): readonly ListedQuestion[] {
-    const known = this.known.get(open);
-    if (known !== undefined) return known;
+  private readQuestions(open: OpenTask): readonly ListedQuestion[] {
+    const cached = this.questionCache.get(open);
+    if (cached !== undefined) return cached;
     const task = this.state.task(open.id);
-    const read = task === undefined ? [] : listInboxQuestions(this.state, task);
-    this.known.set(open, read);
-    return read;
+    const questions = task === undefined ? [] : listInboxQuestions(this.state, task);
+    this.questionCache.set(open, questions);
+    return questions;
   }
 
   /** Returns nothing if the question was answered while the list was read. */
-  private viewOf({
+  private buildView({
     task: id,
     question: { step, member: number, n, askedAt, dueAt },
   }: Entry): readonly OpenQuestion[] {
@@ -145,7 +146,7 @@ export class Inbox {
     const member = task?.step?.members[number];
     const effect = this.state.effect(id, step, number, n);
     if (task === undefined || member === undefined || effect?.state !== "asked") return [];
-    const about = {
+    const taskFields = {
       task: task.id,
       conversation: task.conversation,
       input: beginning(inputOf(this.state, task), INPUT_LENGTH),
@@ -153,7 +154,7 @@ export class Inbox {
     const times = { askedAt: iso(askedAt), ...(dueAt === null ? {} : { dueAt: iso(dueAt) }) };
     return [
       {
-        ...about,
+        ...taskFields,
         ...labelsOf(task),
         ...times,
         ...(task.undoing && { isUndoing: true }),

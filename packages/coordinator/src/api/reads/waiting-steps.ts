@@ -1,6 +1,7 @@
 /**
- * Serves `triad deploy --check`: the dispatches that the waiting steps would get at their next
- * start, and what a replay of them reads. Nothing is assigned, and nothing is written.
+ * Serves `triad deploy --check`, which replays waiting steps on new code. It returns the dispatch
+ * (the message to a worker) that each such step would get at its next start, and the data that its
+ * replay reads. Nothing is assigned, and nothing is written.
  */
 import {
   encodeDispatchBody,
@@ -53,12 +54,12 @@ export class WaitingSteps {
     let length = 0;
     for (const id of ids) {
       if (covered === PAGE_TASKS || length > PAGE_LENGTH) break;
-      const own = listWaitingSteps(state, state.task(id));
-      const ownLength = own.reduce((sum, { body }) => sum + body.length, 0);
-      steps.push(...own);
+      const taskSteps = listWaitingSteps(state, state.task(id));
+      const taskLength = taskSteps.reduce((sum, { body }) => sum + body.length, 0);
+      steps.push(...taskSteps);
       covered++;
-      length += ownLength;
-      if (pace.took(ownLength, READS_PER_DISPATCH)) await pace.rest();
+      length += taskLength;
+      if (pace.took(taskLength, READS_PER_DISPATCH)) await pace.rest();
     }
     const next = covered < ids.length ? ids[covered - 1] : undefined;
     return { steps, covered, total: openTasks.size, ...(next !== undefined && { next }) };

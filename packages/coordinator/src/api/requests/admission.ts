@@ -43,15 +43,15 @@ export class Admission {
   /** @throws TriadError TRIAD_OVERLOADED, without calling `propose` */
   async run<T>(propose: () => Promise<T>): Promise<T> {
     this.check();
-    if (this.#waiting.size === 0 && this.#hasRoom()) this.#inFlight++;
-    else await this.#waitForRoom();
+    if (this.#waiting.size === 0 && this.#hasCapacity()) this.#inFlight++;
+    else await this.#waitForCapacity();
 
     const sentMs = this.#clock.monotonicMs();
     try {
-      const answer = await propose();
+      const result = await propose();
       this.#latestResponseMs = this.#clock.monotonicMs() - sentMs;
       this.#answeredAtMs.push(sentMs + this.#latestResponseMs);
-      return answer;
+      return result;
     } catch (error) {
       if (error instanceof TriadError && error.code === "TRIAD_OVERLOADED") this.#pause();
       throw error;
@@ -61,7 +61,7 @@ export class Admission {
     }
   }
 
-  #hasRoom(): boolean {
+  #hasCapacity(): boolean {
     return this.#inFlight < IN_FLIGHT_MIN + this.#countRecentAnswers();
   }
 
@@ -77,7 +77,7 @@ export class Admission {
     return this.#answeredAtMs.length;
   }
 
-  #waitForRoom(): Promise<void> {
+  #waitForCapacity(): Promise<void> {
     return new Promise((resolve, reject) => {
       const admit = (): void => {
         cancel();
@@ -94,7 +94,7 @@ export class Admission {
 
   #admitWaiting(): void {
     for (const admit of this.#waiting) {
-      if (!this.#hasRoom()) return;
+      if (!this.#hasCapacity()) return;
       this.#waiting.delete(admit);
       this.#inFlight++;
       admit();

@@ -42,6 +42,8 @@ export function buildChatAgentOrder(state: StateReader, request: RouteRequest): 
   const { space, user, conversation, messages, body = {} } = request;
   const to = request.agent ?? findOnlyChatAgent(state);
 
+  // The keys of the approvals that no call has used yet. `kept` has those that the user has not
+  // denied.
   const [kept, denied] = [new Set<string>(), new Set<string>()];
   for (const approval of listUiApprovals(messages)) {
     const key = hash("sha256", nameApproval(space, user, approval.approvalId, approval.toolCallId));

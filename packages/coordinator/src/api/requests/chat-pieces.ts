@@ -38,14 +38,14 @@ export function packRequest(
 ): Pick<ChatAgentRequest, "packs" | "spans"> {
   const cutMessages = (some: readonly object[]): Piece[] =>
     some.flatMap((one) => [...cut(one, "message")]);
-  const answered = messages.findLastIndex(({ role }) => role === "assistant") + 1;
-  const ofBody = [...cut(body, "body")];
-  const unanswered = cutMessages(messages.slice(answered));
-  const pieces = [...ofBody, ...cutMessages(messages.slice(0, answered)), ...unanswered];
+  const answeredCount = messages.findLastIndex(({ role }) => role === "assistant") + 1;
+  const bodyPieces = [...cut(body, "body")];
+  const unanswered = cutMessages(messages.slice(answeredCount));
+  const pieces = [...bodyPieces, ...cutMessages(messages.slice(0, answeredCount)), ...unanswered];
   checkCount(pieces);
 
-  const known = indexEarlierPieces(state, conversation ?? "");
-  checkNewBytes([...ofBody, ...unanswered].filter(({ digest }) => !known.has(digest)));
+  const spansByDigest = indexEarlierPieces(state, conversation ?? "");
+  checkNewBytes([...bodyPieces, ...unanswered].filter(({ digest }) => !spansByDigest.has(digest)));
 
   const packs: { readonly kind: Kind; text: string; readonly index: string[] }[] = [];
   const store = ({ kind, text, digest }: Piece): ChatSpan => {
@@ -57,13 +57,15 @@ export function packRequest(
     const from = pack.text.length;
     pack.text += text;
     pack.index.push(`${digest}:${text.length}`);
+    // `place` is the position in the conversation of the task that has the pack. 0 means the new
+    // task.
     return { place: 0, pack: packs.indexOf(pack), from, to: pack.text.length };
   };
 
   const spans: ChatSpan[] = [];
   for (const piece of pieces) {
-    const span = known.get(piece.digest) ?? store(piece);
-    known.set(piece.digest, span);
+    const span = spansByDigest.get(piece.digest) ?? store(piece);
+    spansByDigest.set(piece.digest, span);
     const last = spans.at(-1);
     if (last?.place === span.place && last.pack === span.pack && last.to === span.from) {
       spans[spans.length - 1] = { ...last, to: span.to };
@@ -93,11 +95,11 @@ function* cut(value: unknown, kind: Kind): Generator<Piece> {
 }
 
 /** Each piece must fit a pack. A pack is stored as UTF-8, so none may end inside a surrogate pair. */
-function* split(whole: string, kind: Kind): Generator<Piece> {
-  for (let from = 0; from < whole.length; ) {
+function* split(fullText: string, kind: Kind): Generator<Piece> {
+  for (let from = 0; from < fullText.length; ) {
     const end = from + PACK_LENGTH_MAX;
-    const to = (whole.codePointAt(end - 1) ?? 0) > 0xffff ? end - 1 : end;
-    const text = whole.slice(from, to);
+    const to = (fullText.codePointAt(end - 1) ?? 0) > 0xffff ? end - 1 : end;
+    const text = fullText.slice(from, to);
     yield { kind, text, digest: hash("sha256", text, "base64url").slice(0, DIGEST_LENGTH) };
     from = to;
   }
@@ -125,8 +127,9 @@ function checkNewBytes(pieces: readonly Piece[]): void {
   }
 }
 
+/** A pack's `index` lists its pieces in order, as `digest:length` with spaces between them. */
 function indexEarlierPieces(state: StateReader, conversation: string): Map<string, ChatSpan> {
-  const known = new Map<string, ChatSpan>();
+  const spansByDigest = new Map<string, ChatSpan>();
   const newest = state.conversation(conversation)?.opened ?? 0;
   for (let place = newest; place > Math.max(0, newest - TASKS_SEARCHED); place--) {
     const { packs = [] } = readChatRequestAt(state, conversation, place) ?? {};
@@ -134,10 +137,10 @@ function indexEarlierPieces(state: StateReader, conversation: string): Map<strin
       let from = 0;
       for (const entry of index.split(" ")) {
         const to = from + Number(entry.slice(DIGEST_LENGTH + 1));
-        known.set(entry.slice(0, DIGEST_LENGTH), { place, pack, from, to });
+        spansByDigest.set(entry.slice(0, DIGEST_LENGTH), { place, pack, from, to });
         from = to;
       }
     }
   }
-  return known;
+  return spansByDigest;
 }

@@ -21,12 +21,12 @@ export function readOpenCalls(
   const states: OpenCallState[] = [];
   let bytes = 0;
   for (const call of calls) {
-    const found = answers.readCall(call);
-    bytes += utf8Length(JSON.stringify(found));
+    const callState = answers.readCall(call);
+    bytes += utf8Length(JSON.stringify(callState));
     if (bytes > limits.READ_PAGE_BYTES_MAX && states.length > 0) {
       break;
     }
-    states.push(found);
+    states.push(callState);
   }
   return states;
 }

@@ -38,10 +38,10 @@ export async function findOmittedCalls(
   task: TaskRecord,
   { ranges, member, hiddenFrom }: OmittedCallsQuery,
 ): Promise<OmittedCalls> {
-  const found = new FoundSteps(state);
+  const collector = new FoundSteps(state);
   const states = new ResultStates(state);
   const pace = new Pace();
-  if (member !== undefined) found.addStep(task, task.steps + 1, member);
+  if (member !== undefined) collector.addStep(task, task.steps + 1, member);
 
   let eventsRead = 0;
   const lastEvent = state.conversation(task.conversation)?.events ?? 0;
@@ -51,14 +51,15 @@ export async function findOmittedCalls(
       const event = state.event(task.conversation, seq);
       const owner = event && state.task(event.task);
       if (event === undefined || owner === undefined) continue;
-      if (event.by === CLUSTER_VOICE) found.addReportedTasks(owner, task);
+      // An event by CLUSTER_VOICE is a note that Triad itself has written.
+      if (event.by === CLUSTER_VOICE) collector.addReportedTasks(owner, task);
       // A task that ends early has a step without an event.
-      const calls = found.addStep(owner, event.type === "ended" ? owner.steps + 1 : event.step);
+      const calls = collector.addStep(owner, event.type === "ended" ? owner.steps + 1 : event.step);
       if (keepsCalls) states.add(seq, calls);
       if (pace.took(event.text.length, 2 + calls.length)) await pace.rest();
     }
   }
-  return { summary: found.summarize(eventsRead <= EVENTS_MAX), states: states.words };
+  return { summary: collector.summarize(eventsRead <= EVENTS_MAX), states: states.words };
 }
 
 /** The events that a route has removed, unless a copy shows their step. */
@@ -144,23 +145,27 @@ class FoundSteps {
  * refers to the summary.
  */
 class ResultStates {
+  /**
+   * By `seq tool`, or by `seq tool toolCallId` if the tool's calls in that event differ in their
+   * states.
+   */
   readonly words: Record<string, string> = {};
   private readonly state: StateReader;
-  private room: number = OMITTED_CALLS_LENGTH_MAX;
+  private remainingLength: number = OMITTED_CALLS_LENGTH_MAX;
 
   constructor(state: StateReader) {
     this.state = state;
   }
 
   add(seq: number, calls: readonly FoundCall[]): void {
-    const own = calls.filter(({ callers }) => callers.length === 0);
-    const byTool = Map.groupBy(own, (call) => toToolCall(this.state, call).toolName);
-    for (const [tool, ofTool] of byTool) {
-      const areAlike = new Set(ofTool.map(describeCallState)).size === 1;
-      for (const call of areAlike ? ofTool.slice(0, 1) : ofTool) {
+    const directCalls = calls.filter(({ callers }) => callers.length === 0);
+    const byTool = Map.groupBy(directCalls, (call) => toToolCall(this.state, call).toolName);
+    for (const [tool, toolCalls] of byTool) {
+      const areAlike = new Set(toolCalls.map(describeCallState)).size === 1;
+      for (const call of areAlike ? toolCalls.slice(0, 1) : toolCalls) {
         const key = areAlike ? `${seq} ${tool}` : `${seq} ${tool} ${call.toolCall}`;
-        this.room -= JSON.stringify([key, describeCallState(call)]).length;
-        if (this.room >= 0) this.words[key] = describeCallState(call);
+        this.remainingLength -= JSON.stringify([key, describeCallState(call)]).length;
+        if (this.remainingLength >= 0) this.words[key] = describeCallState(call);
       }
     }
   }

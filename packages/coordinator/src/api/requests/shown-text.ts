@@ -7,7 +7,7 @@ import type { Clock, Messenger } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** A worker that is gone does not answer. The task is then stopped without its text. */
-const ANSWER_MS = 1_000;
+const REPLY_TIMEOUT_MS = 1_000;
 
 interface Ports {
   readonly state: StateReader;
@@ -29,12 +29,13 @@ export async function shownText(
   const { promise, resolve } = Promise.withResolvers<string>();
   // The reply goes to a fresh id, so that the task's readers don't get it too.
   const to = mintId("task", randomBytes);
-  let heard = "";
+  let receivedText = "";
   const unsubscribe = messenger.onLiveEvents(to, ({ n, text: piece }) => {
-    heard += piece;
-    if (n === 0) resolve(heard);
+    receivedText += piece;
+    // The number 0 marks the last piece.
+    if (n === 0) resolve(receivedText);
   });
-  const cancel = clock.schedule(ANSWER_MS, () => resolve(heard));
+  const cancel = clock.schedule(REPLY_TIMEOUT_MS, () => resolve(receivedText));
   messenger.toWorker(worker, { kind: "retell", fence, to });
   const text = await promise;
   unsubscribe();

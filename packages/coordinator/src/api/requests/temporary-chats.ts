@@ -47,7 +47,8 @@ export class TemporaryChats {
       const chats: string[] = [];
       for (const [position, { key }] of due) {
         const chat = readChat(state, key);
-        // A chat with an open task moves to the end of the list when that task ends.
+        // A chat with an open task moves to the end of the list when that task ends. A chat that
+        // can't be read stays too, because `push` returns a truthy length.
         const stays =
           chat?.open !== 0 || (await this.waitsForUser(chat).catch((error) => errors.push(error)));
         if (!stays) {
@@ -73,8 +74,8 @@ export class TemporaryChats {
   private async waitsForUser({ head }: ChatRecord): Promise<boolean> {
     const { state } = this.ports;
     const task = state.task(head);
-    const { kept = [] } = state.input(head)?.chatRequest ?? {};
-    if (kept.some((key) => isUnusedApproval(state, key))) {
+    const { kept: approvalKeys = [] } = state.input(head)?.chatRequest ?? {};
+    if (approvalKeys.some((key) => isUnusedApproval(state, key))) {
       return true;
     }
     return task?.status === "completed" && (await this.hasOpenCall(task));
@@ -85,7 +86,7 @@ export class TemporaryChats {
     const { state, readBody } = this.ports;
     const { value: last } = await readMessagesBackwards(this.ports, task).next();
     const earlier = last?.role === "assistant" ? last.parts : [];
-    const open = new Set(
+    const openCalls = new Set(
       earlier
         .filter((part) => OPEN_STATES.includes(part["state"]) && part["providerExecuted"] !== true)
         .map((part) => part["toolCallId"]),
@@ -96,11 +97,11 @@ export class TemporaryChats {
       const { type, toolCallId, providerExecuted }: UiChunk = decoder.decode(line) ?? { type: "" };
       const isOwnCall = type === "tool-input-available" && providerExecuted !== true;
       if (isOwnCall || type === "tool-approval-request") {
-        open.add(toolCallId);
+        openCalls.add(toolCallId);
       } else if (CALL_ENDS.test(type)) {
-        open.delete(toolCallId);
+        openCalls.delete(toolCallId);
       }
     }
-    return open.size > 0;
+    return openCalls.size > 0;
   }
 }

@@ -48,7 +48,7 @@ function getCommandDefaults(state: StateReader, command: Command): Defaults {
 
 export class ValueProposer {
   private readonly parts: ValueProposerParts;
-  private readonly storing = new Semaphore(limits.VALUE_BYTES_MAX);
+  private readonly storeSemaphore = new Semaphore(limits.VALUE_BYTES_MAX);
   private waitingBytes = 0;
 
   constructor(parts: ValueProposerParts) {
@@ -56,12 +56,12 @@ export class ValueProposer {
   }
 
   /** @throws TriadError if a value is too large, or can't be stored now */
-  async propose(given: Command): Promise<CommandResult> {
+  async propose(originalCommand: Command): Promise<CommandResult> {
     const { state, propose } = this.parts;
-    const defaults = getCommandDefaults(state, given);
-    const command = applyValueLimits(given, getSizeLimits(defaults));
-    const large = defaults.allowsLargeValues ? listLargeValues(command) : [];
-    const bytes = large.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
+    const defaults = getCommandDefaults(state, originalCommand);
+    const command = applyValueLimits(originalCommand, getSizeLimits(defaults));
+    const largeValues = defaults.allowsLargeValues ? listLargeValues(command) : [];
+    const bytes = largeValues.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
     if (bytes === 0) return propose(command);
     if (this.waitingBytes + bytes > limits.VALUES_WAITING_BYTES_MAX)
       throw new TriadError(
@@ -70,17 +70,17 @@ export class ValueProposer {
       );
     this.waitingBytes += bytes;
     try {
-      return await this.storing.run(() => this.storeAndPropose(command), bytes);
+      return await this.storeSemaphore.run(() => this.storeAndPropose(command), bytes);
     } finally {
       this.waitingBytes -= bytes;
     }
   }
 
-  private async storeAndPropose(whole: Command): Promise<CommandResult> {
+  private async storeAndPropose(inlineCommand: Command): Promise<CommandResult> {
     const { state, clock, sha256, reads, replica, propose, storeChunks } = this.parts;
     await reads.current();
     const chunks = new Map<string, Uint8Array>();
-    const command = moveLargeValues(attachChatAnswer(state, whole), (text) => {
+    const command = moveLargeValues(attachChatAnswer(state, inlineCommand), (text) => {
       const split = splitBody(text, Buffer.from(text), sha256);
       for (const [hash, bytes] of split.chunks) chunks.set(hash, bytes);
       return split.body;

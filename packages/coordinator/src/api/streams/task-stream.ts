@@ -1,9 +1,12 @@
 /**
- * The events of one task for one listener: the committed ones from the state, in order, after the
- * last one that the listener has seen, and the live ones (`started`, `delta`) of each step. A live
- * event is held until the assignment with its fence is applied here. It is dropped if that fence is
- * void, or if the listener has already seen the end of the step. A quick step may end before its
- * live events arrive, so they still count until then.
+ * Streams the events of one task to one listener. It merges the committed events from the state,
+ * after the last one that the listener has seen, with the live ones (`started`, `delta`) from
+ * workers.
+ *
+ * A live event carries the fencing token (`fence`) of its assignment, and is buffered until that
+ * assignment is applied here. It is dropped if the token is stale, or if the listener has already
+ * seen the end of the step. A quick step may end before its live events arrive, so they still count
+ * until then.
  */
 import { type LiveEvent, limits } from "@triad/protocol";
 import type { AppliedEntry } from "../../leader/replica.ts";
@@ -23,7 +26,7 @@ export interface TaskStreamPorts {
   readonly onApplied: (listener: (notice: AppliedEntry) => void) => () => void;
 }
 
-interface Held {
+interface PendingEvent {
   readonly event: LiveEvent;
   readonly atMs: number;
 }
@@ -31,17 +34,17 @@ interface Held {
 export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
   private readonly task: string;
   private readonly ports: TaskStreamPorts;
-  private readonly live: LiveEvent[] = [];
-  private held: Held[] = [];
-  private readonly lastN = new Map<number, number>();
+  private readonly readyEvents: LiveEvent[] = [];
+  private pendingEvents: PendingEvent[] = [];
+  private readonly lastSeqByFence = new Map<number, number>();
   private readonly cleanUps: (() => void)[] = [];
-  private seen: number;
+  private lastCommittedId: number;
   private ended = false;
   private wake: (() => void) | undefined;
 
   constructor(task: string, afterId: number, ports: TaskStreamPorts, signal: AbortSignal) {
     this.task = task;
-    this.seen = afterId;
+    this.lastCommittedId = afterId;
     this.ports = ports;
     this.cleanUps.push(ports.messenger.onLiveEvents(task, (event) => this.onLive(event)));
     this.cleanUps.push(ports.onApplied((notice) => this.onApplied(notice)));
@@ -85,7 +88,7 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
   /** The task has ended, and the listener has seen or skipped its last event. */
   private nothingLeft(): boolean {
     const task = this.ports.state.task(this.task);
-    return task === undefined || (task.phase === "ended" && this.seen >= task.events);
+    return task === undefined || (task.phase === "ended" && this.lastCommittedId >= task.events);
   }
 
   private finish(): void {
@@ -105,14 +108,14 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
    * end of its step.
    */
   private take(): TaskStreamEvent | undefined {
-    const committed = this.committed(this.seen + 1);
-    const first = this.live[0];
+    const committed = this.committed(this.lastCommittedId + 1);
+    const first = this.readyEvents[0];
     if (first !== undefined && (committed === undefined || !this.startsBefore(committed, first))) {
-      this.live.shift();
+      this.readyEvents.shift();
       return liveView(first);
     }
     if (committed === undefined) return undefined;
-    this.seen = committed.n;
+    this.lastCommittedId = committed.n;
     return streamEvent(this.ports.state, this.task, committed);
   }
 
@@ -139,9 +142,9 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
   private onLive(event: LiveEvent): void {
     if (!isForStream(event)) return;
     const nowMs = this.ports.clock.monotonicMs();
-    this.held = this.held.filter((held) => nowMs - held.atMs <= limits.LIVE_EVENTS_MS);
-    if (this.held.length >= limits.LIVE_EVENTS_MAX) return;
-    this.held.push({ event, atMs: nowMs });
+    this.pendingEvents = this.pendingEvents.filter((held) => nowMs - held.atMs <= limits.LIVE_EVENTS_MS);
+    if (this.pendingEvents.length >= limits.LIVE_EVENTS_MAX) return;
+    this.pendingEvents.push({ event, atMs: nowMs });
     this.release();
     this.wakeUp();
   }
@@ -151,36 +154,36 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
    * repeated ones, and keeps the rest waiting.
    */
   private release(): void {
-    const waiting: Held[] = [];
+    const waiting: PendingEvent[] = [];
     const task = this.ports.state.task(this.task);
-    for (const held of this.held) {
-      const { event } = held;
+    for (const pending of this.pendingEvents) {
+      const { event } = pending;
       const member = task?.step?.n === event.step ? task.step.members[event.member] : undefined;
       if (
         (member?.state === "assigned" && member.fence === event.fence) ||
-        this.isJustOver(event)
+        this.belongsToUnseenResult(event)
       ) {
-        const last = this.lastN.get(event.fence) ?? -1;
-        if (event.n > last && this.live.length < limits.LIVE_EVENTS_MAX) {
-          this.lastN.set(event.fence, event.n);
-          this.live.push(event);
+        const last = this.lastSeqByFence.get(event.fence) ?? -1;
+        if (event.n > last && this.readyEvents.length < limits.LIVE_EVENTS_MAX) {
+          this.lastSeqByFence.set(event.fence, event.n);
+          this.readyEvents.push(event);
         }
-      } else if (!this.isVoid(task, event)) waiting.push(held);
+      } else if (!this.isStale(task, event)) waiting.push(pending);
     }
-    this.held = waiting;
+    this.pendingEvents = waiting;
   }
 
   /** The live event belongs to the result of a step whose end the listener has not seen yet. */
-  private isJustOver({ step, fence }: LiveEvent): boolean {
+  private belongsToUnseenResult({ step, fence }: LiveEvent): boolean {
     const record = this.ports.state.step(this.task, step);
     if (record?.fences.includes(fence) !== true) return false;
-    const last = this.committed(this.seen);
+    const last = this.committed(this.lastCommittedId);
     return (
       last === undefined || last.step < step || (last.step === step && last.event === "routed")
     );
   }
 
-  private isVoid(task: TaskRecord | undefined, event: LiveEvent): boolean {
+  private isStale(task: TaskRecord | undefined, event: LiveEvent): boolean {
     if (task === undefined || task.phase === "ended") return true;
     if (this.ports.state.step(this.task, event.step)) return true;
     const current = task.step;

@@ -59,7 +59,7 @@ export class OtlpTraces {
       warn(`OTEL_EXPORTER_OTLP_PROTOCOL can't be "${protocol}"; traces are sent with ${PROTOCOL}`);
     this.isSampled = samplerOf(env, warn);
     this.processor = new BatchSpanProcessor({
-      exporter: reporting(new OTLPTraceExporter(), warn),
+      exporter: withFailureWarning(new OTLPTraceExporter(), warn),
       maxQueueSize: QUEUE_MAX,
       maxExportBatchSize: BATCH_MAX,
       scheduledDelayMillis: 1_000,
@@ -68,7 +68,7 @@ export class OtlpTraces {
 
   send(spans: readonly TraceSpan[]): void {
     for (const span of spans)
-      if (this.isSampled(span.traceId)) this.processor.onEnd(this.readable(span));
+      if (this.isSampled(span.traceId)) this.processor.onEnd(this.toReadableSpan(span));
   }
 
   /**
@@ -79,7 +79,7 @@ export class OtlpTraces {
     return this.processor.shutdown().catch(() => undefined);
   }
 
-  private readable({
+  private toReadableSpan({
     traceId,
     spanId,
     parentId,
@@ -98,9 +98,9 @@ export class OtlpTraces {
       kind: KINDS[kind],
       spanContext: () => contextOf(spanId),
       ...(parentId === undefined ? {} : { parentSpanContext: contextOf(parentId) }),
-      startTime: hrTimeOf(startMs),
-      endTime: hrTimeOf(last),
-      duration: hrTimeOf(last - startMs),
+      startTime: toHrTime(startMs),
+      endTime: toHrTime(last),
+      duration: toHrTime(last - startMs),
       status:
         error === undefined
           ? { code: SpanStatusCode.UNSET }
@@ -122,7 +122,7 @@ export class OtlpTraces {
  * Reports the first of several failures in a row. OpenTelemetry itself would drop the spans
  * silently.
  */
-function reporting(exporter: OTLPTraceExporter, warn: (message: string) => void): SpanExporter {
+function withFailureWarning(exporter: OTLPTraceExporter, warn: (message: string) => void): SpanExporter {
   let isDown = false;
   return {
     export: (spans, done) =>
@@ -139,4 +139,4 @@ function reporting(exporter: OTLPTraceExporter, warn: (message: string) => void)
   };
 }
 
-const hrTimeOf = (ms: number): HrTime => [Math.floor(ms / 1_000), Math.round((ms % 1_000) * 1e6)];
+const toHrTime = (ms: number): HrTime => [Math.floor(ms / 1_000), Math.round((ms % 1_000) * 1e6)];

@@ -24,13 +24,13 @@ const TEXT_MAX = 8_000;
 const MESSAGES_MAX = 32_000;
 const TRACE_MAX = 2_000_000;
 
-const cut = (text: string): string =>
+const truncate = (text: string): string =>
   text.length <= TEXT_MAX
     ? text
     : `${text.slice(0, TEXT_MAX).toWellFormed()}… [${text.length - TEXT_MAX} more characters]`;
 
-function toSpanPart({ kind, text: whole, tool }: PartWords): Json {
-  const text = cut(whole);
+function toSpanPart({ kind, text: fullText, tool }: PartWords): Json {
+  const text = truncate(fullText);
   if (kind === "call")
     return { type: "tool_call", name: tool ?? "", arguments: parsedJson(text) ?? text };
   if (kind === "result") return { type: "tool_call_response", response: text };
@@ -42,18 +42,18 @@ function toSpanPart({ kind, text: whole, tool }: PartWords): Json {
 
 /** Encodes the newest messages that fit, and at least one. */
 function encodeNewestMessages(messages: readonly CallMessage[]): string {
-  const kept: string[] = [];
-  let room = MESSAGES_MAX;
+  const encodedMessages: string[] = [];
+  let remainingLength = MESSAGES_MAX;
   for (const { role, parts } of messages.toReversed()) {
     const text = JSON.stringify({
       role: role || "system",
       parts: describeParts({ role, parts }).map(toSpanPart),
     });
-    room -= text.length;
-    if (room < 0 && kept.length > 0) break;
-    kept.unshift(text);
+    remainingLength -= text.length;
+    if (remainingLength < 0 && encodedMessages.length > 0) break;
+    encodedMessages.unshift(text);
   }
-  return `[${kept.join()}]`;
+  return `[${encodedMessages.join()}]`;
 }
 
 const createTextMessage = (role: string, text: string): CallMessage => ({
@@ -67,10 +67,10 @@ const encodeOutputMessage = ({ role, parts }: CallMessage, reason: string): stri
 
 /** Builds the content attributes of one trace, and keeps their total size within TRACE_MAX. */
 export class SpanContent {
-  private room = TRACE_MAX;
+  private remainingLength = TRACE_MAX;
 
   get hasRoom(): boolean {
-    return this.room > 0;
+    return this.remainingLength > 0;
   }
 
   ofTask(input: string, output: string | undefined): Attributes {
@@ -98,20 +98,20 @@ export class SpanContent {
         : operation === "execute_tool"
           ? describeToolCall(effect)
           : {};
-    for (const text of Object.values(attributes)) this.room -= text.length;
+    for (const text of Object.values(attributes)) this.remainingLength -= text.length;
     return attributes;
   }
 }
 
 function describeModelCall(effect: EffectView): Attributes {
-  const { messages: sent = [], response } = decodeModelCall(effect) ?? {};
-  const [first, ...others] = sent;
+  const { messages: requestMessages = [], response } = decodeModelCall(effect) ?? {};
+  const [first, ...others] = requestMessages;
   const hasSystem = first?.role === "system";
   return {
     ...(hasSystem && {
       "gen_ai.system_instructions": JSON.stringify(describeParts(first).map(toSpanPart)),
     }),
-    "gen_ai.input.messages": encodeNewestMessages(hasSystem ? others : sent),
+    "gen_ai.input.messages": encodeNewestMessages(hasSystem ? others : requestMessages),
     ...(response && {
       "gen_ai.output.messages": encodeOutputMessage(
         response.message,
@@ -122,6 +122,6 @@ function describeModelCall(effect: EffectView): Attributes {
 }
 
 const describeToolCall = ({ input, output }: EffectView): Attributes => ({
-  ...(input !== undefined && { "gen_ai.tool.call.arguments": cut(input) }),
-  ...(output !== undefined && { "gen_ai.tool.call.result": cut(textOf(output)) }),
+  ...(input !== undefined && { "gen_ai.tool.call.arguments": truncate(input) }),
+  ...(output !== undefined && { "gen_ai.tool.call.result": truncate(textOf(output)) }),
 });

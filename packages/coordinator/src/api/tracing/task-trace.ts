@@ -59,7 +59,7 @@ const SPAN_ID_LENGTH = 16;
 /** Limit for tasks that call tasks. The limit in the log is lower. */
 const DEPTH_MAX = 64;
 
-type Ids = (kind: string, ...place: readonly (string | number)[]) => string;
+type DeriveSpanId = (kind: string, ...place: readonly (string | number)[]) => string;
 
 export async function taskTrace(
   history: HistoryReader,
@@ -69,19 +69,19 @@ export async function taskTrace(
   content?: SpanContent,
 ): Promise<readonly TraceSpan[]> {
   const digest = (text: string): string => sha256(new TextEncoder().encode(text));
-  const traceId = digest(`trace ${rootOf(history, task)}`).slice(0, TRACE_ID_LENGTH);
-  const ids: Ids = (...parts) => digest(parts.join(" ")).slice(0, SPAN_ID_LENGTH);
+  const traceId = digest(`trace ${findRootTask(history, task)}`).slice(0, TRACE_ID_LENGTH);
+  const deriveSpanId: DeriveSpanId = (...parts) => digest(parts.join(" ")).slice(0, SPAN_ID_LENGTH);
   const endMs = task.endedAt ?? task.openedAt;
   const pace = new Pace();
   const { refusal, steeredBy } = endingOf(task);
-  const failure = failureOf(steeredBy === undefined ? task.error : null);
+  const failure = describeFailure(steeredBy === undefined ? task.error : null);
   const output =
     task.status === "completed" && task.output !== null ? markBeginning(task.output) : undefined;
-  const [, linked, span = "", flags = ""] = task.traceparent?.split("-") ?? [];
+  const [, linkedTraceId, span = "", flags = ""] = task.traceparent?.split("-") ?? [];
   const spans: TraceSpan[] = [
     {
       traceId,
-      spanId: ids("task", task.id),
+      spanId: deriveSpanId("task", task.id),
       name: "triad.task",
       kind: "server",
       startMs: task.openedAt,
@@ -89,7 +89,7 @@ export async function taskTrace(
       ...(task.parent === undefined
         ? {}
         : {
-            parentId: ids(
+            parentId: deriveSpanId(
               "effect",
               task.parent.task,
               task.parent.step,
@@ -97,8 +97,8 @@ export async function taskTrace(
               task.parent.n,
             ),
           }),
-      ...(linked && {
-        link: { traceId: linked, spanId: span, traceFlags: Number.parseInt(flags, 16) },
+      ...(linkedTraceId && {
+        link: { traceId: linkedTraceId, spanId: span, traceFlags: Number.parseInt(flags, 16) },
       }),
       attributes: {
         ...content?.ofTask(getAgentInput(await loadInput(history, task.id, readBody)), output),
@@ -108,7 +108,7 @@ export async function taskTrace(
         "triad.task.status": task.status,
         ...(refusal === undefined ? {} : { "triad.task.refusal": refusal }),
         ...(steeredBy === undefined ? {} : { "triad.task.steered_by": steeredBy }),
-        ...usageOf(task.usage),
+        ...usageAttributes(task.usage),
         ...failure.attributes,
       },
       ...failure.status,
@@ -117,7 +117,7 @@ export async function taskTrace(
   // One more, because a failed task has a step that was never committed.
   for (const step of [...joinRounds(await stepsOf(history, task)), undefined]) {
     const n = step?.n ?? task.steps + 1;
-    const spanId = ids("step", task.id, n);
+    const spanId = deriveSpanId("step", task.id, n);
     const calls: TraceSpan[] = [];
     let first: StepWork | undefined;
     for (let round = step?.joined?.from ?? n; round <= n; round++) {
@@ -125,7 +125,7 @@ export async function taskTrace(
         hasRequests: content?.hasRoom,
       });
       first ??= work;
-      calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, ids, content));
+      calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, deriveSpanId, content));
       if (pace.took()) await pace.rest();
     }
     if (
@@ -133,18 +133,18 @@ export async function taskTrace(
       (step === undefined && first.effects.length + first.failedAttempts.length === 0)
     )
       continue;
-    spans.push(agentSpan({ task, n, ...first, endMs, traceId }, step, spanId, ids));
+    spans.push(agentSpan({ task, n, ...first, endMs, traceId }, step, spanId, deriveSpanId));
     for (const call of calls) spans.push(call);
   }
-  const about = {
+  const commonAttributes = {
     "gen_ai.conversation.id": task.conversation,
     ...(task.user && { "user.id": task.user }),
   };
-  return spans.map((one) => ({ ...one, attributes: { ...one.attributes, ...about } }));
+  return spans.map((one) => ({ ...one, attributes: { ...one.attributes, ...commonAttributes } }));
 }
 
 /** Follows S2. */
-function rootOf(history: HistoryReader, task: TaskRecord): string {
+function findRootTask(history: HistoryReader, task: TaskRecord): string {
   let { id, parent } = task;
   for (let depth = 0; parent !== undefined && depth < DEPTH_MAX; depth++) {
     id = parent.task;
@@ -153,7 +153,7 @@ function rootOf(history: HistoryReader, task: TaskRecord): string {
   return id;
 }
 
-interface Worked {
+interface StepContext {
   readonly task: TaskRecord;
   readonly n: number;
   readonly effects: readonly EffectView[];
@@ -164,28 +164,28 @@ interface Worked {
 
 /** The rounds of an agent are one span. `effects` and `failedAttempts` are those of the first. */
 function agentSpan(
-  { task, n, effects, failedAttempts, endMs, traceId }: Worked,
+  { task, n, effects, failedAttempts, endMs, traceId }: StepContext,
   step: Joined<StepRecord> | undefined,
   spanId: string,
-  ids: Ids,
+  deriveSpanId: DeriveSpanId,
 ): TraceSpan {
-  const begins = [
+  const startTimes = [
     ...effects.map(({ startedAt }) => startedAt),
     ...failedAttempts.map(({ startedAt }) => startedAt),
   ].flatMap((at) => (at === undefined ? [] : [Date.parse(at)]));
-  const startMs = Math.min(...begins, step?.startedAt ?? Number.POSITIVE_INFINITY);
+  const startMs = Math.min(...startTimes, step?.startedAt ?? Number.POSITIVE_INFINITY);
   const agent = step?.agent ?? failedAttempts.at(-1)?.agent ?? "";
   const models = effects.flatMap((effect) =>
     effectKind(effect).operation === "chat" ? (findAskedModel(effect) ?? []) : [],
   );
   const failed =
     step === undefined
-      ? failureOf(task.error ?? { code: task.status, message: "" })
-      : failureOf(null);
+      ? describeFailure(task.error ?? { code: task.status, message: "" })
+      : describeFailure(null);
   return {
     traceId,
     spanId,
-    parentId: ids("task", task.id),
+    parentId: deriveSpanId("task", task.id),
     name: `invoke_agent ${agent}`,
     kind: "internal",
     startMs,
@@ -204,7 +204,7 @@ function agentSpan(
             "triad.worker": step.worker,
             "triad.attempt": step.attempt,
             "triad.routing.reason": step.routing.reason,
-            ...usageOf(step.usage),
+            ...usageAttributes(step.usage),
           }),
       ...failed.attributes,
     },
@@ -213,20 +213,20 @@ function agentSpan(
 }
 
 function workSpans(
-  { task, n, effects, failedAttempts, endMs, traceId }: Worked,
+  { task, n, effects, failedAttempts, endMs, traceId }: StepContext,
   parentId: string,
-  ids: Ids,
+  deriveSpanId: DeriveSpanId,
   content?: SpanContent,
 ): readonly TraceSpan[] {
-  const place = { traceId, parentId };
+  const parentContext = { traceId, parentId };
   return [
     ...failedAttempts.map(
       ({ member, attempt, startedAt, endedAt, worker, error }, k): TraceSpan => {
         const times = { startMs: Date.parse(startedAt), endMs: Date.parse(endedAt) };
-        const failure = failureOf(error);
+        const failure = describeFailure(error);
         return {
-          ...place,
-          spanId: ids("attempt", task.id, n, member, k),
+          ...parentContext,
+          spanId: deriveSpanId("attempt", task.id, n, member, k),
           name: `attempt ${attempt}`,
           kind: "internal",
           ...times,
@@ -239,8 +239,8 @@ function workSpans(
       effectSpan(
         effect,
         endMs,
-        place,
-        ids("effect", task.id, effect.inCheck === true ? CHECK_STEP : n, effect.member, effect.n),
+        parentContext,
+        deriveSpanId("effect", task.id, effect.inCheck === true ? CHECK_STEP : n, effect.member, effect.n),
         content,
       ),
     ),
@@ -250,7 +250,7 @@ function workSpans(
 function effectSpan(
   effect: EffectView,
   endMs: number,
-  place: Pick<TraceSpan, "traceId" | "parentId">,
+  parentContext: Pick<TraceSpan, "traceId" | "parentId">,
   spanId: string,
   content: SpanContent | undefined,
 ): readonly TraceSpan[] {
@@ -262,31 +262,31 @@ function effectSpan(
     startMs: Date.parse(startedAt),
     endMs: endedAt === undefined ? endMs : Date.parse(endedAt),
   };
-  const { status, attributes: failure } = failureOf(error);
+  const { status, attributes: failure } = describeFailure(error);
   const model = work === "model" ? (effect.fallback ?? findAskedModel(effect)) : undefined;
-  const called: Readonly<Record<string, string | number>> =
+  const callAttributes: Readonly<Record<string, string | number>> =
     work === "model"
       ? {
           ...(model === undefined
             ? { "gen_ai.provider.name": NO_PROVIDER }
             : modelAttributes(model)),
-          ...usageOf(usage),
+          ...usageAttributes(usage),
         }
       : operation === "execute_tool"
         ? { "gen_ai.tool.name": name.slice(TOOL_PREFIX.length) }
         : {};
-  const object = called["gen_ai.request.model"] ?? called["gen_ai.tool.name"] ?? "";
+  const targetName = callAttributes["gen_ai.request.model"] ?? callAttributes["gen_ai.tool.name"] ?? "";
   return [
     {
-      ...place,
+      ...parentContext,
       spanId,
       ...times,
       ...status,
-      name: operation === undefined ? name : `${operation} ${object}`.trim(),
+      name: operation === undefined ? name : `${operation} ${targetName}`.trim(),
       kind: work === "model" ? "client" : "internal",
       attributes: {
         ...(operation === undefined ? {} : { "gen_ai.operation.name": operation }),
-        ...called,
+        ...callAttributes,
         ...(operation === "chat" ? answerAttributes(effect.output) : {}),
         ...content?.ofEffect(effect),
         ...(answeredBy === undefined ? {} : { "triad.answered_by": answeredBy }),
@@ -302,7 +302,7 @@ interface Failure {
 }
 
 /** Reports an error's code and meaning, but not its message (rule S3). */
-function failureOf(error: TaskError | null | undefined): Failure {
+function describeFailure(error: TaskError | null | undefined): Failure {
   if (error === null || error === undefined) return { status: {}, attributes: {} };
   const { code, details } = error;
   const { status } = (typeof details === "object" && details !== null ? details : {}) as {
@@ -318,7 +318,7 @@ function failureOf(error: TaskError | null | undefined): Failure {
   };
 }
 
-function usageOf(
+function usageAttributes(
   usage:
     | { readonly tokensIn: number; readonly tokensOut: number; readonly costUsd: number }
     | undefined,

@@ -13,6 +13,10 @@ import type {
 import type { AgentRecord, VersionFigures } from "../../rules/state/records/records.ts";
 import { listMeasured } from "./measured-view.ts";
 
+/**
+ * @param profile the agent's context vector
+ * @param rows its capability matrix, by skill
+ */
 export function agentView(
   agent: AgentRecord,
   profile: Float32Array,
@@ -20,8 +24,8 @@ export function agentView(
   actors: number,
   rows: AgentRecord["skills"],
 ): AgentView {
-  let square = 0;
-  for (const x of profile) square += x * x;
+  let sumOfSquares = 0;
+  for (const x of profile) sumOfSquares += x * x;
   const capabilities: Record<string, AgentView["triple"]["capabilities"][string]> = {};
   for (const [skill, { quality, done, samples, latencyMs, costUsd }] of Object.entries(rows)) {
     capabilities[skill] = { quality, done, samples, latencyMs, costUsd };
@@ -44,7 +48,7 @@ export function agentView(
         }),
     ...(description !== undefined && { description }),
     ...(model !== undefined && { model }),
-    ...(toolTexts && { tools: toolsOf(agent.manifest) }),
+    ...(toolTexts && { tools: parseTools(agent.manifest) }),
     ...(agent.handedTo && { handedTo: Object.fromEntries(agent.handedTo) }),
     ...(agent.called && { called: Object.fromEntries(agent.called) }),
     measured: listMeasured(agent),
@@ -55,14 +59,14 @@ export function agentView(
     ...(internal && { internal }),
     triple: {
       prompt: agent.manifest.prompt,
-      context: { dim: profile.length, norm: Math.sqrt(square), steps: agent.steps },
+      context: { dim: profile.length, norm: Math.sqrt(sumOfSquares), steps: agent.steps },
       capabilities,
     },
   };
 }
 
 /** Each of `toolTexts` has the tool's name in words, a colon, and the tool's description. */
-function toolsOf({
+function parseTools({
   toolTexts = [],
   toolNames = [],
 }: AgentManifest): NonNullable<AgentView["tools"]> {

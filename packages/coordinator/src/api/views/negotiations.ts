@@ -1,7 +1,8 @@
 /**
- * Computes the negotiation of a task (how far its agents agree after each step) when the task is
- * read, by replaying its steps. The results for recently read tasks are cached, so reading a task
- * again costs only its new steps.
+ * Computes the negotiation of a task: the consensus of its agents' context vectors, and how far
+ * they agree after each step. It is only for display and metrics, so it is computed when the task
+ * is read, by replaying its steps. The results for recently read tasks are cached, so reading a
+ * task again costs only its new steps.
  */
 
 import { CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
@@ -30,16 +31,16 @@ export interface Negotiated {
   rejected: string | null;
 }
 
-const KEPT_BYTES = 4 * 1024 * 1024;
+const CACHE_BYTES = 4 * 1024 * 1024;
 const ENTRY_BYTES = 512;
 /** Replaying a step takes at most as long as reading a text of this length. */
 const STEP_COST = 32 * 1024;
 
 export class Negotiations {
   private readonly state: Pick<StateReader, "step">;
-  private readonly kept = new ExpiringMap<Negotiated>(KEPT_BYTES);
+  private readonly cache = new ExpiringMap<Negotiated>(CACHE_BYTES);
   /** By the fences of their steps. */
-  private readonly profiles = new ExpiringMap<Float32Array>(KEPT_BYTES);
+  private readonly profiles = new ExpiringMap<Float32Array>(CACHE_BYTES);
 
   constructor(state: Pick<StateReader, "step">) {
     this.state = state;
@@ -63,12 +64,12 @@ export class Negotiations {
   async after(task: string, last: number, read: readonly StepRecord[] = []): Promise<Negotiated> {
     const stepAt = (n: number): StepRecord | undefined =>
       read[n - 1]?.n === n ? read[n - 1] : this.state.step(task, n);
-    const kept = this.kept.get(task);
+    const cached = this.cache.get(task);
     // Taken out of the cache, so that no other reader changes it while this one yields.
-    this.kept.delete(task);
+    this.cache.delete(task);
     const negotiated: Negotiated =
-      kept !== undefined && stepAt(kept.agreements.length)?.fences[0] === kept.fence
-        ? kept
+      cached !== undefined && stepAt(cached.agreements.length)?.fences[0] === cached.fence
+        ? cached
         : {
             team: new NegotiatingTeam(),
             agreements: [],
@@ -83,7 +84,7 @@ export class Negotiations {
       replay(negotiated, step);
       if (pace.took(step.outcome === "continue" ? 0 : STEP_COST)) await pace.rest();
     }
-    this.kept.set(
+    this.cache.set(
       task,
       negotiated,
       ENTRY_BYTES + negotiated.team.bytes + 8 * negotiated.agreements.length,
@@ -102,13 +103,13 @@ export class Negotiations {
       const steps = (latest ?? [])
         .flatMap(([task, n]) => this.state.step(task, n) ?? [])
         .filter(({ agent }) => agent === manifest.name);
-      profiles.push(latest === undefined ? floatsFromBytes(profile) : this.profileOf(steps));
+      profiles.push(latest === undefined ? floatsFromBytes(profile) : this.computeProfile(steps));
       if (pace.took(steps.length * STEP_COST)) await pace.rest();
     }
     return profiles;
   }
 
-  private profileOf(steps: readonly StepRecord[]): Float32Array {
+  private computeProfile(steps: readonly StepRecord[]): Float32Array {
     const fences = steps.map(({ fences }) => fences[0]).join();
     const profile = this.profiles.get(fences) ?? meanEvidence(steps);
     this.profiles.set(fences, profile, ENTRY_BYTES + profile.byteLength);
@@ -126,7 +127,7 @@ function replay(negotiated: Negotiated, step: StepRecord): void {
   const move =
     terms === undefined || isRound
       ? undefined
-      : negotiated.team.step(agent, textOf(step), facts, terms);
+      : negotiated.team.step(agent, readStepText(step), facts, terms);
   negotiated.agreements.push(
     agreement ?? (isRound ? (negotiated.agreements.at(-1) ?? 1) : negotiated.team.agreement),
   );
@@ -138,17 +139,20 @@ function replay(negotiated: Negotiated, step: StepRecord): void {
 /**
  * The text of the step's event. A step whose answers are joined has its output only in its members.
  */
-function textOf({ agent, output, members }: StepRecord): string {
+function readStepText({ agent, output, members }: StepRecord): string {
   return toEventText(
     output === "" ? (members?.find((member) => member.agent === agent)?.output ?? "") : output,
   ).text;
 }
 
-/** Empty without steps. */
+/**
+ * A step's evidence is the embedding of its facts, or else of its output. The mean is empty without
+ * steps.
+ */
 function meanEvidence(steps: readonly StepRecord[]): Float32Array {
   const mean = new Float32Array(steps.length === 0 ? 0 : CONTEXT_DIM);
   for (const step of steps) {
-    const evidence = evidenceOf(textOf(step), step.facts);
+    const evidence = evidenceOf(readStepText(step), step.facts);
     for (let k = 0; k < CONTEXT_DIM; k++) mean[k]! += evidence[k]! / steps.length;
   }
   return mean;

@@ -20,7 +20,7 @@ const STEPS_MAX = 1_000;
 const STEPS_READ_MAX = 20_000;
 /** A step has only a few starts. */
 const STARTS_MAX = 2 * STEPS_MAX;
-const KEPT_BYTES = 8 * 1024 * 1024;
+const CACHE_BYTES = 8 * 1024 * 1024;
 const GAP_BYTES = 100;
 /** A task is cached if joining has saved this many steps. */
 const ROUNDS_MIN = 100;
@@ -50,7 +50,7 @@ interface Gap {
   step: number;
 }
 
-interface Kept {
+interface CachedOutline {
   /**
    * The task's last step when it was read. Fences are unique, and an undo takes back the latest
    * steps. So this step's fence tells whether the cache entry is still valid.
@@ -62,44 +62,44 @@ interface Kept {
   readonly gaps: ReadonlyMap<number, Readonly<Gap>>;
 }
 
-const firstOf = ({ n, joined }: Joined<StepRecord>): number => joined?.from ?? n;
+const firstStepNumber = ({ n, joined }: Joined<StepRecord>): number => joined?.from ?? n;
 
 /** The length of the text in the record. Of a stored text, that is only the beginning. */
 const lengthOf = (body: Body): number => (typeof body === "string" ? body : body.head).length;
 
 export class Outlines {
   private readonly state: StateReader;
-  private readonly kept = new ExpiringMap<Kept>(KEPT_BYTES);
+  private readonly cache = new ExpiringMap<CachedOutline>(CACHE_BYTES);
 
   constructor(state: StateReader) {
     this.state = state;
   }
 
-  /** Takes the steps from `room`. */
-  async read(task: TaskRecord, room: Room, pace: Pace): Promise<Outline> {
+  /** Subtracts the steps that it reads and shows from `budget`. */
+  async read(task: TaskRecord, budget: Room, pace: Pace): Promise<Outline> {
     const fenceAt = (n: number): number | undefined => this.state.step(task.id, n)?.fences[0];
     const last = { n: task.steps, fence: fenceAt(task.steps) };
-    const found = this.kept.get(task.id);
-    const kept =
-      found !== undefined &&
-      found.last.n <= task.steps &&
-      fenceAt(found.last.n) === found.last.fence
-        ? found
+    const entry = this.cache.get(task.id);
+    const cached =
+      entry !== undefined &&
+      entry.last.n <= task.steps &&
+      fenceAt(entry.last.n) === entry.last.fence
+        ? entry
         : undefined;
-    const steps = await this.latestSteps(task, room, pace, kept);
-    const firstStep = steps[0] === undefined ? task.steps + 1 : firstOf(steps[0]);
-    const bars = new Map(steps.map((step) => [firstOf(step), step.n])).set(
+    const steps = await this.latestSteps(task, budget, pace, cached);
+    const firstStep = steps[0] === undefined ? task.steps + 1 : firstStepNumber(steps[0]);
+    const bars = new Map(steps.map((step) => [firstStepNumber(step), step.n])).set(
       task.steps + 1,
       task.steps + 1,
     );
-    const { events, gaps } = await this.shownEvents(task, { firstStep, bars }, pace, kept);
+    const { events, gaps } = await this.shownEvents(task, { firstStep, bars }, pace, cached);
     if (last.fence !== undefined && task.steps + 1 - firstStep - steps.length >= ROUNDS_MIN) {
       // A bar shows no output.
       const joined = steps
         .filter((step) => step.joined !== undefined)
         .map((step) => ({ ...step, output: "" }));
       const bytes = 2 * JSON.stringify(joined).length + GAP_BYTES * gaps.size;
-      this.kept.set(
+      this.cache.set(
         task.id,
         { last, joined: new Map(joined.map((step) => [step.n, step])), gaps },
         bytes,
@@ -111,26 +111,26 @@ export class Outlines {
   /** Rounds are joined, except those with more to show: a second start, or a call of an agent. */
   private async latestSteps(
     task: TaskRecord,
-    room: Room,
+    budget: Room,
     pace: Pace,
-    kept: Kept | undefined,
+    cached: CachedOutline | undefined,
   ): Promise<readonly Joined<StepRecord>[]> {
     const isPlain = ({ n, start }: StepRecord): boolean =>
       start <= 1 && (this.state.journal(task.id, n, 0)?.calls ?? 0) === 0;
     const steps: Joined<StepRecord>[] = [];
-    for (let n = task.steps; n >= 1 && room.read > 0; ) {
-      const step = kept?.joined.get(n) ?? this.state.step(task.id, n);
+    for (let n = task.steps; n >= 1 && budget.read > 0; ) {
+      const step = cached?.joined.get(n) ?? this.state.step(task.id, n);
       if (step === undefined) break;
       const later = steps.at(-1);
       if (later !== undefined && goesOnIn(step, later) && isPlain(step) && isPlain(later))
         steps[steps.length - 1] = join(step, later);
-      else if (steps.length < room.shown) steps.push(step);
+      else if (steps.length < budget.shown) steps.push(step);
       else break;
-      room.read -= n + 1 - firstOf(step);
-      n = firstOf(step) - 1;
+      budget.read -= n + 1 - firstStepNumber(step);
+      n = firstStepNumber(step) - 1;
       if (pace.took(lengthOf(step.output))) await pace.rest();
     }
-    room.shown -= steps.length;
+    budget.shown -= steps.length;
     return steps.reverse();
   }
 
@@ -139,16 +139,16 @@ export class Outlines {
     task: TaskRecord,
     { firstStep, bars }: Pick<Outline, "firstStep" | "bars">,
     pace: Pace,
-    kept: Kept | undefined,
-  ): Promise<Pick<Outline, "events"> & Pick<Kept, "gaps">> {
+    cached: CachedOutline | undefined,
+  ): Promise<Pick<Outline, "events"> & Pick<CachedOutline, "gaps">> {
     // A retry may have taken back steps after the last one.
     const isShown = ({ event, step }: TaskEventRecord): boolean =>
       event === "waiting" || (event === "routed" && (step > task.steps || bars.has(step)));
     const events: TaskEventRecord[] = [];
     const gaps = new Map<number, Gap>();
-    let open: Gap | undefined;
+    let currentGap: Gap | undefined;
     for (let [n, starts] = [task.events, 0]; n >= 1 && starts < STARTS_MAX; ) {
-      const gap = kept?.gaps.get(n);
+      const gap = cached?.gaps.get(n);
       const event = gap === undefined ? this.state.taskEvent(task.id, n) : undefined;
       if (gap === undefined && (event === undefined || event.event === "accepted")) break;
       const { from, step } = gap ?? { from: n, step: event?.step || Number.POSITIVE_INFINITY };
@@ -156,11 +156,11 @@ export class Outlines {
       if (event !== undefined && isShown(event)) {
         events.push(event);
         if (event.event === "routed") starts++;
-        open = undefined;
-      } else if (open === undefined) {
-        open = { from, step };
-        gaps.set(n, open);
-      } else Object.assign(open, { from, step: Math.min(step, open.step) });
+        currentGap = undefined;
+      } else if (currentGap === undefined) {
+        currentGap = { from, step };
+        gaps.set(n, currentGap);
+      } else Object.assign(currentGap, { from, step: Math.min(step, currentGap.step) });
       n = from - 1;
       if (pace.took()) await pace.rest();
     }

@@ -34,15 +34,15 @@ export async function requestView(
   readBody: (body: StoredBody) => Promise<string>,
 ): Promise<RequestView | undefined> {
   if (request === undefined) return undefined;
-  const [selected, ...digests] = request;
-  const selection = JSON.parse(selected) as Selection;
+  const [selectionJson, ...digests] = request;
+  const selection = JSON.parse(selectionJson) as Selection;
   const texts = digests.map((digest) => readSentText(state, digest));
   if (texts.includes(undefined)) return undefined;
-  const [instructions = "", setup = "", known, ownMessages] = texts;
+  const [instructions = "", setup = "", known, messagesJson] = texts;
   const { settings = {}, tools = [], messages: inSetup } = readFields(setup);
-  const own = ownMessages === undefined ? inSetup : readFields(ownMessages).messages;
+  const recordedMessages = messagesJson === undefined ? inSetup : readFields(messagesJson).messages;
   // Messages from `prepareStep` can't be derived from the transcript, so they are recorded.
-  if (own !== undefined) return { instructions, tools, settings, messages: own };
+  if (recordedMessages !== undefined) return { instructions, tools, settings, messages: recordedMessages };
   const entries: DecodedEvent[] = [];
   const pace = new Pace();
   const hidden = new HiddenEvents(selection.task);
@@ -54,10 +54,10 @@ export async function requestView(
     entries.push({ ...event, messages: decodeEvent({ ...event, text }) });
     if (pace.took(text.length)) await pace.rest();
   }
-  const shown = redactForUser(entries.reverse(), selection.user);
+  const visibleEvents = redactForUser(entries.reverse(), selection.user);
   const messages = buildPrompt(
-    renderOpening(known, shown, selection),
-    renderEvents(shown, selection),
+    renderOpening(known, visibleEvents, selection),
+    renderEvents(visibleEvents, selection),
     selection,
   );
   return { instructions, tools, settings, messages: messages as unknown as Json[] };

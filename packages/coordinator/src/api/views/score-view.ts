@@ -17,7 +17,7 @@ export function outcomeView(state: StateReader, task: string): OutcomeView {
   const outcome = state.outcome(task);
   if (outcome === undefined) return {};
   const { ratings, scores, draws } = outcome;
-  const all = [
+  const scoreEntries = [
     ...ratings
       .slice(-1)
       .map(({ quality }): [string, ScoreView] => [RATING_SCORE, { score: quality }]),
@@ -27,7 +27,7 @@ export function outcomeView(state: StateReader, task: string): OutcomeView {
     ]),
   ];
   return {
-    ...(all.length === 0 ? {} : { scores: Object.fromEntries(all) }),
+    ...(scoreEntries.length === 0 ? {} : { scores: Object.fromEntries(scoreEntries) }),
     ...(ratings.length === 0
       ? {}
       : { ratings: ratings.map((rating) => ({ ...rating, at: iso(rating.at) })) }),
@@ -37,20 +37,23 @@ export function outcomeView(state: StateReader, task: string): OutcomeView {
   };
 }
 
-/** By name. @param before the version to compare with */
+/**
+ * The version's mean scores with their confidence intervals, sorted by name.
+ * @param before the version to compare with
+ */
 export function versionScoreViews(
   state: StateReader,
   version: string,
   before: string | undefined,
 ): readonly VersionScoreView[] {
-  const own = state.versionScores(version)?.scores ?? [];
-  const theirs = new Map(before === undefined ? [] : state.versionScores(before)?.scores);
-  return own
+  const scores = state.versionScores(version)?.scores ?? [];
+  const baselineScores = new Map(before === undefined ? [] : state.versionScores(before)?.scores);
+  return scores
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([name, evidence]) => {
-      const score = meanInterval(evidence, own.length);
-      const other = theirs.get(name);
-      const difference = other && differenceInterval(evidence, other, own.length);
+      const score = meanInterval(evidence, scores.length);
+      const baseline = baselineScores.get(name);
+      const difference = baseline && differenceInterval(evidence, baseline, scores.length);
       const compared =
         difference && before !== undefined
           ? { comparedWith: before, difference, comparison: comparisonOf(difference) }

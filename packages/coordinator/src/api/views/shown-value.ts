@@ -10,7 +10,7 @@ import { parse } from "devalue";
 /** Prefix of a text in devalue's format. */
 const DEVALUE = "devalue ";
 /** Custom types that workers write with devalue. */
-const KINDS = {
+const REVIVERS = {
   Buffer: ([base64]: [string]): Uint8Array => Buffer.from(base64, "base64"),
   Error: ([name, message]: [string, string]): string => `${name}: ${message}`,
 };
@@ -30,7 +30,7 @@ export function shownValue(text: string): Json | undefined {
   if (text === "") return null;
   try {
     const value: unknown = text.startsWith(DEVALUE)
-      ? parse(text.slice(DEVALUE.length), KINDS)
+      ? parse(text.slice(DEVALUE.length), REVIVERS)
       : JSON.parse(text);
     const { [TOOL_CHUNKS_FIELD]: chunks, output } = Object(value);
     return new Writer().json(Array.isArray(chunks) ? output : value, 0);
@@ -40,11 +40,11 @@ export function shownValue(text: string): Json | undefined {
 }
 
 class Writer {
-  private parts = 0;
-  private readonly above = new Set<object>();
+  private nodeCount = 0;
+  private readonly ancestors = new Set<object>();
 
   json(value: unknown, depth: number): Json {
-    if (++this.parts > PARTS_MAX || depth > limits.JSON_DEPTH_MAX) throw new TooLarge();
+    if (++this.nodeCount > PARTS_MAX || depth > limits.JSON_DEPTH_MAX) throw new TooLarge();
     switch (typeof value) {
       case "string":
       case "boolean":
@@ -59,12 +59,12 @@ class Writer {
   }
 
   private object(value: object, depth: number): Json {
-    if (this.above.has(value)) return "(the same value again)";
-    this.above.add(value);
+    if (this.ancestors.has(value)) return "(the same value again)";
+    this.ancestors.add(value);
     try {
       return this.content(value, depth);
     } finally {
-      this.above.delete(value);
+      this.ancestors.delete(value);
     }
   }
 

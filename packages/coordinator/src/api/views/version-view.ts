@@ -23,7 +23,8 @@ export async function versionViews(
 ): Promise<readonly VersionView[]> {
   const rollout = state.rollout();
   if (rollout === undefined) return [];
-  const figures = await figuresOf(state);
+  const figures = await sumFiguresByVersion(state);
+  // `takenBack` names a version that was rolled back, with the reason.
   const { known, takenBack } = rollout;
   const ids = known
     .toReversed()
@@ -83,20 +84,20 @@ function listUntestedAgents(state: StateReader, { current, trial }: RolloutRecor
 /**
  * Sums up over all agents. There may be ten thousand, so it yields to the event loop in between.
  */
-async function figuresOf(state: StateReader): Promise<ReadonlyMap<string, VersionFigures>> {
+async function sumFiguresByVersion(state: StateReader): Promise<ReadonlyMap<string, VersionFigures>> {
   const sums = new Map<string, VersionFigures>();
   const pace = new Pace();
   for (const name of state.team()?.agents ?? []) {
-    for (const own of state.agent(name)?.versions ?? []) {
-      const sum = sums.get(own.version);
-      sums.set(own.version, sum === undefined ? own : added(sum, own));
+    for (const agentFigures of state.agent(name)?.versions ?? []) {
+      const sum = sums.get(agentFigures.version);
+      sums.set(agentFigures.version, sum === undefined ? agentFigures : addFigures(sum, agentFigures));
     }
     if (pace.took(0)) await pace.rest();
   }
   return sums;
 }
 
-function added(a: VersionFigures, b: VersionFigures): VersionFigures {
+function addFigures(a: VersionFigures, b: VersionFigures): VersionFigures {
   return {
     version: a.version,
     steps: a.steps + b.steps,

@@ -15,21 +15,21 @@ export async function withWholeTexts<T>(
   build: (textOf: TextOf) => T,
   read: (body: StoredBody) => Promise<string>,
 ): Promise<T> {
-  const known = new Map<string, string>();
+  const loadedTexts = new Map<string, string>();
   for (;;) {
     const missing = new Map<string, BodyRef>();
-    let spent = 0;
-    const built = build((body) => {
+    let totalBytes = 0;
+    const view = build((body) => {
       if (typeof body === "string") return body;
       // Counted for each occurrence, because the answer contains the text that often.
-      if (spent + body.bytes > limits.VIEW_BODIES_BYTES_MAX) return body.head;
-      spent += body.bytes;
-      const text = known.get(body.ref);
+      if (totalBytes + body.bytes > limits.VIEW_BODIES_BYTES_MAX) return body.head;
+      totalBytes += body.bytes;
+      const text = loadedTexts.get(body.ref);
       if (text === undefined) missing.set(body.ref, body);
       return text ?? body.head;
     });
-    if (missing.size === 0) return built;
-    for (const body of missing.values()) known.set(body.ref, await read(body));
+    if (missing.size === 0) return view;
+    for (const body of missing.values()) loadedTexts.set(body.ref, await read(body));
   }
 }
 

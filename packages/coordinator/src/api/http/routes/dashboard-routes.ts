@@ -19,15 +19,15 @@ export interface DashboardOptions {
   readonly origins: readonly string[];
 }
 
-const COMMON = {
+const SECURITY_HEADERS = {
   "x-content-type-options": "nosniff",
   "referrer-policy": "no-referrer",
   "cross-origin-opener-policy": "same-origin",
 } as const;
 /** The names of assets contain a hash of their content. */
-const FOR_EVER = "public, max-age=31536000, immutable";
+const CACHE_IMMUTABLE = "public, max-age=31536000, immutable";
 /** Cached, but checked each time. An unchanged file is answered with 304. */
-const ASK_AGAIN = "no-cache";
+const CACHE_REVALIDATE = "no-cache";
 
 /** @param signIn origins that the page asks for a token when somebody signs in */
 export function contentSecurityPolicy(
@@ -89,7 +89,7 @@ export function registerDashboardRoutes(
         );
       }
       const policy = contentSecurityPolicy(options?.origins ?? [], signIn?.origins);
-      reply.headers({ ...COMMON, "content-security-policy": policy, "cache-control": ASK_AGAIN });
+      reply.headers({ ...SECURITY_HEADERS, "content-security-policy": policy, "cache-control": CACHE_REVALIDATE });
       page.send("index.html", request, reply);
       return reply;
     },
@@ -99,11 +99,11 @@ export function registerDashboardRoutes(
     config: { open: true },
     schema: { hide: true },
     handler: async (request, reply) => {
-      reply.headers({ ...COMMON, "cache-control": FOR_EVER });
+      reply.headers({ ...SECURITY_HEADERS, "cache-control": CACHE_IMMUTABLE });
       // After an upgrade, a page opened before may ask another coordinator for a file that no
       // longer exists.
       if (page?.send(request.params.name, request, reply) !== true)
-        throw notThere(reply, request.url);
+        throw fileNotFound(reply, request.url);
       return reply;
     },
   });
@@ -114,22 +114,22 @@ export function registerDashboardRoutes(
     schema: { hide: true },
     handler: async (request, reply) => {
       reply.headers({
-        ...COMMON,
+        ...SECURITY_HEADERS,
         "content-security-policy": PICTURE_POLICY,
-        "cache-control": ASK_AGAIN,
+        "cache-control": CACHE_REVALIDATE,
       });
       const { name } = request.params;
       const results =
         options !== undefined && EXPERIMENT_FILES.test(name)
           ? StaticFiles.readOne(options.experimentsFolder, name)
           : undefined;
-      if (results?.send(name, request, reply) !== true) throw notThere(reply, request.url);
+      if (results?.send(name, request, reply) !== true) throw fileNotFound(reply, request.url);
       return reply;
     },
   });
 }
 
-function notThere(reply: FastifyReply, url: string): TriadError {
+function fileNotFound(reply: FastifyReply, url: string): TriadError {
   reply.removeHeader("cache-control");
   return new TriadError("TRIAD_ROUTE_NOT_FOUND", `There is no file ${url.slice(0, 100)}.`);
 }

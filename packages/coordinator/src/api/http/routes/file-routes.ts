@@ -28,7 +28,7 @@ export const spaceQuery: z.ZodExactOptional<z.ZodString> = z
   .describe("A key of a tenant always has its own.");
 
 /** Users upload these files, so the headers make a browser save them and run nothing in them. */
-const DOWNLOAD = {
+const DOWNLOAD_HEADERS = {
   "content-disposition": "attachment",
   "x-content-type-options": "nosniff",
   "content-security-policy": "default-src 'none'; sandbox",
@@ -41,7 +41,7 @@ export function sendFile(
   pieces: AsyncIterable<Uint8Array>,
 ): FastifyReply {
   return reply
-    .headers({ ...DOWNLOAD, "content-type": type, "content-length": bytes })
+    .headers({ ...DOWNLOAD_HEADERS, "content-type": type, "content-length": bytes })
     .send(Readable.from(failIfShort(pieces, bytes), { objectMode: false }));
 }
 
@@ -66,7 +66,7 @@ async function* failIfShort(
   }
 }
 
-function needed(files: FileApi | undefined): FileApi {
+function requireFileApi(files: FileApi | undefined): FileApi {
   if (files === undefined)
     throw new TriadError("TRIAD_NOT_AVAILABLE", "This server keeps no files.");
   return files;
@@ -140,7 +140,7 @@ export function registerFileRoutes(
         const bytes = freedAfterUse(raw.iterator({ destroyOnReturn: false }));
         try {
           return reply.code(201).send(
-            await needed(files).add({
+            await requireFileApi(files).add({
               space: spaceFor(caller, query),
               user: caller.user ?? query.user ?? userIn(request.headers),
               name: query.name ?? "",
@@ -223,7 +223,7 @@ export function registerFileRoutes(
     handler: async ({ params: { id }, caller }, reply) => {
       const file = isFileId(id) ? (await reads.current()).file(id, caller) : undefined;
       if (file === undefined) throw new TriadError("TRIAD_FILE_NOT_FOUND");
-      return sendFile(reply, file, await needed(files).read(file)) as never;
+      return sendFile(reply, file, await requireFileApi(files).read(file)) as never;
     },
   });
 }

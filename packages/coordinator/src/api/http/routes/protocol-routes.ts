@@ -260,7 +260,7 @@ export function registerProtocolRoutes(
         throw new TriadError("TRIAD_NOT_AVAILABLE", "This server speaks no other protocols.");
       return openAdapter(adapter);
     };
-    const answers = {
+    const responses = {
       200: jsonAnswer("In the protocol's own format.", z.looseObject({})),
       ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE"),
     };
@@ -274,11 +274,11 @@ export function registerProtocolRoutes(
         bodyLimit: limits.VALUE_REQUEST_BYTES_MAX,
       }),
       ...(WITH_FILES.has(operationId) ? { bodyLimit: limits.CHAT_BODY_BYTES_MAX } : {}),
-      schema: { tags: [adapter], operationId, summary, response: answers },
+      schema: { tags: [adapter], operationId, summary, response: responses },
       serializerCompiler: () => JSON.stringify,
       errorHandler: async (error, request, reply) => {
-        const own = await open().catch(() => undefined);
-        (own?.sendError ?? sendError)(error, request, reply);
+        const loadedAdapter = await open().catch(() => undefined);
+        (loadedAdapter?.sendError ?? sendError)(error, request, reply);
         return reply;
       },
       handler: async (request, reply) => {
@@ -293,7 +293,7 @@ export function registerProtocolRoutes(
         // connection, because a stream destroys it after any abort.
         let hasLeft = reply.raw.destroyed;
         signal.addEventListener("abort", () => (hasLeft = reply.raw.destroyed), { once: true });
-        const answer = await operation({
+        const response = await operation({
           request,
           reply,
           signal,
@@ -307,7 +307,7 @@ export function registerProtocolRoutes(
             "TRIAD_NOT_READY",
             "This coordinator has ended the request. Repeat it at another one.",
           );
-        return answer;
+        return response;
       },
     });
   }

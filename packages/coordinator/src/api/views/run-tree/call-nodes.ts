@@ -45,9 +45,9 @@ export function createCallNode(
   if (tries === undefined) return createPlainNode(effect, result, part, step);
 
   // During a backoff, the record has the outcome of the last try, but the call goes on.
-  const goesOn = undoes === undefined ? step.unfinished !== "unknown" : step.work === "undoing";
-  const shown = retryAt !== undefined && goesOn ? { ...effect, outcome: null } : effect;
-  const node = createPlainNode(shown, result, part, step);
+  const isActive = undoes === undefined ? step.unfinished !== "unknown" : step.work === "undoing";
+  const displayedEffect = retryAt !== undefined && isActive ? { ...effect, outcome: null } : effect;
+  const node = createPlainNode(displayedEffect, result, part, step);
   const children = tries.map(
     ({ startedAt, endedAt, error, retryAt: nextAt }, i): TreeNode => ({
       kind: "attempt",
@@ -59,7 +59,7 @@ export function createCallNode(
       startedAt,
       endedAt,
       failures: 1,
-      ...((nextAt !== retryAt || goesOn) && {
+      ...((nextAt !== retryAt || isActive) && {
         isRetried: true,
         note: `next try at ${iso(nextAt)}`,
       }),
@@ -97,6 +97,10 @@ function createPlainNode(
   };
 }
 
+/**
+ * `work: "deed"` marks a call that may have side effects. If such a call threw or was interrupted,
+ * its outcome may be unknown, so `getEffectState` decides.
+ */
 function readState(effect: EffectRecord, step: StepState): TreeNode["state"] {
   const { outcome, undoes } = effect;
   const { endedBy, work } = effectKind(effect);
@@ -150,17 +154,17 @@ export function readCallInput(effect: EffectRecord): string {
 
 function describeModelCall(effect: EffectRecord, result: string | undefined): Description {
   const { operation, output: formatOutput } = effectKind(effect);
-  const asked = modelName(effect.input) ?? "model";
+  const requestedModel = modelName(effect.input) ?? "model";
   const output = result === undefined ? undefined : shownValue(result);
   if (output === undefined)
-    return { kind: "model", name: asked, text: result === undefined ? "" : "(a large answer)" };
+    return { kind: "model", name: requestedModel, text: result === undefined ? "" : "(a large answer)" };
   const { fallback, isSummary } = answerNotes(output);
   return {
     kind: "model",
-    name: fallback === undefined ? asked : withoutServer(fallback),
+    name: fallback === undefined ? requestedModel : withoutServer(fallback),
     text: operation === "chat" ? (formatOutput?.(output) ?? "") : readCallInput(effect),
     note: joinNotes(
-      fallback && asked !== PICKED_MODEL && `in place of ${asked}`,
+      fallback && requestedModel !== PICKED_MODEL && `in place of ${requestedModel}`,
       isSummary && "a summary of the history",
     ),
     ...usageOf(output),

@@ -16,7 +16,7 @@ import type { StepPart } from "./step-parts.ts";
 const isCall = ({ kind }: TreeNode): boolean =>
   kind === "model" || kind === "tool" || kind === "agent" || kind === "task";
 
-const isKept = (node: TreeNode, crashedAt: number): boolean =>
+const endedBeforeCrash = (node: TreeNode, crashedAt: number): boolean =>
   isCall(node) && node.endedAt !== undefined && node.endedAt <= crashedAt;
 
 /** Whether the call was under way at a crash, and a later start has made it again. */
@@ -38,12 +38,12 @@ export function createCrashNode(
   { place, starts, endedAt }: StepPart,
 ): TreeNode {
   const next = starts.find((start) => start.fence > fence);
-  const what = lost === "worker" ? `worker ${worker} was lost` : `a thread of ${worker} died`;
+  const cause = lost === "worker" ? `worker ${worker} was lost` : `a thread of ${worker} died`;
   const resumedAt = next?.at ?? endedAt;
   return {
     kind: "crash",
     name: "crash",
-    text: next === undefined ? what : `${what}; resumed on ${next.worker}`,
+    text: next === undefined ? cause : `${cause}; resumed on ${next.worker}`,
     state: resumedAt === undefined ? "waiting" : "done",
     place,
     startedAt: at,
@@ -61,10 +61,10 @@ export function markKeptCalls(nodes: readonly TreeNode[]): readonly TreeNode[] {
   if (lastCrash === undefined) return nodes;
   return nodes.map((node) => {
     if (node.kind === "crash") {
-      const kept = nodes.filter((call) => isKept(call, node.startedAt)).length;
-      return kept === 0 ? node : { ...node, note: `${plural(kept, "call")} not repeated` };
+      const savedCount = nodes.filter((call) => endedBeforeCrash(call, node.startedAt)).length;
+      return savedCount === 0 ? node : { ...node, note: `${plural(savedCount, "call")} not repeated` };
     }
-    return isKept(node, lastCrash.startedAt)
+    return endedBeforeCrash(node, lastCrash.startedAt)
       ? { ...node, afterCrash: node.afterCrash ?? "kept" }
       : node;
   });
@@ -72,10 +72,10 @@ export function markKeptCalls(nodes: readonly TreeNode[]): readonly TreeNode[] {
 
 /** Whether this call's error has ended the attempt. */
 export const hasEndedAttempt = (
-  { attempt: of, outcome }: EffectRecord,
+  { attempt: effectAttempt, outcome }: EffectRecord,
   { attempt, error }: FailureRecord,
 ): boolean =>
-  of === attempt && outcome?.kind === "threw" && error.message.includes(outcome.error.message);
+  effectAttempt === attempt && outcome?.kind === "threw" && error.message.includes(outcome.error.message);
 
 /**
  * @param effects the effects of the attempt's step. If one of them has ended the attempt, the

@@ -1,4 +1,7 @@
-/** Reads who has worked on a task's steps, when, and why. */
+/**
+ * Splits a task's steps into one part for each agent that has worked on them, with its times and
+ * the reason why that agent was chosen. The run's tree (run-tree.ts) is built from these parts.
+ */
 import { CHECK_STEP, describeDecision, type RoutingDecision, type Usage } from "@triad/protocol";
 import type {
   Member,
@@ -111,14 +114,14 @@ export function* iterateParts(
   if (task.status === "completed") return;
   const n = task.steps + 1;
   const open = [task.undoing?.step, task.step, task.failedStep].find((step) => step?.n === n);
-  for (const [member, own] of Map.groupBy(starts.get(n) ?? [], (start) => start.member)) {
+  for (const [member, memberStarts] of Map.groupBy(starts.get(n) ?? [], (start) => start.member)) {
     const record = open?.members[member];
     yield {
       place: { task: task.id, step: n, member },
-      agent: own.at(-1)?.agent ?? "",
+      agent: memberStarts.at(-1)?.agent ?? "",
       state: readOpenState(task, record),
-      starts: own,
-      startedAt: own[0]?.at ?? task.openedAt,
+      starts: memberStarts,
+      startedAt: memberStarts[0]?.at ?? task.openedAt,
       endedAt: task.endedAt ?? undefined,
       routing: record?.routing,
     };
@@ -131,6 +134,9 @@ function readOpenState(task: TaskRecord, member: Member | undefined): TreeNode["
   return member.awaits ? "running" : MEMBER_STATES[member.state];
 }
 
+/**
+ * The input guardrails check the message before step 1. Their calls are recorded under CHECK_STEP.
+ */
 function readCheck(state: StateReader, task: TaskRecord): StepPart {
   const effects = state.effects(task.id, CHECK_STEP, 0);
   const startedAt = effects[0]?.startedAt ?? task.openedAt;

@@ -35,14 +35,14 @@ export function askedView(
     askedAt: iso(at),
     ...(question === null ? {} : { question }),
     ...(effect.stop === undefined ? {} : { stop: effect.stop.group }),
-    ...(outcome === null ? {} : answerOf(outcome)),
+    ...(outcome === null ? {} : formatAnswer(outcome)),
     ...(by === undefined ? {} : { answeredBy: by }),
     ...(who === undefined ? {} : { sentBy: who }),
     ...(endedAt === undefined ? {} : { endedAt: iso(endedAt) }),
   };
 }
 
-function answerOf(outcome: EffectOutcome): { readonly answer?: Json } {
+function formatAnswer(outcome: EffectOutcome): { readonly answer?: Json } {
   if (outcome.kind === "threw") return {};
   if (outcome.body !== undefined) return { answer: `${outcome.body.head}…` };
   if (outcome.value.length > ANSWER_LENGTH)

@@ -61,7 +61,7 @@ export interface StepQuery {
 }
 
 /** What is left of a page for results. */
-interface Room {
+interface PageBudget {
   bytes: number;
   readonly isWhole: boolean;
 }
@@ -73,6 +73,7 @@ interface ListedEffect {
   readonly callState: EffectView["callState"];
 }
 
+/** The API's name for each stored state. A `released` effect will run again. */
 export const EFFECT_STATES = {
   intended: "running",
   done: "done",
@@ -81,7 +82,7 @@ export const EFFECT_STATES = {
   released: "again",
 } as const;
 
-const membersOf = ({ strategy }: TaskRecord): number =>
+const countMembers = ({ strategy }: TaskRecord): number =>
   strategy.kind === "ensemble" ? strategy.agents : 1;
 
 /** Returns both lists in chronological order. */
@@ -98,20 +99,20 @@ export async function stepWork(
   }: StepQuery = {},
 ): Promise<StepWork> {
   const addresses = listJournalSteps(task, step).flatMap((n) =>
-    Array.from({ length: membersOf(task) }, (_, member) => ({ task: task.id, step: n, member })),
+    Array.from({ length: countMembers(task) }, (_, member) => ({ task: task.id, step: n, member })),
   );
   const listed = (await listEffects(history, task, addresses)).filter(
     ({ effect }) => effect.n > after,
   );
   const effects: EffectView[] = [];
   const pace = new Pace();
-  const room: Room = { bytes: VALUES_BYTES_MAX, isWhole };
+  const budget: PageBudget = { bytes: VALUES_BYTES_MAX, isWhole };
   // If the step or the task is over, a question without an answer is no longer waiting.
   const isOver = step <= task.steps || task.phase === "ended";
   let last = after + limit;
   for (const { effect, member, inCheck, callState } of listed) {
     if (effect.n > last) break;
-    const view = await effectView(await loadParts(effect, room, readBody), member, room, readBody);
+    const view = await effectView(await loadParts(effect, budget, readBody), member, budget, readBody);
     const request = hasRequests
       ? await requestView(history, task.conversation, effect, readBody)
       : undefined;
@@ -124,17 +125,17 @@ export async function stepWork(
       ...(isOver && view.state === "waiting" ? { state: "running" } : {}),
       ...calledView(history, effect),
     });
-    if (room.bytes < 0) last = effect.n;
+    if (budget.bytes < 0) last = effect.n;
     if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
       await pace.rest();
   }
   const failedAttempts = addresses.flatMap((place) => listFailedAttempts(history, place));
-  const began = ({ startedAt = "" }: EffectView): string => startedAt;
+  const startTime = ({ startedAt = "" }: EffectView): string => startedAt;
   return {
     effects: effects.sort((a, b) =>
-      began(a) < began(b)
+      startTime(a) < startTime(b)
         ? -1
-        : began(a) > began(b)
+        : startTime(a) > startTime(b)
           ? 1
           : Number(b.inCheck ?? false) - Number(a.inCheck ?? false) ||
             a.member - b.member ||
@@ -219,13 +220,13 @@ function attemptView(
 /** Loads a long question and large facts, if the page has room for them. */
 async function loadParts(
   effect: EffectRecord,
-  room: Room,
+  budget: PageBudget,
   readBody: ReadBody,
 ): Promise<EffectRecord> {
   const { questionBody, outcome } = effect;
   const load = (body: StoredBody | undefined): Promise<string> | undefined => {
-    if (body === undefined || (body.bytes > room.bytes && !room.isWhole)) return undefined;
-    room.bytes -= body.bytes;
+    if (body === undefined || (body.bytes > budget.bytes && !budget.isWhole)) return undefined;
+    budget.bytes -= body.bytes;
     return readBody(body);
   };
   const question = (await load(questionBody)) ?? effect.question;
@@ -249,16 +250,16 @@ async function loadParts(
 async function effectView(
   effect: EffectRecord,
   member: number,
-  room: Room,
+  budget: PageBudget,
   readBody: ReadBody,
 ): Promise<EffectView> {
   const { n, name, state, attempt, input, question, answer, by, who, outcome, startedAt, endedAt } =
     effect;
   // A call whose outcome is unknown keeps its error, also if nobody has answered its question.
-  const ended =
+  const outcomeFields =
     outcome === null
       ? { ...(effect.error && { error: effect.error }) }
-      : await outcomeView(outcome, room, readBody);
+      : await outcomeView(outcome, budget, readBody);
   return {
     n,
     member,
@@ -271,9 +272,9 @@ async function effectView(
     ...(answer?.choices === undefined ? {} : { choices: answer.choices }),
     ...(by === undefined ? {} : { answeredBy: by }),
     ...(who === undefined ? {} : { sentBy: who }),
-    ...ended,
+    ...outcomeFields,
     ...(outcome?.kind === "threw" && effect.stack !== undefined && { stack: effect.stack }),
-    ...(effectKind(effect).operation === "chat" ? answerNotes(ended.output) : {}),
+    ...(effectKind(effect).operation === "chat" ? answerNotes(outcomeFields.output) : {}),
     ...(outcome?.kind === "returned" && outcome.facts !== undefined
       ? { facts: outcome.facts }
       : {}),
@@ -285,19 +286,19 @@ async function effectView(
 /** Returns the whole result, or its beginning if it is too large or unavailable now. */
 async function outcomeView(
   outcome: EffectOutcome,
-  room: Room,
+  budget: PageBudget,
   readBody: ReadBody,
 ): Promise<Pick<EffectView, "output" | "outputBytes" | "error" | "usage">> {
   if (outcome.kind === "threw") return { error: outcome.error };
   const bytes = outcome.body?.bytes ?? utf8Length(outcome.value);
-  if (room.isWhole) {
-    room.bytes -= bytes;
+  if (budget.isWhole) {
+    budget.bytes -= bytes;
     const text = outcome.body === undefined ? outcome.value : await readBody(outcome.body);
     const output = shownValue(text);
     return output === undefined ? { output: text } : { output, ...usageOf(output) };
   }
-  if (bytes <= Math.min(VALUE_BYTES_MAX, room.bytes)) {
-    room.bytes -= bytes;
+  if (bytes <= Math.min(VALUE_BYTES_MAX, budget.bytes)) {
+    budget.bytes -= bytes;
     const text =
       outcome.body === undefined
         ? outcome.value
@@ -309,7 +310,7 @@ async function outcomeView(
 }
 
 export function answerNotes(output: Json | undefined): Pick<EffectView, "fallback" | "isSummary"> {
-  const { fallback, summaryUpTo } = fieldsOf(output);
+  const { fallback, summaryUpTo } = asRecord(output);
   return {
     ...(typeof fallback === "string" ? { fallback } : {}),
     ...(summaryUpTo === undefined ? {} : { isSummary: true }),
@@ -318,26 +319,26 @@ export function answerNotes(output: Json | undefined): Pick<EffectView, "fallbac
 
 /** The usage that a model's answer reports. */
 export function usageOf(output: Json): { readonly usage?: Usage } {
-  const { tokensIn, tokensOut, costUsd = 0, usage } = fieldsOf(output);
-  const { inputTokens, outputTokens } = fieldsOf(usage);
-  const [taken, given] = [countOf(tokensIn ?? inputTokens), countOf(tokensOut ?? outputTokens)];
-  if (taken === undefined || given === undefined) return {};
+  const { tokensIn, tokensOut, costUsd = 0, usage } = asRecord(output);
+  const { inputTokens, outputTokens } = asRecord(usage);
+  const [inputCount, outputCount] = [readTokenCount(tokensIn ?? inputTokens), readTokenCount(tokensOut ?? outputTokens)];
+  if (inputCount === undefined || outputCount === undefined) return {};
   return {
     usage: {
-      tokensIn: taken,
-      tokensOut: given,
+      tokensIn: inputCount,
+      tokensOut: outputCount,
       costUsd: typeof costUsd === "number" ? costUsd : 0,
     },
   };
 }
 
 /** A number, or an object with a total as in the AI SDK. */
-function countOf(value: Json | undefined): number | undefined {
-  const count = typeof value === "number" ? value : fieldsOf(value)["total"];
+function readTokenCount(value: Json | undefined): number | undefined {
+  const count = typeof value === "number" ? value : asRecord(value)["total"];
   return typeof count === "number" && count >= 0 ? count : undefined;
 }
 
-function fieldsOf(value: Json | undefined): Readonly<Record<string, Json | undefined>> {
+function asRecord(value: Json | undefined): Readonly<Record<string, Json | undefined>> {
   return typeof value === "object" && value !== null && !Array.isArray(value)
     ? (value as Readonly<Record<string, Json>>)
     : {};

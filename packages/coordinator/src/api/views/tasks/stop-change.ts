@@ -33,6 +33,8 @@ function readExcerpts(question: string): StopChange {
     const [, name, input] = paragraph.exec(question) ?? [];
     return name === undefined || input === undefined ? undefined : { name, input };
   };
+  // Each paragraph has a call's name and then its input, which begins with a bracket, a quote or an
+  // ellipsis, or else is the last word.
   const recorded = read(/\n\nRecorded \(effect \d+\): (.+?) ([{["…(].*|\S*$)/m);
   const current = read(/\n\nNow: (.+?) ([{["…].*|\S*$)/m);
   return { ...(recorded && { recorded }), ...(current && { current }) };

@@ -18,23 +18,23 @@ export interface TaskStreamEvent {
  * The question of a `waiting` event: the effect that it names or, in events of the first release,
  * the first waiting effect with that name.
  */
-function askedBy(
+function readQuestionFields(
   state: StateReader,
   id: string,
-  { step: own, member, effect, text, called }: TaskEventRecord,
+  { step: eventStep, member, effect, text, called }: TaskEventRecord,
 ): Record<string, Json> {
   const tx = state;
-  const { task, step } = called ?? { task: id, step: own };
-  const found =
+  const { task, step } = called ?? { task: id, step: eventStep };
+  const record =
     effect === undefined
       ? tx
           .effects(task, step, member)
           .find(({ name, state: now }) => name === text && now === "asked")
       : tx.effect(task, step, member, effect);
-  if (found === undefined) return effect === undefined ? {} : { n: effect };
+  if (record === undefined) return effect === undefined ? {} : { n: effect };
   return {
-    n: found.n,
-    ...(found.question === null ? {} : { question: found.question }),
+    n: record.n,
+    ...(record.question === null ? {} : { question: record.question }),
     ...(called === undefined ? {} : { calledTask: task }),
   };
 }
@@ -50,6 +50,6 @@ export function streamEvent(
   if (record.worker !== "") data["worker"] = record.worker;
   if (record.attempt > 0) data["attempt"] = record.attempt;
   if (record.text !== "") data[record.event === "waiting" ? "effect" : "error"] = record.text;
-  if (record.event === "waiting") Object.assign(data, askedBy(state, task, record));
+  if (record.event === "waiting") Object.assign(data, readQuestionFields(state, task, record));
   return { id: record.n, event: record.event, data };
 }

@@ -11,14 +11,14 @@ import { stepsOf } from "./task-view.ts";
 
 type Steps = readonly Joined<AgreedStep>[];
 
-const KEPT_BYTES = 4 * 1024 * 1024;
+const CACHE_BYTES = 4 * 1024 * 1024;
 /** A task is cached if it has this many steps for each joined one. */
 const ROUNDS_MIN = 100;
 
 export class TaskSteps {
   private readonly state: StateReader;
   private readonly negotiations: Negotiations;
-  private readonly kept = new ExpiringMap<Steps>(KEPT_BYTES);
+  private readonly cache = new ExpiringMap<Steps>(CACHE_BYTES);
 
   constructor(state: StateReader, negotiations: Negotiations) {
     this.state = state;
@@ -33,20 +33,21 @@ export class TaskSteps {
     current: () => TaskRecord,
   ): Promise<{ readonly task: TaskRecord; readonly steps: Steps }> {
     let task = current();
-    let steps = this.keptOf(task);
-    let isWhole = true;
-    for (let known = steps.at(-1)?.n ?? 0; known < task.steps; task = current()) {
+    let steps = this.readCached(task);
+    // Becomes false if a fence shows that steps were undone during the read.
+    let isCacheable = true;
+    for (let stepsRead = steps.at(-1)?.n ?? 0; stepsRead < task.steps; task = current()) {
       const fence = task.steps >= ROUNDS_MIN ? this.fenceAt(task.id, task.steps) : undefined;
-      isWhole &&= known === 0 || steps.at(-1)?.fences[0] === this.fenceAt(task.id, known);
+      isCacheable &&= stepsRead === 0 || steps.at(-1)?.fences[0] === this.fenceAt(task.id, stepsRead);
       steps = joinRounds([
         ...steps,
-        ...(await this.negotiations.agreed(task.id, await stepsOf(this.state, task, known))),
+        ...(await this.negotiations.agreed(task.id, await stepsOf(this.state, task, stepsRead))),
       ]);
-      known = task.steps;
-      isWhole &&= fence !== undefined && steps.at(-1)?.fences[0] === fence;
+      stepsRead = task.steps;
+      isCacheable &&= fence !== undefined && steps.at(-1)?.fences[0] === fence;
     }
-    if (isWhole && task.steps >= ROUNDS_MIN * Math.max(1, steps.length))
-      this.kept.set(task.id, steps, 2 * JSON.stringify(steps).length);
+    if (isCacheable && task.steps >= ROUNDS_MIN * Math.max(1, steps.length))
+      this.cache.set(task.id, steps, 2 * JSON.stringify(steps).length);
     return { task, steps };
   }
 
@@ -58,8 +59,8 @@ export class TaskSteps {
     return this.state.step(task, n)?.fences[0];
   }
 
-  private keptOf({ id, steps: count }: TaskRecord): Steps {
-    const steps = this.kept.get(id) ?? [];
+  private readCached({ id, steps: count }: TaskRecord): Steps {
+    const steps = this.cache.get(id) ?? [];
     const last = steps.at(-1);
     return last !== undefined && last.n <= count && this.fenceAt(id, last.n) === last.fences[0]
       ? steps

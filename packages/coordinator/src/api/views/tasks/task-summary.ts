@@ -73,6 +73,10 @@ export function endingOf({
   return typeof steeredBy === "string" ? { steeredBy } : {};
 }
 
+/**
+ * The fields that say how an open task continues: what it waits for, and whether it is undoing its
+ * work.
+ */
 export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
   return {
     ...showWaits(state, task),

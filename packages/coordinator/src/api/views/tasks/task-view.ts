@@ -46,14 +46,14 @@ function memberView(
   { agent, worker, output, weight, outcome, facts }: StepMember,
   textOf: TextOf,
 ): MemberView {
-  const set = facts === undefined ? {} : { facts };
+  const factsField = facts === undefined ? {} : { facts };
   return {
     agent,
     worker,
     output: output === null ? null : textOf(output),
     weight,
     outcome,
-    ...set,
+    ...factsField,
   };
 }
 
@@ -75,7 +75,7 @@ function taskFacts(
 }
 
 /** Records of the first release have no sum. */
-function usageOf(task: TaskRecord, steps: readonly StepRecord[]): Usage {
+function totalUsage(task: TaskRecord, steps: readonly StepRecord[]): Usage {
   if (task.usage !== undefined) return task.usage;
   const sum = (of: (usage: Usage) => number): number =>
     steps.reduce((total, { usage }) => total + of(usage), 0);
@@ -139,7 +139,7 @@ export function taskView(
     ...(replyTo !== undefined && { replyTo }),
     ...(files === undefined ? {} : { files }),
     ...(task.outputFiles === undefined ? {} : { outputFiles: task.outputFiles }),
-    usage: usageOf(task, steps),
+    usage: totalUsage(task, steps),
     ...(waitingFor && { waitingFor }),
     ...(behind === undefined ? {} : { queuedBehind: behind }),
     ...(awaits.length === 0 ? {} : { awaits }),

@@ -26,10 +26,10 @@ export function listWaits(
   calledMax: number = Number.POSITIVE_INFINITY,
 ): readonly TaskWait[] {
   const waits = listOwnWaits(state, root);
-  let left = calledMax;
+  let remainingReads = calledMax;
   const addCalls = (caller: TaskRecord): void => {
-    for (const { task: calledTask, agent } of awaitedTasks(state, caller, left)) {
-      const called = left-- > 0 ? state.task(calledTask) : undefined;
+    for (const { task: calledTask, agent } of awaitedTasks(state, caller, remainingReads)) {
+      const called = remainingReads-- > 0 ? state.task(calledTask) : undefined;
       if (called === undefined) return;
       waits.push({ kind: "agent", calledTask, ...(agent !== null && { name: agent }) });
       for (const wait of listOwnWaits(state, called)) waits.push({ ...wait, calledTask });
@@ -67,8 +67,8 @@ export function waitsForPerson(
   task: TaskRecord,
   reads: { tasks: number } = { tasks: 0 },
 ): boolean {
-  const { id, step, rests } = task;
-  if (rests !== undefined) return rests.isForPerson;
+  const { id, step, rests: suspension } = task;
+  if (suspension !== undefined) return suspension.isForPerson;
   if (step === null) return false;
   if (isAsking(state, task)) return true;
   for (const { member } of step.members) {
@@ -87,9 +87,9 @@ const isAsking = (state: StateReader, { id, status, step }: TaskRecord): boolean
 
 /** The task before this queued one in the same conversation. */
 function findTaskAhead(state: StateReader, { id, conversation }: TaskRecord): string | undefined {
-  const found = state.conversation(conversation);
-  const position = found?.queue.indexOf(id) ?? -1;
-  return position > 0 ? found?.queue[position - 1] : (found?.busy ?? undefined);
+  const record = state.conversation(conversation);
+  const position = record?.queue.indexOf(id) ?? -1;
+  return position > 0 ? record?.queue[position - 1] : (record?.busy ?? undefined);
 }
 
 /** In a single task's view, these two fields also have the waits of called tasks. */
