@@ -34,12 +34,13 @@ export interface RecordStreamPorts {
 
 export class RecordStream implements AsyncIterable<Buffer> {
   private readonly ports: RecordStreamPorts;
-  private readonly atStart: DiskFigures;
+  private readonly diskAtStart: DiskFigures;
+  /** The backup fails if the disk's free space falls below this (G2). */
   private readonly freeBytesMin: number;
   /**
    * Each function reads one slice from the temporary copy. These slices come before the cursor's.
    */
-  private readonly copied: (() => Promise<Buffer>)[] = [];
+  private readonly copiedSliceReaders: (() => Promise<Buffer>)[] = [];
   private copying: Promise<void> | undefined;
   private file: FileHandle | undefined;
   private sentBytes = 0;
@@ -48,17 +49,17 @@ export class RecordStream implements AsyncIterable<Buffer> {
 
   constructor(ports: RecordStreamPorts) {
     this.ports = ports;
-    this.atStart = ports.measure();
-    const { freeBytes, reserveBytes } = this.atStart;
+    this.diskAtStart = ports.measure();
+    const { freeBytes, reserveBytes } = this.diskAtStart;
     const limit = freeBytes > reserveBytes ? reserveBytes : reserveBytes / 2;
     this.freeBytesMin = limit + Math.min(MARGIN_BYTES, Math.max(0, freeBytes - limit) / 2);
-    this.cancelWatch = ports.clock.schedule(WATCH_MS, () => this.watch());
+    this.cancelWatch = ports.clock.schedule(WATCH_MS, () => this.checkDiskSpace());
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Buffer> {
     for (; ; await setImmediate()) {
       if (this.failure !== undefined) throw this.failure;
-      const slice = await (this.copied.shift()?.() ?? this.ports.cursor.readSlice());
+      const slice = await (this.copiedSliceReaders.shift()?.() ?? this.ports.cursor.readSlice());
       if (slice === undefined) return;
       this.sentBytes += slice.length;
       yield slice;
@@ -72,11 +73,11 @@ export class RecordStream implements AsyncIterable<Buffer> {
     await this.file?.close();
   }
 
-  private watch(): void {
+  private checkDiskSpace(): void {
     const { cursor, clock, measure } = this.ports;
     if (!cursor.isOpen) return;
-    this.cancelWatch = clock.schedule(WATCH_MS, () => this.watch());
-    const { atStart, freeBytesMin } = this;
+    this.cancelWatch = clock.schedule(WATCH_MS, () => this.checkDiskSpace());
+    const { diskAtStart: atStart, freeBytesMin } = this;
     const { stateBytes, freeBytes } = measure();
     const growth = stateBytes - atStart.stateBytes;
     if (growth <= 0) return;
@@ -85,8 +86,8 @@ export class RecordStream implements AsyncIterable<Buffer> {
       this.fail(new TriadError("TRIAD_BACKUP_FAILED", message));
       return;
     }
-    const restBytes = atStart.stateBytes - atStart.stateFreeBytes - this.sentBytes;
-    if (growth > Math.min(restBytes, freeBytes - freeBytesMin) && this.hasRoomForCopy(restBytes))
+    const remainingBytes = atStart.stateBytes - atStart.stateFreeBytes - this.sentBytes;
+    if (growth > Math.min(remainingBytes, freeBytes - freeBytesMin) && this.hasRoomForCopy(remainingBytes))
       this.copying ??= this.copyRest().catch((error: unknown) => this.fail(error));
   }
 
@@ -112,7 +113,7 @@ export class RecordStream implements AsyncIterable<Buffer> {
       const slice = cursor.readSlice();
       if (slice === undefined) return;
       const written = file.writeFile(slice);
-      this.copied.push(readLater(file, written, position, slice.length));
+      this.copiedSliceReaders.push(readLater(file, written, position, slice.length));
       position += slice.length;
       await written;
     }

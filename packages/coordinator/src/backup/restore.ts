@@ -49,21 +49,21 @@ export async function restoreMembers({
   const folders = members.map(({ folder }) => folder);
   for (const folder of folders) mkdirSync(stateFolder(folder), { recursive: true, mode: 0o700 });
   const contents = await unpack(file, folders, progress);
-  const [first = "", ...others] = folders.map(stateFolder);
-  const reading = checkState(first);
-  const state = readCheckpoint(first);
-  if (reading === undefined || state?.index !== contents.index || state.term !== contents.term)
+  const [firstStateFolder = "", ...others] = folders.map(stateFolder);
+  const checkResult = checkState(firstStateFolder);
+  const checkpoint = readCheckpoint(firstStateFolder);
+  if (checkResult === undefined || checkpoint?.index !== contents.index || checkpoint.term !== contents.term)
     throw invalidBackup(file, `its state does not belong to entry ${contents.index}`);
-  await forgetMembers(first);
-  const level = levelIn(first);
+  await forgetMembers(firstStateFolder);
+  const level = levelIn(firstStateFolder);
   for (const other of others) {
-    copyFileSync(`${first}/data.mdb`, `${other}/data.mdb`, constants.COPYFILE_FICLONE);
+    copyFileSync(`${firstStateFolder}/data.mdb`, `${other}/data.mdb`, constants.COPYFILE_FICLONE);
     await withFile(`${other}/data.mdb`, "r+", (copy) => copy.sync());
   }
   const voters = members.map(({ raftId }) => raftId).sort((a, b) => a - b);
   const confState = createConfState(voters);
   for (const { folder, node, raftId } of members) {
-    await beginLog(
+    await createLog(
       folder,
       { cluster, node, raftId, confState, ...(level === 0 ? {} : { level }) },
       contents,
@@ -108,14 +108,14 @@ async function unpack(
   progress: BackupReading["progress"],
 ): Promise<BackupContents> {
   await using state = new StateWriter(stateFolder(folders[0]!));
-  const written = new Set<string>();
-  let current: { readonly name: string; readonly files: readonly FileHandle[] } = {
+  const foldersToSync = new Set<string>();
+  let openChunk: { readonly name: string; readonly files: readonly FileHandle[] } = {
     name: "",
     files: [],
   };
-  const finish = async (): Promise<void> => {
-    const { files } = current;
-    current = { name: "", files: [] };
+  const closeChunkFiles = async (): Promise<void> => {
+    const { files } = openChunk;
+    openChunk = { name: "", files: [] };
     try {
       for (const one of files) await one.sync();
     } finally {
@@ -125,37 +125,39 @@ async function unpack(
   try {
     const contents = await readBackup(file, {
       ...(progress === undefined ? {} : { progress }),
-      take: async (part, piece) => {
-        if (typeof part === "string") return state.write(part, piece);
+      take: async (part, bytes) => {
+        // A part of the backup is the state, or one chunk of a large text that is stored outside
+        // it.
+        if (typeof part === "string") return state.write(part, bytes);
         const name = part.chunk;
-        if (name !== current.name) {
-          await finish();
-          const paths = folders.map((folder) => chunkPath(folder, part.chunk, written));
-          current = {
+        if (name !== openChunk.name) {
+          await closeChunkFiles();
+          const paths = folders.map((folder) => chunkPath(folder, part.chunk, foldersToSync));
+          openChunk = {
             name,
             files: await Promise.all(paths.map((path) => open(path, "wx", 0o600))),
           };
         }
-        for (const one of current.files) await one.writeFile(piece);
+        for (const one of openChunk.files) await one.writeFile(bytes);
       },
     });
-    await finish();
-    for (const folder of written) disk.syncFolder(folder);
+    await closeChunkFiles();
+    for (const folder of foldersToSync) disk.syncFolder(folder);
     return contents;
   } finally {
-    await finish().catch(() => undefined);
+    await closeChunkFiles().catch(() => undefined);
   }
 }
 
 /** The path where the chunk store expects the chunk. Creates its folder. */
-function chunkPath(folder: string, chunk: string, written: Set<string>): string {
-  const fan = `${folder}/chunks/${chunk.slice(0, 2)}`;
-  if (!written.has(fan)) disk.makeFolder(fan);
-  written.add(fan).add(`${folder}/chunks`);
-  return `${fan}/${chunk}`;
+function chunkPath(folder: string, chunk: string, foldersToSync: Set<string>): string {
+  const shardFolder = `${folder}/chunks/${chunk.slice(0, 2)}`;
+  if (!foldersToSync.has(shardFolder)) disk.makeFolder(shardFolder);
+  foldersToSync.add(shardFolder).add(`${folder}/chunks`);
+  return `${shardFolder}/${chunk}`;
 }
 
-function beginLog(
+function createLog(
   folder: string,
   identity: Identity & { readonly confState: ConfState },
   { index, term }: BackupContents,
@@ -176,10 +178,10 @@ function beginLog(
 /** Gives disk errors an error code. */
 export function failedRestore(folder: string, error: unknown): unknown {
   if (error instanceof TriadError && error.code !== "TRIAD_STORE_FAILED") return error;
-  const why = error instanceof Error ? error.message : String(error);
+  const reason = error instanceof Error ? error.message : String(error);
   return new TriadError(
     "TRIAD_BACKUP_FAILED",
-    `nothing was restored into ${folder}: ${why}`,
+    `nothing was restored into ${folder}: ${reason}`,
     { folder },
     { cause: error },
   );

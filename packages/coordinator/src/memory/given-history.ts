@@ -14,21 +14,21 @@ import type { MemoryLeader } from "./memory-leader.ts";
  */
 export function placeHistory(
   leader: MemoryLeader,
-  past: Pick<Recording, "conversation" | "history" | "lastAgent"> & Pick<RecordedCall, "inherited">,
+  recording: Pick<Recording, "conversation" | "history" | "lastAgent"> & Pick<RecordedCall, "inherited">,
   store: (text: string) => StoredBody,
 ): void {
   leader.edit((app) => {
     let conversation = {
-      ...createConversation(past.conversation),
-      lastAgent: past.lastAgent ?? null,
+      ...createConversation(recording.conversation),
+      lastAgent: recording.lastAgent ?? null,
     };
     // Each fact gets its own step number, which preserves the order of the facts.
-    for (const [step, [name, value]] of Object.entries(factsAfter(past.history)).entries())
+    for (const [step, [name, value]] of Object.entries(factsAfter(recording.history)).entries())
       conversation =
         mergeFacts(app, conversation, { [name]: value }, { task: "", step, agent: "" }) ??
         conversation;
-    for (const { at, whole, ...event } of past.history) {
-      const stored = whole === undefined ? undefined : store(whole);
+    for (const { at, whole: fullText, ...event } of recording.history) {
+      const stored = fullText === undefined ? undefined : store(fullText);
       const body = stored && {
         body: { ref: stored.ref, bytes: stored.bytes, chunks: stored.chunks },
       };
@@ -37,7 +37,8 @@ export function placeHistory(
         ...body,
       });
     }
-    const history = { id: past.conversation, events: past.inherited ?? 0 };
+    // `inherited` counts the first events that come from a shared history.
+    const history = { id: recording.conversation, events: recording.inherited ?? 0 };
     app.putConversation({ ...conversation, ...(history.events > 0 && { inherits: { history } }) });
   });
 }

@@ -14,8 +14,8 @@ const NOTHING = new Uint8Array(0);
 
 export class OutgoingAnswer {
   private readonly publish: (piece: ApiAnswer) => void;
-  private sent = 0;
-  private taken = 0;
+  private sentCount = 0;
+  private ackedCount = 0;
   private sentAtMs: number;
   /**
    * When the oldest unacknowledged piece was sent, or the last acknowledgement arrived, whichever
@@ -41,12 +41,12 @@ export class OutgoingAnswer {
     },
   ): void {
     if (this.stopped) return;
-    if (this.sent === this.taken) this.waitingSinceMs = nowMs;
+    if (this.sentCount === this.ackedCount) this.waitingSinceMs = nowMs;
     this.sentAtMs = nowMs;
     const { head, bytes = NOTHING, last = false } = piece;
     this.publish({
       kind: "apiAnswer",
-      n: ++this.sent,
+      n: ++this.sentCount,
       ...(head === undefined ? {} : { head }),
       bytes,
       last,
@@ -58,7 +58,7 @@ export class OutgoingAnswer {
    * more.
    */
   async room(): Promise<boolean> {
-    while (!this.stopped && this.sent - this.taken >= limits.API_PIECES_MAX) {
+    while (!this.stopped && this.sentCount - this.ackedCount >= limits.API_PIECES_MAX) {
       await new Promise<void>((resolve) => {
         this.wake = resolve;
       });
@@ -66,22 +66,23 @@ export class OutgoingAnswer {
     return !this.stopped;
   }
 
+  /** The client has acknowledged all pieces up to number `n`. */
   took(n: number, nowMs: number): void {
-    if (n <= this.taken || n > this.sent) return;
-    this.taken = n;
+    if (n <= this.ackedCount || n > this.sentCount) return;
+    this.ackedCount = n;
     this.waitingSinceMs = nowMs;
     this.wakeUp();
   }
 
   /** Sends an empty piece if the answer has been silent for too long (A2). */
   beat(nowMs: number): void {
-    if (this.sent === this.taken && nowMs - this.sentAtMs >= limits.API_BEAT_MS)
+    if (this.sentCount === this.ackedCount && nowMs - this.sentAtMs >= limits.API_BEAT_MS)
       this.send(nowMs, {});
   }
 
   /** How long unacknowledged pieces have waited without any acknowledgement. */
   stalledMs(nowMs: number): number {
-    return this.sent === this.taken ? 0 : nowMs - this.waitingSinceMs;
+    return this.sentCount === this.ackedCount ? 0 : nowMs - this.waitingSinceMs;
   }
 
   stop(): void {

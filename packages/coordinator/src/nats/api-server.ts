@@ -47,14 +47,14 @@ export interface NatsApiServerOptions {
 /** How long unfinished answers may take after the HTTP server has closed. */
 const DRAIN_MS = 2_000;
 
-interface Asked {
+interface ProxiedRequest {
   readonly response: Promise<IncomingMessage>;
   abort(): void;
   /** Passes on the next piece of a long body. */
   write(bytes: Uint8Array): void;
 }
 
-interface Open {
+interface OpenRequest {
   readonly answer: OutgoingAnswer;
   /** Aborts the HTTP request. */
   abort(): void;
@@ -64,17 +64,17 @@ interface Open {
 
 export class NatsApiServer {
   private readonly options: NatsApiServerOptions;
-  private readonly open = new Map<string, Open>();
+  private readonly openRequests = new Map<string, OpenRequest>();
   private subscription: Subscription | undefined;
   private timer: NodeJS.Timeout | undefined;
   private closing = false;
   private drained: (() => void) | undefined;
 
-  private readonly own: string | undefined;
+  private readonly defaultAuthorization: string | undefined;
 
   constructor(options: NatsApiServerOptions) {
     this.options = options;
-    this.own = options.token === undefined ? undefined : `Bearer ${options.token}`;
+    this.defaultAuthorization = options.token === undefined ? undefined : `Bearer ${options.token}`;
   }
 
   start(): void {
@@ -86,7 +86,7 @@ export class NatsApiServer {
           const { message } = decodeMessage(data);
           if (message.kind === "apiRequest" && reply !== undefined && reply !== "")
             this.serve(message, reply);
-          else if (message.kind === "apiFlow") this.flow(message);
+          else if (message.kind === "apiFlow") this.handleFlowControl(message);
           else this.options.dropped("invalid", subject);
         } catch (cause) {
           this.options.dropped("invalid", subject); // See D3 above.
@@ -97,7 +97,7 @@ export class NatsApiServer {
         }
       },
     });
-    this.timer = setInterval(() => this.beat(), limits.API_BEAT_MS);
+    this.timer = setInterval(() => this.sendHeartbeats(), limits.API_BEAT_MS);
   }
 
   /**
@@ -113,25 +113,25 @@ export class NatsApiServer {
    * aborts them.
    */
   async stop(): Promise<void> {
-    if (this.open.size > 0) {
+    if (this.openRequests.size > 0) {
       const { promise, resolve } = Promise.withResolvers<void>();
-      const late = setTimeout(resolve, DRAIN_MS);
+      const drainTimer = setTimeout(resolve, DRAIN_MS);
       this.drained = resolve;
       await promise;
-      clearTimeout(late);
+      clearTimeout(drainTimer);
     }
     clearInterval(this.timer);
     this.subscription?.unsubscribe();
-    for (const [stream, open] of this.open) this.end(stream, open);
+    for (const [stream, open] of this.openRequests) this.end(stream, open);
   }
 
   private serve(request: ApiRequest, reply: string): void {
     const { monotonicMs, warn } = this.options;
     const answer = new OutgoingAnswer((piece) => this.publish(reply, piece), monotonicMs());
-    if (this.open.has(request.stream)) return; // A duplicate.
-    const asked = this.admit(request);
-    if (asked instanceof TriadError) {
-      const { status, headers, body } = toHttpResponse(asked);
+    if (this.openRequests.has(request.stream)) return; // A duplicate.
+    const proxied = this.admit(request);
+    if (proxied instanceof TriadError) {
+      const { status, headers, body } = toHttpResponse(proxied);
       const head = {
         status,
         contentType: headers["content-type"] ?? "",
@@ -140,36 +140,36 @@ export class NatsApiServer {
       answer.send(monotonicMs(), { head, bytes: Buffer.from(body), last: true });
       return;
     }
-    const open = { answer, abort: asked.abort, write: asked.write };
-    this.open.set(request.stream, open);
-    pump(asked.response, answer, monotonicMs)
+    const open = { answer, abort: proxied.abort, write: proxied.write };
+    this.openRequests.set(request.stream, open);
+    pump(proxied.response, answer, monotonicMs)
       .catch((error: unknown) => {
         // If the client stopped reading, there is nothing to report. Otherwise the server broke off
         // the answer. The client then gets no more beats and asks another coordinator.
-        if (this.open.get(request.stream) === open)
+        if (this.openRequests.get(request.stream) === open)
           warn("an answer over NATS was interrupted", { path: request.path, error: String(error) });
       })
       .finally(() => this.end(request.stream, open));
   }
 
   /** Starts the request, or returns why not. */
-  private admit(request: ApiRequest): Asked | TriadError {
+  private admit(request: ApiRequest): ProxiedRequest | TriadError {
     if (this.closing)
       return new TriadError(
         "TRIAD_NOT_READY",
         "This coordinator is stopping. Repeat the request at another one.",
       );
-    if (this.open.size >= HELD_REQUESTS_MAX) {
+    if (this.openRequests.size >= HELD_REQUESTS_MAX) {
       return new TriadError(
         "TRIAD_OVERLOADED",
         "Too many requests are open at this coordinator. Repeat this one later.",
       );
     }
-    return this.ask(request);
+    return this.proxyToHttp(request);
   }
 
   /** Sends the request to this coordinator's own HTTP server. */
-  private ask({
+  private proxyToHttp({
     method,
     path,
     accept,
@@ -177,20 +177,20 @@ export class NatsApiServer {
     headers,
     body,
     bodyBytes = Buffer.byteLength(body),
-    authorization = this.own,
-  }: ApiRequest): Asked {
-    const [near, far] = duplexPair();
+    authorization = this.defaultAuthorization,
+  }: ApiRequest): ProxiedRequest {
+    const [clientSocket, serverSocket] = duplexPair();
     // If one side of the connection closes, close the other too.
-    near.once("close", () => far.destroy());
-    far.once("close", () => near.destroy());
+    clientSocket.once("close", () => serverSocket.destroy());
+    serverSocket.once("close", () => clientSocket.destroy());
     const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
     const request = httpRequest(
       {
         method,
         path,
         createConnection: () => {
-          this.options.server.emit("connection", far);
-          return near;
+          this.options.server.emit("connection", serverSocket);
+          return clientSocket;
         },
         headers: {
           ...headers,
@@ -206,41 +206,41 @@ export class NatsApiServer {
       resolve,
     );
     request.on("error", reject);
-    let left = bodyBytes;
+    let remainingBytes = bodyBytes;
     const write = (bytes: Uint8Array): void => {
       if (request.writableEnded || request.destroyed) return;
-      const piece = bytes.subarray(0, left);
-      left -= piece.length;
-      if (left > 0) request.write(piece);
+      const piece = bytes.subarray(0, remainingBytes);
+      remainingBytes -= piece.length;
+      if (remainingBytes > 0) request.write(piece);
       else request.end(piece);
     };
     write(Buffer.from(body));
     return { response: promise, write, abort: () => void request.destroy() };
   }
 
-  private flow({ stream, taken, stop, body }: Extract<Message, { kind: "apiFlow" }>): void {
-    const open = this.open.get(stream);
+  private handleFlowControl({ stream, taken, stop, body }: Extract<Message, { kind: "apiFlow" }>): void {
+    const open = this.openRequests.get(stream);
     if (open === undefined) return;
     if (stop) this.end(stream, open);
     else if (body !== undefined) open.write(body);
     else open.answer.took(taken, this.options.monotonicMs());
   }
 
-  private beat(): void {
+  private sendHeartbeats(): void {
     const nowMs = this.options.monotonicMs();
-    for (const [stream, open] of this.open) {
+    for (const [stream, open] of this.openRequests) {
       if (open.answer.stalledMs(nowMs) > STALLED_READER_MS)
         this.end(stream, open); // See D2 above.
       else open.answer.beat(nowMs);
     }
   }
 
-  private end(stream: string, open: Open): void {
-    if (this.open.get(stream) !== open) return;
-    this.open.delete(stream);
+  private end(stream: string, open: OpenRequest): void {
+    if (this.openRequests.get(stream) !== open) return;
+    this.openRequests.delete(stream);
     open.answer.stop();
     open.abort();
-    if (this.open.size === 0) this.drained?.();
+    if (this.openRequests.size === 0) this.drained?.();
   }
 
   private publish(reply: string, piece: ApiAnswer): void {
@@ -255,11 +255,11 @@ export class NatsApiServer {
  * piece is held back, so that a short answer fits one message.
  */
 async function pump(
-  asked: Promise<IncomingMessage>,
+  pendingResponse: Promise<IncomingMessage>,
   answer: OutgoingAnswer,
   monotonicMs: () => number,
 ): Promise<void> {
-  const response = await asked;
+  const response = await pendingResponse;
   const contentType = response.headers["content-type"] ?? "";
   let head: ApiHead | undefined = {
     status: response.statusCode ?? 500,
@@ -274,16 +274,16 @@ async function pump(
     return true;
   };
   const isStream = contentType.startsWith("text/event-stream");
-  let held: Uint8Array = new Uint8Array(0);
-  if (isStream && !(await send(held, false))) return;
+  let bufferedPiece: Uint8Array = new Uint8Array(0);
+  if (isStream && !(await send(bufferedPiece, false))) return;
   for await (const chunk of response) {
     for (const piece of slices(chunk as Buffer)) {
-      const next = isStream ? piece : held;
+      const next = isStream ? piece : bufferedPiece;
       if (next.length > 0 && !(await send(next, false))) return;
-      if (!isStream) held = piece;
+      if (!isStream) bufferedPiece = piece;
     }
   }
-  await send(held, true);
+  await send(bufferedPiece, true);
 }
 
 function* slices(bytes: Buffer): Generator<Uint8Array> {

@@ -30,7 +30,7 @@ export class LocalNats {
   /** The few subjects with wildcards. */
   private readonly patterns = new Map<string, RegExp>();
   private inboxes = 0;
-  private due: (() => void)[] = [];
+  private pendingDeliveries: (() => void)[] = [];
 
   /** @param noEcho whether to hide this connection's own messages from its own subscriptions */
   connect(noEcho = false): NatsConnection {
@@ -45,7 +45,7 @@ export class LocalNats {
   listen(listener: Listener): () => void {
     const { subject } = listener;
     this.listeners.set(subject, (this.listeners.get(subject) ?? new Set<Listener>()).add(listener));
-    if (/[*>]/.test(subject)) this.patterns.set(subject, patternOf(subject));
+    if (/[*>]/.test(subject)) this.patterns.set(subject, compileWildcards(subject));
     return () => this.remove(listener);
   }
 
@@ -57,8 +57,8 @@ export class LocalNats {
   }
 
   leave(owner: LocalConnection): void {
-    for (const some of this.listeners.values())
-      for (const listener of some) if (listener.owner === owner) this.remove(listener);
+    for (const listeners of this.listeners.values())
+      for (const listener of listeners) if (listener.owner === owner) this.remove(listener);
   }
 
   /** @returns the number of listeners */
@@ -69,12 +69,12 @@ export class LocalNats {
     reply: string | undefined,
   ): number {
     let count = 0;
-    const deliver = (some: ReadonlySet<Listener> | undefined): void =>
-      some?.forEach((listener) => {
+    const deliver = (listeners: ReadonlySet<Listener> | undefined): void =>
+      listeners?.forEach((listener) => {
         if (listener.owner === from && from.noEcho) return;
         count++;
         this.soon(
-          () => some.has(listener) && listener.receive(null, this.messageOf(subject, data, reply)),
+          () => listeners.has(listener) && listener.receive(null, this.buildMessage(subject, data, reply)),
         );
       });
     deliver(this.listeners.get(subject));
@@ -86,19 +86,19 @@ export class LocalNats {
 
   /** Delivers in a later iteration of the event loop, in the order of publishing (L1). */
   private soon(run: () => void): void {
-    this.due.push(run);
-    if (this.due.length > 1) return;
+    this.pendingDeliveries.push(run);
+    if (this.pendingDeliveries.length > 1) return;
     setImmediate(() => {
-      const { due } = this;
-      this.due = [];
+      const { pendingDeliveries: due } = this;
+      this.pendingDeliveries = [];
       for (const next of due) next();
     });
   }
 
-  private messageOf(subject: string, data: Uint8Array, reply: string | undefined): Msg {
+  private buildMessage(subject: string, data: Uint8Array, reply: string | undefined): Msg {
     const respond = (answer?: Uint8Array): boolean => {
       if (reply === undefined) return false;
-      this.publish(OUTSIDE, reply, answer ?? new Uint8Array(0), undefined);
+      this.publish(REPLY_CONNECTION, reply, answer ?? new Uint8Array(0), undefined);
       return true;
     };
     return { subject, data, ...(reply === undefined ? {} : { reply }), respond } as unknown as Msg;
@@ -112,7 +112,7 @@ class LocalConnection {
   readonly noEcho: boolean;
   private readonly bus: LocalNats;
   private readonly end: PromiseWithResolvers<undefined> = Promise.withResolvers<undefined>();
-  private isOver = false;
+  private hasClosed = false;
 
   constructor(bus: LocalNats, noEcho: boolean) {
     this.bus = bus;
@@ -124,7 +124,7 @@ class LocalConnection {
     data: Uint8Array = new Uint8Array(0),
     { reply }: { readonly reply?: string } = {},
   ): void {
-    if (!this.isOver) this.bus.publish(this, subject, data, reply);
+    if (!this.hasClosed) this.bus.publish(this, subject, data, reply);
   }
 
   subscribe(
@@ -150,8 +150,8 @@ class LocalConnection {
         unsubscribe();
         settle();
       };
-      const isHeard = this.bus.publish(this, subject, data, inbox) > 0;
-      if (!isHeard)
+      const hasResponders = this.bus.publish(this, subject, data, inbox) > 0;
+      if (!hasResponders)
         done(() =>
           reject(
             new RequestError("no responders", { cause: new errors.NoRespondersError(subject) }),
@@ -166,7 +166,7 @@ class LocalConnection {
   }
 
   isClosed(): boolean {
-    return this.isOver;
+    return this.hasClosed;
   }
 
   flush(): Promise<void> {
@@ -178,7 +178,7 @@ class LocalConnection {
   }
 
   async close(): Promise<void> {
-    this.isOver = true;
+    this.hasClosed = true;
     this.bus.leave(this);
     this.end.resolve(undefined);
   }
@@ -188,9 +188,9 @@ class LocalConnection {
  * Publishes the answers to requests. It has no subscriptions of its own, so every listener gets
  * them.
  */
-const OUTSIDE = new LocalConnection(new LocalNats(), false);
+const REPLY_CONNECTION = new LocalConnection(new LocalNats(), false);
 
-function patternOf(subject: string): RegExp {
+function compileWildcards(subject: string): RegExp {
   const tokens = subject
     .split(".")
     .map((token) =>

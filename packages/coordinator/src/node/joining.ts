@@ -54,7 +54,7 @@ export interface JoinedCluster {
 const JOINING = "joining.json";
 const JOINED = "cluster.json";
 const DISCOVER_MS = 400;
-const ASK_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 
 /**
  * Whether the folder must still join: it has no identity, and is either empty or an interrupted
@@ -91,10 +91,10 @@ export function endJoining(dataDir: string): void {
  */
 export async function joinCluster(options: JoinOptions): Promise<JoinedCluster> {
   const { dataDir } = options;
-  const node = nodeOf(dataDir);
+  const node = loadOrCreateNodeId(dataDir);
   const link = await openLink(options.nats, `triad-${options.id}-joins`, () => undefined);
   try {
-    const joined = await askUntilTaken(link, node, options);
+    const joined = await requestAdmission(link, node, options);
     writeDurably(dataDir, JOINED, joined);
     return joined;
   } finally {
@@ -103,7 +103,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedCluster> 
 }
 
 /** Creates a new node id (J1), or returns the one that an interrupted join has saved (J2). */
-function nodeOf(dataDir: string): string {
+function loadOrCreateNodeId(dataDir: string): string {
   const file = join(dataDir, JOINING);
   if (existsSync(file))
     return (JSON.parse(readFileSync(file, "utf8")) as { readonly node: string }).node;
@@ -127,13 +127,13 @@ function writeDurably(dataDir: string, name: string, value: object): void {
   disk.syncFolder(dataDir);
 }
 
-async function askUntilTaken(
+async function requestAdmission(
   link: NatsLink,
   node: string,
   options: JoinOptions,
 ): Promise<JoinedCluster> {
   const { id, http, replaces, say } = options;
-  const question = {
+  const request = {
     ask: "join",
     id,
     node,
@@ -144,18 +144,18 @@ async function askUntilTaken(
   const { view, firstVoters } = await untilAnswered({
     clock: new NodeClock(),
     whom: async () => {
-      const found = choose(await discover(link), options.cluster);
-      cluster = found?.cluster ?? "";
-      if (!found?.leader)
+      const reply = chooseCluster(await discover(link), options.cluster);
+      cluster = reply?.cluster ?? "";
+      if (!reply?.leader)
         say(
           "waiting for the leader of a cluster to answer (to start a new cluster, use --bootstrap)",
         );
-      return found?.leader ?? "";
+      return reply?.leader ?? "";
     },
     ask: async (leader) => {
       try {
         return toAttempt(
-          await askMembers(link.connection, subjectsOf(cluster).propose(leader), question, ASK_MS),
+          await askMembers(link.connection, subjectsOf(cluster).propose(leader), request, REQUEST_TIMEOUT_MS),
         );
       } catch (error) {
         if (
@@ -176,22 +176,22 @@ async function askUntilTaken(
   return { cluster: view.cluster, firstVoters, coordinators };
 }
 
-function choose(
-  found: readonly DiscoverReply[],
-  wanted: string | undefined,
+function chooseCluster(
+  replies: readonly DiscoverReply[],
+  clusterName: string | undefined,
 ): DiscoverReply | undefined {
-  const names = [...new Set(found.map(({ cluster }) => cluster))].sort();
-  if (wanted === undefined && names.length > 1)
+  const names = [...new Set(replies.map(({ cluster }) => cluster))].sort();
+  if (clusterName === undefined && names.length > 1)
     throw new TriadError(
       "TRIAD_CLUSTER_AMBIGUOUS",
       `several clusters answer (${names.join(", ")}); name one with --cluster`,
     );
-  const ours = found.filter(({ cluster }) => wanted === undefined || cluster === wanted);
-  return ours.toSorted((a, b) => b.term - a.term).find(({ leader }) => leader !== "") ?? ours[0];
+  const matchingReplies = replies.filter(({ cluster }) => clusterName === undefined || cluster === clusterName);
+  return matchingReplies.toSorted((a, b) => b.term - a.term).find(({ leader }) => leader !== "") ?? matchingReplies[0];
 }
 
 async function discover({ connection }: NatsLink): Promise<readonly DiscoverReply[]> {
-  const found: DiscoverReply[] = [];
+  const coordinators: DiscoverReply[] = [];
   const replies = await connection.requestMany(
     DISCOVER_SUBJECT,
     encodeMessage({ kind: "discover" }),
@@ -203,10 +203,10 @@ async function discover({ connection }: NatsLink): Promise<readonly DiscoverRepl
   try {
     for await (const { data } of replies) {
       const { message } = decodeMessage(data);
-      if (message.kind === "discovered") found.push(message);
+      if (message.kind === "discovered") coordinators.push(message);
     }
   } catch {
     // No coordinator answers, or another program does. The next round tries again.
   }
-  return found;
+  return coordinators;
 }

@@ -74,7 +74,7 @@ export function createLogMaintenance(parts: LogMaintenanceParts): LogMaintenance
   const { dataDir } = options;
   let driver: RaftDriver | undefined;
   let isStopped = false;
-  const running = (): RaftDriver => {
+  const getDriver = (): RaftDriver => {
     if (driver === undefined) throw new Error("the driver has not started yet");
     return driver;
   };
@@ -89,7 +89,7 @@ export function createLogMaintenance(parts: LogMaintenanceParts): LogMaintenance
     durableIndex: () => store.durableIndex,
     firstIndex: () => wal.firstIndex(),
     clock,
-    failed: (error) => copyFailed(parts, running(), error),
+    failed: (error) => handleCopyFailure(parts, getDriver(), error),
   });
   const inbox = new StateInbox(dataDir);
   const carrier = new SnapshotService({
@@ -105,7 +105,7 @@ export function createLogMaintenance(parts: LogMaintenanceParts): LogMaintenance
     clock,
     images,
     inbox,
-    driver: running,
+    driver: getDriver,
     parseMembership: parseConfState,
     note: (event, details) => {
       metrics.snapshots.inc(event);
@@ -137,7 +137,7 @@ export function createLogMaintenance(parts: LogMaintenanceParts): LogMaintenance
     clock,
     retention: { ...RETENTION_DEFAULT, tailBytes, ...options.logRetention },
     durableIndex: () => store.durableIndex,
-    peers: () => running().peers(),
+    peers: () => getDriver().peers(),
     heldIndex: () => carrier.heldIndex,
     onCut: (base) => log.debug({ base, bytes: wal.bytes }, "the log was cut"),
   });
@@ -203,7 +203,7 @@ function createEraser(
  * Call this if the state could not be copied for a member that has fallen behind. Another member
  * that is up to date may have the disk space for the copy, so leadership is transferred.
  */
-function copyFailed(
+function handleCopyFailure(
   { metrics, log, wal, directory }: LogMaintenanceParts,
   driver: RaftDriver,
   error: Error,

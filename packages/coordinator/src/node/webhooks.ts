@@ -29,12 +29,13 @@ export async function startWebhooks(
     );
   const urls = addresses
     .split(",")
-    .flatMap((word) => (word.trim() === "" ? [] : [addressOf(word.trim())]));
+    .flatMap((address) => (address.trim() === "" ? [] : [parseWebhookUrl(address.trim())]));
   const isNeeded = (): boolean =>
     urls.length > 0 ||
     store.outbox() !== undefined ||
     store.history.first(keys.webhooks, 1).size > 0;
   let isStopped = false;
+  // Until the delivery starts, `stop` removes this listener. Afterwards it stops the delivery.
   let stop = replica.onApplied(({ events, restored }) => {
     if ((restored === true || events.some(({ kind }) => kind === "webhook")) && isNeeded())
       start().catch(onFatal);
@@ -56,8 +57,8 @@ export async function startWebhooks(
   };
 }
 
-function addressOf(word: string): string {
-  const url = URL.canParse(word) ? new URL(word) : undefined;
+function parseWebhookUrl(address: string): string {
+  const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url?.protocol === "http:" || url?.protocol === "https:") return url.href;
   // The URL is left out of the error message, because it may hold a password.
   throw new TriadError(

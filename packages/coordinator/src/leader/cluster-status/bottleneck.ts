@@ -5,6 +5,9 @@ import { type ClusterView, type CoordinatorStatus, servesPool } from "@triad/pro
 const COORDINATOR_BUSY = 0.8;
 const WORKERS_BUSY = 0.7;
 
+/**
+ * `isBehind`: commands queue up at the leader. `lacksPlaces`: tasks wait for a slot on a worker.
+ */
 type LeaderLoad = Omit<NonNullable<CoordinatorStatus["load"]>, "busyRatio">;
 
 export function findBottleneck(view: ClusterView, load: LeaderLoad): ClusterView["bottleneck"] {

@@ -44,7 +44,7 @@ const STATUS_FRESH_MS = 1_500;
 /** Stands in for the report of the first release, which knew no feature levels. */
 const FIRST_RELEASE: LevelStatus = { supports: 0, holds: false, asks: false };
 /** Limits the workers whose lag is remembered, because worker ids come from outside. */
-const LAGS_KEPT = 1_024;
+const WORKER_LOADS_MAX = 1_024;
 
 export interface ClusterViewPorts {
   readonly cluster: string;
@@ -54,6 +54,7 @@ export interface ClusterViewPorts {
   readonly index: LiveIndex;
   readonly clock: Clock;
   readonly time: Pick<ClusterTime, "hear">;
+  /** Builds this coordinator's current status. */
   readonly own: () => CoordinatorStatus;
   readonly readLoadError?: (() => string | undefined) | undefined;
   readonly level: () => number;
@@ -65,7 +66,7 @@ export class ClusterKnowledge {
   private readonly statuses = new Map<string, ReceivedStatus>();
   /** Coordinator id → the index of its last counted difference. */
   private readonly differedAt = new Map<string, number>();
-  private readonly lags = new Map<string, WorkerLoad>();
+  private readonly workerLoads = new Map<string, WorkerLoad>();
 
   private readonly startedMs: number;
   /** When another coordinator last knew a leader. */
@@ -76,6 +77,10 @@ export class ClusterKnowledge {
     this.startedMs = ports.clock.monotonicMs();
   }
 
+  /**
+   * Records a status that a peer has published. Its `checkIndex` and `checkHash` are the log index
+   * and the state hash of a checkpoint.
+   */
   hear(status: CoordinatorStatus): void {
     if (!this.ports.peers.some((peer) => peer.id === status.id)) return;
     if (status.clockMs !== undefined) this.ports.time.hear(status.id, status.clockMs);
@@ -91,21 +96,21 @@ export class ClusterKnowledge {
 
   /** Remembers the worker's lag. It is lost when this process ends. */
   heartbeat({ worker, lagMs, busyRatio }: Heartbeat): void {
-    this.lags.set(worker, { lagMs, busyRatio, atMs: this.ports.clock.monotonicMs() });
-    const oldest = this.lags.keys().next();
-    if (this.lags.size > LAGS_KEPT && !oldest.done) this.lags.delete(oldest.value);
+    this.workerLoads.set(worker, { lagMs, busyRatio, atMs: this.ports.clock.monotonicMs() });
+    const oldest = this.workerLoads.keys().next();
+    if (this.workerLoads.size > WORKER_LOADS_MAX && !oldest.done) this.workerLoads.delete(oldest.value);
   }
 
   health(): HealthView {
     const nowMs = this.ports.clock.monotonicMs();
-    const own = this.ports.own();
-    const known = [own, ...this.listPeerStatuses().map(([, { status }]) => status)];
-    const fresh = [...this.lags].filter(([, { atMs }]) => nowMs - atMs <= STATUS_FRESH_MS);
+    const localStatus = this.ports.own();
+    const statuses = [localStatus, ...this.listPeerStatuses().map(([, { status }]) => status)];
+    const freshLoads = [...this.workerLoads].filter(([, { atMs }]) => nowMs - atMs <= STATUS_FRESH_MS);
     return {
       checks: Object.fromEntries(
-        known.map(({ id, checkIndex, checkHash }) => [id, { index: checkIndex, hash: checkHash }]),
+        statuses.map(({ id, checkIndex, checkHash }) => [id, { index: checkIndex, hash: checkHash }]),
       ),
-      lagMs: Object.fromEntries(fresh.map(([worker, { lagMs }]) => [worker, lagMs])),
+      lagMs: Object.fromEntries(freshLoads.map(([worker, { lagMs }]) => [worker, lagMs])),
     };
   }
 
@@ -118,15 +123,15 @@ export class ClusterKnowledge {
     const reports = this.listPeerStatuses()
       .map(([, { status }]) => status)
       .filter((status) => status.checkIndex > 0);
-    for (const [index, own] of ownChecks) {
+    for (const [index, localHash] of ownChecks) {
       const hashes = reports
         .filter((status) => status.checkIndex === index)
         .map((status) => status.checkHash);
-      const all = [own, ...hashes];
+      const all = [localHash, ...hashes];
       if (all.length < 3) continue;
       // This coordinator is in the minority, or no hash has a majority. In both cases it must not
       // serve writes.
-      if (all.filter((hash) => hash === own).length * 2 <= all.length) return true;
+      if (all.filter((hash) => hash === localHash).length * 2 <= all.length) return true;
     }
     return false;
   }
@@ -137,16 +142,16 @@ export class ClusterKnowledge {
    * forever. The result does not say who is right.
    */
   newDifferences(ownChecks: ReadonlyMap<number, string>): number {
-    let found = 0;
+    let differenceCount = 0;
     for (const [id, { status }] of this.listPeerStatuses()) {
       const { checkIndex, checkHash } = status;
-      const own = checkIndex > 0 ? ownChecks.get(checkIndex) : undefined;
-      if (own === undefined || own === checkHash || this.differedAt.get(id) === checkIndex)
+      const localHash = checkIndex > 0 ? ownChecks.get(checkIndex) : undefined;
+      if (localHash === undefined || localHash === checkHash || this.differedAt.get(id) === checkIndex)
         continue;
       this.differedAt.set(id, checkIndex);
-      found++;
+      differenceCount++;
     }
-    return found;
+    return differenceCount;
   }
 
   /**
@@ -154,14 +159,14 @@ export class ClusterKnowledge {
    */
   levels(): readonly { readonly id: string; readonly levels: LevelStatus | undefined }[] {
     const nowMs = this.ports.clock.monotonicMs();
-    const own = this.ports.own();
+    const localStatus = this.ports.own();
     return this.ports.peers.map(({ id }) => {
-      const heard = this.statuses.get(id);
+      const received = this.statuses.get(id);
       const status =
-        id === own.id
-          ? own
-          : heard !== undefined && nowMs - heard.atMs <= STATUS_FRESH_MS
-            ? heard.status
+        id === localStatus.id
+          ? localStatus
+          : received !== undefined && nowMs - received.atMs <= STATUS_FRESH_MS
+            ? received.status
             : undefined;
       return { id, levels: status === undefined ? undefined : (status.levels ?? FIRST_RELEASE) };
     });
@@ -179,14 +184,14 @@ export class ClusterKnowledge {
 
   view(): ClusterView {
     const nowMs = this.ports.clock.monotonicMs();
-    const own = this.ports.own();
-    const known = new Map<string, ReceivedStatus>(this.listPeerStatuses());
-    known.set(own.id, { status: own, atMs: nowMs });
-    const fresh = [...known.values()]
+    const localStatus = this.ports.own();
+    const statusById = new Map<string, ReceivedStatus>(this.listPeerStatuses());
+    statusById.set(localStatus.id, { status: localStatus, atMs: nowMs });
+    const freshStatuses = [...statusById.values()]
       .filter(({ atMs }) => nowMs - atMs <= STATUS_FRESH_MS)
       .map(({ status }) => status);
-    const term = Math.max(0, ...fresh.map((status) => status.term));
-    const ofNewestTerm = fresh.filter((status) => status.term === term);
+    const term = Math.max(0, ...freshStatuses.map((status) => status.term));
+    const ofNewestTerm = freshStatuses.filter((status) => status.term === term);
     // A paused leader of an older term still believes that it leads. Only the highest term counts.
     const leader =
       ofNewestTerm.find((status) => status.role === "leader")?.id ??
@@ -201,6 +206,7 @@ export class ClusterKnowledge {
     const { awaitingSignals, stops } = this.ports.index.open;
     const callFailures = this.ports.index.calls.listFailures(state, this.ports.clock.wallMs());
     const versionFaults = listVersionFaults(state, this.ports.clock.wallMs());
+    // Set if many recent messages were in a language that the router can't read.
     const unreadTexts = this.ports.index.texts.unread.summary;
     const leaderStatus = ofNewestTerm.find((status) => status.id === leader);
     const { expiringChats } = this.ports.retention ?? {};
@@ -220,7 +226,7 @@ export class ClusterKnowledge {
         : {}),
       term,
       coordinators: this.ports.peers.map((peer) =>
-        this.describeCoordinator(peer, known.get(peer.id), nowMs, leader),
+        this.describeCoordinator(peer, statusById.get(peer.id), nowMs, leader),
       ),
       workers: this.describeWorkers(),
       tasks: this.countTasks(),
@@ -249,12 +255,12 @@ export class ClusterKnowledge {
 
   private describeCoordinator(
     peer: PeerAddress,
-    heard: ReceivedStatus | undefined,
+    received: ReceivedStatus | undefined,
     nowMs: number,
     leader: string,
   ): CoordinatorView {
-    const { status, atMs = this.startedMs } = heard ?? {};
-    const isFresh = heard !== undefined && nowMs - atMs <= STATUS_FRESH_MS;
+    const { status, atMs = this.startedMs } = received ?? {};
+    const isFresh = received !== undefined && nowMs - atMs <= STATUS_FRESH_MS;
     // A deposed leader that still claims to lead is shown as a follower.
     const role = !isFresh
       ? "down"
@@ -309,7 +315,7 @@ export class ClusterKnowledge {
   }
 
   private describeLoad(worker: string): { readonly busyRatio?: number } {
-    const { busyRatio } = this.lags.get(worker) ?? {};
+    const { busyRatio } = this.workerLoads.get(worker) ?? {};
     return busyRatio === undefined ? {} : { busyRatio };
   }
 

@@ -19,19 +19,19 @@ const REPORT_AFTER_MS = 1_000;
 export class ClusterTime {
   readonly #clock: Clock;
   readonly #members: () => readonly { readonly id: string }[];
-  readonly #changed: (offsetMs: number) => void;
+  readonly #onSkewChanged: (offsetMs: number) => void;
   /**
    * Coordinator → its clock minus this process's monotonic clock. Kept when it is down, because a
    * majority is needed most then.
    */
-  readonly #others = new Map<string, number>();
+  readonly #peerOffsetsMs = new Map<string, number>();
   /**
    * The agreed time minus this process's monotonic clock. Undefined until another coordinator was
    * heard.
    */
-  #middle: number | undefined;
+  #medianOffsetMs: number | undefined;
   /** Since when the own clock differs, on the monotonic clock. */
-  #offSinceMs: number | undefined;
+  #skewedSinceMs: number | undefined;
   #isReported = false;
 
   /** @param changed called when the own clock becomes wrong or right, with its offset */
@@ -42,30 +42,31 @@ export class ClusterTime {
   ) {
     this.#clock = clock;
     this.#members = members;
-    this.#changed = changed;
+    this.#onSkewChanged = changed;
   }
 
+  /** Records the wall-clock time in a peer's status message. */
   hear(id: string, clockMs: number): void {
-    this.#others.set(id, clockMs - this.#clock.monotonicMs());
+    this.#peerOffsetsMs.set(id, clockMs - this.#clock.monotonicMs());
     const members = new Set(this.#members().map((member) => member.id));
-    for (const gone of [...this.#others.keys()].filter((known) => !members.has(known)))
-      this.#others.delete(gone);
-    const own = this.#clock.wallMs() - this.#clock.monotonicMs();
+    for (const formerMember of [...this.#peerOffsetsMs.keys()].filter((known) => !members.has(known)))
+      this.#peerOffsetsMs.delete(formerMember);
+    const localOffsetMs = this.#clock.wallMs() - this.#clock.monotonicMs();
     // Of an even number, the earlier one of the two in the middle. A clock that is behind removes
     // nothing too early.
-    const all = [own, ...this.#others.values()].toSorted((a, b) => a - b);
-    this.#middle = all[Math.floor((all.length - 1) / 2)] ?? own;
+    const offsetsMs = [localOffsetMs, ...this.#peerOffsetsMs.values()].toSorted((a, b) => a - b);
+    this.#medianOffsetMs = offsetsMs[Math.floor((offsetsMs.length - 1) / 2)] ?? localOffsetMs;
     this.#report();
   }
 
   #report(): void {
     const [ownMs, nowMs] = [this.#clock.wallMs(), this.#clock.monotonicMs()];
     const offsetMs = ownMs - this.#chooseTime(ownMs);
-    this.#offSinceMs = offsetMs === 0 ? undefined : (this.#offSinceMs ?? nowMs);
-    const isOff = this.#offSinceMs !== undefined && nowMs - this.#offSinceMs >= REPORT_AFTER_MS;
-    if (isOff === this.#isReported) return;
-    this.#isReported = isOff;
-    this.#changed(offsetMs);
+    this.#skewedSinceMs = offsetMs === 0 ? undefined : (this.#skewedSinceMs ?? nowMs);
+    const isSkewed = this.#skewedSinceMs !== undefined && nowMs - this.#skewedSinceMs >= REPORT_AFTER_MS;
+    if (isSkewed === this.#isReported) return;
+    this.#isReported = isSkewed;
+    this.#onSkewChanged(offsetMs);
   }
 
   /** Compared at each call, because somebody may set this machine's clock at any time. */
@@ -73,9 +74,9 @@ export class ClusterTime {
     return this.#chooseTime(this.#clock.wallMs());
   }
 
-  #chooseTime(own: number): number {
-    if (this.#middle === undefined) return own;
-    const agreed = Math.round(this.#middle + this.#clock.monotonicMs());
-    return Math.abs(own - agreed) <= TOLERANCE_MS ? own : agreed;
+  #chooseTime(localMs: number): number {
+    if (this.#medianOffsetMs === undefined) return localMs;
+    const agreed = Math.round(this.#medianOffsetMs + this.#clock.monotonicMs());
+    return Math.abs(localMs - agreed) <= TOLERANCE_MS ? localMs : agreed;
   }
 }

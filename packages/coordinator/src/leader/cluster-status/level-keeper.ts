@@ -127,18 +127,18 @@ export class LevelKeeper {
   async raiseAll(): Promise<number> {
     const { clock, level } = this.ports;
     const startedMs = clock.monotonicMs();
-    const wanted = level() < SERVED_LEVEL_MIN ? SERVED_LEVEL_MIN : FEATURE_LEVEL;
+    const targetLevel = level() < SERVED_LEVEL_MIN ? SERVED_LEVEL_MIN : FEATURE_LEVEL;
     this.isRaiseRequested = true;
     try {
       return await untilAnswered({
         clock,
         withinMs: RAISE_MS,
         ask: async () => {
-          if (level() >= wanted) return { kind: "answer", value: level() };
-          const behind = this.listBlockers();
-          const isBlocked = behind.length > 0 && this.chooseTargetLevel() <= level();
+          if (level() >= targetLevel) return { kind: "answer", value: level() };
+          const blockers = this.listBlockers();
+          const isBlocked = blockers.length > 0 && this.chooseTargetLevel() <= level();
           if (isBlocked && clock.monotonicMs() - startedMs > STALE_STATUS_MS)
-            throw createBlockedError(level(), behind);
+            throw createBlockedError(level(), blockers);
           return { kind: "again" };
         },
         late: () => new TriadError("TRIAD_NO_LEADER", "no leader raised the feature level in time"),
@@ -164,12 +164,12 @@ export class LevelKeeper {
     const supported = Math.min(...reports.map(({ supports }) => supports));
     const lacksMajority = reports.length * 2 <= memberCount;
     if (supported < SERVED_LEVEL_MIN || lacksMajority) return level();
-    const isAsked = reports.some(({ asks }) => asks);
-    const isHeld = reports.some(({ holds }) => holds) && !isAsked;
+    const isRaiseRequested = reports.some(({ asks }) => asks);
+    const isHeld = reports.some(({ holds }) => holds) && !isRaiseRequested;
     if (level() === 0 && isEmpty()) return isHeld ? SERVED_LEVEL_MIN : supported;
     if (isHeld) return level();
     if (reports.length === memberCount) return supported;
-    return isAsked ? SERVED_LEVEL_MIN : level();
+    return isRaiseRequested ? SERVED_LEVEL_MIN : level();
   }
 
   /**
@@ -179,13 +179,13 @@ export class LevelKeeper {
   private reportUnservedLevel(): void {
     const { clock, level, coordinators, warn, stop } = this.ports;
     if (!this.isUnserved) return;
-    const old = coordinators().flatMap(({ id, levels }) =>
+    const outdatedIds = coordinators().flatMap(({ id, levels }) =>
       levels !== undefined && levels.supports < SERVED_LEVEL_MIN ? [id] : [],
     );
     const holders = coordinators().flatMap(({ id, levels }) =>
       levels?.holds === true ? [id] : [],
     );
-    if (old.length > 0) stop(createTooOldError(old));
+    if (outdatedIds.length > 0) stop(createTooOldError(outdatedIds));
     else if (holders.length > 0 && !this.ports.isEmpty())
       stop(heldTooLow(level(), `The cluster of ${holders.join(" and ")}`));
     else if (clock.monotonicMs() - this.startedMs > STALE_STATUS_MS) {
@@ -210,9 +210,9 @@ function createBlockedError(level: number, behind: readonly string[]): TriadErro
   return new TriadError("TRIAD_LEVEL_BLOCKED", message, { level, behind });
 }
 
-function createTooOldError(old: readonly string[]): TriadError {
+function createTooOldError(outdatedIds: readonly string[]): TriadError {
   const message =
-    `The version on ${old.join(" and ")} is more than one release older than this one, so they can't work together. ` +
+    `The version on ${outdatedIds.join(" and ")} is more than one release older than this one, so they can't work together. ` +
     "Stop all coordinators once, and start them with this version. To upgrade without a pause, go one release at a time.";
-  return new TriadError("TRIAD_LEVEL_TOO_LOW", message, { coordinators: old });
+  return new TriadError("TRIAD_LEVEL_TOO_LOW", message, { coordinators: outdatedIds });
 }

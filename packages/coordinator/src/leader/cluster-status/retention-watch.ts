@@ -11,7 +11,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { readOldChats } from "./old-chat-batches.ts";
 
 /** The pause after a count, as a multiple of the time that it took. */
-const PAUSE_BY_COUNT = 100;
+const PAUSE_FACTOR = 100;
 const PAUSE_MS_MIN = 5_000;
 const WARN_AGAIN_MS = 86_400_000;
 
@@ -24,6 +24,7 @@ interface WatchPorts {
 export class RetentionWatch {
   expiringChats: ClusterView["expiringChats"];
   private readonly ports: WatchPorts;
+  /** The cutoff of the current grace period: chats last used before this time will be removed. */
   private usedBefore: number | undefined;
   private nextCountMs = 0;
   private nextWarningMs = 0;
@@ -36,6 +37,7 @@ export class RetentionWatch {
 
   async pass(): Promise<void> {
     const { state, clock } = this.ports;
+    // While `unlistedChatsAfter` is set, the index of chats is still being built.
     if (this.isCounting || state.meta().unlistedChatsAfter !== undefined) return;
     const grace = findGracePeriod(state, clock.wallMs());
     if (grace?.usedBefore !== this.usedBefore) {
@@ -49,13 +51,14 @@ export class RetentionWatch {
 
     this.isCounting = true;
     let chats = 0;
+    // The tenant "" means all tenants, and `resting` has the idle chats of one page.
     for await (const { resting } of readOldChats(state, { space: "", ...grace })) {
       if (this.isStopped) return;
       chats += resting.length;
     }
     this.isCounting = false;
     const nowMs = clock.monotonicMs();
-    this.nextCountMs = nowMs + Math.max(PAUSE_MS_MIN, PAUSE_BY_COUNT * (nowMs - sinceMs));
+    this.nextCountMs = nowMs + Math.max(PAUSE_MS_MIN, PAUSE_FACTOR * (nowMs - sinceMs));
     this.expiringChats = chats === 0 ? undefined : { chats, at: iso(grace.until) };
     if (this.expiringChats === undefined || nowMs < this.nextWarningMs) return;
     this.nextWarningMs = nowMs + WARN_AGAIN_MS;

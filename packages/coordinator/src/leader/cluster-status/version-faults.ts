@@ -7,25 +7,27 @@ import { findRegression } from "../../rules/state/team/regressions.ts";
 import { isVersionFailing } from "../../rules/state/team/version-trial.ts";
 
 /** How long an event is reported, unless another deployment follows. */
-const SHOWN_MS = 3_600_000;
+const REPORT_FOR_MS = 3_600_000;
 
 const formatPercent = (share: number): string => `${Math.round(100 * share)} %`;
 
 export function listVersionFaults(state: StateReader, nowMs: number): readonly VersionFault[] {
   const rollout = state.rollout();
   if (rollout === undefined) return [];
+  // `trial` is set while the current version can still be rolled back automatically. `takenBack` is
+  // the last rollback, and `keptOut` the last version that a model rejected before its rollout.
   const { current, since, trial, takenBack, keptOut, regressions = [] } = rollout;
-  const isRecent = (at: number): boolean => at >= since && nowMs - at < SHOWN_MS;
+  const isRecent = (at: number): boolean => at >= since && nowMs - at < REPORT_FOR_MS;
   const faults: VersionFault[] = [];
 
   const failure = trial && listCountedFailures(trial).at(-1);
   if (failure !== undefined && isVersionFailing(state, current)) {
-    const reason = `${nameUnready(state, current)}The agent "${failure.agent}" has failed its trial with ${failure.reason}`;
+    const reason = `${describeUnreadyWorkers(state, current)}The agent "${failure.agent}" has failed its trial with ${failure.reason}`;
     faults.push({ kind: "unready", name: current, reason });
   }
 
   if (takenBack !== undefined) {
-    const unready = nameUnready(state, takenBack.version);
+    const unready = describeUnreadyWorkers(state, takenBack.version);
     if (unready !== "" || isRecent(takenBack.at)) {
       faults.push({
         kind: "rollback",
@@ -52,7 +54,7 @@ export function listVersionFaults(state: StateReader, nowMs: number): readonly V
   return faults;
 }
 
-function nameUnready(state: StateReader, version: string): string {
+function describeUnreadyWorkers(state: StateReader, version: string): string {
   const workers = state
     .workers()
     .filter((one) => one.state === "up" && getWorkerVersion(state, one) === version);

@@ -107,6 +107,7 @@ export class Planner {
   }
 
   plan(proposed: Command, nowMs: number): Plan {
+    // Rejects a command that needs a higher feature level than the cluster has.
     const levelRefusal = tooEarly(proposed, this.state.level());
     if (levelRefusal !== undefined) return { kind: "answer", result: levelRefusal };
 
@@ -133,9 +134,9 @@ export class Planner {
 
     const placed = waiting.tryTasks(
       (id) => {
-        const tried = this.tryWaitingTask(id, outages, at, batch);
-        if (tried.kind === "asleep") asleep.push(id);
-        return tried;
+        const placement = this.tryWaitingTask(id, outages, at, batch);
+        if (placement.kind === "asleep") asleep.push(id);
+        return placement;
       },
       () => isBatchFull(batch),
       this.router.running(this.state, picks),
@@ -158,7 +159,8 @@ export class Planner {
       this.sha256,
     );
 
-    // Frozen rules have a class of their own, without today's readers.
+    // During an upgrade, an earlier release's rules apply. Their transaction class lacks the
+    // current read methods, so it is wrapped.
     const tx = after instanceof Transaction ? after : new Transaction(after);
     return { result, events, tx };
   }
@@ -337,9 +339,9 @@ export class Planner {
   private computeRetryAt(command: Extract<Command, { type: "StepFailed" }>, nowMs: number): number {
     const tx = this.state;
     const member = tx.task(command.task)?.step?.members[command.member];
-    const counted = member === undefined ? [] : listCountedAttempts(tx, command, member);
+    const countedAttempts = member === undefined ? [] : listCountedAttempts(tx, command, member);
     const backoffMs =
-      getRetryPolicy(tx, member, command).backoffMs * 2 ** Math.min(30, counted.length);
+      getRetryPolicy(tx, member, command).backoffMs * 2 ** Math.min(30, countedAttempts.length);
     const waitMs = Math.max(
       Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs),
       readRetryAfterMs(command.error.details),

@@ -103,7 +103,7 @@ const BURST_MS_MAX = 30_000;
  * Workers send their commands in bursts, between which the queue is empty. So a wait is remembered
  * for this time.
  */
-const REMEMBERED_MS = 1_000;
+const WAIT_WINDOW_MS = 1_000;
 
 type QueuedProposal = Proposal & { readonly sinceMs: number };
 
@@ -152,8 +152,8 @@ export class ProposalQueue {
    */
   get queueMs(): number {
     const nowMs = this.ports.clock.monotonicMs();
-    const lately = this.waits.filter(({ atMs }) => nowMs - atMs <= REMEMBERED_MS);
-    return Math.max(lately[0]?.waitedMs ?? 0, nowMs - (this.runningWork[0]?.sinceMs ?? nowMs));
+    const recentWaits = this.waits.filter(({ atMs }) => nowMs - atMs <= WAIT_WINDOW_MS);
+    return Math.max(recentWaits[0]?.waitedMs ?? 0, nowMs - (this.runningWork[0]?.sinceMs ?? nowMs));
   }
 
   /** Yields one batch (Q4). Running work comes first, but new tasks get turns (Q5). */
@@ -161,13 +161,13 @@ export class ProposalQueue {
     const atMs = this.ports.clock.monotonicMs();
     const waitedMs = atMs - (this.runningWork[0]?.sinceMs ?? atMs);
     this.waits = [
-      ...this.waits.filter((one) => one.waitedMs > waitedMs && atMs - one.atMs <= REMEMBERED_MS),
+      ...this.waits.filter((one) => one.waitedMs > waitedMs && atMs - one.atMs <= WAIT_WINDOW_MS),
       { waitedMs, atMs },
     ];
     const newTasks = this.getAdmittedTasks();
-    const every = NEW_TASK_EVERY[atMs - this.burstSinceMs > BURST_MS_MAX ? "overload" : "burst"];
+    const newTaskInterval = NEW_TASK_EVERY[atMs - this.burstSinceMs > BURST_MS_MAX ? "overload" : "burst"];
     for (let taken = 1; taken <= BATCH_COMMANDS_MAX; taken++) {
-      const isNewTasksTurn = taken % every === 0;
+      const isNewTasksTurn = taken % newTaskInterval === 0;
       const next =
         (isNewTasksTurn ? newTasks.shift() : undefined) ??
         this.runningWork.shift() ??

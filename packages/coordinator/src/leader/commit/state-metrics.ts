@@ -15,7 +15,7 @@ export interface StateMetricsPorts {
   readonly warn: (message: string, details: object) => void;
 }
 
-interface AgentCounters {
+interface NegotiationResult {
   readonly agreements: readonly number[];
   readonly rejected: string | null;
   readonly secantSquare: number;
@@ -50,7 +50,7 @@ export class StateMetrics {
    * agree. This is computed only when the metrics are read.
    */
   async measureLastStep(
-    negotiate: (task: string, n: number) => Promise<AgentCounters>,
+    negotiate: (task: string, n: number) => Promise<NegotiationResult>,
   ): Promise<void> {
     const { lastStep } = this;
     if (lastStep === undefined) return;
@@ -97,6 +97,8 @@ export class StateMetrics {
     this.lastStep = undefined;
     const scorer = this.ports.state.agent(SCORING_AGENT) === undefined ? [] : [SCORING_AGENT];
     this.ports.metrics.team([...scorer, ...team.agents], team.alpha, team.lipschitzBound);
+    // `alpha` is the step size by which agents move their context vectors towards each other. The
+    // Lipschitz bound determines up to which step size the vectors are sure to converge.
     const { alpha, lipschitzBound, name } = team;
     if (team.negotiation.stepPolicy === "unsafe")
       this.ports.warn("the step size of this team's negotiation is not limited", {

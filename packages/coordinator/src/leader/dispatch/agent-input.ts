@@ -18,13 +18,15 @@ interface AgentStep {
 
 export function buildAgentInputFields(
   tx: StateReader,
-  place: AgentStep,
+  agentStep: AgentStep,
   taskInput: InputRecord,
 ): InputFields {
-  const { fromStep, note } = place.task.handoffs === 0 ? {} : findSource(tx, place);
-  const passed = fromStep === undefined ? undefined : readPassedInput(tx, place.task.id, fromStep);
+  // A note is a journal record that is not a call. This one stores the input as the agent parsed
+  // it.
+  const { fromStep, note } = agentStep.task.handoffs === 0 ? {} : findSource(tx, agentStep);
+  const handoffInput = fromStep === undefined ? undefined : readPassedInput(tx, agentStep.task.id, fromStep);
   return {
-    ...(passed ?? buildInputFields(taskInput)),
+    ...(handoffInput ?? buildInputFields(taskInput)),
     ...(note?.outcome?.kind === "returned" && { parsedInput: note.outcome }),
   };
 }
@@ -35,14 +37,14 @@ function findSource(
   { task, step, agent }: AgentStep,
 ): InputSource & { readonly note?: EffectRecord } {
   const keepsInput = tx.agent(agent)?.manifest.hasInput === true;
-  let wasReceiver = true;
+  let isNextStepSameAgent = true;
   for (let n = step - 1; n >= 1; n--) {
-    const earlier = tx.step(task.id, n);
-    if (wasReceiver && earlier?.inputEffect !== undefined) return { fromStep: n };
+    const earlierStep = tx.step(task.id, n);
+    if (isNextStepSameAgent && earlierStep?.inputEffect !== undefined) return { fromStep: n };
     if (!keepsInput) break;
 
-    wasReceiver = earlier?.agent === agent;
-    const note = wasReceiver ? tx.effects(task.id, n, 0).findLast(isParsedInput) : undefined;
+    isNextStepSameAgent = earlierStep?.agent === agent;
+    const note = isNextStepSameAgent ? tx.effects(task.id, n, 0).findLast(isParsedInput) : undefined;
     if (note !== undefined) return { ...(JSON.parse(note.input ?? "{}") as InputSource), note };
   }
   return {};
@@ -52,6 +54,8 @@ const isParsedInput = ({ kind, name, outcome }: EffectRecord): boolean =>
   kind === "note" && name === PARSED_INPUT_NOTE && outcome?.kind === "returned";
 
 function readPassedInput(tx: StateReader, task: string, step: number): InputFields | undefined {
+  // `inputEffect` is the number of the journal record with the hand-off's input. Member 0 is the
+  // step's only agent. A large input is stored outside the log, as `body`.
   const outcome = tx.effect(task, step, 0, tx.step(task, step)?.inputEffect ?? 0)?.outcome;
   if (outcome?.kind !== "returned") return undefined;
   const { value, body } = outcome;

@@ -76,7 +76,8 @@ export function buildTaskDispatch(
   const view = getPinnedView(tx, task, memberIndex);
   const { conversation } = view;
 
-  // The head identifies this run of the step. The worker's results must carry the same fence.
+  // The head identifies this run of the step. The worker's results must carry the same fence
+  // (fencing token). `start` counts the runs, and `alone` gives the step a thread of its own.
   const { fence, attempt, start, alone, lastSuspension: suspension } = member;
   const head = {
     fence,
@@ -98,7 +99,7 @@ export function buildTaskDispatch(
   const runtimeContext = readRuntimeContext(tx, task);
 
   const body: DispatchBody = {
-    // The request and the conversation.
+    // The request and the conversation. `view.sees` is the number of the last visible event.
     ...buildAgentInputFields(tx, { task, step, agent }, input),
     requires: member.requires,
     ...readTranscript(member, view),
@@ -108,7 +109,8 @@ export function buildTaskDispatch(
       transcript: () => readLastEvents(tx, conversation.id, view.sees, limits.DISPATCH_EVENTS_MAX),
     }),
 
-    // Who asks, and what came with the request.
+    // Who asks, and what came with the request. `staffTry`: an operator reruns the step as a test.
+    // `hasPage`: a chat UI can run browser tools. `hasRoute`: `client.streamChat` serves that UI.
     ...(task.user === undefined ? {} : { user: task.user }),
     ...(runtimeContext === undefined ? {} : { runtimeContext }),
     ...buildMemoryFields(tx, task, step),
@@ -140,6 +142,7 @@ export function buildTaskDispatch(
     ...(suspension?.attempt === attempt && {
       lastSuspension: { start: suspension.start, effects: suspension.effects },
     }),
+    // The number of attempts that don't count towards the limit.
     ...(member.forgiven !== undefined && { forgiven: member.forgiven }),
 
     // For special steps: joining answers, routing, trying a variant, and scoring.

@@ -53,8 +53,8 @@ export function buildBudgetFields(
 ): Pick<DispatchBody, "budgetLeftUsd"> {
   const budget = findTightestBudget(tx, task);
   if (budget === undefined) return {};
-  const leftUsd = getRemainingUsd(budget) + (sumStepUsage(tx, task.id, step)?.costUsd ?? 0);
-  const clampedUsd = Math.min(budget.limitUsd, Math.max(0, leftUsd));
+  const remainingUsd = getRemainingUsd(budget) + (sumStepUsage(tx, task.id, step)?.costUsd ?? 0);
+  const clampedUsd = Math.min(budget.limitUsd, Math.max(0, remainingUsd));
   return { budgetLeftUsd: clampedUsd / step.members.length };
 }
 
@@ -89,6 +89,7 @@ export function buildUndoFields(
   effects: readonly JournalEntry[],
   openEffects: readonly Pick<JournalEntry, "n" | "call">[],
 ): Pick<DispatchBody, "undoes" | "callsWithoutUndo" | "asksLater"> {
+  // An undo first does whatever needs no person, and asks its questions in a second pass.
   const asksLater = isInFirstPass(task);
   const finished = effects.filter(({ call }) => call !== undefined && hasNothingToUndo(tx, call));
   const waiting = [...effects, ...openEffects].filter(
@@ -117,10 +118,10 @@ export function buildOutageFields({
   endedWaits = [],
 }: Member): Pick<DispatchBody, "pastWaits"> {
   if (outage === undefined && endedWaits.length === 0) return {};
-  const broken = outage?.brokenModel === undefined ? {} : { brokenModel: outage.brokenModel };
-  const suspected = outage?.suspicions && { suspicions: outage.suspicions };
+  const brokenModelField = outage?.brokenModel === undefined ? {} : { brokenModel: outage.brokenModel };
+  const suspicionsField = outage?.suspicions && { suspicions: outage.suspicions };
   return {
-    pastWaits: { isProbe: outage !== undefined, ended: [...endedWaits], ...broken, ...suspected },
+    pastWaits: { isProbe: outage !== undefined, ended: [...endedWaits], ...brokenModelField, ...suspicionsField },
   };
 }
 

@@ -18,7 +18,11 @@ export interface SentChat {
   readonly openedAt: number;
 }
 
-type Run = NonNullable<DispatchBody["keptSpans"]>["runs"][number];
+/**
+ * Tells the worker to insert the spans [from, to) of its cached request before the new span at
+ * index `at`.
+ */
+type CachedSpanRange = NonNullable<DispatchBody["keptSpans"]>["runs"][number];
 
 /** Size of a span in a worker besides its text. */
 const SPAN_BYTES = 64;
@@ -31,15 +35,15 @@ export function buildChatFields(
   sent?: SentChat,
 ): Pick<DispatchBody, "chat" | "keptSpans"> {
   if (chatRequest === undefined) return {};
-  const keptPositions = indexSentSpans(tx, sent);
+  const cachedPositions = indexSentSpans(tx, sent);
   const newSpans: ChatSpan[] = [];
-  const runs: Run[] = [];
+  const runs: CachedSpanRange[] = [];
   for (const span of chatRequest.spans) {
-    const position = keptPositions.get(identifySpan(task, span));
-    const last = runs.at(-1);
+    const position = cachedPositions.get(identifySpan(task, span));
+    const lastRun = runs.at(-1);
     if (position === undefined) newSpans.push(span);
-    else if (last?.at === newSpans.length && last.to === position)
-      runs[runs.length - 1] = { ...last, to: position + 1 };
+    else if (lastRun?.at === newSpans.length && lastRun.to === position)
+      runs[runs.length - 1] = { ...lastRun, to: position + 1 };
     else runs.push({ at: newSpans.length, from: position, to: position + 1 });
   }
 
@@ -55,6 +59,10 @@ export function buildChatFields(
 export const estimateKeptBytes = ({ spans }: ChatAgentRequest): number =>
   spans.reduce((sum, { from, to }) => sum + SPAN_BYTES + Math.min(to - from, PACK_BYTES_MAX), 0);
 
+/**
+ * A span is a range in a pack, a block of stored text. `place` is the position in the conversation
+ * of the task that stores the pack, and 0 means the request's own task.
+ */
 const identifySpan = (task: TaskRecord, { place, pack, from, to }: ChatSpan): string =>
   `${place === 0 ? task.place : place} ${pack} ${from} ${to}`;
 

@@ -60,7 +60,7 @@ const ITEM_BYTES = 1_024;
 const BODY_BYTES_MAX: number = limits.FRAME_BYTES_MAX - 2 * ITEM_BYTES;
 
 /** Entries for ended fences are removed once `sent` is larger than this. */
-const SENT_MIN = 4_096;
+const PRUNE_SIZE_MIN = 4_096;
 
 /**
  * After this time, the rest is sent in the next iteration. Hundreds of large dispatches at once
@@ -69,7 +69,7 @@ const SENT_MIN = 4_096;
 const SLICE_MS = 20;
 
 /** Workers that support this feature level keep the requests of chat agents. */
-const KEPT_CHATS_LEVEL = 9;
+const CHAT_CACHE_LEVEL = 9;
 
 export class Dispatcher {
   private readonly ports: DispatcherPorts;
@@ -79,9 +79,9 @@ export class Dispatcher {
   private readonly sent = new Map<number, SentDispatch>();
   private readonly transcripts = new SentTranscripts();
   /** Worker → the token of its registration, if its heartbeats say that it keeps chats. */
-  private readonly chatKeepers = new Map<string, number>();
+  private readonly chatCachingWorkers = new Map<string, number>();
   private readonly queuedFences = new Map<string, Set<number>>();
-  private pruneAtSize = SENT_MIN;
+  private pruneAtSize = PRUNE_SIZE_MIN;
   private scheduled = false;
 
   constructor(ports: DispatcherPorts) {
@@ -93,7 +93,7 @@ export class Dispatcher {
     this.lastMessageNumbers.clear();
     this.sent.clear();
     this.transcripts.clear();
-    this.chatKeepers.clear();
+    this.chatCachingWorkers.clear();
     this.queuedFences.clear();
   }
 
@@ -103,7 +103,7 @@ export class Dispatcher {
    */
   forgetWorker(worker: string): void {
     this.transcripts.forget(worker);
-    this.chatKeepers.delete(worker);
+    this.chatCachingWorkers.delete(worker);
     const tx = this.ports.state;
     for (const id of this.lastMessageNumbers.keys())
       if (tx.worker(id) === undefined) this.lastMessageNumbers.delete(id);
@@ -152,8 +152,8 @@ export class Dispatcher {
    * whether they are void.
    */
   compare(heartbeat: Heartbeat, fenceMax: number): void {
-    if ((heartbeat.level ?? 0) >= KEPT_CHATS_LEVEL)
-      this.chatKeepers.set(heartbeat.worker, heartbeat.token);
+    if ((heartbeat.level ?? 0) >= CHAT_CACHE_LEVEL)
+      this.chatCachingWorkers.set(heartbeat.worker, heartbeat.token);
     const assigned = this.ports.index.getAssignedSteps(heartbeat.worker);
     const running = new Set(heartbeat.fences);
     const nowMs = this.ports.clock.monotonicMs();
@@ -238,7 +238,7 @@ export class Dispatcher {
     for (const fence of this.sent.keys()) if (!live.has(fence)) this.sent.delete(fence);
     // Wait until the map has doubled. With many live fences, each search would find nothing to
     // drop.
-    this.pruneAtSize = Math.max(SENT_MIN, 2 * this.sent.size);
+    this.pruneAtSize = Math.max(PRUNE_SIZE_MIN, 2 * this.sent.size);
   }
 
   private buildItem(
@@ -275,10 +275,10 @@ export class Dispatcher {
     if (request === undefined) return undefined;
 
     const { conversation } = task;
-    const before = this.transcripts.getSentChat(worker, token, conversation);
+    const previousChat = this.transcripts.getSentChat(worker, token, conversation);
     const sent = { fence, task: id, openedAt: task.openedAt };
     this.transcripts.noteChat(worker, token, conversation, sent, estimateKeptBytes(request));
-    return this.chatKeepers.get(worker) === token && !this.sent.has(fence) ? before : undefined;
+    return this.chatCachingWorkers.get(worker) === token && !this.sent.has(fence) ? previousChat : undefined;
   }
 
   /**
@@ -298,30 +298,30 @@ export class Dispatcher {
     const lastEvent = view.sees;
     const actor = keys.context(id, assigned.agent);
     const bypassesCache = member.alone || assigned.step === CHECK_STEP;
-    const isInRounds = tx.task(assigned.task)?.rounds !== undefined;
+    const isInToolLoop = tx.task(assigned.task)?.rounds !== undefined;
 
     // A mixed view, which follows an undo, has facts that don't follow from its events.
-    const needsWhole = bypassesCache || view.isMixed || this.sent.has(fence);
-    const beginsRound = isInRounds && member.start === 1;
-    const since = needsWhole
+    const needsFullTranscript = bypassesCache || view.isMixed || this.sent.has(fence);
+    const beginsRound = isInToolLoop && member.start === 1;
+    const since = needsFullTranscript
       ? 0
       : this.transcripts.getLastSentEvent(worker, assigned.token, actor, beginsRound);
 
     const hasEarlierEvents = since > 0 && since <= lastEvent;
     const events = hasEarlierEvents ? readEventsSince(tx, id, since, lastEvent) : undefined;
-    const sent =
+    const transcript =
       events === undefined ? readWholeTranscript(tx, view) : { since, facts: {}, events };
-    if (bypassesCache) return sent;
+    if (bypassesCache) return transcript;
 
     const eventBytes = Math.min(
       limits.DISPATCH_TRANSCRIPT_BYTES_MAX,
-      limits.DISPATCH_EVENTS_MAX * estimateSize(sent.events),
+      limits.DISPATCH_EVENTS_MAX * estimateSize(transcript.events),
     );
     const bytes = ACTOR_BYTES + factBytes + eventBytes;
     // No later dispatch may build on facts that don't follow from the events.
     const cachedUpTo = view.isMixed ? 0 : lastEvent;
-    this.transcripts.note(worker, assigned.token, actor, cachedUpTo, bytes, isInRounds);
-    return sent;
+    this.transcripts.note(worker, assigned.token, actor, cachedUpTo, bytes, isInToolLoop);
+    return transcript;
   }
 }
 

@@ -50,17 +50,18 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
   const agents: string[] = [];
   const calls: ScoredDispatch["calls"][number][] = [];
   const { scoredCallsLengthMax, scoredResultLengthMax } = getSizeLimits(getTaskDefaults(tx, task));
-  let room = task.strategy.kind === "single" ? scoredCallsLengthMax : 0;
+  let remainingLength = task.strategy.kind === "single" ? scoredCallsLengthMax : 0;
   for (let n = task.steps + 1; n > Math.max(0, task.steps - SCORED_CALLS_MAX); n--) {
     const agent = n > task.steps ? task.failedStep?.members[0]?.agent : tx.step(task.id, n)?.agent;
     if (agent == null) continue;
     if (agents[0] !== agent) agents.unshift(agent);
-    for (const effect of room > 0 ? tx.effects(task.id, n, 0).toReversed() : []) {
+    for (const effect of remainingLength > 0 ? tx.effects(task.id, n, 0).toReversed() : []) {
+      // Lists only the agent's own calls of tools and services, without questions and undo calls.
       if (!isAgentsDeed(effect) || isQuestionOutcome(effect.outcome) || effect.undoes !== undefined)
         continue;
       const call = describeCall(agent, effect, scoredResultLengthMax);
-      room -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
-      if (room >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
+      remainingLength -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
+      if (remainingLength >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
     }
   }
   return { agents, calls };
@@ -76,12 +77,12 @@ function describeCall(
   if (outcome?.kind !== "returned")
     return { ...call, error: outcome?.error.message ?? "it has no result" };
   const { value, body } = outcome;
-  const isWhole = resultLengthMax === undefined;
+  const isUnlimited = resultLengthMax === undefined;
   if (body === undefined)
-    return { ...call, result: isWhole ? value : truncateText(value, resultLengthMax) };
+    return { ...call, result: isUnlimited ? value : truncateText(value, resultLengthMax) };
   return {
     ...call,
     result: `${body.head}… [the beginning of ${body.bytes} bytes]`,
-    ...(isWhole && { body }),
+    ...(isUnlimited && { body }),
   };
 }

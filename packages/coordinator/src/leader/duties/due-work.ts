@@ -39,7 +39,8 @@ export function listDueCommands(
   }
   if (startAt !== undefined && startAt <= at) return [{ type: "StartTask", task, assign: [] }];
   if (step === null) return [];
-  const lateAnswers = listOpenWaits(tx, task, step).flatMap(
+  // The verdict "late" ends a wait whose time is up. `request` is the command's idempotency key.
+  const waitTimeouts = listOpenWaits(tx, task, step).flatMap(
     ({ member: { member }, effect: { n, until } }): readonly Command[] =>
       until === undefined || until > at
         ? []
@@ -55,6 +56,6 @@ export function listDueCommands(
             },
           ],
   );
-  const wakes = step.members.some((member) => isBackoffOver(member, at));
-  return wakes ? [...lateAnswers, { type: "StartTask", task, assign: [] }] : lateAnswers;
+  const hasFinishedBackoff = step.members.some((member) => isBackoffOver(member, at));
+  return hasFinishedBackoff ? [...waitTimeouts, { type: "StartTask", task, assign: [] }] : waitTimeouts;
 }

@@ -97,16 +97,16 @@ export class LeaderDuties {
   private readonly assigner: TaskAssigner;
   private readonly schedules: ScheduleDuty;
   readonly teamWait: TeamWait;
-  private readonly stops: StopDuty;
+  private readonly stoppedTasks: StopDuty;
   private readonly ticks: TickDuty;
   private readonly heartbeats: HeartbeatCheck;
-  private readonly watch: WorkerWatch;
+  private readonly workerWatch: WorkerWatch;
   private leading = false;
   private cancelPass: (() => void) | undefined;
   private lastPassMs = 0;
   private lastCheckMs = 0;
   /** When the current month began, as of the last pass. */
-  private month = 0;
+  private monthStart = 0;
   private connected = false;
   /** A `SetConfig` is in flight. */
   private configuring = false;
@@ -117,12 +117,12 @@ export class LeaderDuties {
     const send = (command: Command): void => this.proposeOwnCommand(command);
     const noteAlive = (worker: string): void => this.noteWorkerAlive(worker);
     this.assigner = new TaskAssigner({ ...ports, leads, timers: this.timers });
-    this.stops = new StopDuty(ports);
+    this.stoppedTasks = new StopDuty(ports);
     this.ticks = new TickDuty({ ...ports, leads, send });
     this.teamWait = new TeamWait({ ...ports, send });
     this.heartbeats = new HeartbeatCheck({ ...ports, noteAlive, send });
     const { state, warn, messenger, directory, workerSilenceMs: silenceMs } = ports;
-    this.watch = new WorkerWatch({ messenger, silent: directory.silent, silenceMs });
+    this.workerWatch = new WorkerWatch({ messenger, silent: directory.silent, silenceMs });
     this.schedules = new ScheduleDuty({
       state,
       embed: (order) => ports.index.texts.embedTask(state, order),
@@ -137,7 +137,7 @@ export class LeaderDuties {
     this.leading = true;
     this.connected = this.ports.messenger.connected;
     this.lastPassMs = clock.monotonicMs();
-    this.watch.restartCount(this.lastPassMs);
+    this.workerWatch.restartCount(this.lastPassMs);
     dispatcher.reset();
     this.timers.clear();
     this.ports.waiting.clear();
@@ -148,10 +148,11 @@ export class LeaderDuties {
       this.setTimers(task);
       if (task.deadlineAt !== null) this.timers.add({ at: task.deadlineAt, task: task.id });
     }
+    // The tenant "" means all tenants.
     for (const { id, dueAt } of index.open.of(""))
       if (dueAt !== null) this.timers.add({ at: dueAt, task: id });
     this.schedules.begin();
-    this.stops.checkAll();
+    this.stoppedTasks.checkAll();
     this.assigner.schedule();
     this.schedulePass();
   }
@@ -163,14 +164,14 @@ export class LeaderDuties {
   private proposeSettings(): void {
     const { state, wanted = {}, propose, warn } = this.ports;
     const tx = state;
-    const before = tx.config();
-    const { retentionMs = before.retentionMs, keyTtlMs = before.keyTtlMs } = wanted;
+    const storedConfig = tx.config();
+    const { retentionMs = storedConfig.retentionMs, keyTtlMs = storedConfig.keyTtlMs } = wanted;
     // Only allowed before the first team. Apply would reject it every time after that.
     const experiment =
-      wanted.experiment === true && before.experiment !== true && tx.team() === undefined;
+      wanted.experiment === true && storedConfig.experiment !== true && tx.team() === undefined;
     if (
       this.configuring ||
-      (retentionMs === before.retentionMs && keyTtlMs === before.keyTtlMs && !experiment)
+      (retentionMs === storedConfig.retentionMs && keyTtlMs === storedConfig.keyTtlMs && !experiment)
     )
       return;
     this.configuring = true;
@@ -237,6 +238,7 @@ export class LeaderDuties {
         dispatcher.abort(event.worker, [event.fence]);
         break;
       case "reached":
+        // A service has responded, so tasks that wait for the end of its outage may go on.
         index.outages.noteAnswer(event.service);
         break;
       case "takenBack":
@@ -246,10 +248,10 @@ export class LeaderDuties {
         });
         break;
       case "team":
-        this.stops.checkAll();
+        this.stoppedTasks.checkAll();
         break;
       case "worker":
-        this.stops.checkAll();
+        this.stoppedTasks.checkAll();
         // A registration counts as a sign of life. Otherwise a returning worker would be declared
         // lost before its first heartbeat.
         this.noteWorkerAlive(event.worker);
@@ -263,7 +265,7 @@ export class LeaderDuties {
     if (task.phase === "ended") return;
     // A suspended task only waits for a person, a signal or a time.
     if (task.rests !== undefined) {
-      this.stops.noteIdle(task.id);
+      this.stoppedTasks.noteIdle(task.id);
       if (task.rests.dueAt !== null) this.timers.add({ at: task.rests.dueAt, task: task.id });
       return;
     }
@@ -292,13 +294,13 @@ export class LeaderDuties {
   /** See {@link reviewTeamRefusal}. */
   reviewTeamRefusal(sender: string, refusal: CommandResult): CommandResult {
     const { state, clock } = this.ports;
-    const isAlive = (worker: string): boolean => this.watch.isAlive(worker, clock.monotonicMs());
+    const isAlive = (worker: string): boolean => this.workerWatch.isAlive(worker, clock.monotonicMs());
     const send = (command: Command): void => this.proposeOwnCommand(command);
     return reviewTeamRefusal({ state, isAlive, send }, sender, refusal);
   }
 
   private noteWorkerAlive(worker: string): void {
-    if (this.watch.hear(worker, this.ports.clock.monotonicMs())) this.assigner.applied(true);
+    if (this.workerWatch.hear(worker, this.ports.clock.monotonicMs())) this.assigner.applied(true);
   }
 
   /**
@@ -331,22 +333,22 @@ export class LeaderDuties {
     const nowMs = clock.monotonicMs();
     const stalled = nowMs - this.lastPassMs > STALL_MS;
     this.lastPassMs = nowMs;
-    if (stalled || !messenger.connected || !this.connected) this.watch.restartCount(nowMs);
+    if (stalled || !messenger.connected || !this.connected) this.workerWatch.restartCount(nowMs);
     this.connected = messenger.connected;
     const at = Math.max(this.ports.state.meta().at, clock.wallMs());
     this.assigner.pass(at);
     if (waitsForTicks(this.ports.state.meta())) this.ticks.continueBatchedWork();
     this.runTimers(at);
-    this.stops.pass();
+    this.stoppedTasks.pass();
     if (nowMs - this.lastCheckMs < SILENCE_CHECK_MS) return;
     this.lastCheckMs = nowMs;
     this.teamWait.pass();
     this.proposeSettings();
     // A leader that is cut off keeps its role for seconds. What it appends meanwhile may be
     // committed when the network is back.
-    if (!this.ports.hasHeardQuorum(STALL_MS)) this.watch.restartCount(nowMs);
+    if (!this.ports.hasHeardQuorum(STALL_MS)) this.workerWatch.restartCount(nowMs);
     const tx = this.ports.state;
-    for (const worker of this.watch.findLost(tx.workers(), nowMs)) {
+    for (const worker of this.workerWatch.findLost(tx.workers(), nowMs)) {
       this.proposeOwnCommand({
         type: "WorkerLost",
         worker: worker.id,
@@ -361,19 +363,19 @@ export class LeaderDuties {
     const { index } = this.ports;
     this.schedules.pass(at);
     // In a new month, the tasks of tenants that had spent their budget may run again.
-    if (getMonthStart(at) !== this.month) this.assigner.applied(true);
-    this.month = getMonthStart(at);
+    if (getMonthStart(at) !== this.monthStart) this.assigner.applied(true);
+    this.monthStart = getMonthStart(at);
     for (const item of this.timers.takeDue(at)) {
       const task =
         index.workingTasks().get(item.task) ??
         (index.open.get(item.task) && this.ports.state.task(item.task));
       if (task === undefined) continue;
-      const due = listDueCommands(this.ports.state, task, at);
+      const dueCommands = listDueCommands(this.ports.state, task, at);
       // The task stays due until these entries are applied. If a proposal is lost, a later pass
       // makes another.
-      if (due.length > 0) this.timers.add({ at: at + PROPOSE_AGAIN_MS, task: task.id });
-      for (const command of due) this.proposeOwnCommand(command);
-      if (due.some(({ type }) => type !== "EffectResolved")) continue;
+      if (dueCommands.length > 0) this.timers.add({ at: at + PROPOSE_AGAIN_MS, task: task.id });
+      for (const command of dueCommands) this.proposeOwnCommand(command);
+      if (dueCommands.some(({ type }) => type !== "EffectResolved")) continue;
       this.assigner.changed(task.id);
       this.assigner.schedule();
     }

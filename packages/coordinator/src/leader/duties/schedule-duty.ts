@@ -12,7 +12,7 @@ import { sha256 } from "../../sha256.ts";
 import { findDueSlots } from "./slots.ts";
 
 /** If no answer arrives, the slot is proposed again after this time. */
-const AGAIN_MS = 1_000;
+const PROPOSE_AGAIN_MS = 1_000;
 
 export interface ScheduleDutyPorts {
   readonly state: StateReader;
@@ -25,38 +25,38 @@ export interface ScheduleDutyPorts {
 export class ScheduleDuty {
   private readonly ports: ScheduleDutyPorts;
   /** Schedule id → when to look at it next. */
-  private readonly due = new Map<string, number>();
+  private readonly nextCheckAt = new Map<string, number>();
 
   constructor(ports: ScheduleDutyPorts) {
     this.ports = ports;
   }
 
   begin(): void {
-    this.due.clear();
+    this.nextCheckAt.clear();
     for (const record of this.ports.state.list(keys.schedules).values())
       this.trackSchedule(record as ScheduleRecord);
   }
 
   end(): void {
-    this.due.clear();
+    this.nextCheckAt.clear();
   }
 
   applied(writes: Writes): void {
     writes.forEach((record, key) => {
       if (!key.startsWith(keys.schedules)) return;
-      this.due.delete(key.slice(keys.schedules.length));
+      this.nextCheckAt.delete(key.slice(keys.schedules.length));
       if (record !== undefined) this.trackSchedule(record as ScheduleRecord);
     });
   }
 
   private trackSchedule({ id, nextAt }: ScheduleRecord): void {
-    if (nextAt !== null) this.due.set(id, nextAt);
+    if (nextAt !== null) this.nextCheckAt.set(id, nextAt);
   }
 
   pass(at: number): void {
-    for (const [id, dueAt] of this.due) {
+    for (const [id, dueAt] of this.nextCheckAt) {
       if (dueAt > at) continue;
-      this.due.set(id, at + AGAIN_MS);
+      this.nextCheckAt.set(id, at + PROPOSE_AGAIN_MS);
       const schedule = this.ports.state.schedule(id);
       if (schedule !== undefined && schedule.nextAt !== null && schedule.nextAt <= at)
         this.proposeSlot(schedule, schedule.nextAt, at);
@@ -68,23 +68,23 @@ export class ScheduleDuty {
     from: number,
     at: number,
   ): void {
-    const found = findDueSlots(cron, zone, from, at);
-    if (found.passed !== undefined)
+    const dueSlots = findDueSlots(cron, zone, from, at);
+    if (dueSlots.passed !== undefined)
       this.ports.warn(
         "a schedule missed some of its times, because the cluster had no leader or no room on its disks",
         {
           schedule: id,
-          ...found.passed,
+          ...dueSlots.passed,
         },
       );
     const embedding = order.to === undefined ? this.ports.embed(order) : undefined;
-    const task = createTaskId(id, found.slot);
+    const task = createTaskId(id, dueSlots.slot);
     this.ports.send({
       type: "StartSlot",
       schedule: id,
       of: requestDigest,
       from,
-      ...found,
+      ...dueSlots,
       task,
       ...(embedding === undefined ? {} : { embedding }),
       assign: [],
@@ -97,10 +97,11 @@ export class ScheduleDuty {
  * so a digest stands for a name with `@`.
  */
 function createTaskId(id: string, slot: number): string {
+  // An id includes its tenant. `nameIn` strips the tenant, and `idIn` adds it again.
   const name = nameIn(id);
-  const start = isToken(name) ? name : `s-${sha256(new TextEncoder().encode(name)).slice(0, 32)}`;
+  const prefix = isToken(name) ? name : `s-${sha256(new TextEncoder().encode(name)).slice(0, 32)}`;
   return idIn(
     spaceOf(id),
-    `${start}-${new Date(slot).toISOString().replaceAll(/:\d\d\.\d+|[-:]/g, "")}`,
+    `${prefix}-${new Date(slot).toISOString().replaceAll(/:\d\d\.\d+|[-:]/g, "")}`,
   );
 }

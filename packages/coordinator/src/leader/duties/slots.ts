@@ -12,7 +12,7 @@ import { type AddSchedule, localOf, momentOf } from "@triad/protocol";
 import { Cron } from "croner";
 
 /** Beyond this, the exact number does not matter, and counting would delay the leader. */
-const COUNTED_MAX = 100;
+const MISSED_COUNT_MAX = 100;
 
 export interface DueSlots {
   /** The latest slot that is due. */
@@ -35,18 +35,18 @@ export function findCronProblem(
       message: `"${zone}" is not a time zone; use a name such as Europe/Berlin, or UTC`,
     };
   }
-  const wanted =
+  const expectedFormat =
     'five fields (minute, hour, day of the month, month, day of the week) such as "0 8 * * 1-5", or @daily';
   // The library also accepts a date, and fields for seconds and years.
   if (!/^\s*(?:@[a-z]+|\S+(?:\s+\S+){4})\s*$/i.test(cron))
-    return { field: "cron", message: `"${cron}" must be ${wanted}` };
+    return { field: "cron", message: `"${cron}" must be ${expectedFormat}` };
   try {
     parseCron(cron, zone);
     return undefined;
   } catch (error) {
-    const why =
+    const reason =
       error instanceof Error ? error.message.replace(/^CronPattern: /, "") : String(error);
-    return { field: "cron", message: `"${cron}" must be ${wanted}: ${why}` };
+    return { field: "cron", message: `"${cron}" must be ${expectedFormat}: ${reason}` };
   }
 }
 
@@ -88,11 +88,11 @@ export function findNextSlot(cron: string, zone: string, afterMs: number): numbe
 /** The due slots of a schedule whose next slot was `first`, which must not be after `nowMs`. */
 export function findDueSlots(cron: string, zone: string, first: number, nowMs: number): DueSlots {
   const findSlotAfter = createSlotFinder(cron, zone);
-  let due = [first, ...listSlotsUntil(findSlotAfter, first, nowMs, COUNTED_MAX)];
+  let due = [first, ...listSlotsUntil(findSlotAfter, first, nowMs, MISSED_COUNT_MAX)];
   const missedCount = due.length - 1;
   // There are more. The latest two are looked for in a period before now, which becomes longer
   // until it has them.
-  if (missedCount === COUNTED_MAX) {
+  if (missedCount === MISSED_COUNT_MAX) {
     for (let periodMs = HOUR_MS / 60; ; periodMs *= 2) {
       const recent = listSlotsUntil(
         findSlotAfter,
@@ -120,14 +120,14 @@ function listSlotsUntil(
   endMs: number,
   countMax: number,
 ): number[] {
-  const found: number[] = [];
+  const slots: number[] = [];
   for (
     let next = findSlotAfter(fromMs);
-    next !== undefined && next <= endMs && found.length < countMax;
+    next !== undefined && next <= endMs && slots.length < countMax;
     next = findSlotAfter(next)
   )
-    found.push(next);
-  return found;
+    slots.push(next);
+  return slots;
 }
 
 /** Without a slot, `apply` rejects the schedule. */

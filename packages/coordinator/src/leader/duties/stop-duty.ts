@@ -1,6 +1,8 @@
 /**
- * Answers "retry" for the tasks that have stopped at a code change, once other code would run them:
- * after a deployment, a rollback or a reload. A retry only replays, so it can do no harm.
+ * A task stops and asks an operator if its code has changed so that a replay no longer matches its
+ * recorded calls (like a nondeterminism error in Temporal). The leader answers "retry" by itself
+ * once other code would run the task: after a deployment, a rollback or a reload. A retry only
+ * replays, so it can do no harm.
  */
 import { type Command, type CommandResult, limits } from "@triad/protocol";
 import { formatQuestionId } from "../../rules/state/records/question-id.ts";
@@ -21,7 +23,7 @@ interface StopPorts {
 
 export class StopDuty {
   private readonly ports: StopPorts;
-  private unchecked = new Set<string>();
+  private tasksToCheck = new Set<string>();
 
   constructor(ports: StopPorts) {
     this.ports = ports;
@@ -29,18 +31,18 @@ export class StopDuty {
 
   /** The leader, the workers or the versions have changed. */
   checkAll(): void {
-    this.unchecked = new Set(this.ports.index.open.stops.keys());
+    this.tasksToCheck = new Set(this.ports.index.open.stops.keys());
   }
 
   noteIdle(task: string): void {
-    if (this.ports.index.open.stops.has(task)) this.unchecked.add(task);
+    if (this.ports.index.open.stops.has(task)) this.tasksToCheck.add(task);
   }
 
   pass(): void {
     let count = 0;
-    for (const task of this.unchecked) {
+    for (const task of this.tasksToCheck) {
       if (++count > TASKS_PER_PASS) return;
-      this.unchecked.delete(task);
+      this.tasksToCheck.delete(task);
       this.check(task);
     }
   }
@@ -50,8 +52,8 @@ export class StopDuty {
     const task = state.task(id);
     for (const { step, member, n } of index.open.stops.get(id) ?? []) {
       const effect = state.effect(id, step, member, n);
-      const stopped = task?.step?.members[member];
-      if (!task || !effect || !stopped || !hasOtherCode(state, task, stopped, effect)) continue;
+      const stoppedMember = task?.step?.members[member];
+      if (!task || !effect || !stoppedMember || !hasOtherCode(state, task, stoppedMember, effect)) continue;
 
       propose({
         type: "EffectResolved",
@@ -66,7 +68,7 @@ export class StopDuty {
         assign: [],
       }).catch((error: unknown) => {
         warn("the retry of a stopped task was not committed", { task: id, error: String(error) });
-        this.unchecked.add(id);
+        this.tasksToCheck.add(id);
       });
     }
   }
@@ -78,15 +80,17 @@ function hasOtherCode(
   member: Member,
   { stop, fence, startedAt = 0 }: EffectRecord,
 ): boolean {
-  const { own, others } = selectWorkers(state, member.agent ?? "", task, member);
-  if (own.length === 0) return false;
+  const { own: preferredWorkers, others: fallbackWorkers } = selectWorkers(state, member.agent ?? "", task, member);
+  if (preferredWorkers.length === 0) return false;
 
   // A version does not cover the files that its code reads, so a restart of all workers counts too.
-  const areAllNew = own.every(({ token }) => token * limits.FENCE_STRIDE > fence);
+  // Tokens and fences both derive from command numbers, so this tests whether each worker
+  // registered after the stopped step was assigned.
+  const areAllNew = preferredWorkers.every(({ token }) => token * limits.FENCE_STRIDE > fence);
   if (areAllNew) return true;
 
   // A busy version may pass the step on to the one that has stopped it. That must not loop.
-  const hasOtherVersion = own.every((worker) => getWorkerVersion(state, worker) !== stop?.version);
+  const hasOtherVersion = preferredWorkers.every((worker) => getWorkerVersion(state, worker) !== stop?.version);
   const isNewerRollout = (state.rollout()?.since ?? 0) > startedAt;
-  return hasOtherVersion && (isNewerRollout || others.length === 0);
+  return hasOtherVersion && (isNewerRollout || fallbackWorkers.length === 0);
 }

@@ -26,7 +26,7 @@ export class TeamWait {
   private beganMs: number | undefined;
   private hasTeam = false;
   private proposedMs = Number.NEGATIVE_INFINITY;
-  private hasHeld = false;
+  private wasHoldingLogTime = false;
 
   constructor(ports: TeamWaitPorts) {
     this.ports = ports;
@@ -44,13 +44,13 @@ export class TeamWait {
       return false;
     }
     const at = clock.wallMs();
-    if (this.getLeftMs() <= 0 || at < (state.meta().awaitsTeamUntil ?? 0)) {
+    if (this.getRemainingMs() <= 0 || at < (state.meta().awaitsTeamUntil ?? 0)) {
       return false;
     }
 
     const holds = hasOverdueRecords(state, at);
-    if (holds && !this.hasHeld) {
-      this.hasHeld = true;
+    if (holds && !this.wasHoldingLogTime) {
+      this.wasHoldingLogTime = true;
       this.ports.warn(
         "chats or memory are past the team's retention; they stay until a worker has registered, or for an hour",
         {},
@@ -63,12 +63,12 @@ export class TeamWait {
   pass(): void {
     const { state, clock, send } = this.ports;
     if (this.holdsLogTime()) {
-      this.proposeWait(Math.ceil(clock.wallMs() + this.getLeftMs()));
+      this.proposeWait(Math.ceil(clock.wallMs() + this.getRemainingMs()));
       return;
     }
-    if (this.hasHeld) {
+    if (this.wasHoldingLogTime) {
       // New tasks have waited for log time, and the next entry lets them in.
-      this.hasHeld = false;
+      this.wasHoldingLogTime = false;
       this.proposedMs = Number.NEGATIVE_INFINITY;
       send({ type: "Tick" });
     }
@@ -86,7 +86,7 @@ export class TeamWait {
   }
 
   /** The hour begins when this process first leads. No worker can register without a leader. */
-  private getLeftMs(): number {
+  private getRemainingMs(): number {
     const nowMs = this.ports.clock.monotonicMs();
     this.beganMs ??= nowMs;
     return this.beganMs + WAIT_MS_MAX - nowMs;

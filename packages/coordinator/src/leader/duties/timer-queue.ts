@@ -90,9 +90,9 @@ export class SpaceTimers {
   }
 
   add(item: Timer): void {
-    const own = this.spaces.get(spaceOf(item.task)) ?? new TimerQueue();
-    this.spaces.set(spaceOf(item.task), own);
-    own.add(item);
+    const tenantTimers = this.spaces.get(spaceOf(item.task)) ?? new TimerQueue();
+    this.spaces.set(spaceOf(item.task), tenantTimers);
+    tenantTimers.add(item);
   }
 
   takeDue(nowMs: number): readonly Timer[] {

@@ -31,7 +31,7 @@ interface NextTask {
 export class AgentLines {
   /** Agent → wants → group. */
   private readonly lines = new Map<string, Map<string, TaskGroup>>();
-  private readonly groupOf = new Map<string, TaskGroup>();
+  private readonly groupByTask = new Map<string, TaskGroup>();
   private readonly counts = new QueueKeyCounts();
 
   /** The number of lines. None of them is empty. */
@@ -48,27 +48,27 @@ export class AgentLines {
   }
 
   findGroup(task: string): TaskGroup | undefined {
-    return this.groupOf.get(task);
+    return this.groupByTask.get(task);
   }
 
   /** A task that is in this group already keeps its position. */
   add(task: string, agent: string, wants: string, queueKey: QueueKey): void {
-    const before = this.groupOf.get(task);
-    if (before?.agent === agent && before.wants === wants) return;
+    const currentGroup = this.groupByTask.get(task);
+    if (currentGroup?.agent === agent && currentGroup.wants === wants) return;
     this.remove(task);
     const line = this.lines.get(agent) ?? new Map<string, TaskGroup>();
     const group = line.get(wants) ?? { agent, wants, tasks: new FairQueue() };
     this.lines.set(agent, line.set(wants, group));
     group.tasks.add(task, queueKey);
-    this.groupOf.set(task, group);
+    this.groupByTask.set(task, group);
     this.counts.add(agent, queueKey, 1);
   }
 
   remove(task: string): void {
-    const group = this.groupOf.get(task);
+    const group = this.groupByTask.get(task);
     if (group === undefined) return;
     const { agent, wants, tasks } = group;
-    this.groupOf.delete(task);
+    this.groupByTask.delete(task);
     this.counts.add(agent, tasks.findQueueKey(task) ?? NOBODY, -1);
     tasks.delete(task);
     const line = this.lines.get(agent);
@@ -77,7 +77,7 @@ export class AgentLines {
   }
 
   clear(): void {
-    for (const part of [this.lines, this.groupOf, this.counts]) part.clear();
+    for (const part of [this.lines, this.groupByTask, this.counts]) part.clear();
   }
 
   /** The task whose turn it is at this agent. It stays in its group. */
@@ -119,13 +119,13 @@ export class AgentLines {
    * is next. Otherwise the rest of the line counts, so that the router may prefer another agent.
    */
   countAhead(task: string, agent: string, hasFreeSlot: boolean, { space, user }: QueueKey): number {
-    const atAgent = this.counts.of(agent);
-    const isInLine = this.groupOf.get(task)?.agent === agent;
-    if (atAgent.count === 0 || (isInLine && hasFreeSlot)) return 0;
-    const inSpace = atAgent.of(space);
-    const aheadOfSameUser = inSpace.of(user).count - (isInLine ? 1 : 0);
-    const aheadInSpace = estimateTasksAhead(inSpace, user, aheadOfSameUser);
-    return estimateTasksAhead(atAgent, space, aheadInSpace);
+    const agentCounts = this.counts.of(agent);
+    const isInLine = this.groupByTask.get(task)?.agent === agent;
+    if (agentCounts.count === 0 || (isInLine && hasFreeSlot)) return 0;
+    const tenantCounts = agentCounts.of(space);
+    const aheadOfSameUser = tenantCounts.of(user).count - (isInLine ? 1 : 0);
+    const aheadInSpace = estimateTasksAhead(tenantCounts, user, aheadOfSameUser);
+    return estimateTasksAhead(agentCounts, space, aheadInSpace);
   }
 
   /** How many tasks wait for a slot at each agent. */

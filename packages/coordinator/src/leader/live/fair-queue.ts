@@ -113,13 +113,13 @@ export class FairQueue {
 
   /** The item whose turn it is. It stays in the queue. */
   next(
-    holdings: SlotCounts = EQUAL,
+    slotCounts: SlotCounts = EQUAL,
   ): { readonly item: string; readonly queueKey: QueueKey } | undefined {
-    const space = findLeastServed(this.spaces.keys(), (name) => holdings.ofSpace(name));
+    const space = findLeastServed(this.spaces.keys(), (name) => slotCounts.ofSpace(name));
     const users = space === undefined ? undefined : this.spaces.get(space);
     if (space === undefined || users === undefined) return undefined;
     const user =
-      findLeastServed(users.keys(), (name) => holdings.ofUser({ space, user: name })) ?? "";
+      findLeastServed(users.keys(), (name) => slotCounts.ofUser({ space, user: name })) ?? "";
     const [item] = users.get(user) ?? [];
     return item === undefined ? undefined : { item, queueKey: { space, user } };
   }

@@ -31,7 +31,7 @@ export class Load {
    * A pick for step 2 means that step 1 has ended, but the state shows it as running until the
    * entry is applied. These maps have the worker of each such step, and their number by worker.
    */
-  private readonly workersBefore = new Map<Assignment, string>();
+  private readonly previousWorkers = new Map<Assignment, string>();
   private readonly endedByWorker = new Map<string, number>();
 
   constructor(index: LiveIndex, waiting: WaitingQueue) {
@@ -51,7 +51,7 @@ export class Load {
       addTo(this.bySpace, spaceOf(pick.task), 1);
       const previousWorker = this.findPreviousWorker(pick);
       if (previousWorker === undefined) continue;
-      this.workersBefore.set(pick, previousWorker);
+      this.previousWorkers.set(pick, previousWorker);
       addTo(this.endedByWorker, previousWorker, 1);
     }
   }
@@ -65,15 +65,15 @@ export class Load {
   /** Call this when the picks' entry was applied or can no longer be. */
   remove(picks: readonly Assignment[]): void {
     for (const pick of picks) {
-      const all = this.listPicks(pick.task);
-      if (!all.includes(pick)) continue;
+      const taskPicks = this.listPicks(pick.task);
+      if (!taskPicks.includes(pick)) continue;
       this.counts.add(pick.agent, pick.worker, -1);
       addTo(this.bySpace, spaceOf(pick.task), -1);
-      const previousWorker = this.workersBefore.get(pick);
+      const previousWorker = this.previousWorkers.get(pick);
       if (previousWorker !== undefined) addTo(this.endedByWorker, previousWorker, -1);
-      this.workersBefore.delete(pick);
-      if (all.length === 1) this.picked.delete(pick.task);
-      else this.picked.set(pick.task, all.toSpliced(all.indexOf(pick), 1));
+      this.previousWorkers.delete(pick);
+      if (taskPicks.length === 1) this.picked.delete(pick.task);
+      else this.picked.set(pick.task, taskPicks.toSpliced(taskPicks.indexOf(pick), 1));
     }
   }
 
@@ -86,7 +86,7 @@ export class Load {
       this.picked,
       this.counts,
       this.bySpace,
-      this.workersBefore,
+      this.previousWorkers,
       this.endedByWorker,
     ])
       part.clear();
@@ -98,7 +98,7 @@ export class Load {
 
   /** The steps of all agents. One that has ended does not count beside its successor. */
   countSteps(): number {
-    return this.index.countSteps() + this.counts.total - this.workersBefore.size;
+    return this.index.countSteps() + this.counts.total - this.previousWorkers.size;
   }
 
   countAgentSteps(agent: string, entryPicks: readonly Assignment[]): number {
@@ -195,7 +195,7 @@ export class Load {
 }
 
 function countPicks(picks: readonly Assignment[], matches: (pick: Assignment) => boolean): number {
-  let found = 0;
-  for (const pick of picks) if (matches(pick)) found++;
-  return found;
+  let count = 0;
+  for (const pick of picks) if (matches(pick)) count++;
+  return count;
 }

@@ -11,7 +11,10 @@ export interface OpenTask {
   readonly openedAt: number;
   /** It has a question for a person. */
   readonly isAsking: boolean;
-  /** Set for a suspended task. See `Rest`. */
+  /**
+   * For a suspended task: when a timer or a deadline next wakes it. `Rest` is the stored summary of
+   * such a task.
+   */
   readonly dueAt: number | null;
   readonly isForSignal?: true;
   readonly questions: readonly ListedQuestion[] | undefined;
@@ -56,8 +59,8 @@ export class OpenIndex {
   /** @param task undefined if it has ended */
   set(id: string, task: OpenTask | undefined): void {
     const space = spaceOf(id);
-    const own = this.spaces.get(space) ?? new Map<string, OpenTask>();
-    const before = own.get(id);
+    const tenantTasks = this.spaces.get(space) ?? new Map<string, OpenTask>();
+    const before = tenantTasks.get(id);
     this.size += Number(task !== undefined) - Number(before !== undefined);
     this.asking += Number(task?.isAsking === true) - Number(before?.isAsking === true);
     this.awaitingSignals +=
@@ -67,10 +70,10 @@ export class OpenIndex {
     if (stops?.length) this.stops.set(id, stops);
     else this.stops.delete(id);
 
-    if (task === undefined) own.delete(id);
-    else own.set(id, task);
-    if (own.size === 0) this.spaces.delete(space);
-    else this.spaces.set(space, own);
+    if (task === undefined) tenantTasks.delete(id);
+    else tenantTasks.set(id, task);
+    if (tenantTasks.size === 0) this.spaces.delete(space);
+    else this.spaces.set(space, tenantTasks);
   }
 
   get count(): number {
@@ -84,9 +87,9 @@ export class OpenIndex {
    * @param space empty for the whole cluster
    */
   of(space: string): readonly OpenTask[] {
-    const found: OpenTask[] = [];
+    const openTasks: OpenTask[] = [];
     for (const tasks of space === "" ? this.spaces.values() : [this.spaces.get(space)])
-      for (const task of tasks?.values() ?? []) found.push(task);
-    return found;
+      for (const task of tasks?.values() ?? []) openTasks.push(task);
+    return openTasks;
   }
 }

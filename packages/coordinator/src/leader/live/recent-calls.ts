@@ -11,8 +11,8 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 const MINUTE_MS = 60_000;
 const WINDOW_MS = 10 * MINUTE_MS;
-const TARGETS_KEPT = 1_024;
-const TARGETS_SHOWN = 10;
+const TRACKED_TARGETS_MAX = 1_024;
+const LISTED_TARGETS_MAX = 10;
 /** Only the latest calls decide whether it is failing, so that a repair shows soon. */
 const CALLS_JUDGED = 10;
 const FAILURES_MIN = 3;
@@ -36,18 +36,18 @@ export class RecentCalls {
 
   count({ target, task, hasFailed }: Extract<StateEvent, { kind: "callEnded" }>, at: number): void {
     const key = `${target.kind}:${target.name}`;
-    const known = this.targets.get(key) ?? { target, minutes: [], latest: [] };
+    const stats = this.targets.get(key) ?? { target, minutes: [], latest: [] };
     this.targets.delete(key);
-    this.targets.set(key, known);
-    if (this.targets.size > TARGETS_KEPT)
+    this.targets.set(key, stats);
+    if (this.targets.size > TRACKED_TARGETS_MAX)
       this.targets.delete(this.targets.keys().next().value ?? "");
 
     const call: CallCount = { at, calls: 1, failedCalls: hasFailed ? 1 : 0 };
-    known.latest = [...known.latest.slice(1 - CALLS_JUDGED), call];
-    if (hasFailed) known.lastFailure = { task, at };
-    const minute = known.minutes.at(-1);
+    stats.latest = [...stats.latest.slice(1 - CALLS_JUDGED), call];
+    if (hasFailed) stats.lastFailure = { task, at };
+    const minute = stats.minutes.at(-1);
     if (minute === undefined || at >= minute.at + MINUTE_MS) {
-      known.minutes = [...keepRecent(known.minutes, at), { ...call }];
+      stats.minutes = [...keepRecent(stats.minutes, at), { ...call }];
     } else {
       minute.calls++;
       minute.failedCalls += call.failedCalls;
@@ -60,15 +60,15 @@ export class RecentCalls {
       ({ target, minutes, latest, lastFailure }) => {
         const sums = sumCounts(keepRecent(minutes, nowMs));
         if (lastFailure === undefined || sums.failedCalls === 0) return [];
-        const judged = sumCounts(keepRecent(latest, nowMs));
-        const isFailing = judged.failedCalls >= Math.max(FAILURES_MIN, judged.calls / 2);
+        const latestSums = sumCounts(keepRecent(latest, nowMs));
+        const isFailing = latestSums.failedCalls >= Math.max(FAILURES_MIN, latestSums.calls / 2);
         return { ...target, ...sums, isFailing, lastFailure };
       },
     );
     failures.sort(
       (a, b) => Number(b.isFailing) - Number(a.isFailing) || b.failedCalls - a.failedCalls,
     );
-    return failures.slice(0, TARGETS_SHOWN).map(({ lastFailure, ...view }) => {
+    return failures.slice(0, LISTED_TARGETS_MAX).map(({ lastFailure, ...view }) => {
       const failed = state
         .task(lastFailure.task)
         ?.failedCalls?.find(({ kind, name }) => kind === view.kind && name === view.name);

@@ -33,7 +33,7 @@ interface WorkerLiveness {
 
 export class WorkerWatch {
   private readonly ports: WatchPorts;
-  private readonly watched = new Map<string, WorkerLiveness>();
+  private readonly livenessByWorker = new Map<string, WorkerLiveness>();
   /** Silence before this time does not count. */
   private countFromMs = 0;
 
@@ -48,13 +48,13 @@ export class WorkerWatch {
 
   /** Returns true if the worker was silent, and may get steps again. */
   hear(worker: string, nowMs: number): boolean {
-    this.watched.set(worker, { heardMs: nowMs });
+    this.livenessByWorker.set(worker, { heardMs: nowMs });
     return this.ports.silent.delete(worker);
   }
 
   /** Whether this leader has heard from the worker lately. */
   isAlive(worker: string, nowMs: number): boolean {
-    const heardMs = this.watched.get(worker)?.heardMs ?? Number.NEGATIVE_INFINITY;
+    const heardMs = this.livenessByWorker.get(worker)?.heardMs ?? Number.NEGATIVE_INFINITY;
     return nowMs - heardMs <= limits.WORKER_LOST_MS;
   }
 
@@ -62,7 +62,7 @@ export class WorkerWatch {
   findLost(workers: readonly WorkerRecord[], nowMs: number): readonly WorkerRecord[] {
     return workers.filter(({ id, state }) => {
       if (state !== "down") return this.isLost(id, nowMs);
-      this.watched.delete(id);
+      this.livenessByWorker.delete(id);
       this.ports.silent.delete(id);
       return false;
     });
@@ -70,21 +70,21 @@ export class WorkerWatch {
 
   private isLost(worker: string, nowMs: number): boolean {
     const { silent, silenceMs = SILENCE_MS_DEFAULT } = this.ports;
-    const watched = this.watched.get(worker) ?? { heardMs: Number.NEGATIVE_INFINITY };
-    this.watched.set(worker, watched);
-    const silentMs = nowMs - Math.max(watched.heardMs, this.countFromMs);
-    if (silentMs > PROBE_AFTER_MS) this.probe(worker, watched);
+    const liveness = this.livenessByWorker.get(worker) ?? { heardMs: Number.NEGATIVE_INFINITY };
+    this.livenessByWorker.set(worker, liveness);
+    const silentMs = nowMs - Math.max(liveness.heardMs, this.countFromMs);
+    if (silentMs > PROBE_AFTER_MS) this.probe(worker, liveness);
     if (silentMs > limits.WORKER_LOST_MS) silent.add(worker);
-    const leastMs = watched.heardMs >= this.countFromMs ? limits.WORKER_LOST_MS : RECONNECT_MS;
-    return silentMs > leastMs && (watched.isDisconnected === true || silentMs > silenceMs);
+    const graceMs = liveness.heardMs >= this.countFromMs ? limits.WORKER_LOST_MS : RECONNECT_MS;
+    return silentMs > graceMs && (liveness.isDisconnected === true || silentMs > silenceMs);
   }
 
-  private probe(worker: string, watched: WorkerLiveness): void {
-    if (watched.isProbing) return;
-    watched.isProbing = true;
+  private probe(worker: string, liveness: WorkerLiveness): void {
+    if (liveness.isProbing) return;
+    liveness.isProbing = true;
     this.ports.messenger.probeWorker(worker, (isDisconnected) => {
-      watched.isProbing = false;
-      watched.isDisconnected = isDisconnected;
+      liveness.isProbing = false;
+      liveness.isDisconnected = isDisconnected;
     });
   }
 }

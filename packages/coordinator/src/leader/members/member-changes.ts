@@ -64,7 +64,7 @@ export interface MemberChangesPorts {
 /** A member that has been silent for longer counts as down. */
 const LIVE_MS = 2_000;
 /** A learner that lacks at most this many entries catches up within a heartbeat or two. */
-const CLOSE_ENTRIES = 512;
+const LAG_ENTRIES_MAX = 512;
 const PASS_MS = 250;
 
 export class MemberChanges {
@@ -91,25 +91,25 @@ export class MemberChanges {
     this.cancelPass?.();
   }
 
-  async answer(question: MembersQuestion): Promise<MembersAnswer> {
+  async answer(request: MembersQuestion): Promise<MembersAnswer> {
     const { replica } = this.ports;
     if (
       replica.level < SERVED_LEVEL_MIN &&
       replica.softState.role === "StateLeader" &&
-      question.ask === "remove"
+      request.ask === "remove"
     ) {
       const message = `The members can be changed from feature level ${SERVED_LEVEL_MIN} on. Run \`triad level raise\` first.`;
       return { kind: "refused", code: "TRIAD_LEVEL_TOO_LOW", message };
     }
     if (!replica.leads) return { kind: "notLeader", leader: replica.leader };
     try {
-      const move = this.planMove(question);
+      const move = this.planMove(request);
       if (move === "handOver") {
         await this.handOver();
         return { kind: "notLeader", leader: replica.leader };
       }
-      const isMade = move === undefined || (await this.commitMove(move));
-      return isMade && (await this.confirmChange())
+      const isCommitted = move === undefined || (await this.commitMove(move));
+      return isCommitted && (await this.confirmChange())
         ? this.buildReply()
         : { kind: "notLeader", leader: replica.leader };
     } catch (error) {
@@ -122,16 +122,16 @@ export class MemberChanges {
    * Returns the next move for this request, or undefined if there is nothing to do. Throws if the
    * change is not allowed.
    */
-  private planMove(question: MembersQuestion): MemberMove | "handOver" | undefined {
-    switch (question.ask) {
+  private planMove(request: MembersQuestion): MemberMove | "handOver" | undefined {
+    switch (request.ask) {
       case "list":
         return undefined;
       case "join":
-        return this.planJoin(question);
+        return this.planJoin(request);
       case "vote":
-        return this.planPromotion(question.node, question.outputsLeft);
+        return this.planPromotion(request.node, request.outputsLeft);
       case "remove":
-        return this.planRemoval(question.id, question.force);
+        return this.planRemoval(request.id, request.force);
     }
   }
 
@@ -143,9 +143,9 @@ export class MemberChanges {
     replaces,
   }: Extract<MembersQuestion, { ask: "join" }>): MemberMove | undefined {
     const { members } = this.ports.directory.applied;
-    const known = members.find((member) => member.node === node);
-    if (known?.http === http) return undefined;
-    if (known !== undefined) return { kind: "address", raftId: known.raftId, http };
+    const existingMember = members.find((member) => member.node === node);
+    if (existingMember?.http === http) return undefined;
+    if (existingMember !== undefined) return { kind: "address", raftId: existingMember.raftId, http };
     if (members.some((member) => member.id === id)) {
       throw new TriadError(
         "TRIAD_COORDINATOR_EXISTS",
@@ -173,10 +173,10 @@ export class MemberChanges {
     this.outputsLeft.set(member.raftId, outputsLeft);
     const progress = this.findProgress(member);
     // `match` is the last entry that the learner is known to have.
-    const isClose =
+    const isCaughtUp =
       progress !== undefined &&
-      this.ports.driver.status().lastIndex - progress.match <= CLOSE_ENTRIES;
-    return outputsLeft === 0 && isClose && isLive(progress)
+      this.ports.driver.status().lastIndex - progress.match <= LAG_ENTRIES_MAX;
+    return outputsLeft === 0 && isCaughtUp && isLive(progress)
       ? { kind: "vote", raftId: member.raftId }
       : undefined;
   }

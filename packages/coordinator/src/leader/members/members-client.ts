@@ -61,10 +61,10 @@ export class MembersClient implements MembersApi {
   }
 
   /** @throws TriadError with the leader's reason for rejecting, or TRIAD_NO_LEADER */
-  async ask(question: MembersQuestion): Promise<MembersReply> {
-    const { self, clock, leader, isMember, here, there } = this.ports;
+  async ask(request: MembersQuestion): Promise<MembersReply> {
+    const { self, clock, leader, isMember, here: handleLocally, there: forward } = this.ports;
     // If a try gets no answer and the coordinator is no member afterwards, that try has removed it.
-    const wasMember = question.ask === "remove" && isMember(question.id);
+    const wasMember = request.ask === "remove" && isMember(request.id);
     let tries = 0;
     const reply = await untilAnswered<MembersReply | "removed">({
       clock,
@@ -72,14 +72,14 @@ export class MembersClient implements MembersApi {
       whom: leader,
       ask: async (coordinator) => {
         tries++;
-        const answer =
-          coordinator === self ? await here(question) : await there(coordinator, question, TRY_MS);
+        const response =
+          coordinator === self ? await handleLocally(request) : await forward(coordinator, request, TRY_MS);
         const isDone =
           tries > 1 &&
           wasMember &&
-          answer?.kind === "refused" &&
-          answer.code === "TRIAD_COORDINATOR_NOT_FOUND";
-        return isDone ? { kind: "answer", value: "removed" } : toAttempt(answer);
+          response?.kind === "refused" &&
+          response.code === "TRIAD_COORDINATOR_NOT_FOUND";
+        return isDone ? { kind: "answer", value: "removed" } : toAttempt(response);
       },
     });
     return reply === "removed" ? this.ask({ ask: "list" }) : reply;

@@ -37,8 +37,8 @@ export class ModelGate {
   }
 
   readLoad(model: string): ModelLoad | undefined {
-    const places = this.gates.get(model)?.places;
-    return places?.isForgotten(this.clock.monotonicMs()) === false ? places.load : undefined;
+    const slots = this.gates.get(model)?.places;
+    return slots?.isForgotten(this.clock.monotonicMs()) === false ? slots.load : undefined;
   }
 
   /** Models with waiting calls, the longest line first. */
@@ -72,15 +72,15 @@ export class ModelGate {
     this.gates.set(model, gate);
     gate.places.hear(request, nowMs);
     // Ends the worker's previous request, if that is still held.
-    this.answer(gate, worker);
+    this.replyToWorker(gate, worker);
     return new Promise((resolve) => {
       const answer = (reply: GateReply): void => {
         gate.held.delete(worker);
         resolve(reply);
       };
-      const cancel = this.clock.schedule(HOLD_MS, () => this.answer(gate, worker));
+      const cancel = this.clock.schedule(HOLD_MS, () => this.replyToWorker(gate, worker));
       gate.held.set(worker, { answer, cancel });
-      if (waiting.length === 0) this.answer(gate, worker);
+      if (waiting.length === 0) this.replyToWorker(gate, worker);
       this.admitWaitingCalls(gate);
     });
   }
@@ -96,7 +96,7 @@ export class ModelGate {
   private close(): void {
     for (const gate of this.gates.values()) {
       gate.cancelTimer?.();
-      for (const worker of [...gate.held.keys()]) this.answer(gate, worker);
+      for (const worker of [...gate.held.keys()]) this.replyToWorker(gate, worker);
     }
     this.gates.clear();
   }
@@ -107,7 +107,7 @@ export class ModelGate {
   private admitWaitingCalls(gate: Gate): void {
     const nowMs = this.clock.monotonicMs();
     for (const worker of [...gate.held.keys()])
-      if (gate.places.begin(worker, nowMs).length > 0) this.answer(gate, worker);
+      if (gate.places.begin(worker, nowMs).length > 0) this.replyToWorker(gate, worker);
     gate.cancelTimer?.();
     gate.cancelTimer = undefined;
     const nextMs = gate.places.computeWaitMs(nowMs);
@@ -115,11 +115,11 @@ export class ModelGate {
       gate.cancelTimer = this.clock.schedule(nextMs, () => this.admitWaitingCalls(gate));
   }
 
-  private answer(gate: Gate, worker: string): void {
-    const held = gate.held.get(worker);
-    if (held === undefined) return;
-    held.cancel();
-    held.answer({
+  private replyToWorker(gate: Gate, worker: string): void {
+    const pendingRequest = gate.held.get(worker);
+    if (pendingRequest === undefined) return;
+    pendingRequest.cancel();
+    pendingRequest.answer({
       kind: "gateIs",
       begin: gate.places.begin(worker, this.clock.monotonicMs()),
       waiting: gate.places.waiting,

@@ -22,8 +22,8 @@ const MINUTE_MS = 60_000;
  * has rejected nothing for this long: 1, 4, 16 and so on. So a real limit is passed by only one
  * call, and a chance rejection is forgotten within half a minute.
  */
-const TRY_MORE_MS = 5_000;
-const MORE_GROWTH = 4;
+const INCREASE_INTERVAL_MS = 5_000;
+const INCREASE_FACTOR = 4;
 
 interface WorkerCalls {
   /** The running calls, by the numbers that the worker has given them. */
@@ -72,11 +72,11 @@ export interface ModelLoad {
 export class ModelSlots {
   private readonly workers = new Map<string, WorkerCalls>();
   /** The waiting calls. An item is a worker's id and its number for the call, such as "w1 17". */
-  private readonly order = new FairQueue();
+  private readonly waitingCalls = new FairQueue();
   /** Workers that have reported before (T3). */
   private readonly knownWorkers = new Set<string>();
-  private readonly perMinute: TokenBucket;
-  private readonly tokens: TokenBucket;
+  private readonly callBucket: TokenBucket;
+  private readonly tokenBucket: TokenBucket;
   private limits: ModelLimits = {};
   private heardAtMs: number;
   private pausedUntilMs = 0;
@@ -86,19 +86,19 @@ export class ModelSlots {
    */
   private learned: number | undefined;
   /** When `learned` last changed. 0 after a rejection, until `learned` has been lowered. */
-  private triedMoreAtMs = 0;
+  private limitChangedAtMs = 0;
   private nextIncrease = 1;
   /** Calls that ended since the endpoint last rejected one. */
   private endedSincePause = 0;
 
   constructor(nowMs: number) {
     this.heardAtMs = nowMs;
-    this.perMinute = new TokenBucket(nowMs);
-    this.tokens = new TokenBucket(nowMs);
+    this.callBucket = new TokenBucket(nowMs);
+    this.tokenBucket = new TokenBucket(nowMs);
   }
 
   get waiting(): number {
-    return this.order.size;
+    return this.waitingCalls.size;
   }
 
   get load(): ModelLoad {
@@ -114,6 +114,10 @@ export class ModelSlots {
     return nowMs - this.heardAtMs > MINUTE_MS;
   }
 
+  /**
+   * Takes a worker's report of all its running and waiting calls. `spaces`, `users` and `estimates`
+   * are parallel to `waiting`. `pauseMs` is the backoff after a rejection by the endpoint.
+   */
   hear(request: GateRequest, nowMs: number): void {
     const {
       worker,
@@ -144,10 +148,10 @@ export class ModelSlots {
     // A call that began but neither runs nor waits any more was given up.
     for (const call of workerCalls.begun) if (!waits.has(call)) workerCalls.begun.delete(call);
     for (const call of workerCalls.waiting.keys())
-      if (!waits.has(call)) this.order.delete(`${worker} ${call}`);
+      if (!waits.has(call)) this.waitingCalls.delete(`${worker} ${call}`);
     for (const [i, call] of waiting.entries())
       if (!workerCalls.begun.has(call))
-        this.order.add(`${worker} ${call}`, {
+        this.waitingCalls.add(`${worker} ${call}`, {
           space: String(spaces?.[i] ?? 0),
           user: String(users?.[i] ?? 0),
         });
@@ -159,9 +163,9 @@ export class ModelSlots {
     else this.workers.set(worker, workerCalls);
     const isFirstReport = !this.knownWorkers.has(worker);
     this.knownWorkers.add(worker);
-    this.perMinute.left -= isFirstReport ? lastMinute.calls : 0;
-    this.tokens.left -= isFirstReport ? lastMinute.tokens : newlyUsedTokens;
-    if (pauseMs > 0) this.noteRefusal(pauseMs, nowMs);
+    this.callBucket.left -= isFirstReport ? lastMinute.calls : 0;
+    this.tokenBucket.left -= isFirstReport ? lastMinute.tokens : newlyUsedTokens;
+    if (pauseMs > 0) this.backOff(pauseMs, nowMs);
   }
 
   /**
@@ -173,17 +177,17 @@ export class ModelSlots {
     this.adaptConcurrency(nowMs);
     let reserved = this.reservedTokens;
     for (let free = this.countFreeSlots(nowMs); free > 0; free--) {
-      const next = this.order.next();
+      const next = this.waitingCalls.next();
       if (next === undefined) break;
       const { item, queueKey } = next;
       const { owner, call, tokens } = this.findCall(item);
-      if (this.tokens.left < reserved + this.countRequiredTokens(tokens)) break;
+      if (this.tokenBucket.left < reserved + this.countRequiredTokens(tokens)) break;
       reserved += tokens;
-      this.order.delete(item);
-      this.order.markServed(queueKey);
+      this.waitingCalls.delete(item);
+      this.waitingCalls.markServed(queueKey);
       // If the call is another worker's, that worker will ask soon.
       owner?.begun.add(call);
-      this.perMinute.left--;
+      this.callBucket.left--;
     }
     return [...(this.workers.get(worker)?.begun ?? [])];
   }
@@ -192,11 +196,11 @@ export class ModelSlots {
   computeWaitMs(nowMs: number): number {
     if (nowMs < this.pausedUntilMs) return this.pausedUntilMs - nowMs;
     const { perMinute, tokensPerMinute } = this.limits;
-    const next = this.order.next();
+    const next = this.waitingCalls.next();
     const needed =
       this.reservedTokens + this.countRequiredTokens(next && this.findCall(next.item).tokens);
     return (
-      Math.max(this.perMinute.waitMs(perMinute), this.tokens.waitMs(tokensPerMinute, needed)) ||
+      Math.max(this.callBucket.waitMs(perMinute), this.tokenBucket.waitMs(tokensPerMinute, needed)) ||
       Number.POSITIVE_INFINITY
     );
   }
@@ -234,21 +238,21 @@ export class ModelSlots {
     const { concurrency = Number.POSITIVE_INFINITY } = this.limits;
     return Math.min(
       Math.min(concurrency, this.learned ?? concurrency) - this.underWay,
-      Math.floor(this.perMinute.left),
+      Math.floor(this.callBucket.left),
     );
   }
 
   private refill(nowMs: number): void {
-    this.perMinute.refill(this.limits.perMinute, nowMs);
-    this.tokens.refill(this.limits.tokensPerMinute, nowMs, this.reservedTokens);
+    this.callBucket.refill(this.limits.perMinute, nowMs);
+    this.tokenBucket.refill(this.limits.tokensPerMinute, nowMs, this.reservedTokens);
   }
 
   /** Calls that were sent together are rejected together. That counts as one rejection. */
-  private noteRefusal(pauseMs: number, nowMs: number): void {
+  private backOff(pauseMs: number, nowMs: number): void {
     if (nowMs >= this.pausedUntilMs) this.endedSincePause = 0;
     this.pausedUntilMs = Math.max(this.pausedUntilMs, nowMs + pauseMs);
     this.learned ??= Number.POSITIVE_INFINITY;
-    this.triedMoreAtMs = 0;
+    this.limitChangedAtMs = 0;
     this.nextIncrease = 1;
   }
 
@@ -257,16 +261,16 @@ export class ModelSlots {
    */
   private adaptConcurrency(nowMs: number): void {
     if (this.learned === undefined || nowMs < this.pausedUntilMs) return;
-    if (this.triedMoreAtMs === 0) {
+    if (this.limitChangedAtMs === 0) {
       // The old limit was rejected, so the new one is lower by at least one.
       this.learned = Math.max(1, Math.min(this.learned - 1, this.underWay + this.endedSincePause));
-      this.triedMoreAtMs = nowMs;
+      this.limitChangedAtMs = nowMs;
     }
     // Time without calls counts too.
-    while (nowMs - this.triedMoreAtMs >= TRY_MORE_MS) {
+    while (nowMs - this.limitChangedAtMs >= INCREASE_INTERVAL_MS) {
       this.learned += this.nextIncrease;
-      this.nextIncrease *= MORE_GROWTH;
-      this.triedMoreAtMs += TRY_MORE_MS;
+      this.nextIncrease *= INCREASE_FACTOR;
+      this.limitChangedAtMs += INCREASE_INTERVAL_MS;
     }
   }
 
@@ -274,7 +278,7 @@ export class ModelSlots {
   private dropSilentWorkers(nowMs: number): void {
     for (const [name, { waiting, heardAtMs }] of this.workers) {
       if (nowMs - heardAtMs < SILENT_MS) continue;
-      for (const call of waiting.keys()) this.order.delete(`${name} ${call}`);
+      for (const call of waiting.keys()) this.waitingCalls.delete(`${name} ${call}`);
       this.workers.delete(name);
     }
   }

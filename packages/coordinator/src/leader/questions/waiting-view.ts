@@ -23,6 +23,8 @@ export const approvesTool = (effect: EffectRecord): boolean => approvedCall(effe
 
 /** For an approval whose tool has run before. Whoever approves it must read this. */
 export function warnOfEarlierCalls(effect: EffectRecord): string | undefined {
+  // `isInQuestion` says whether the tool's recent calls belong in the question's text. Those with
+  // `isEarlierCall` are in `earlierCalls` too, and are listed only once.
   const { calls = [] } = effect.recent?.isInQuestion ? effect.recent : {};
   const paragraphs = [
     effect.edit && "The model asked for other arguments. A person set these for the last try.",
@@ -42,9 +44,9 @@ function describeOtherCalls(calls: readonly RecentCall[]): string | undefined {
 }
 
 function describeKey(calls: readonly RecentCall[]): string {
-  const holder = calls.find(({ hasSameKey }) => hasSameKey);
-  if (holder === undefined) return "This call has a new idempotency key.";
-  return `This call has the same idempotency key as that of ${iso(holder.at)}. With other arguments it gets a new key, and both calls may take effect.`;
+  const callWithSameKey = calls.find(({ hasSameKey }) => hasSameKey);
+  if (callWithSameKey === undefined) return "This call has a new idempotency key.";
+  return `This call has the same idempotency key as that of ${iso(callWithSameKey.at)}. With other arguments it gets a new key, and both calls may take effect.`;
 }
 
 function describeEqualCalls({ earlierCalls, isAskedTwice }: EffectRecord): string | undefined {

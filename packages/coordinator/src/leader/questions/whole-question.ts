@@ -15,17 +15,17 @@ export function restoreQuestion(
 ): EffectRecord {
   if (stored.question === null || !isQuestionCut(stored)) return stored;
   const { questionBody, argumentsBody, ...effect } = stored;
-  const [question = stored.question, text] = [questionBody, argumentsBody].map(
+  const [question = stored.question, argumentsText] = [questionBody, argumentsBody].map(
     (body) => body && textOf({ ...body, head: "" }),
   );
-  if (question === "" || text === "") return stored;
+  if (question === "" || argumentsText === "") return stored;
   const { approves, answer } = effect;
   return {
     ...effect,
     question,
-    ...(text && approves && { approves: { ...approves, arguments: text } }),
-    ...(text &&
-      answer?.tool && { answer: { ...answer, tool: { ...answer.tool, arguments: text } } }),
+    ...(argumentsText && approves && { approves: { ...approves, arguments: argumentsText } }),
+    ...(argumentsText &&
+      answer?.tool && { answer: { ...answer, tool: { ...answer.tool, arguments: argumentsText } } }),
   };
 }
 

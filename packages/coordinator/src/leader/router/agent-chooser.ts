@@ -84,6 +84,7 @@ export class AgentChooser {
     member: Member,
     entryPicks: readonly Assignment[],
   ): AgentChoice | undefined {
+    // A job is a kind of work, such as billing, that several interchangeable agents can do.
     const jobs = this.createJobPorts(tx, entryPicks, task.id);
     const alternative = this.chooseAlternative(tx, task, step, member, jobs);
     if (alternative !== undefined) return alternative;
@@ -91,19 +92,19 @@ export class AgentChooser {
     const settings = getRouterSettings(tx.team());
     const text = this.readRoutedText(tx, task);
     const isFirstStep = step.n <= 1;
-    const taken = listTakenAgents(task, step, member, entryPicks);
+    const takenAgents = listTakenAgents(task, step, member, entryPicks);
     const avoided = listAvoidedAgents(
       tx,
       task,
       step.askedBy ?? (isFirstStep ? null : text.incumbent),
     );
-    const unwanted = [...taken, ...avoided];
+    const excludedAgents = [...takenAgents, ...avoided];
 
     // 1. Collect the candidates. A member may have its agent already, as after a hand-off by name.
     const needs = { requires: step.requires, asker: getAsker(task) };
     const selection: CandidateSelection =
       member.agent === null
-        ? this.selector.selectCandidates(tx, needs, text, unwanted, entryPicks, task.id)
+        ? this.selector.selectCandidates(tx, needs, text, excludedAgents, entryPicks, task.id)
         : { candidates: this.selector.buildCandidates(tx, [member.agent], entryPicks, task.id) };
     const { candidates, matched } = selection;
 
@@ -113,7 +114,7 @@ export class AgentChooser {
       hasText: text.embedding !== null,
       incumbent: isFirstStep ? (text.incumbent ?? undefined) : undefined,
       incumbentBonus: matched?.incumbentBonus,
-      exclude: taken,
+      exclude: takenAgents,
       explore: this.ports.rng(),
       customer: hashCustomer(task),
     };
@@ -139,7 +140,7 @@ export class AgentChooser {
 
     // 4. Otherwise the step may still go to another agent with the same job.
     if (routed.agent === best.agent)
-      routed = chooseWithinJob(tx, routed, { ...request, exclude: unwanted }, candidates, jobs);
+      routed = chooseWithinJob(tx, routed, { ...request, exclude: excludedAgents }, candidates, jobs);
     return { routed: keepFirstDecision(tx, member, routed), candidates };
   }
 
@@ -306,12 +307,12 @@ function routeAvoiding(
   candidates: readonly RoutingCandidate[],
   settings: RouterSettings,
 ): ReturnType<typeof route> {
-  const away = route(
+  const preferredChoice = route(
     { ...request, exclude: [...(request.exclude ?? []), ...avoided] },
     candidates,
     settings,
   );
-  return "refused" in away && avoided.length > 0 ? route(request, candidates, settings) : away;
+  return "refused" in preferredChoice && avoided.length > 0 ? route(request, candidates, settings) : preferredChoice;
 }
 
 /** The routing agent's step comes between the incumbent's last answer and this step. */
@@ -320,9 +321,9 @@ function findIncumbentBeforeRouting(
   task: TaskRecord,
   step: OpenStep,
 ): string | undefined {
-  const before = tx.step(task.id, step.n - 1);
-  if (before?.agent !== ROUTING_AGENT) return undefined;
-  return before.routing.candidates.find(({ parts }) => parts.incumbent > 0)?.agent;
+  const previousStep = tx.step(task.id, step.n - 1);
+  if (previousStep?.agent !== ROUTING_AGENT) return undefined;
+  return previousStep.routing.candidates.find(({ parts }) => parts.incumbent > 0)?.agent;
 }
 
 /** The team's rule that has named the agent or the skill of a first step, if no request has. */
@@ -354,28 +355,28 @@ function applyConfidence(
   const assessed = matched.assessChoice(routed.agent);
   const textKind = classifyText(tx, text, assessed.confidence);
   const decision = { ...routed.decision, ...assessed, ...(textKind && { textKind }) };
-  const instead = chooseFallbackAgent(tx, decision, text, mayHandOff);
-  if (instead === undefined) return { ...routed, decision };
-  const skills = Object.keys(tx.agent(instead.agent)?.skills ?? {});
+  const fallback = chooseFallbackAgent(tx, decision, text, mayHandOff);
+  if (fallback === undefined) return { ...routed, decision };
+  const skills = Object.keys(tx.agent(fallback.agent)?.skills ?? {});
   return {
-    agent: instead.agent,
-    decision: { ...decision, runnerUp: routed.agent, reason: instead.reason },
+    agent: fallback.agent,
+    decision: { ...decision, runnerUp: routed.agent, reason: fallback.reason },
     requires: Object.fromEntries(skills.map((skill) => [skill, 1 / skills.length])),
   };
 }
 
 /** A step that runs again keeps its requirements, and what it reads of the first decision. */
 function keepFirstDecision(tx: StateReader, member: Member, routed: RoutedAgent): RoutedAgent {
-  const first = member.routing;
-  if (member.start === 0 || first === null) return routed;
+  const firstDecision = member.routing;
+  if (member.start === 0 || firstDecision === null) return routed;
   return {
     ...routed,
     decision: {
       ...routed.decision,
-      ...(first.textKind && { textKind: first.textKind }),
-      ...(member.alternatives && first.replaces && { replaces: first.replaces }),
+      ...(firstDecision.textKind && { textKind: firstDecision.textKind }),
+      ...(member.alternatives && firstDecision.replaces && { replaces: firstDecision.replaces }),
       // The transfer tool depends on the decision, and a replay must find the same tool.
-      ...(readRoutingSettings(tx)?.transfers && first),
+      ...(readRoutingSettings(tx)?.transfers && firstDecision),
       reason: member.because === "retry" ? "retry" : "lost",
     },
     requires: member.requires,

@@ -75,11 +75,11 @@ export class CandidateSelector {
       };
     const capable = listCapableAgents(tx, skills, asker);
     const countSlots = directory.countSlots(tx);
-    const last = text.incumbent === null ? undefined : tx.agent(text.incumbent)?.manifest;
-    const incumbent = last?.internal || last?.isChat || last?.hasInput ? null : text.incumbent;
-    const hasRoom = (name: string): boolean =>
+    const incumbentManifest = text.incumbent === null ? undefined : tx.agent(text.incumbent)?.manifest;
+    const incumbent = incumbentManifest?.internal || incumbentManifest?.isChat || incumbentManifest?.hasInput ? null : text.incumbent;
+    const hasCapacity = (name: string): boolean =>
       load.countAgentSteps(name, NO_PICKS) < countSlots(tx.agent(name));
-    const shortlisted = this.shortlist.selectAgents(capable, incumbent, hasRoom);
+    const shortlisted = this.shortlist.selectAgents(capable, incumbent, hasCapacity);
     return {
       candidates: this.buildCandidates(tx, shortlisted.names, entryPicks, task),
       from: { capable, shortlisted },
@@ -106,7 +106,7 @@ export class CandidateSelector {
   ): readonly RoutingCandidate[] {
     const { load, directory } = this.ports;
     const countSlots = directory.countSlots(tx);
-    const found: RoutingCandidate[] = [];
+    const candidates: RoutingCandidate[] = [];
     const record = task === "" ? undefined : tx.task(task);
     for (const name of names) {
       const agent = tx.agent(name);
@@ -114,7 +114,7 @@ export class CandidateSelector {
       const capacity = countSlots(agent);
       const steps = load.countAgentSteps(name, entryPicks);
       const fit = fits?.get(name);
-      found.push({
+      candidates.push({
         agent: name,
         skills: agent.skills,
         inFlight: steps + load.countWaitingAhead(record, name, steps < capacity),
@@ -124,6 +124,6 @@ export class CandidateSelector {
         hasExamples: fit !== undefined,
       });
     }
-    return found;
+    return candidates;
   }
 }

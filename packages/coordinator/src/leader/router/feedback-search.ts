@@ -35,7 +35,7 @@ interface AgentFeedback {
   readonly right: number;
 }
 
-const countRight = (lessons: readonly FeedbackItem[]): number =>
+const countPositive = (lessons: readonly FeedbackItem[]): number =>
   lessons.filter(({ isGood }) => isGood).length;
 
 export class FeedbackSearch {
@@ -63,8 +63,8 @@ export class FeedbackSearch {
         ...splitByKind(near),
         // Positive feedback that is not sent is counted: it is too far away, or lacks this model's
         // vector.
-        distant: countRight(comparable) - countRight(near),
-        unembedded: right - countRight(comparable),
+        distant: countPositive(comparable) - countPositive(near),
+        unembedded: right - countPositive(comparable),
       };
     });
   }
@@ -86,18 +86,18 @@ function loadFeedback(tx: StateReader, agent: string): AgentFeedback {
     const norm = Math.sqrt(values.reduce((sum, value) => sum + value * value, 0)) || 1;
     return [{ ...lesson, model: record.model, vector, values, norm }];
   });
-  return { embedded, right: countRight(lessons) };
+  return { embedded, right: countPositive(lessons) };
 }
 
-function selectNearest(text: Int8Array, lessons: readonly Embedding[]): ReadonlySet<Embedding> {
+function selectNearest(queryVector: Int8Array, lessons: readonly Embedding[]): ReadonlySet<Embedding> {
   if (lessons.length <= limits.NEAR_LESSONS_MAX) return new Set(lessons);
-  const strongest = [...text.keys()]
-    .sort((a, b) => Math.abs(text[b]!) - Math.abs(text[a]!))
+  const topDimensions = [...queryVector.keys()]
+    .sort((a, b) => Math.abs(queryVector[b]!) - Math.abs(queryVector[a]!))
     .slice(0, DIMENSIONS_READ);
   const scored = lessons.map((lesson) => {
-    let sum = 0;
-    for (const i of strongest) sum += text[i]! * lesson.values[i]!;
-    return { lesson, score: sum / lesson.norm };
+    let dotProduct = 0;
+    for (const i of topDimensions) dotProduct += queryVector[i]! * lesson.values[i]!;
+    return { lesson, score: dotProduct / lesson.norm };
   });
   scored.sort((a, b) => b.score - a.score);
   return new Set(scored.slice(0, limits.NEAR_LESSONS_MAX).map(({ lesson }) => lesson));

@@ -19,9 +19,9 @@ import { VECTORS } from "./meaning-match.ts";
 import type { TeamTexts } from "./team-texts.ts";
 
 /** From this confidence on, even a single word names a subject. */
-const CLEAR_FROM = 0.8;
+const CLEAR_CONFIDENCE_MIN = 0.8;
 /** If the word table knows less of a text, only the number of its words tells how much it says. */
-const KNOWN_MIN = 0.5;
+const KNOWN_SHARE_MIN = 0.5;
 const TERSE_WORDS_MAX = 2;
 const GREETING_WORDS_MAX = 3;
 const GREETING_CONTENT_MAX = 0.87;
@@ -56,12 +56,12 @@ export function classifyText(
   const readability = VECTORS.measureReadability(input);
   if (!isShortReply(readability)) return undefined;
   const words = countWords(input);
-  const isReadable = readability.known >= KNOWN_MIN;
+  const isReadable = readability.known >= KNOWN_SHARE_MIN;
   if (incumbent !== null) return isReadable || words <= TERSE_WORDS_MAX ? "reply" : undefined;
   const contentMax = words <= GREETING_WORDS_MAX ? GREETING_CONTENT_MAX : SMALL_TALK_CONTENT_MAX;
   const isLong = readability.hasChineseSigns && readability.letters > CHINESE_GREETING_LETTERS_MAX;
   const isPhrase = isReadable && !isLong && readability.content < contentMax;
-  if ((words <= 1 || isPhrase) && confidence < CLEAR_FROM) return "greeting";
+  if ((words <= 1 || isPhrase) && confidence < CLEAR_CONFIDENCE_MIN) return "greeting";
   return confidence < CONFIDENCE_OF_CHANCE ? "vague" : undefined;
 }
 
@@ -80,7 +80,7 @@ function isBareGreeting(input: string): boolean {
 
 /** "By e-mail" is only a reply. "I lost my card" is short too, but has a subject of its own. */
 export function isBareReply(input: string, { textKind, confidence = 0 }: RoutingDecision): boolean {
-  return textKind === "reply" && (confidence < CLEAR_FROM || countWords(input) <= TERSE_WORDS_MAX);
+  return textKind === "reply" && (confidence < CLEAR_CONFIDENCE_MIN || countWords(input) <= TERSE_WORDS_MAX);
 }
 
 /**
@@ -98,15 +98,15 @@ export function addContext(
   if (conversation === undefined || text.embedding === null) return text;
   const { defaults = getDefaults(tx.team()) } = text;
   if (!detectsShortMessages(tx, defaults)) return text;
-  const earlier = listRecentTasks(tx, conversation, position);
-  if (earlier.length === 0) return text;
-  const sentences = earlier.filter(({ id }) => tx.step(id, 1)?.routing.textKind !== "reply");
-  if (sentences.length > 0 && sentences.every((task) => wasGuessed(tx, task))) {
-    const alone = { ...text, incumbent: null, lastTurn: null };
+  const earlierTasks = listRecentTasks(tx, conversation, position);
+  if (earlierTasks.length === 0) return text;
+  const nonReplyTasks = earlierTasks.filter(({ id }) => tx.step(id, 1)?.routing.textKind !== "reply");
+  if (nonReplyTasks.length > 0 && nonReplyTasks.every((task) => wasGuessed(tx, task))) {
+    const withoutContext = { ...text, incumbent: null, lastTurn: null };
     // A name or a number says no more than the greeting did, so it stays with the agent.
-    if (!lacksSubject(tx, texts, alone)) return alone;
+    if (!lacksSubject(tx, texts, withoutContext)) return withoutContext;
   }
-  const answer = earlier[0]?.output;
+  const answer = earlierTasks[0]?.output;
   if (typeof answer !== "string") return text;
   if (defaults.readsClosings) return { ...text, follows: classifyAnswer(answer) };
   return { ...text, follows: QUESTION_MARK.test(answer) ? "question" : "statement" };

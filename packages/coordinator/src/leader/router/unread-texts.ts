@@ -25,7 +25,7 @@ const LETTERS_MIN = 10;
 
 export class UnreadTexts {
   /** By task, oldest first. */
-  private readonly latest = new Map<string, boolean>();
+  private readonly isUnreadByTask = new Map<string, boolean>();
   /** Set while the warning holds. */
   summary: ClusterView["unreadTexts"];
 
@@ -33,12 +33,12 @@ export class UnreadTexts {
   count(tx: StateReader, pick: Assignment): string | undefined {
     // Only a choice that was made by a text has a confidence.
     if (pick.routing.confidence === undefined) return undefined;
-    this.latest.set(pick.task, !isReadByModel(tx) && isUnread(tx, pick));
-    if (this.latest.size > WINDOW) this.latest.delete(this.latest.keys().next().value!);
-    const unread = [...this.latest.values()].filter(Boolean).length;
+    this.isUnreadByTask.set(pick.task, !isReadByModel(tx) && isUnread(tx, pick));
+    if (this.isUnreadByTask.size > WINDOW) this.isUnreadByTask.delete(this.isUnreadByTask.keys().next().value!);
+    const unread = [...this.isUnreadByTask.values()].filter(Boolean).length;
     const hasWarned = this.summary !== undefined;
     const warns = unread >= (hasWarned ? ENDS_BELOW : WARNS_FROM);
-    this.summary = warns ? { unread, routed: this.latest.size } : undefined;
+    this.summary = warns ? { unread, routed: this.isUnreadByTask.size } : undefined;
     if (hasWarned || this.summary === undefined) return undefined;
     const { what, next } = describeUnreadTexts(this.summary);
     return `${what} ${next}`;
@@ -59,9 +59,9 @@ function isReadByModel(tx: StateReader): boolean {
 }
 
 function isUnread(tx: StateReader, { task, routing }: Assignment): boolean {
-  const bar = AFFINITY_MIN * ROUTER_DEFAULTS.textAffinityWeight;
+  const weightedAffinityMin = AFFINITY_MIN * ROUTER_DEFAULTS.textAffinityWeight;
   if (routing.reason === "only") return false;
-  if (routing.candidates.some(({ parts }) => parts.affinity >= bar)) return false;
-  const { known, letters } = VECTORS.measureReadability(tx.input(task)?.input ?? "");
-  return letters >= LETTERS_MIN && known < KNOWN_MIN;
+  if (routing.candidates.some(({ parts }) => parts.affinity >= weightedAffinityMin)) return false;
+  const { known: knownShare, letters } = VECTORS.measureReadability(tx.input(task)?.input ?? "");
+  return letters >= LETTERS_MIN && knownShare < KNOWN_MIN;
 }

@@ -36,15 +36,15 @@ export type StoredChunk =
   | { readonly kind: "missing" | "damaged" };
 
 const HASH = /^[0-9a-f]{64}$/;
-const FAN_OUT = 2;
+const FOLDER_NAME_LENGTH = 2;
 const NO_ROOM = new Set(["ENOSPC", "EDQUOT"]);
 
 export class ChunkStore {
   private readonly options: ChunkStoreOptions;
-  private readonly writing = new Map<string, Promise<void>>();
-  private readonly made = new Set<string>();
-  private readonly temporary = new Set<string>();
-  private last = 0;
+  private readonly pendingWrites = new Map<string, Promise<void>>();
+  private readonly createdFolders = new Set<string>();
+  private readonly temporaryNames = new Set<string>();
+  private temporaryCounter = 0;
 
   constructor(options: ChunkStoreOptions) {
     this.options = options;
@@ -55,15 +55,15 @@ export class ChunkStore {
    * any other disk error, nothing on this disk can be relied on.
    */
   write(hash: string, bytes: Uint8Array): Promise<void> {
-    const running = this.writing.get(hash);
+    const running = this.pendingWrites.get(hash);
     if (running !== undefined) return running;
-    const write = this.store(hash, bytes).finally(() => this.writing.delete(hash));
-    this.writing.set(hash, write);
+    const write = this.store(hash, bytes).finally(() => this.pendingWrites.delete(hash));
+    this.pendingWrites.set(hash, write);
     return write;
   }
 
   read(hash: string): StoredChunk {
-    const path = this.pathOf(hash);
+    const path = this.getPath(hash);
     if (!this.exists(hash)) return { kind: "missing" };
     const file = this.options.disk.open(path, "read");
     try {
@@ -79,7 +79,7 @@ export class ChunkStore {
    * chunks finds it again.
    */
   remove(hash: string): void {
-    if (!this.writing.has(hash) && this.exists(hash)) this.options.disk.remove(this.pathOf(hash));
+    if (!this.pendingWrites.has(hash) && this.exists(hash)) this.options.disk.remove(this.getPath(hash));
   }
 
   /** The folders that contain chunks. */
@@ -93,24 +93,24 @@ export class ChunkStore {
     const path = `${this.options.folder}/${folder}`;
     const names = disk.list(path);
     for (const name of names)
-      if (!HASH.test(name) && !this.temporary.has(name)) disk.remove(`${path}/${name}`);
+      if (!HASH.test(name) && !this.temporaryNames.has(name)) disk.remove(`${path}/${name}`);
     return names.filter((name) => HASH.test(name));
   }
 
   private exists(hash: string): boolean {
-    return this.options.disk.list(this.folderOf(hash)).includes(hash);
+    return this.options.disk.list(this.getFolder(hash)).includes(hash);
   }
 
-  private folderOf(hash: string): string {
-    return `${this.options.folder}/${hash.slice(0, FAN_OUT)}`;
+  private getFolder(hash: string): string {
+    return `${this.options.folder}/${hash.slice(0, FOLDER_NAME_LENGTH)}`;
   }
 
-  private pathOf(hash: string): string {
-    return `${this.folderOf(hash)}/${hash}`;
+  private getPath(hash: string): string {
+    return `${this.getFolder(hash)}/${hash}`;
   }
 
   private async store(hash: string, bytes: Uint8Array): Promise<void> {
-    const folder = this.folderOf(hash);
+    const folder = this.getFolder(hash);
     this.makeFolder(folder);
     if (this.read(hash).kind === "whole") await this.flushAgain(hash);
     else await this.writeNew(hash, bytes);
@@ -118,52 +118,52 @@ export class ChunkStore {
   }
 
   private makeFolder(folder: string): void {
-    if (this.made.has(folder)) return;
+    if (this.createdFolders.has(folder)) return;
     const { disk, folder: root } = this.options;
     disk.makeFolder(folder);
     disk.syncFolder(root.slice(0, root.lastIndexOf("/")));
     disk.syncFolder(root);
     // Removes leftovers of an earlier process, which would block the names of new temporary files.
     this.list(folder.slice(root.length + 1));
-    this.made.add(folder);
+    this.createdFolders.add(folder);
   }
 
   private async writeNew(hash: string, bytes: Uint8Array): Promise<void> {
     const { disk } = this.options;
-    const folder = this.folderOf(hash);
-    const name = `new-${++this.last}`;
+    const folder = this.getFolder(hash);
+    const name = `new-${++this.temporaryCounter}`;
     const path = `${folder}/${name}`;
-    this.temporary.add(name);
+    this.temporaryNames.add(name);
     try {
       const file = disk.open(path, "create");
       try {
         file.write(0, bytes);
-        await flushed(file);
+        await syncFile(file);
       } finally {
         file.close();
       }
-      disk.rename(path, this.pathOf(hash));
+      disk.rename(path, this.getPath(hash));
     } catch (error) {
       if (!isNoRoom(error)) throw error;
       if (disk.list(folder).includes(name)) disk.remove(path);
       throw new NoRoomError(error);
     } finally {
-      this.temporary.delete(name);
+      this.temporaryNames.delete(name);
     }
   }
 
-  /** Follows H3. */
+  /** Flushes an existing file, whose writer may have died before its flush (H3). */
   private async flushAgain(hash: string): Promise<void> {
-    const file = this.options.disk.open(this.pathOf(hash), "write");
+    const file = this.options.disk.open(this.getPath(hash), "write");
     try {
-      await flushed(file);
+      await syncFile(file);
     } finally {
       file.close();
     }
   }
 }
 
-function flushed(file: DiskFile): Promise<void> {
+function syncFile(file: DiskFile): Promise<void> {
   return new Promise((resolve, reject) => {
     file.fdatasync((error) => (error === null ? resolve() : reject(error)));
   });

@@ -54,7 +54,7 @@ function readStartTicks(pid: number): string | undefined {
 const isAlive = ({ pid, startTime: start, utcStart }: Holder): boolean =>
   HAS_PROC ? readStartTicks(pid) === start : hasSameStart(pid, { start, utcStart });
 
-function bootOfMachine(): string {
+function readBootId(): string {
   try {
     return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
   } catch {
@@ -76,7 +76,7 @@ function isHolder(value: unknown): value is Holder {
 
 type LockFile = { readonly kind: "live"; readonly pid: number } | { readonly kind: "stale" };
 
-function examine(path: string, boot: string): LockFile {
+function readLockFile(path: string, boot: string): LockFile {
   let holder: unknown;
   try {
     holder = JSON.parse(readFileSync(path, "utf8"));
@@ -95,11 +95,11 @@ function examine(path: string, boot: string): LockFile {
  */
 export function lockDataDir(folder: string): DataDirLock {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const boot = bootOfMachine();
-  const byPs = HAS_PROC ? undefined : readProcessStart(process.pid);
-  const startTime = byPs?.start ?? readStartTicks(process.pid) ?? "";
-  const own = `lock-${process.pid}-${startTime.replace(/[^0-9a-z]/gi, "").toLowerCase() || "0"}.json`;
-  const ownPath = join(folder, own);
+  const boot = readBootId();
+  const startFromPs = HAS_PROC ? undefined : readProcessStart(process.pid);
+  const startTime = startFromPs?.start ?? readStartTicks(process.pid) ?? "";
+  const ownFileName = `lock-${process.pid}-${startTime.replace(/[^0-9a-z]/gi, "").toLowerCase() || "0"}.json`;
+  const ownPath = join(folder, ownFileName);
   const release = (): void => {
     try {
       unlinkSync(ownPath);
@@ -110,21 +110,21 @@ export function lockDataDir(folder: string): DataDirLock {
   try {
     writeFileSync(
       ownPath,
-      `${JSON.stringify({ pid: process.pid, startTime, utcStart: byPs?.utcStart, boot } satisfies Holder)}\n`,
+      `${JSON.stringify({ pid: process.pid, startTime, utcStart: startFromPs?.utcStart, boot } satisfies Holder)}\n`,
       { flag: "wx", mode: 0o600 },
     );
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "EEXIST")
-      throw locked(folder, process.pid);
+      throw createLockedError(folder, process.pid);
     throw error;
   }
   const stale: string[] = [];
   for (const name of readdirSync(folder)) {
-    if (name === own || !LOCK_NAME.test(name)) continue;
-    const found = examine(join(folder, name), boot);
-    if (found.kind === "live") {
+    if (name === ownFileName || !LOCK_NAME.test(name)) continue;
+    const lockFile = readLockFile(join(folder, name), boot);
+    if (lockFile.kind === "live") {
       release();
-      throw locked(folder, found.pid);
+      throw createLockedError(folder, lockFile.pid);
     }
     stale.push(join(folder, name));
   }
@@ -138,7 +138,7 @@ export function lockDataDir(folder: string): DataDirLock {
   return { release, wasLeft: stale.length > 0 };
 }
 
-function locked(folder: string, pid: number): TriadError {
+function createLockedError(folder: string, pid: number): TriadError {
   return new TriadError(
     "TRIAD_DATA_DIR_LOCKED",
     `Another coordinator (pid ${pid}) is using ${folder}. Stop it, or use another folder.`,

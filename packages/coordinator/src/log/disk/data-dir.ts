@@ -74,9 +74,9 @@ export function openLocked(options: DataDirOptions): Omit<DataDir, "close" | "cr
   const { disk, folder, bootstrap } = options;
   const logFolder = `${folder}/${LOG_FOLDER}`;
   const hasLog = segmentNumbers(disk.list(logFolder)).length > 0;
-  const found = readIdentity(disk, folder);
+  const storedIdentity = readIdentity(disk, folder);
   const levels = new FolderLevel(disk, folder);
-  const log = (confState: ConfState, isNew: boolean): WriteAheadLog =>
+  const openLog = (confState: ConfState, isNew: boolean): WriteAheadLog =>
     WriteAheadLog.open({
       ...options,
       folder: logFolder,
@@ -84,17 +84,17 @@ export function openLocked(options: DataDirOptions): Omit<DataDir, "close" | "cr
       bootstrap: isNew,
       beforeEntries: (entries) => levels.beforeEntries(entries),
     });
-  const opened = (
+  const buildDataDir = (
     identity: Identity,
-    opening: WriteAheadLog,
+    wal: WriteAheadLog,
   ): Omit<DataDir, "close" | "crashed"> => {
     levels.begin(identity);
-    return { identity, log: opening, noteLevel: (level) => levels.note(level) };
+    return { identity, log: wal, noteLevel: (level) => levels.note(level) };
   };
-  if (found !== undefined) {
-    assertSameIdentity(folder, found, options);
-    assertSupported(folder, found);
-    return opened(found, log(found.confState, false));
+  if (storedIdentity !== undefined) {
+    assertSameIdentity(folder, storedIdentity, options);
+    assertSupported(folder, storedIdentity);
+    return buildDataDir(storedIdentity, openLog(storedIdentity.confState, false));
   }
   if (bootstrap === undefined) {
     if (hasLog)
@@ -112,8 +112,8 @@ export function openLocked(options: DataDirOptions): Omit<DataDir, "close" | "cr
   }
   disk.makeFolder(logFolder);
   disk.syncFolder(folder);
-  const fresh = log(bootstrap.confState, true);
-  if (!fresh.pristine) {
+  const newLog = openLog(bootstrap.confState, true);
+  if (!newLog.pristine) {
     throw new TriadError(
       "TRIAD_STORE_CORRUPT",
       `${folder} has a log with entries or votes, but no identity.json. Replace this coordinator.`,
@@ -121,7 +121,7 @@ export function openLocked(options: DataDirOptions): Omit<DataDir, "close" | "cr
     );
   }
   writeIdentity(disk, folder, bootstrap);
-  return opened(bootstrap, fresh);
+  return buildDataDir(bootstrap, newLog);
 }
 
 function assertSupported(folder: string, { level = 0 }: Identity): void {
@@ -133,7 +133,10 @@ function assertSupported(folder: string, { level = 0 }: Identity): void {
   );
 }
 
-/** Follows D3. */
+/**
+ * Raises the feature level in identity.json before data of that level is written (D3). The level
+ * says which release's rules and formats the data needs.
+ */
 class FolderLevel {
   readonly #disk: Disk;
   readonly #folder: string;

@@ -50,7 +50,7 @@ export function readIdentity(disk: Disk, folder: string): Identity | undefined {
   }
   const identity = parseIdentity(value);
   if (identity !== undefined) return identity;
-  const format = formatOf(value);
+  const format = readFormat(value);
   if (format !== undefined && format !== FORMAT.level0 && format !== FORMAT.levels) {
     throw new TriadError(
       "TRIAD_DATA_DIR_FOREIGN",
@@ -99,24 +99,24 @@ export function replaceIdentity(disk: Disk, folder: string, identity: Identity):
 /** Throws TRIAD_DATA_DIR_FOREIGN if the folder belongs to another cluster or another node. */
 export function assertSameIdentity(
   folder: string,
-  found: Identity,
+  actual: Identity,
   expected: { readonly cluster: string; readonly node?: string },
 ): void {
-  const foreign =
-    found.cluster !== expected.cluster
-      ? `cluster ${found.cluster}`
-      : found.node !== (expected.node ?? found.node)
-        ? `node ${found.node}`
+  const actualOwner =
+    actual.cluster !== expected.cluster
+      ? `cluster ${actual.cluster}`
+      : actual.node !== (expected.node ?? actual.node)
+        ? `node ${actual.node}`
         : "";
-  if (foreign === "") return;
-  const wanted =
-    found.cluster !== expected.cluster ? `cluster ${expected.cluster}` : `node ${expected.node}`;
+  if (actualOwner === "") return;
+  const expectedOwner =
+    actual.cluster !== expected.cluster ? `cluster ${expected.cluster}` : `node ${expected.node}`;
   throw new TriadError(
     "TRIAD_DATA_DIR_FOREIGN",
-    `${folder} belongs to ${foreign}, not to ${wanted}. Use another folder, or start ${foreign}.`,
+    `${folder} belongs to ${actualOwner}, not to ${expectedOwner}. Use another folder, or start ${actualOwner}.`,
     {
       folder,
-      found: { cluster: found.cluster, node: found.node },
+      found: { cluster: actual.cluster, node: actual.node },
     },
   );
 }
@@ -143,7 +143,7 @@ export function parseConfState(value: unknown): ConfState | undefined {
 }
 
 /** The format that the file names, even if the rest is invalid. */
-function formatOf(value: unknown): number | undefined {
+function readFormat(value: unknown): number | undefined {
   if (typeof value !== "object" || value === null || !("format" in value)) return undefined;
   return typeof value.format === "number" ? value.format : undefined;
 }

@@ -37,6 +37,10 @@ class FileInbox implements IncomingImage {
     this.offset += bytes.length;
   }
 
+  /**
+   * Verifies and syncs the image, which is a copy of the sender's lmdb file. If it is not the
+   * announced one, deletes it and returns false.
+   */
   async complete(): Promise<boolean> {
     this.close();
     const file = await open(`${this.#folder}/data.mdb`, "r+");
@@ -47,8 +51,8 @@ class FileInbox implements IncomingImage {
     } finally {
       await file.close();
     }
-    const mark = readCheckpoint(this.#folder);
-    if (mark?.index !== this.#snapshot.index || mark.term !== this.#snapshot.term)
+    const checkpoint = readCheckpoint(this.#folder);
+    if (checkpoint?.index !== this.#snapshot.index || checkpoint.term !== this.#snapshot.term)
       return this.#discard();
     new NodeDisk().syncFolder(this.#folder);
     return true;

@@ -45,14 +45,14 @@ interface Head {
 
 /** Call this after a crash. Makes lmdb open the newest complete state. */
 export function settleSyncs(folder: string): void {
-  settle(folder, ({ pages, newest, mark }) => {
-    const boot = bootId();
+  promoteHead(folder, ({ pages, newest, mark }) => {
+    const boot = readBootId();
     if (!newest.unsynced || (boot !== 0n && newest.boot === boot)) return newest;
     const synced = [...pages, mark].filter(
       ({ unsynced, transaction }) => !unsynced && transaction > 0n,
     );
     // No sync has finished in this file yet. Like lmdb, use the previous state.
-    return synced.length === 0 ? pages.find((page) => page !== newest)! : newestOf(synced);
+    return synced.length === 0 ? pages.find((page) => page !== newest)! : findNewest(synced);
   });
 }
 
@@ -61,7 +61,7 @@ export function settleSyncs(folder: string): void {
  * whatever its sender had synced by then.
  */
 export function acceptCopy(folder: string): void {
-  settle(folder, ({ newest }) => newest);
+  promoteHead(folder, ({ newest }) => newest);
 }
 
 interface Heads {
@@ -70,7 +70,8 @@ interface Heads {
   readonly mark: Head;
 }
 
-function settle(folder: string, choose: (heads: Heads) => Head): void {
+/** Makes the chosen head the newest one, without the flag, and erases the sync mark. */
+function promoteHead(folder: string, choose: (heads: Heads) => Head): void {
   const path = `${folder}/data.mdb`;
   if (!existsSync(path)) return;
   assertLooksSound(folder);
@@ -79,26 +80,27 @@ function settle(folder: string, choose: (heads: Heads) => Head): void {
     const pageBytes = readAt(descriptor, PAGE_SIZE, 4).readUInt32LE();
     // An empty file. lmdb starts a new state in it.
     if (pageBytes === 0) return;
-    const pages = [headAt(descriptor, 0), headAt(descriptor, pageBytes)] as const;
-    const [newest, mark] = [newestOf(pages), headAt(descriptor, pageBytes / 2)];
+    const pages = [readHead(descriptor, 0), readHead(descriptor, pageBytes)] as const;
+    const [newest, mark] = [findNewest(pages), readHead(descriptor, pageBytes / 2)];
     if (!newest.unsynced && mark.transaction === 0n) return;
     // If only the process crashed, the pages are still in the kernel. They must reach the disk
     // before the flag is removed.
     fdatasyncSync(descriptor);
     const chosen = choose({ pages, newest, mark });
+    // lmdb opens the head with the highest transaction number, so an older head needs a new number.
     const transaction = newest.transaction + (chosen.transaction === newest.transaction ? 0n : 1n);
-    writeAt(descriptor, Number(transaction % 2n) * pageBytes, syncedHead(chosen, transaction));
+    writeAt(descriptor, Number(transaction % 2n) * pageBytes, buildSyncedHead(chosen, transaction));
     writeAt(descriptor, pageBytes / 2, Buffer.alloc(HEAD_BYTES)); // Follows M3.
   } finally {
     closeSync(descriptor);
   }
 }
 
-function newestOf(heads: readonly Head[]): Head {
+function findNewest(heads: readonly Head[]): Head {
   return heads.reduce((best, head) => (head.transaction > best.transaction ? head : best));
 }
 
-function headAt(descriptor: number, page: number): Head {
+function readHead(descriptor: number, page: number): Head {
   const bytes = readAt(descriptor, page + HEAD_OFFSET, HEAD_BYTES);
   return {
     bytes,
@@ -108,7 +110,7 @@ function headAt(descriptor: number, page: number): Head {
   };
 }
 
-function syncedHead({ bytes }: Head, transaction: bigint): Buffer {
+function buildSyncedHead({ bytes }: Head, transaction: bigint): Buffer {
   const head = Buffer.from(bytes);
   head.writeUInt16LE(head.readUInt16LE(FLAGS - HEAD_OFFSET) & ~UNSYNCED_FLAG, FLAGS - HEAD_OFFSET);
   head.writeBigUInt64LE(transaction, TRANSACTION - HEAD_OFFSET);
@@ -130,7 +132,7 @@ function writeAt(descriptor: number, page: number, head: Buffer): void {
  * The boot id as lmdb reads it from the kernel: its first group of digits. 0 if there is none; then
  * only synced states count.
  */
-function bootId(): bigint {
+function readBootId(): bigint {
   try {
     return BigInt(
       `0x${readFileSync("/proc/sys/kernel/random/boot_id", "latin1").split("-", 1)[0]}`,

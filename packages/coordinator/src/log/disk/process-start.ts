@@ -15,7 +15,7 @@ export interface ProcessStart {
 }
 
 /** Undefined if there is no such process. A zombie counts as ended. */
-function askPs(pid: number, env: NodeJS.ProcessEnv): string | undefined {
+function readStartFromPs(pid: number, env: NodeJS.ProcessEnv): string | undefined {
   const { stdout } = spawnSync("ps", ["-o", "stat=", "-o", "lstart=", "-p", String(pid)], {
     encoding: "utf8",
     env,
@@ -24,17 +24,17 @@ function askPs(pid: number, env: NodeJS.ProcessEnv): string | undefined {
   return line === "" || line.startsWith("Z") ? undefined : line.replace(/^\S+\s+/, "");
 }
 
-const askInUtc = (pid: number): string | undefined =>
-  askPs(pid, { ...process.env, TZ: "UTC", LC_ALL: "C" });
+const readUtcStart = (pid: number): string | undefined =>
+  readStartFromPs(pid, { ...process.env, TZ: "UTC", LC_ALL: "C" });
 
 export function readProcessStart(pid: number): ProcessStart | undefined {
-  const start = askPs(pid, process.env);
-  return start === undefined ? undefined : { start, utcStart: askInUtc(pid) };
+  const start = readStartFromPs(pid, process.env);
+  return start === undefined ? undefined : { start, utcStart: readUtcStart(pid) };
 }
 
 /** Whether the process with this pid is still the recorded one. */
 export function hasSameStart(pid: number, recorded: ProcessStart): boolean {
-  const utcStart = askInUtc(pid);
+  const utcStart = readUtcStart(pid);
   if (utcStart === undefined) {
     return false;
   }
@@ -51,5 +51,5 @@ export function hasSameStart(pid: number, recorded: ProcessStart): boolean {
       return true;
     }
   }
-  return askPs(pid, process.env) === recorded.start;
+  return readStartFromPs(pid, process.env) === recorded.start;
 }

@@ -23,7 +23,7 @@ const IDLE_MS = 60_000;
  * Pause after a failed copy, for example because the disk was full. The peer waits, and this
  * coordinator continues.
  */
-const REST_MS = 30_000;
+const BACKOFF_MS = 30_000;
 const READ_BYTES: number = 1024 * 1024;
 
 export interface StateImagesOptions {
@@ -80,10 +80,10 @@ class FileImage implements SnapshotImage {
 export class StateImages implements SnapshotImages {
   readonly #options: StateImagesOptions;
   #image: FileImage | undefined;
-  #making: Promise<void> | undefined;
+  #pendingImage: Promise<void> | undefined;
   #cancelIdle: (() => void) | undefined;
   #closed = false;
-  #restUntilMs = 0;
+  #backoffUntilMs = 0;
   /** Why the last copy failed, until one succeeds or nobody asks any more. */
   #problem: { readonly message: string; readonly atMs: number } | undefined;
 
@@ -101,18 +101,18 @@ export class StateImages implements SnapshotImages {
    * undefined.
    */
   latest(): Snapshot | undefined {
-    if (this.#closed || this.#making !== undefined) return undefined;
+    if (this.#closed || this.#pendingImage !== undefined) return undefined;
     const image = this.#image;
     const { firstIndex, membersIndex, durableIndex } = this.#options;
     if (image !== undefined && image.snapshot.index >= Math.max(firstIndex() - 1, membersIndex()))
       return image.snapshot;
     // Waits for I3: a checkpoint comes within seconds.
     if (durableIndex() < membersIndex()) return undefined;
-    if (this.#options.clock.monotonicMs() < this.#restUntilMs) return undefined;
-    this.#making = this.#make()
-      .catch((error: unknown) => this.#failed(error))
+    if (this.#options.clock.monotonicMs() < this.#backoffUntilMs) return undefined;
+    this.#pendingImage = this.#createImage()
+      .catch((error: unknown) => this.#onCopyFailed(error))
       .finally(() => {
-        this.#making = undefined;
+        this.#pendingImage = undefined;
       });
     return undefined;
   }
@@ -121,7 +121,7 @@ export class StateImages implements SnapshotImages {
   get problem(): string | undefined {
     const isOver =
       this.#problem === undefined ||
-      this.#options.clock.monotonicMs() - this.#problem.atMs > 2 * REST_MS;
+      this.#options.clock.monotonicMs() - this.#problem.atMs > 2 * BACKOFF_MS;
     return isOver ? undefined : this.#problem?.message;
   }
 
@@ -136,13 +136,13 @@ export class StateImages implements SnapshotImages {
   async close(): Promise<void> {
     this.#closed = true;
     this.#cancelIdle?.();
-    await this.#making;
-    await this.#drop();
+    await this.#pendingImage;
+    await this.#deleteImage();
   }
 
-  async #make(): Promise<void> {
+  async #createImage(): Promise<void> {
     const { clock, copyState, membership } = this.#options;
-    await this.#drop();
+    await this.#deleteImage();
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
     const { index, term } = await copyState(this.#folder);
     // Nothing was flushed yet. A later call will find something.
@@ -157,29 +157,29 @@ export class StateImages implements SnapshotImages {
     };
     this.#image = new FileImage(snapshot, bytes, digest, file, clock.monotonicMs());
     this.#problem = undefined;
-    this.#watch();
+    this.#scheduleIdleCheck();
   }
 
-  #failed(cause: unknown): void {
+  #onCopyFailed(cause: unknown): void {
     const error = cause instanceof Error ? cause : new Error(String(cause));
     const atMs = this.#options.clock.monotonicMs();
-    this.#restUntilMs = atMs + REST_MS;
+    this.#backoffUntilMs = atMs + BACKOFF_MS;
     this.#problem = { message: error.message, atMs };
     rmSync(this.#folder, { recursive: true, force: true });
     this.#options.failed(error);
   }
 
-  #watch(): void {
+  #scheduleIdleCheck(): void {
     const { clock } = this.#options;
     this.#cancelIdle = clock.schedule(IDLE_MS, () => {
       const image = this.#image;
       if (image === undefined || this.#closed) return;
-      if (clock.monotonicMs() - image.usedMs < IDLE_MS) this.#watch();
-      else void this.#drop();
+      if (clock.monotonicMs() - image.usedMs < IDLE_MS) this.#scheduleIdleCheck();
+      else void this.#deleteImage();
     });
   }
 
-  async #drop(): Promise<void> {
+  async #deleteImage(): Promise<void> {
     const image = this.#image;
     this.#image = undefined;
     this.#cancelIdle?.();

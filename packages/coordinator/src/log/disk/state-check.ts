@@ -24,7 +24,7 @@ const READ_MS_MAX = 30_000;
  * of damaged pages.
  */
 const GRACE_MS = 15_000;
-const MARK = "state.opening";
+const MARKER_FILE = "state.opening";
 
 export interface StateReading {
   readonly records: number;
@@ -66,7 +66,7 @@ export function checkState(
     killSignal: "SIGKILL",
   });
   if (signal !== null && FAULTS.has(signal))
-    throw unreadable(folder, `a process that reads it crashes with ${signal}`);
+    throw createCorruptError(folder, `a process that reads it crashes with ${signal}`);
   if (error !== undefined || status !== 0 || stdout === "") {
     const how =
       error?.message ??
@@ -77,7 +77,7 @@ export function checkState(
     throw new TriadError("TRIAD_STORE_UNREAD", message, { folder, how });
   }
   const reading = JSON.parse(stdout) as StateReading;
-  if (reading.problem !== undefined) throw unreadable(folder, reading.problem);
+  if (reading.problem !== undefined) throw createCorruptError(folder, reading.problem);
   return reading;
 }
 
@@ -88,11 +88,11 @@ export function checkState(
 export function namedStoreError(folder: string, error: unknown): unknown {
   const message = error instanceof Error ? error.message : "";
   return /^MDB_(?:CORRUPTED|PAGE_NOTFOUND|INVALID|PANIC|VERSION_MISMATCH|BAD_\w+)\b/.test(message)
-    ? unreadable(folder, message)
+    ? createCorruptError(folder, message)
     : error;
 }
 
-function unreadable(folder: string, why: string): TriadError {
+function createCorruptError(folder: string, why: string): TriadError {
   return new TriadError(
     "TRIAD_STORE_CORRUPT",
     `The applied state in ${folder} is damaged: ${why}. The other coordinators go on. Replace this one, and do not repair the file by hand.`,
@@ -100,14 +100,17 @@ function unreadable(folder: string, why: string): TriadError {
   );
 }
 
-/** The file of K1. */
+/**
+ * The marker file that exists while a coordinator starts, and so reveals a crash during the start
+ * (K1).
+ */
 export class OpeningMark {
   readonly #file: string;
   /** Whether the previous start crashed before the coordinator was up. */
   readonly left: boolean;
 
   constructor(dataDir: string) {
-    this.#file = `${dataDir}/${MARK}`;
+    this.#file = `${dataDir}/${MARKER_FILE}`;
     this.left = existsSync(this.#file);
   }
 

@@ -230,7 +230,7 @@ function decodeMessage(
   if (decoded === undefined) return undefined;
   const { entries, end } = decoded;
   // The core relies on an append's entries being consecutive. This is the check.
-  if (type === "MsgApp" && !followsOn(entries, index, logTerm, term)) return undefined;
+  if (type === "MsgApp" && !areConsecutive(entries, index, logTerm, term)) return undefined;
   const reject = (flags & FLAG_REJECT) !== 0;
   const message: Message = {
     type,
@@ -254,7 +254,7 @@ function decodeMessage(
 
 type SixNumbers = [number, number, number, number, number, number];
 
-function followsOn(
+function areConsecutive(
   entries: readonly Entry[],
   previousIndex: number,
   previousTerm: number,

@@ -1,6 +1,6 @@
 /**
- * Waits until another node leads. `look` is called after every iteration. Raft itself gives up
- * after an election timeout.
+ * Raft leadership transfer: chooses the successor, and tracks whether it has taken over. Raft
+ * itself gives up a transfer after an election timeout.
  */
 import type { RawNode } from "../../raft/raw-node.ts";
 import { NONE } from "../../raft/types.ts";
@@ -15,26 +15,27 @@ export function chooseSuccessor(
 ): number | undefined {
   const { id, progress, membership } = node.status();
   const excludedIds = new Set([id, ...excluded.map((peer) => peer.id)]);
-  const able = progress.filter(
+  const candidates = progress.filter(
     (one) =>
       !excludedIds.has(one.id) &&
       one.recentActive &&
       !one.isLearner &&
       membership.incoming.includes(one.id),
   );
-  return able.toSorted((a, b) => b.match - a.match || a.id - b.id)[0]?.id;
+  return candidates.toSorted((a, b) => b.match - a.match || a.id - b.id)[0]?.id;
 }
 
 export class Handover {
   readonly #node: RawNode;
   readonly #settle: (handedOver: boolean) => void;
-  #open = true;
+  #isPending = true;
 
   constructor(node: RawNode, settle: (handedOver: boolean) => void) {
     this.#node = node;
     this.#settle = settle;
   }
 
+  /** Checks whether the transfer has ended. The driver calls this after each pass. */
   look(): void {
     const { id, role, lead, leadTransferee } = this.#node.status();
     // Until there is a new leader, this node's vote may be needed.
@@ -43,8 +44,8 @@ export class Handover {
   }
 
   end(handedOver: boolean): void {
-    if (!this.#open) return;
-    this.#open = false;
+    if (!this.#isPending) return;
+    this.#isPending = false;
     this.#settle(handedOver);
   }
 }

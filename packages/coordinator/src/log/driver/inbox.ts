@@ -50,7 +50,7 @@ export class Inbox {
 
   /** Queues a frame. Returns false if it was refused. */
   receive(from: number, frame: Uint8Array): boolean {
-    const refusal = this.#refusal(from, frame);
+    const refusal = this.#tryEnqueue(from, frame);
     if (refusal === undefined) return true;
     this.#dropped[refusal]++;
     return false;
@@ -63,7 +63,7 @@ export class Inbox {
     return messages;
   }
 
-  #refusal(from: number, frame: Uint8Array): FrameRejection | "inboxFull" | undefined {
+  #tryEnqueue(from: number, frame: Uint8Array): FrameRejection | "inboxFull" | undefined {
     if (from === this.#id || !this.#isPeer(from)) return "sender";
     if (this.#bytes + frame.length > INBOX_BYTES_MAX) return "inboxFull";
     const decoded = decodeFrame(frame, { cluster: this.#cluster, from, to: this.#id });

@@ -1,12 +1,11 @@
 /**
- * Collects an iteration's messages by peer and sends them as one frame each, or several if one
- * would grow too large.
+ * Batches the Raft messages of one iteration of the event loop by peer, and sends them as one frame
+ * each, or several if one would grow too large.
  *
- * An append without entries only tells the commit index. It is held back, because with the peer's
- * next append it needs neither a message nor a reply of its own. Those would take CPU time from the
- * hand-off that follows a commit. It leaves with the next message to that peer, or when the driver
- * calls `flushAll`. An append with entries replaces it, because it also contains the commit index.
- * Losing one is harmless: the next append or heartbeat repeats it.
+ * An append without entries only tells the commit index. To save a message and its reply, it is
+ * deferred: it piggybacks on the next message to that peer, or leaves when the driver calls
+ * `flushAll`. An append with entries replaces it, because it also contains the commit index. Losing
+ * one is harmless: the next append or heartbeat repeats it.
  */
 import type { Message } from "../../raft/types.ts";
 import { encodeFrame, FRAME_BYTES_SOFT_MAX, FRAME_HEADER_BYTES, messageBytes } from "./frame.ts";
@@ -23,7 +22,7 @@ export class Outbox {
   readonly #options: OutboxOptions;
   readonly #byPeer = new Map<number, Message[]>();
   /** The latest held-back commit index by peer. */
-  readonly #news = new Map<number, Message>();
+  readonly #deferredCommits = new Map<number, Message>();
 
   constructor(options: OutboxOptions) {
     this.#options = options;
@@ -32,16 +31,16 @@ export class Outbox {
   add(message: Message): void {
     if (message.type === "MsgApp") {
       if (message.entries.length === 0) {
-        this.#news.set(message.to, message);
+        this.#deferredCommits.set(message.to, message);
         return;
       }
-      this.#news.delete(message.to);
+      this.#deferredCommits.delete(message.to);
     }
-    this.#put(message);
+    this.#enqueue(message);
   }
 
   get holdsNotification(): boolean {
-    return this.#news.size > 0;
+    return this.#deferredCommits.size > 0;
   }
 
   /**
@@ -51,7 +50,7 @@ export class Outbox {
    */
   flush(): void {
     if (this.#byPeer.size === 0) return;
-    for (const to of [...this.#byPeer.keys()]) this.#putNews(to);
+    for (const to of [...this.#byPeer.keys()]) this.#enqueueDeferredCommit(to);
     if (this.#options.bus.connected) {
       for (const [to, messages] of this.#byPeer) this.#send(to, messages);
     }
@@ -60,21 +59,21 @@ export class Outbox {
 
   /** Sends everything, including held-back commit indexes. */
   flushAll(): void {
-    for (const to of [...this.#news.keys()]) this.#putNews(to);
+    for (const to of [...this.#deferredCommits.keys()]) this.#enqueueDeferredCommit(to);
     this.flush();
   }
 
-  #put(message: Message): void {
+  #enqueue(message: Message): void {
     const waiting = this.#byPeer.get(message.to);
     if (waiting === undefined) this.#byPeer.set(message.to, [message]);
     else waiting.push(message);
   }
 
-  #putNews(to: number): void {
-    const news = this.#news.get(to);
-    if (news === undefined) return;
-    this.#news.delete(to);
-    this.#put(news);
+  #enqueueDeferredCommit(to: number): void {
+    const message = this.#deferredCommits.get(to);
+    if (message === undefined) return;
+    this.#deferredCommits.delete(to);
+    this.#enqueue(message);
   }
 
   #send(to: number, messages: readonly Message[]): void {

@@ -75,12 +75,12 @@ export class ReadBarriers {
 
     this.#lastRequest++;
     this.#lastRequestMs = nowMs;
-    const failure = send(this.#context(this.#lastRequest));
+    const failure = send(this.#encodeContext(this.#lastRequest));
     if (failure !== undefined) this.failAsked(failure);
   }
 
   answer({ index, requestContext }: ReadState): void {
-    const request = this.#counterOf(requestContext);
+    const request = this.#decodeRequestNumber(requestContext);
     if (request === undefined) return;
     for (const { resolve } of this.#settleUpTo(request)) resolve(index);
   }
@@ -118,7 +118,7 @@ export class ReadBarriers {
     return this.#reads.splice(0, end === -1 ? this.#reads.length : end);
   }
 
-  #context(counter: number): Uint8Array {
+  #encodeContext(counter: number): Uint8Array {
     const bytes = new Uint8Array(CONTEXT_BYTES);
     const view = new DataView(bytes.buffer);
     view.setUint32(0, this.#nonce[0], true);
@@ -127,7 +127,7 @@ export class ReadBarriers {
     return bytes;
   }
 
-  #counterOf(context: Uint8Array): number | undefined {
+  #decodeRequestNumber(context: Uint8Array): number | undefined {
     if (context.length !== CONTEXT_BYTES) return undefined;
     const view = new DataView(context.buffer, context.byteOffset, CONTEXT_BYTES);
     if (view.getUint32(0, true) !== this.#nonce[0] || view.getUint32(4, true) !== this.#nonce[1])

@@ -11,7 +11,7 @@ import { MissingObject, type ObjectStore } from "./object-store.ts";
 /** The smallest part that S3 takes. */
 const PART_BYTES = 5 * 1024 * 1024;
 /** A request fails if its connection is silent for this long. */
-const SILENT_MS = 600_000;
+const SOCKET_TIMEOUT_MS = 600_000;
 /** The requests of a removal carry no bytes, and a deletion waits for them. */
 const REMOVAL_MS = 30_000;
 /**
@@ -27,7 +27,7 @@ interface ObjectLocation {
   readonly Key: string;
 }
 
-const statusOf = (error: unknown): number | undefined =>
+const getHttpStatus = (error: unknown): number | undefined =>
   error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
 
 /** @param address `s3://BUCKET` or `s3://BUCKET/FOLDER` @throws TriadError TRIAD_CONFIG_INVALID */
@@ -71,7 +71,7 @@ export function bucketStore(
     requestHandler: {
       httpAgent: http.globalAgent,
       httpsAgent: https.globalAgent,
-      socketTimeout: SILENT_MS,
+      socketTimeout: SOCKET_TIMEOUT_MS,
     },
   });
   return new BucketStore(s3, (object) => ({
@@ -83,10 +83,8 @@ export function bucketStore(
 class BucketStore implements ObjectStore {
   private readonly s3: S3;
   private readonly locate: (object: string) => ObjectLocation;
-  /**
-   * The ids of the uploads in parts that this process has begun and not completed, by their keys.
-   */
-  private readonly begun = new Map<string, string>();
+  /** The ids of this process's unfinished multipart uploads, by object key. */
+  private readonly multipartUploadIds = new Map<string, string>();
 
   constructor(s3: S3, locate: (object: string) => ObjectLocation) {
     this.s3 = s3;
@@ -99,8 +97,8 @@ class BucketStore implements ObjectStore {
     const part = Buffer.allocUnsafeSlow(PART_BYTES);
     const Parts: CompletedPart[] = [];
     let filled = 0;
-    const send = async (): Promise<string> => {
-      const UploadId = this.begun.get(location.Key) ?? (await this.begin(location));
+    const uploadPart = async (): Promise<string> => {
+      const UploadId = this.multipartUploadIds.get(location.Key) ?? (await this.beginMultipartUpload(location));
       const PartNumber = Parts.length + 1;
       const { ETag } = await this.s3.uploadPart({
         ...location,
@@ -114,11 +112,11 @@ class BucketStore implements ObjectStore {
     };
     for await (const piece of bytes) {
       for (let at = 0; at < piece.length; ) {
-        if (filled === PART_BYTES) await send();
-        const some = piece.subarray(at, at + PART_BYTES - filled);
-        part.set(some, filled);
-        filled += some.length;
-        at += some.length;
+        if (filled === PART_BYTES) await uploadPart();
+        const slice = piece.subarray(at, at + PART_BYTES - filled);
+        part.set(slice, filled);
+        filled += slice.length;
+        at += slice.length;
       }
     }
     if (Parts.length === 0)
@@ -126,10 +124,10 @@ class BucketStore implements ObjectStore {
     else
       await this.s3.completeMultipartUpload({
         ...location,
-        UploadId: await send(),
+        UploadId: await uploadPart(),
         MultipartUpload: { Parts },
       });
-    this.begun.delete(location.Key);
+    this.multipartUploadIds.delete(location.Key);
   }
 
   async read(object: string, from: number, to: number): Promise<AsyncIterable<Uint8Array>> {
@@ -143,29 +141,30 @@ class BucketStore implements ObjectStore {
     }
   }
 
+  /** Deletes all versions of the object, and aborts its unfinished multipart uploads. */
   async remove(object: string): Promise<void> {
     const location = this.locate(object);
-    const limit = { abortSignal: AbortSignal.timeout(REMOVAL_MS) };
-    const wasWhole = await this.deleteVersions(location, limit);
-    const known = this.begun.get(location.Key);
-    for (const UploadId of known !== undefined
-      ? [known]
-      : wasWhole
+    const options = { abortSignal: AbortSignal.timeout(REMOVAL_MS) };
+    const didExist = await this.deleteVersions(location, options);
+    const openUploadId = this.multipartUploadIds.get(location.Key);
+    for (const UploadId of openUploadId !== undefined
+      ? [openUploadId]
+      : didExist
         ? []
-        : await this.listUploads(location, limit)) {
+        : await this.listUploads(location, options)) {
       await this.s3
-        .abortMultipartUpload({ ...location, UploadId }, limit)
+        .abortMultipartUpload({ ...location, UploadId }, options)
         .catch((error: unknown) => {
-          if (statusOf(error) !== 404) throw error;
+          if (getHttpStatus(error) !== 404) throw error;
         });
     }
-    this.begun.delete(location.Key);
+    this.multipartUploadIds.delete(location.Key);
   }
 
-  private async begin(location: ObjectLocation): Promise<string> {
+  private async beginMultipartUpload(location: ObjectLocation): Promise<string> {
     const { UploadId } = await this.s3.createMultipartUpload(location);
     if (UploadId === undefined) throw new Error("the bucket gave the upload no id");
-    this.begun.set(location.Key, UploadId);
+    this.multipartUploadIds.set(location.Key, UploadId);
     return UploadId;
   }
 
@@ -173,66 +172,67 @@ class BucketStore implements ObjectStore {
    * In a bucket with versioning, a deletion without a version only hides the bytes behind a marker.
    * Returns whether there was an object.
    */
-  private async deleteVersions(location: ObjectLocation, limit: Limit): Promise<boolean> {
+  private async deleteVersions(location: ObjectLocation, options: RequestOptions): Promise<boolean> {
     for (let deleted = 0; deleted < VERSIONS_MAX; deleted++) {
-      const newest = await this.newest(location, limit);
+      const newest = await this.findNewestVersion(location, options);
       if (newest === "none") return deleted > 0;
       if (newest !== "unknown" && newest.version !== NO_VERSION) {
-        await this.s3.deleteObject({ ...location, VersionId: newest.version }, limit);
+        await this.s3.deleteObject({ ...location, VersionId: newest.version }, options);
         continue;
       }
-      // This needs no right to delete versions. It also fails if the bucket refuses the key as a
-      // whole.
-      const { DeleteMarker, VersionId } = await this.s3.deleteObject(location, limit);
+      // A plain delete needs no permission to delete versions, and fails if the credentials are
+      // invalid. If it only adds a delete marker, the "null" version and the marker are deleted
+      // next.
+      const { DeleteMarker, VersionId } = await this.s3.deleteObject(location, options);
       if (DeleteMarker === true && newest !== "unknown")
-        await this.s3.deleteObject({ ...location, VersionId: NO_VERSION }, limit);
-      if (DeleteMarker === true) await this.s3.deleteObject({ ...location, VersionId }, limit);
+        await this.s3.deleteObject({ ...location, VersionId: NO_VERSION }, options);
+      if (DeleteMarker === true) await this.s3.deleteObject({ ...location, VersionId }, options);
       if (DeleteMarker !== true || newest === "unknown") return deleted > 0 || newest !== "unknown";
     }
     throw new Error(`the bucket still has ${location.Key} after ${VERSIONS_MAX} deletions`);
   }
 
   /**
-   * The newest version, which may be a marker. S3 does not tell a key without `s3:ListBucket` that
-   * an object is missing.
+   * The newest version, which may be a delete marker. "unknown" means a 403, which S3 also returns
+   * for a missing object if the credentials lack `s3:ListBucket`.
    */
-  private async newest(
+  private async findNewestVersion(
     location: ObjectLocation,
-    limit: Limit,
+    options: RequestOptions,
   ): Promise<{ readonly version: string } | "none" | "unknown"> {
     try {
-      return { version: (await this.s3.headObject(location, limit)).VersionId ?? NO_VERSION };
+      return { version: (await this.s3.headObject(location, options)).VersionId ?? NO_VERSION };
     } catch (error) {
       if (
         !(error instanceof S3ServiceException) ||
-        (statusOf(error) !== 403 && statusOf(error) !== 404)
+        (getHttpStatus(error) !== 403 && getHttpStatus(error) !== 404)
       )
         throw error;
       const { "x-amz-delete-marker": isMarker, "x-amz-version-id": version } =
         error.$response?.headers ?? {};
       if (isMarker === "true" && version !== undefined) return { version };
-      return statusOf(error) === 404 ? "none" : "unknown";
+      return getHttpStatus(error) === 404 ? "none" : "unknown";
     }
   }
 
   /**
-   * The uploads of a process that has crashed. If the key may not list them, only a lifecycle rule
-   * of the bucket can remove them.
+   * The uploads of a process that has crashed. If the credentials may not list them, only a
+   * lifecycle rule of the bucket can remove them.
    */
   private async listUploads(
     { Bucket, Key }: ObjectLocation,
-    limit: Limit,
+    options: RequestOptions,
   ): Promise<readonly string[]> {
     try {
-      const { Uploads = [] } = await this.s3.listMultipartUploads({ Bucket, Prefix: Key }, limit);
+      const { Uploads = [] } = await this.s3.listMultipartUploads({ Bucket, Prefix: Key }, options);
       return Uploads.flatMap((upload) => (upload.Key === Key ? (upload.UploadId ?? []) : []));
     } catch (error) {
-      if (statusOf(error) === 403) return [];
+      if (getHttpStatus(error) === 403) return [];
       throw error;
     }
   }
 }
 
-interface Limit {
+interface RequestOptions {
   readonly abortSignal: AbortSignal;
 }

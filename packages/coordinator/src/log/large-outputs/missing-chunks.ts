@@ -25,7 +25,7 @@ const EMPTY_FETCHES_MAX = 20;
 
 export class MissingChunks {
   private readonly ports: MissingChunksPorts;
-  private vain = 0;
+  private emptyFetchCount = 0;
 
   constructor(ports: MissingChunksPorts) {
     this.ports = ports;
@@ -36,25 +36,25 @@ export class MissingChunks {
     const missing = this.find();
     let fetched = 0;
     for (const hash of missing.slice(0, FETCHES_MAX)) if (await this.ports.fetch(hash)) fetched++;
-    this.vain = fetched > 0 ? 0 : this.vain + 1;
-    const left = missing.length - fetched;
-    if (left === 0 || this.vain < EMPTY_FETCHES_MAX) return left;
+    this.emptyFetchCount = fetched > 0 ? 0 : this.emptyFetchCount + 1;
+    const missingCount = missing.length - fetched;
+    if (missingCount === 0 || this.emptyFetchCount < EMPTY_FETCHES_MAX) return missingCount;
     this.ports.warn("some chunks are missing at all coordinators and are no longer searched for", {
-      chunks: left,
+      chunks: missingCount,
     });
     return 0;
   }
 
   private find(): readonly string[] {
     const { state, files } = this.ports;
-    const here = new Set(files.folders().flatMap((folder) => files.list(folder)));
+    const localHashes = new Set(files.folders().flatMap((folder) => files.list(folder)));
     const missing: string[] = [];
     let below: string | undefined;
     for (;;) {
       const page = [...state.last(keys.chunks, PAGE, below).keys()];
       for (const key of page) {
         const hash = key.slice(keys.chunks.length);
-        if (!here.has(hash)) missing.push(hash);
+        if (!localHashes.has(hash)) missing.push(hash);
       }
       below = page.at(-1);
       if (page.length < PAGE || below === undefined) return missing;

@@ -64,7 +64,7 @@ export interface FrameEnds {
 const KINDS = ["offer", "want", "chunk", "end"] as const;
 
 export function encodeSnapshotFrame(ends: FrameEnds, frame: SnapshotFrame): Uint8Array {
-  const body = bodyOf(frame);
+  const body = encodeBody(frame);
   const bytes = Buffer.alloc(HEADER_BYTES + DIGEST_BYTES + body.length);
   bytes.writeUInt32LE(MAGIC, 0);
   bytes.writeUInt8(VERSION, 4);
@@ -74,34 +74,34 @@ export function encodeSnapshotFrame(ends: FrameEnds, frame: SnapshotFrame): Uint
   bytes.writeBigUInt64LE(BigInt(ends.to), 20);
   bytes.set(frame.digest, HEADER_BYTES);
   bytes.set(body, HEADER_BYTES + DIGEST_BYTES);
-  bytes.writeUInt32LE(crcOf(bytes), CRC_OFFSET);
+  bytes.writeUInt32LE(computeCrc(bytes), CRC_OFFSET);
   return bytes;
 }
 
-function crcOf(bytes: Uint8Array): number {
+function computeCrc(bytes: Uint8Array): number {
   return crc32(bytes.subarray(HEADER_BYTES), crc32(bytes.subarray(0, CRC_OFFSET)));
 }
 
-function numbers(...values: readonly number[]): Buffer {
+function encodeU64s(...values: readonly number[]): Buffer {
   const bytes = Buffer.alloc(values.length * 8);
   for (const [at, value] of values.entries()) bytes.writeBigUInt64LE(BigInt(value), at * 8);
   return bytes;
 }
 
-function bodyOf(frame: SnapshotFrame): Uint8Array {
+function encodeBody(frame: SnapshotFrame): Uint8Array {
   switch (frame.kind) {
     case "offer":
       return Buffer.concat([
-        numbers(frame.term, frame.index, frame.snapshotTerm, frame.bytes),
+        encodeU64s(frame.term, frame.index, frame.snapshotTerm, frame.bytes),
         Buffer.from(JSON.stringify(frame.confState)),
       ]);
     case "want":
       return Buffer.concat([
-        numbers(frame.offset, frame.until),
+        encodeU64s(frame.offset, frame.until),
         Buffer.from([frame.rewind ? 1 : 0]),
       ]);
     case "chunk":
-      return Buffer.concat([numbers(frame.offset), frame.data]);
+      return Buffer.concat([encodeU64s(frame.offset), frame.data]);
     case "end":
       return Buffer.from([frame.taken ? 1 : 0]);
   }
@@ -125,7 +125,7 @@ export function decodeSnapshotFrame(
   const kind = KINDS[bytes.readUInt8(5) - 1];
   if (bytes.readUInt32LE(0) !== MAGIC || bytes.readUInt8(4) !== VERSION || kind === undefined)
     return undefined;
-  if (bytes.readUInt32LE(CRC_OFFSET) !== crcOf(bytes) || bytes.readUInt32LE(8) !== expected.cluster)
+  if (bytes.readUInt32LE(CRC_OFFSET) !== computeCrc(bytes) || bytes.readUInt32LE(8) !== expected.cluster)
     return undefined;
   if (Number(bytes.readBigUInt64LE(20)) !== expected.to) return undefined;
   const digest = bytes.subarray(HEADER_BYTES, HEADER_BYTES + DIGEST_BYTES);
@@ -144,31 +144,31 @@ function parseBody(
   body: Buffer,
   parseMembership: (value: unknown) => ConfState | undefined,
 ): SnapshotFrame | undefined {
-  const number = (at: number): number => Number(body.readBigUInt64LE(at * 8));
+  const readU64 = (at: number): number => Number(body.readBigUInt64LE(at * 8));
   switch (kind) {
     case "offer": {
       if (body.length < 32 || body.length > 32 + MEMBERSHIP_BYTES_MAX) return undefined;
-      const confState = parseMembership(jsonOf(body.subarray(32)));
+      const confState = parseMembership(tryParseJson(body.subarray(32)));
       const fields = {
-        term: number(0),
-        index: number(1),
-        snapshotTerm: number(2),
-        bytes: number(3),
+        term: readU64(0),
+        index: readU64(1),
+        snapshotTerm: readU64(2),
+        bytes: readU64(3),
       };
-      const sound = Object.values(fields).every(
+      const isValid = Object.values(fields).every(
         (value) => Number.isSafeInteger(value) && value > 0,
       );
-      return confState === undefined || !sound ? undefined : { kind, digest, ...fields, confState };
+      return confState === undefined || !isValid ? undefined : { kind, digest, ...fields, confState };
     }
     case "want": {
       if (body.length !== 17) return undefined;
-      const [offset, until] = [number(0), number(1)];
-      const sound = Number.isSafeInteger(offset) && Number.isSafeInteger(until);
-      return sound ? { kind, digest, offset, until, rewind: body.readUInt8(16) === 1 } : undefined;
+      const [offset, until] = [readU64(0), readU64(1)];
+      const isValid = Number.isSafeInteger(offset) && Number.isSafeInteger(until);
+      return isValid ? { kind, digest, offset, until, rewind: body.readUInt8(16) === 1 } : undefined;
     }
     case "chunk": {
       if (body.length < 9) return undefined;
-      const offset = number(0);
+      const offset = readU64(0);
       return Number.isSafeInteger(offset)
         ? { kind, digest, offset, data: body.subarray(8) }
         : undefined;
@@ -178,7 +178,7 @@ function parseBody(
   }
 }
 
-function jsonOf(bytes: Buffer): unknown {
+function tryParseJson(bytes: Buffer): unknown {
   try {
     return JSON.parse(bytes.toString("utf8"));
   } catch {

@@ -43,11 +43,12 @@ export interface SnapshotReceiverOptions {
 
 type Offer = Extract<SnapshotFrame, { kind: "offer" }>;
 
-interface Receiving {
+interface Transfer {
   readonly from: number;
   readonly offer: Offer;
   readonly snapshot: Snapshot;
   readonly image: IncomingImage;
+  /** The offset up to which bytes have been requested. */
   asked: number;
   heardMs: number;
   checking: boolean;
@@ -55,12 +56,12 @@ interface Receiving {
 
 export class SnapshotReceiver {
   readonly #options: SnapshotReceiverOptions;
-  #receiving: Receiving | undefined;
+  #transfer: Transfer | undefined;
   /**
    * The complete image in the inbox. It stays there if the core ignores it, until another transfer
    * begins.
    */
-  #whole: Snapshot | undefined;
+  #completeSnapshot: Snapshot | undefined;
   #cancelWatch: (() => void) | undefined;
   #startedMs = 0;
 
@@ -70,8 +71,8 @@ export class SnapshotReceiver {
 
   receive(from: number, frame: Extract<SnapshotFrame, { kind: "offer" | "chunk" }>): void {
     try {
-      if (frame.kind === "offer") this.#offered(from, frame);
-      else this.#chunk(frame);
+      if (frame.kind === "offer") this.#handleOffer(from, frame);
+      else this.#handleChunk(frame);
     } catch (error) {
       this.#options.onFatal(error instanceof Error ? error : new Error(String(error)));
     }
@@ -79,42 +80,42 @@ export class SnapshotReceiver {
 
   /** Whether the complete image of this snapshot is in the inbox. */
   holds({ index, term }: Snapshot): boolean {
-    return this.#whole?.index === index && this.#whole.term === term;
+    return this.#completeSnapshot?.index === index && this.#completeSnapshot.term === term;
   }
 
   /** The complete image is about to be installed. */
   taken(): void {
-    this.#whole = undefined;
+    this.#completeSnapshot = undefined;
   }
 
   stop(): void {
-    this.#drop();
+    this.#abortTransfer();
   }
 
-  #offered(from: number, offer: Offer): void {
+  #handleOffer(from: number, offer: Offer): void {
     const { index, snapshotTerm, confState } = offer;
     const snapshot: Snapshot = { index, term: snapshotTerm, confState, data: NO_DATA };
-    const going = this.#receiving;
+    const activeTransfer = this.#transfer;
     if (
-      going !== undefined &&
-      sameDigest(going.offer.digest, offer.digest) &&
-      going.from === from &&
-      going.offer.term === offer.term
+      activeTransfer !== undefined &&
+      sameDigest(activeTransfer.offer.digest, offer.digest) &&
+      activeTransfer.from === from &&
+      activeTransfer.offer.term === offer.term
     ) {
       // The check of a large image takes minutes. This answer keeps the sender waiting.
-      this.#ask(going, !going.checking);
+      this.#requestWindow(activeTransfer, !activeTransfer.checking);
       return;
     }
     if (!this.#options.driver().lacksSnapshot(index, snapshotTerm) || this.holds(snapshot)) {
-      this.#show(from, offer, snapshot);
+      this.#deliverToRaft(from, offer, snapshot);
       return;
     }
-    if (going?.checking || (going !== undefined && offer.term < going.offer.term)) return;
-    this.#drop();
-    this.#whole = undefined;
+    if (activeTransfer?.checking || (activeTransfer !== undefined && offer.term < activeTransfer.offer.term)) return;
+    this.#abortTransfer();
+    this.#completeSnapshot = undefined;
     const image = this.#options.inbox.open(offer.digest, snapshot);
     const nowMs = this.#options.clock.monotonicMs();
-    const receiving: Receiving = {
+    const transfer: Transfer = {
       from,
       offer,
       snapshot,
@@ -124,64 +125,65 @@ export class SnapshotReceiver {
       checking: false,
     };
     this.#startedMs = nowMs;
-    this.#receiving = receiving;
-    if (image.offset >= offer.bytes) this.#check(receiving);
-    else this.#ask(receiving, true);
-    this.#watch();
+    this.#transfer = transfer;
+    if (image.offset >= offer.bytes) this.#verifyImage(transfer);
+    else this.#requestWindow(transfer, true);
+    this.#scheduleSilenceCheck();
   }
 
-  #chunk({ digest, offset, data }: Extract<SnapshotFrame, { kind: "chunk" }>): void {
-    const receiving = this.#receiving;
+  #handleChunk({ digest, offset, data }: Extract<SnapshotFrame, { kind: "chunk" }>): void {
+    const transfer = this.#transfer;
     if (
-      receiving === undefined ||
-      receiving.checking ||
-      !sameDigest(receiving.offer.digest, digest)
+      transfer === undefined ||
+      transfer.checking ||
+      !sameDigest(transfer.offer.digest, digest)
     )
       return;
-    const { image, offer } = receiving;
+    const { image, offer } = transfer;
     if (offset !== image.offset || offset + data.length > offer.bytes) return;
-    receiving.heardMs = this.#options.clock.monotonicMs();
+    transfer.heardMs = this.#options.clock.monotonicMs();
     image.append(data);
-    if (image.offset >= offer.bytes) this.#check(receiving);
+    if (image.offset >= offer.bytes) this.#verifyImage(transfer);
     // Asks when half of the window is left, so that the sender always has something to send.
-    else if (receiving.asked - image.offset <= WINDOW_BYTES / 2) this.#ask(receiving, false);
+    else if (transfer.asked - image.offset <= WINDOW_BYTES / 2) this.#requestWindow(transfer, false);
   }
 
-  #ask(receiving: Receiving, rewind: boolean): void {
-    const { digest } = receiving.offer;
-    receiving.asked = receiving.image.offset + WINDOW_BYTES;
-    this.#answer(receiving.from, {
+  /** @param rewind makes the sender resend everything after the bytes that have arrived */
+  #requestWindow(transfer: Transfer, rewind: boolean): void {
+    const { digest } = transfer.offer;
+    transfer.asked = transfer.image.offset + WINDOW_BYTES;
+    this.#sendFrame(transfer.from, {
       kind: "want",
       digest,
-      offset: receiving.image.offset,
-      until: receiving.asked,
+      offset: transfer.image.offset,
+      until: transfer.asked,
       rewind,
     });
   }
 
-  #check(receiving: Receiving): void {
-    receiving.checking = true;
-    receiving.image.complete().then(
-      (sound) => {
-        if (this.#receiving !== receiving) return;
-        this.#receiving = undefined;
-        if (sound) {
-          this.#whole = receiving.snapshot;
+  #verifyImage(transfer: Transfer): void {
+    transfer.checking = true;
+    transfer.image.complete().then(
+      (isValid) => {
+        if (this.#transfer !== transfer) return;
+        this.#transfer = undefined;
+        if (isValid) {
+          this.#completeSnapshot = transfer.snapshot;
           const seconds = (this.#options.clock.monotonicMs() - this.#startedMs) / 1000;
           this.#options.note("received", {
-            index: receiving.snapshot.index,
-            bytes: receiving.offer.bytes,
+            index: transfer.snapshot.index,
+            bytes: transfer.offer.bytes,
             seconds,
           });
-          this.#show(receiving.from, receiving.offer, receiving.snapshot);
+          this.#deliverToRaft(transfer.from, transfer.offer, transfer.snapshot);
         } else {
           this.#options.note("refused", {
-            index: receiving.snapshot.index,
+            index: transfer.snapshot.index,
             reason: "it is damaged, or belongs to another entry",
           });
-          this.#answer(receiving.from, {
+          this.#sendFrame(transfer.from, {
             kind: "end",
-            digest: receiving.offer.digest,
+            digest: transfer.offer.digest,
             taken: false,
           });
         }
@@ -195,36 +197,36 @@ export class SnapshotReceiver {
    * Passes the message to the core as the leader sent it. The core ignores it if its term is older
    * than the core's own.
    */
-  #show(from: number, offer: Offer, snapshot: Snapshot): void {
+  #deliverToRaft(from: number, offer: Offer, snapshot: Snapshot): void {
     const { driver, self } = this.#options;
     driver().receiveSnapshot(createMessage("MsgSnap", self, { from, term: offer.term, snapshot }));
-    this.#answer(from, { kind: "end", digest: offer.digest, taken: true });
+    this.#sendFrame(from, { kind: "end", digest: offer.digest, taken: true });
   }
 
-  #watch(): void {
+  #scheduleSilenceCheck(): void {
     this.#cancelWatch?.();
     this.#cancelWatch = this.#options.clock.schedule(SILENCE_MS, () => {
       this.#cancelWatch = undefined;
-      const receiving = this.#receiving;
-      if (receiving === undefined) return;
-      const silentMs = this.#options.clock.monotonicMs() - receiving.heardMs;
-      if (silentMs > GIVE_UP_MS && !receiving.checking) {
-        this.#drop();
+      const transfer = this.#transfer;
+      if (transfer === undefined) return;
+      const silentMs = this.#options.clock.monotonicMs() - transfer.heardMs;
+      if (silentMs > GIVE_UP_MS && !transfer.checking) {
+        this.#abortTransfer();
         return;
       }
-      if (silentMs >= SILENCE_MS && !receiving.checking) this.#ask(receiving, true);
-      this.#watch();
+      if (silentMs >= SILENCE_MS && !transfer.checking) this.#requestWindow(transfer, true);
+      this.#scheduleSilenceCheck();
     });
   }
 
-  #drop(): void {
+  #abortTransfer(): void {
     this.#cancelWatch?.();
     this.#cancelWatch = undefined;
-    this.#receiving?.image.close();
-    this.#receiving = undefined;
+    this.#transfer?.image.close();
+    this.#transfer = undefined;
   }
 
-  #answer(to: number, frame: SnapshotFrame): void {
+  #sendFrame(to: number, frame: SnapshotFrame): void {
     const { bus, cluster, self } = this.#options;
     if (to === NONE || !bus.connected) return;
     bus.send(to, encodeSnapshotFrame({ cluster, from: self, to }, frame));

@@ -54,6 +54,7 @@ interface Transfer {
   readonly to: number;
   readonly message: Message;
   readonly image: SnapshotImage;
+  /** The next offset to send. `until` is the end of the window that the peer has requested. */
   cursor: number;
   until: number;
   pumping: boolean;
@@ -187,7 +188,7 @@ export class SnapshotSender {
           offset,
           Math.min(CHUNK_BYTES_MAX, transfer.image.bytes - offset),
         );
-        await this.#pace(data.length);
+        await this.#throttle(data.length);
         // The peer may have asked for another offset meanwhile.
         if (transfer.cursor !== offset) continue;
         transfer.cursor += data.length;
@@ -206,7 +207,7 @@ export class SnapshotSender {
     }
   }
 
-  #pace(bytes: number): Promise<void> {
+  #throttle(bytes: number): Promise<void> {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
     const waitMs = this.#freeAtMs - nowMs;

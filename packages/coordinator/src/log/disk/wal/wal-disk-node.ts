@@ -17,14 +17,16 @@ import type { Disk, DiskFile, OpenMode } from "./wal-disk.ts";
 
 const FLAGS: Readonly<Record<OpenMode, string>> = { read: "r", write: "r+", create: "wx+" };
 
-/** Up to here, handing a flush to another thread and hearing back takes a good part of its time. */
+/**
+ * For an fsync faster than this, the round trip to libuv's thread pool is a large part of the time.
+ */
 const QUICK_FLUSH_MS = 2;
 
 export interface NodeDiskOptions {
   /**
-   * This thread does a flush itself if the one before was quick. That saves a tenth of a lone
-   * hand-off. But if the disk stalls, the thread stalls too. So this is not for a coordinator with
-   * peers, or for one inside another program.
+   * Allows a blocking fsync on this thread if the previous one was quick. That saves a tenth of a
+   * hand-off's latency without other load. But if the disk stalls, the thread stalls too. So this
+   * is not for a coordinator with peers, or for one inside another program.
    */
   readonly mayBlock?: boolean;
   readonly nowMs?: () => number;
@@ -33,7 +35,7 @@ export interface NodeDiskOptions {
 class NodeDiskFile implements DiskFile {
   readonly #descriptor: number;
   readonly #options: Required<NodeDiskOptions>;
-  #flushes = 0;
+  #flushesInFlight = 0;
   #wasQuick = false;
   #closed = false;
 
@@ -57,10 +59,10 @@ class NodeDiskFile implements DiskFile {
     }
   }
 
-  read(position: number, length: number, spare?: Uint8Array): Uint8Array {
+  read(position: number, length: number, reusableBuffer?: Uint8Array): Uint8Array {
     const bytes =
-      spare !== undefined && spare.length >= length
-        ? spare.subarray(0, length)
+      reusableBuffer !== undefined && reusableBuffer.length >= length
+        ? reusableBuffer.subarray(0, length)
         : new Uint8Array(length);
     let filled = 0;
     while (filled < length) {
@@ -78,18 +80,18 @@ class NodeDiskFile implements DiskFile {
   fdatasync(done: (error: Error | null) => void): void {
     const { mayBlock, nowMs } = this.#options;
     const beganMs = nowMs();
-    const ended = (error: Error | null, atMs: number = nowMs()): void => {
+    const onFlushed = (error: Error | null, atMs: number = nowMs()): void => {
       this.#wasQuick = atMs - beganMs < QUICK_FLUSH_MS;
-      this.#flushes--;
-      if (this.#closed && this.#flushes === 0) closeSync(this.#descriptor);
+      this.#flushesInFlight--;
+      if (this.#closed && this.#flushesInFlight === 0) closeSync(this.#descriptor);
       done(error);
     };
-    this.#flushes++;
-    if (mayBlock && this.#wasQuick) setImmediate(ended, this.#errorOfFlush(), nowMs());
-    else fdatasync(this.#descriptor, (error) => ended(error));
+    this.#flushesInFlight++;
+    if (mayBlock && this.#wasQuick) setImmediate(onFlushed, this.#tryFlushSync(), nowMs());
+    else fdatasync(this.#descriptor, (error) => onFlushed(error));
   }
 
-  #errorOfFlush(): Error | null {
+  #tryFlushSync(): Error | null {
     try {
       this.fdatasyncSync();
       return null;
@@ -107,7 +109,7 @@ class NodeDiskFile implements DiskFile {
     this.#closed = true;
     // Close only after the running flush. Otherwise another file could get the same descriptor
     // before the flush reaches the kernel.
-    if (this.#flushes === 0) closeSync(this.#descriptor);
+    if (this.#flushesInFlight === 0) closeSync(this.#descriptor);
   }
 }
 

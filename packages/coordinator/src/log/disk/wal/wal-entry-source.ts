@@ -27,13 +27,13 @@ const OPEN_FILES_MAX = 4;
 export class EntrySource {
   readonly #disk: Disk;
   readonly #folder: string;
-  readonly #places: PlaceIndex;
+  readonly #sparseIndex: PlaceIndex;
   readonly #files = new Map<number, DiskFile>();
 
   constructor(disk: Disk, folder: string, places: PlaceIndex) {
     this.#disk = disk;
     this.#folder = folder;
-    this.#places = places;
+    this.#sparseIndex = places;
   }
 
   /**
@@ -74,17 +74,17 @@ export class EntrySource {
   #readRun(
     from: number,
     high: number,
-    budget: number,
-    haveSome: boolean,
+    remainingBytes: number,
+    hasEarlierEntries: boolean,
   ): { entries: Entry[]; full: boolean } {
-    const located = this.#places.locate(from);
+    const located = this.#sparseIndex.locate(from);
     if (located === undefined)
       throw corruptLog(this.#folder, 0, `the position of entry ${from} is unknown`);
-    const { place, before } = located;
+    const { place, before: nextPointIndex } = located;
     const path = `${this.#folder}/${segmentName(place.segment)}`;
-    const cursor = new RecordCursor(this.#file(place.segment), path, place.offset);
+    const cursor = new RecordCursor(this.#openSegment(place.segment), path, place.offset);
     const entries: Entry[] = [];
-    const end = Math.min(high, before);
+    const end = Math.min(high, nextPointIndex);
     let bytes = 0;
     for (let expected = place.index; expected < end; ) {
       const record = cursor.next();
@@ -104,14 +104,14 @@ export class EntrySource {
         data: record.payload,
       };
       bytes += encodedEntryBytes(view);
-      if (bytes > budget && (haveSome || entries.length > 0)) return { entries, full: true };
+      if (bytes > remainingBytes && (hasEarlierEntries || entries.length > 0)) return { entries, full: true };
       // Copied, so that a small entry does not keep a whole read buffer in memory.
       entries.push({ ...view, data: record.payload.slice() });
     }
     return { entries, full: false };
   }
 
-  #file(segment: number): DiskFile {
+  #openSegment(segment: number): DiskFile {
     const open = this.#files.get(segment);
     if (open !== undefined) return open;
     if (this.#files.size >= OPEN_FILES_MAX) {
@@ -140,8 +140,8 @@ class RecordCursor {
   }
 
   next(): WalRecord {
-    this.#hold(RECORD_HEADER_BYTES);
-    this.#hold(
+    this.#ensureBuffered(RECORD_HEADER_BYTES);
+    this.#ensureBuffered(
       Math.min(
         recordLengthAt(this.#chunk, this.offset - this.#chunkOffset),
         recordBytes(RECORD_PAYLOAD_BYTES_MAX),
@@ -160,7 +160,7 @@ class RecordCursor {
   }
 
   /** Ensures that the chunk contains `bytes` from the offset on, unless the file ends before. */
-  #hold(bytes: number): void {
+  #ensureBuffered(bytes: number): void {
     if (this.offset - this.#chunkOffset + bytes <= this.#chunk.length) return;
     this.#chunk = this.#file.read(this.offset, Math.max(READ_BYTES, bytes));
     this.#chunkOffset = this.offset;

@@ -58,9 +58,9 @@ export class TermRuns {
   cutTo(index: number): boolean {
     const term = this.term(index);
     if (term === undefined) return false;
-    let gone = 0;
-    while ((this.#runs[gone + 1]?.first ?? Number.MAX_SAFE_INTEGER) <= index + 1) gone++;
-    this.#runs = this.#runs.slice(gone);
+    let droppedRuns = 0;
+    while ((this.#runs[droppedRuns + 1]?.first ?? Number.MAX_SAFE_INTEGER) <= index + 1) droppedRuns++;
+    this.#runs = this.#runs.slice(droppedRuns);
     this.#baseIndex = index;
     this.#baseTerm = term;
     return true;
@@ -130,8 +130,8 @@ export class PlaceIndex {
 
   /** Removes the files before this number, with all entries in them. */
   dropFilesBefore(segment: number): void {
-    const kept = this.#points.findIndex((point) => point.segment >= segment);
-    this.#points = kept < 0 ? [] : this.#points.slice(kept);
+    const firstRetained = this.#points.findIndex((point) => point.segment >= segment);
+    this.#points = firstRetained < 0 ? [] : this.#points.slice(firstRetained);
     this.#forcePoint ||= this.#points.length === 0;
   }
 

@@ -40,6 +40,10 @@ export interface CutPoint {
   readonly baseIndex: number;
 }
 
+/**
+ * A segment is one file of the write-ahead log. To cut the log is to compact it, by deleting its
+ * oldest segments. The writer and the recovery report each record through the first five methods.
+ */
 export class LogLayout {
   readonly places: PlaceIndex = new PlaceIndex();
   #segments: Segment[] = [];
@@ -84,16 +88,16 @@ export class LogLayout {
    */
   cutPoint(request: CutRequest, lastIndex: number): CutPoint | undefined {
     let best: CutPoint | undefined;
-    let left = this.bytes;
+    let remainingBytes = this.bytes;
     for (const [position, { number, bytes, baseIndex }] of this.#segments.entries()) {
-      const fits =
+      const canCutHere =
         position > 0 &&
         baseIndex !== undefined &&
         baseIndex <= request.upTo &&
         number <= this.#hardStateSegment;
-      if (fits && lastIndex - baseIndex >= request.tailEntries && left >= request.tailBytes)
+      if (canCutHere && lastIndex - baseIndex >= request.tailEntries && remainingBytes >= request.tailBytes)
         best = { segment: number, baseIndex };
-      left -= bytes;
+      remainingBytes -= bytes;
     }
     return best;
   }
@@ -114,11 +118,11 @@ export class LogLayout {
 
   /** Forgets the files before this number, and returns their numbers, oldest first. */
   dropFilesBefore(number: number): readonly number[] {
-    const gone = this.#segments
+    const droppedNumbers = this.#segments
       .filter((segment) => segment.number < number)
       .map((segment) => segment.number);
-    this.#segments = this.#segments.slice(gone.length);
+    this.#segments = this.#segments.slice(droppedNumbers.length);
     this.places.dropFilesBefore(number);
-    return gone;
+    return droppedNumbers;
   }
 }

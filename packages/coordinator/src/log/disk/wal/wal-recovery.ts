@@ -79,16 +79,16 @@ interface ScannedRecord {
   readonly previous: number;
 }
 
-interface Stop {
+interface ChainBreak {
   readonly segment: number;
   readonly offset: number;
   readonly reason: string;
 }
 
-function readSegment(disk: Disk, path: string, spare?: Uint8Array): Uint8Array {
+function readSegment(disk: Disk, path: string, reusableBuffer?: Uint8Array): Uint8Array {
   const file = disk.open(path, "read");
   try {
-    return file.read(0, file.size(), spare);
+    return file.read(0, file.size(), reusableBuffer);
   } finally {
     file.close();
   }
@@ -100,9 +100,9 @@ class Recovery {
   end: LogEnd = END_OF_EMPTY_LOG;
   firstKept: number = SEGMENT_NUMBER_FIRST;
   /** The log was cut, so the number of its first batch is unknown. */
-  #anyBatch = false;
+  #acceptsAnyBatchNumber = false;
   /** The first place where the chain broke since the last accepted batch. Shown to the operator. */
-  #stop: Stop | undefined;
+  #chainBreak: ChainBreak | undefined;
 
   constructor(folder: string, visit: RecordVisitor) {
     this.#folder = folder;
@@ -138,23 +138,23 @@ class Recovery {
       batch: 0,
       batchOffset: 0,
     };
-    this.#anyBatch = true;
+    this.#acceptsAnyBatchNumber = true;
   }
 
   /** Follows the chain through one segment. Returns the offset after its last complete batch. */
   scan(segment: number, bytes: Uint8Array): number {
     let offset = 0;
-    let accepted = 0;
+    let acceptedOffset = 0;
     let { seq, crc } = this.end;
     let batch: ScannedRecord[] = [];
     for (;;) {
       const decoded = decodeRecord(bytes, offset);
-      const reason = this.#refusal(decoded, segment, offset, seq, crc);
+      const reason = this.#findProblem(decoded, segment, offset, seq, crc);
       if (decoded.kind !== "record" || reason !== undefined) {
         const clean = decoded.kind === "blank" && batch.length === 0;
         if (!clean)
-          this.#stop ??= { segment, offset, reason: reason ?? "empty space instead of a record" };
-        return accepted;
+          this.#chainBreak ??= { segment, offset, reason: reason ?? "empty space instead of a record" };
+        return acceptedOffset;
       }
       batch.push({ record: decoded.record, offset, previous: decoded.previous });
       seq = decoded.record.seq;
@@ -168,16 +168,16 @@ class Recovery {
           seq,
           crc,
           batch: decoded.record.index,
-          batchOffset: accepted,
+          batchOffset: acceptedOffset,
         };
-        this.#stop = undefined;
-        accepted = offset;
+        this.#chainBreak = undefined;
+        acceptedOffset = offset;
         batch = [];
       }
     }
   }
 
-  #refusal(
+  #findProblem(
     decoded: ReturnType<typeof decodeRecord>,
     segment: number,
     offset: number,
@@ -199,11 +199,12 @@ class Recovery {
 
   #accept(batch: readonly ScannedRecord[], segment: number, fileBytes: number): void {
     const first = batch[0]!.record;
-    const mark = batch.at(-1)!;
-    const follows = this.#anyBatch || mark.record.index === this.end.batch + 1;
-    this.#anyBatch = false;
-    if (mark.record.term !== first.seq || !follows) {
-      throw corruptLog(this.path(segment), mark.offset, "the end mark belongs to another batch");
+    const endMarker = batch.at(-1)!;
+    // In a `batch` record, `index` is the batch's number and `term` the seq of its first record.
+    const isNextBatch = this.#acceptsAnyBatchNumber || endMarker.record.index === this.end.batch + 1;
+    this.#acceptsAnyBatchNumber = false;
+    if (endMarker.record.term !== first.seq || !isNextBatch) {
+      throw corruptLog(this.path(segment), endMarker.offset, "the end mark belongs to another batch");
     }
     for (const { record, offset, previous } of batch) {
       if (record.type === "cut") this.firstKept = record.index;
@@ -228,11 +229,11 @@ class Recovery {
         continue;
       }
       if (proof.sees(decoded.record)) {
-        const stop = this.#stop ?? { ...this.end, reason: "a batch that was synced is missing" };
+        const chainBreak = this.#chainBreak ?? { ...this.end, reason: "a batch that was synced is missing" };
         throw corruptLog(
-          this.path(stop.segment),
-          stop.offset,
-          `${stop.reason}, but ${segmentName(segment)} continues at byte ${offset}`,
+          this.path(chainBreak.segment),
+          chainBreak.offset,
+          `${chainBreak.reason}, but ${segmentName(segment)} continues at byte ${offset}`,
         );
       }
       offset = decoded.end;
@@ -250,6 +251,9 @@ class LostBatchProof {
     this.#nextFirstSeq = endSeq + 1;
   }
 
+  /**
+   * Takes the next valid record. Returns true once the records prove that a flushed batch is lost.
+   */
   sees(record: WalRecord): boolean {
     this.#seqMax = Math.max(this.#seqMax, record.seq);
     if (record.type === "batch") {

@@ -18,7 +18,7 @@ export class LogReplay {
   /** Undefined if the log only has the folder's first membership. */
   membership: ConfState | undefined;
   readonly #windowFrom: number;
-  #begun = false;
+  #hasSeenSegment = false;
 
   /** @param windowFrom entries of earlier segments are not copied into the window */
   constructor(window: EntryWindow, windowFrom: number) {
@@ -29,7 +29,7 @@ export class LogReplay {
   readonly visit: RecordVisitor = (record, segment, offset, _previous, fileBytes) => {
     switch (record.type) {
       case "segment":
-        return this.#segment(record, segment, fileBytes);
+        return this.#visitSegmentHeader(record, segment, fileBytes);
       case "entry":
         if (!this.terms.append(record.index, record.term))
           return `entry ${record.index} of term ${record.term} does not follow the log`;
@@ -61,26 +61,26 @@ export class LogReplay {
         this.terms.restart(record.index, record.term);
         this.window.clear();
         this.layout.restarted(segment, record.index);
-        return this.#member(record);
+        return this.#visitMembership(record);
       case "membership":
-        return this.#member(record);
+        return this.#visitMembership(record);
       case "cut":
       case "batch":
         return undefined;
     }
   };
 
-  #segment(record: WalRecord, segment: number, fileBytes: number): string | undefined {
-    if (!this.#begun && segment > SEGMENT_NUMBER_FIRST)
+  #visitSegmentHeader(record: WalRecord, segment: number, fileBytes: number): string | undefined {
+    if (!this.#hasSeenSegment && segment > SEGMENT_NUMBER_FIRST)
       this.terms.restart(record.index, record.term);
-    this.#begun = true;
+    this.#hasSeenSegment = true;
     if (record.index !== this.terms.lastIndex || record.term !== this.terms.lastTerm)
       return "the segment does not continue after the log's last entry";
     this.layout.opened(segment, record.index, fileBytes);
     return undefined;
   }
 
-  #member(record: WalRecord): string | undefined {
+  #visitMembership(record: WalRecord): string | undefined {
     this.membership = confFromPayload(record.payload);
     return this.membership === undefined ? "a membership is invalid" : undefined;
   }

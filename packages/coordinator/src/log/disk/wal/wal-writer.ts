@@ -62,7 +62,8 @@ export interface PositionListener {
   restarted(segment: number, baseIndex: number): void;
 }
 
-interface Spare {
+/** The next segment file, which is preallocated with zeros up to the offset `zeroed`. */
+interface SpareSegment {
   readonly file: DiskFile;
   zeroed: number;
   flushing: boolean;
@@ -72,11 +73,11 @@ export class SegmentWriter {
   readonly #disk: Disk;
   readonly #folder: string;
   readonly #segmentBytes: number;
-  readonly #places: PositionListener;
+  readonly #positionListener: PositionListener;
   #file: DiskFile;
   #capacity: number;
   #end: LogEnd;
-  #spare: Spare | undefined;
+  #spare: SpareSegment | undefined;
   #scratch: Uint8Array = new Uint8Array(64 * 1024);
 
   private constructor(
@@ -90,7 +91,7 @@ export class SegmentWriter {
     this.#disk = disk;
     this.#folder = folder;
     this.#segmentBytes = segmentBytes;
-    this.#places = places;
+    this.#positionListener = places;
     this.#file = file;
     this.#capacity = file.size();
     this.#end = end;
@@ -144,21 +145,23 @@ export class SegmentWriter {
   /** Writes the set as one batch. It is durable only after `file` is flushed. */
   write(set: WriteSet, lastIndexBefore: { readonly index: number; readonly term: number }): void {
     const membership = set.membership === undefined ? undefined : confToPayload(set.membership);
+    // Reserves room for the batch's end marker, and for a hard state with its vote of 8 bytes.
     let bytes = recordBytes(0) + recordBytes(8);
     for (const step of set.steps) bytes += stepBytes(step);
-    const begins =
+    const forcesNewSegment =
       set.steps[0]?.restart !== undefined || set.steps.some(({ beginsSegment }) => beginsSegment);
     const opensSegment =
-      begins || this.#end.offset === 0 || this.#end.offset + bytes > this.#capacity;
+      forcesNewSegment || this.#end.offset === 0 || this.#end.offset + bytes > this.#capacity;
     if (opensSegment)
       bytes +=
         HEADER_RECORD_BYTES + (membership === undefined ? 0 : recordBytes(membership.length));
-    if (opensSegment && this.#end.offset > 0) this.#roll(bytes);
+    if (opensSegment && this.#end.offset > 0) this.#rollSegment(bytes);
     else if (bytes > this.#capacity)
       throw new Error(`a batch of ${bytes} bytes does not fit the first segment`);
     if (bytes > this.#scratch.length) this.#scratch = new Uint8Array(bytes);
 
     const { segment } = this.#end;
+    // The arguments of `plainRecord` are type, seq, term and index. The encoder fills in the seq.
     const encoder = new BatchEncoder(this.#scratch, this.#end);
     if (opensSegment) {
       encoder.add(
@@ -170,14 +173,14 @@ export class SegmentWriter {
           segmentHeader(segment),
         ),
       );
-      this.#places.opened(segment, lastIndexBefore.index, this.#capacity);
+      this.#positionListener.opened(segment, lastIndexBefore.index, this.#capacity);
       if (membership !== undefined) encoder.add(plainRecord("membership", 0, 0, 0, membership));
     }
     for (const step of set.steps) this.#addStep(encoder, step);
     if (set.hardStateWaits || opensSegment) {
       const { term, commit, vote } = set.hardState;
       encoder.add(plainRecord("hardState", 0, term, commit, voteToPayload(vote)));
-      this.#places.hardStateIn(segment);
+      this.#positionListener.hardStateIn(segment);
     }
     encoder.add(plainRecord("batch", 0, this.#end.seq + 1, this.#end.batch + 1));
     this.#file.write(this.#end.offset, this.#scratch.subarray(0, encoder.length));
@@ -190,14 +193,14 @@ export class SegmentWriter {
       encoder.add(
         plainRecord("snapshot", 0, restart.term, restart.index, confToPayload(restart.confState)),
       );
-      this.#places.restarted(segment, restart.index);
+      this.#positionListener.restarted(segment, restart.index);
     }
     if (truncateFrom !== undefined) {
       encoder.add(plainRecord("truncate", 0, 0, truncateFrom));
-      this.#places.truncatedFrom(truncateFrom);
+      this.#positionListener.truncatedFrom(truncateFrom);
     }
     for (const entry of entries) {
-      this.#places.written(entry.index, segment, offset + encoder.length);
+      this.#positionListener.written(entry.index, segment, offset + encoder.length);
       encoder.add({
         type: "entry",
         entryType: entry.type,
@@ -208,8 +211,8 @@ export class SegmentWriter {
         payload: entry.data,
       });
     }
-    const kept = restart === undefined ? cut : segment;
-    if (kept !== undefined) encoder.add(plainRecord("cut", 0, 0, kept));
+    const firstRetainedSegment = restart === undefined ? cut : segment;
+    if (firstRetainedSegment !== undefined) encoder.add(plainRecord("cut", 0, 0, firstRetainedSegment));
   }
 
   /**
@@ -237,7 +240,7 @@ export class SegmentWriter {
     this.#spare = undefined;
   }
 
-  #roll(bytes: number): void {
+  #rollSegment(bytes: number): void {
     const spare = this.#spare ?? {
       file: createSpare(this.#disk, this.#folder),
       zeroed: 0,

@@ -81,11 +81,14 @@ export interface WalOptions {
 /** The empty batch of L6. Losing it loses nothing. */
 const SEAL: WriteStep = { truncateFrom: undefined, entries: [] };
 
-interface Waiting extends WriteStep {
+interface PendingWrite extends WriteStep {
   readonly done: (error: Error | null) => void;
 }
 
 export class WriteAheadLog implements DurableLog {
+  /**
+   * The number of the last record at this start. Peers use it to drop frames of an earlier process.
+   */
   readonly bootEpoch: number;
   /** Whether an incomplete last batch was found and removed. */
   readonly tailWasCut: boolean;
@@ -98,19 +101,21 @@ export class WriteAheadLog implements DurableLog {
   #membership: ConfState | undefined;
   #latestSnapshot: () => Snapshot | undefined = () => undefined;
   #hardState: HardState;
-  #hardStateWaits = false;
-  #waiting: Waiting[] = [];
-  #writing: Waiting[] | undefined;
-  #written: { readonly index: number; readonly term: number };
-  #failed: Error | undefined;
+  #isHardStateDirty = false;
+  #queuedWrites: PendingWrite[] = [];
+  /** The batch whose flush is running. Meanwhile new writes collect in `#queuedWrites`. */
+  #flushingWrites: PendingWrite[] | undefined;
+  #lastWritten: { readonly index: number; readonly term: number };
+  #failure: Error | undefined;
   /** Whether losing the last batch would lose nothing. */
   #sealed: boolean;
   /** The last written term and vote. */
-  #promised: HardState;
-  #batches = 0;
+  #writtenHardState: HardState;
+  #batchCount = 0;
   /** Cancels the timer that checks whether a seal is due. */
   #cancelSeal: (() => void) | undefined;
-  #closing: (() => void) | undefined;
+  /** Set by `close`, and called after the last flush. */
+  #finishClose: (() => void) | undefined;
 
   private constructor(
     options: WalOptions,
@@ -122,13 +127,13 @@ export class WriteAheadLog implements DurableLog {
     this.#terms = replay.terms;
     this.#window = replay.window;
     this.#hardState = replay.hardState;
-    this.#promised = replay.hardState;
+    this.#writtenHardState = replay.hardState;
     this.#sealed = recovered.end.batch === 0;
     this.#layout = replay.layout;
     this.#membership = replay.membership;
     this.#source = new EntrySource(options.disk, options.folder, replay.layout.places);
     this.#writer = writer;
-    this.#written = { index: replay.terms.lastIndex, term: replay.terms.lastTerm };
+    this.#lastWritten = { index: replay.terms.lastIndex, term: replay.terms.lastTerm };
     this.bootEpoch = recovered.end.seq;
     this.tailWasCut = recovered.dirtyTail;
   }
@@ -167,7 +172,7 @@ export class WriteAheadLog implements DurableLog {
         : SegmentWriter.resume(disk, folder, segmentBytes, replay.layout, end, recovered.dirtyTail);
     const log = new WriteAheadLog(options, replay, writer, recovered);
     if (end.batch === 0) log.#writeFirstBatch();
-    else log.#sealSoon();
+    else log.#scheduleSeal();
     return log;
   }
 
@@ -198,9 +203,9 @@ export class WriteAheadLog implements DurableLog {
     if (low < this.#terms.firstIndex) throw new RaftStorageError("compacted");
     if (high > this.#terms.lastIndex + 1) throw new RaftStorageError("unavailable");
     if (low >= high) return [];
-    const held = this.#window.first ?? Number.MAX_SAFE_INTEGER;
-    if (low >= held) return this.#window.read(low, high, maxBytes);
-    return this.#source.read(low, Math.min(high, held), maxBytes);
+    const firstInMemory = this.#window.first ?? Number.MAX_SAFE_INTEGER;
+    if (low >= firstInMemory) return this.#window.read(low, high, maxBytes);
+    return this.#source.read(low, Math.min(high, firstInMemory), maxBytes);
   }
 
   /** Sets the source of `snapshot()`. It returns undefined while a snapshot is being created. */
@@ -220,6 +225,9 @@ export class WriteAheadLog implements DurableLog {
     return this.#layout.bytes;
   }
 
+  /**
+   * Checks at the start that the log covers the applied index, and raises the commit index to it.
+   */
   noteApplied(index: number): void {
     if (index < this.#terms.firstIndex - 1)
       throw corruptState(this.#options.folder, index, this.#terms.firstIndex);
@@ -235,34 +243,36 @@ export class WriteAheadLog implements DurableLog {
   }
 
   append(batch: LogBatch, done: (error: Error | null) => void): void {
-    if (this.#failed !== undefined || this.#closing !== undefined) {
-      done(this.#failed ?? new Error("the log is closed"));
+    if (this.#failure !== undefined || this.#finishClose !== undefined) {
+      done(this.#failure ?? new Error("the log is closed"));
       return;
     }
     const { hardState, snapshot } = batch;
-    const restart = snapshot === undefined ? undefined : this.#beginAnew(snapshot);
-    const truncateFrom = this.#takeOver(batch.entries);
+    const restart = snapshot === undefined ? undefined : this.#restartAfterSnapshot(snapshot);
+    const truncateFrom = this.#appendInMemory(batch.entries);
     let needsFlush = batch.entries.length > 0 || restart !== undefined;
     if (hardState !== undefined) {
       needsFlush ||=
         hardState.term !== this.#hardState.term || hardState.vote !== this.#hardState.vote;
       this.#hardState = hardState;
-      this.#hardStateWaits = true;
+      this.#isHardStateDirty = true;
     }
-    const item: Waiting =
+    const item: PendingWrite =
       restart === undefined
         ? { truncateFrom, entries: batch.entries, done }
         : {
             restart,
             truncateFrom,
             entries: batch.entries,
-            done: (error) => this.#begun(error, done),
+            done: (error) => this.#onRestartDurable(error, done),
           };
-    if (needsFlush || this.#waiting.length > 0) {
-      this.#waiting.push(item);
-      this.#writeWaiting();
-    } else if (this.#writing !== undefined) {
-      this.#writing.push(item);
+    // A new commit index alone needs no flush, but its callback must not overtake earlier ones
+    // (L1).
+    if (needsFlush || this.#queuedWrites.length > 0) {
+      this.#queuedWrites.push(item);
+      this.#writeNextBatch();
+    } else if (this.#flushingWrites !== undefined) {
+      this.#flushingWrites.push(item);
     } else {
       done(null);
     }
@@ -274,18 +284,18 @@ export class WriteAheadLog implements DurableLog {
    * the cut durably.
    */
   cut(request: CutRequest): number | undefined {
-    if (this.#failed !== undefined || this.#closing !== undefined) return undefined;
+    if (this.#failure !== undefined || this.#finishClose !== undefined) return undefined;
     const point = this.#layout.cutPoint(request, this.#terms.lastIndex);
     if (point === undefined) return undefined;
     if (!this.#terms.cutTo(point.baseIndex))
       throw new Error(`the log cannot be cut at ${point.baseIndex}: it does not reach there`);
     this.#window.dropBefore(point.baseIndex + 1);
-    const gone = this.#layout.dropFilesBefore(point.segment);
+    const obsoleteSegments = this.#layout.dropFilesBefore(point.segment);
     const done = (error: Error | null): void => {
-      if (error === null) this.#removeFiles(gone);
+      if (error === null) this.#removeFiles(obsoleteSegments);
     };
-    this.#waiting.push({ truncateFrom: undefined, entries: [], cut: point.segment, done });
-    this.#writeWaiting();
+    this.#queuedWrites.push({ truncateFrom: undefined, entries: [], cut: point.segment, done });
+    this.#writeNextBatch();
     return point.baseIndex;
   }
 
@@ -294,11 +304,11 @@ export class WriteAheadLog implements DurableLog {
    * are removed, so this begins a new file if no later one exists.
    */
   prepareCut(index: number): void {
-    if (this.#failed !== undefined || this.#closing !== undefined) return;
-    if (this.#layout.hasCutPointFrom(index) || this.#waiting.some((step) => step.beginsSegment))
+    if (this.#failure !== undefined || this.#finishClose !== undefined) return;
+    if (this.#layout.hasCutPointFrom(index) || this.#queuedWrites.some((step) => step.beginsSegment))
       return;
-    this.#waiting.push({ ...SEAL, beginsSegment: true, done: () => undefined });
-    this.#writeWaiting();
+    this.#queuedWrites.push({ ...SEAL, beginsSegment: true, done: () => undefined });
+    this.#writeNextBatch();
   }
 
   /**
@@ -309,15 +319,15 @@ export class WriteAheadLog implements DurableLog {
     return new Promise((resolve) => {
       this.#cancelSeal?.();
       // This also writes the last commit index, which saves a round trip at the next start.
-      if ((this.#hardStateWaits || !this.#sealed) && this.#waiting.length === 0)
-        this.#waiting.push({ ...SEAL, done: () => undefined });
-      this.#closing = () => {
+      if ((this.#isHardStateDirty || !this.#sealed) && this.#queuedWrites.length === 0)
+        this.#queuedWrites.push({ ...SEAL, done: () => undefined });
+      this.#finishClose = () => {
         this.#source.close();
         this.#writer.close();
         resolve();
       };
-      this.#writeWaiting();
-      if (this.#writing === undefined) this.#closing();
+      this.#writeNextBatch();
+      if (this.#flushingWrites === undefined) this.#finishClose();
     });
   }
 
@@ -325,13 +335,13 @@ export class WriteAheadLog implements DurableLog {
    * Restarts the log after the snapshot's entry. Waiting writes belong to the old log and are no
    * longer needed.
    */
-  #beginAnew({ index, term, confState }: Snapshot): LogRestart {
+  #restartAfterSnapshot({ index, term, confState }: Snapshot): LogRestart {
     if (index <= this.#hardState.commit)
       throw new Error(`snapshot ${index} is not newer than what is committed here`);
     this.#terms.restart(index, term);
     this.#window.clear();
     this.#membership = confState;
-    this.#waiting = this.#waiting.map(({ done }) => ({
+    this.#queuedWrites = this.#queuedWrites.map(({ done }) => ({
       truncateFrom: undefined,
       entries: [],
       done,
@@ -343,7 +353,7 @@ export class WriteAheadLog implements DurableLog {
    * Adds the entries to the logical log. Returns the index from which it had to be truncated, if
    * any.
    */
-  #takeOver(entries: readonly Entry[]): number | undefined {
+  #appendInMemory(entries: readonly Entry[]): number | undefined {
     const first = entries[0];
     if (first === undefined) return undefined;
     const truncateFrom = first.index <= this.#terms.lastIndex ? first.index : undefined;
@@ -365,12 +375,12 @@ export class WriteAheadLog implements DurableLog {
     return truncateFrom;
   }
 
-  #writeWaiting(): void {
-    if (this.#writing !== undefined || this.#waiting.length === 0 || this.#failed !== undefined)
+  #writeNextBatch(): void {
+    if (this.#flushingWrites !== undefined || this.#queuedWrites.length === 0 || this.#failure !== undefined)
       return;
-    const batch = this.#waiting;
-    this.#waiting = [];
-    this.#writing = batch;
+    const batch = this.#queuedWrites;
+    this.#queuedWrites = [];
+    this.#flushingWrites = batch;
     try {
       for (const { entries } of batch) this.#options.beforeEntries?.(entries);
       this.#write(batch);
@@ -380,44 +390,44 @@ export class WriteAheadLog implements DurableLog {
     }
   }
 
-  #write(steps: readonly Waiting[]): void {
+  #write(steps: readonly PendingWrite[]): void {
     // Steps before a restart are empty now, and the writer needs the restart to come first.
-    const begins = steps.findIndex(({ restart }) => restart !== undefined);
+    const restartIndex = steps.findIndex(({ restart }) => restart !== undefined);
     const set: WriteSet = {
-      steps: begins < 0 ? steps : steps.slice(begins),
+      steps: restartIndex < 0 ? steps : steps.slice(restartIndex),
       hardState: this.#hardState,
-      hardStateWaits: this.#hardStateWaits,
+      hardStateWaits: this.#isHardStateDirty,
       membership: this.#membership,
     };
-    this.#hardStateWaits = false;
-    this.#sealed = !this.#carries(steps);
-    this.#promised = this.#hardState;
-    this.#batches++;
-    this.#writer.write(set, this.#written);
-    this.#written = { index: this.#terms.lastIndex, term: this.#terms.lastTerm };
+    this.#isHardStateDirty = false;
+    this.#sealed = !this.#needsSeal(steps);
+    this.#writtenHardState = this.#hardState;
+    this.#batchCount++;
+    this.#writer.write(set, this.#lastWritten);
+    this.#lastWritten = { index: this.#terms.lastIndex, term: this.#terms.lastTerm };
     this.#window.written(this.#terms.lastIndex);
   }
 
   #flushed(error: Error | null): void {
-    if (this.#failed !== undefined) return;
+    if (this.#failure !== undefined) return;
     if (error !== null) {
       this.#fail(error);
       return;
     }
-    const batch = this.#writing ?? [];
-    this.#writing = undefined;
+    const batch = this.#flushingWrites ?? [];
+    this.#flushingWrites = undefined;
     // Start the next write before calling the callbacks, so that the disk does not wait for them.
-    this.#writeWaiting();
+    this.#writeNextBatch();
     for (const { done } of batch) done(null);
-    if (this.#closing === undefined) {
-      this.#prepareNext();
-      this.#sealSoon();
-    } else if (this.#writing === undefined) this.#closing();
+    if (this.#finishClose === undefined) {
+      this.#preallocateNextSegment();
+      this.#scheduleSeal();
+    } else if (this.#flushingWrites === undefined) this.#finishClose();
   }
 
   /** Whether losing this batch would matter. A commit index alone is found again. */
-  #carries(steps: readonly Waiting[]): boolean {
-    const { term, vote } = this.#promised;
+  #needsSeal(steps: readonly PendingWrite[]): boolean {
+    const { term, vote } = this.#writtenHardState;
     if (term !== this.#hardState.term || vote !== this.#hardState.vote) return true;
     return steps.some(
       (step) =>
@@ -429,25 +439,25 @@ export class WriteAheadLog implements DurableLog {
   /**
    * Ensures L6. Only one timer runs at a time. If other batches came meanwhile, it starts again.
    */
-  #sealSoon(): void {
+  #scheduleSeal(): void {
     if (this.#sealed || this.#cancelSeal !== undefined) return;
-    const batches = this.#batches;
+    const batches = this.#batchCount;
     this.#cancelSeal = this.#options.schedule?.(SEAL_MS, () => {
       this.#cancelSeal = undefined;
-      if (this.#failed !== undefined || this.#closing !== undefined || this.#writing !== undefined)
+      if (this.#failure !== undefined || this.#finishClose !== undefined || this.#flushingWrites !== undefined)
         return;
-      if (this.#batches !== batches) this.#sealSoon();
+      if (this.#batchCount !== batches) this.#scheduleSeal();
       else {
-        this.#waiting.push({ ...SEAL, done: () => undefined });
-        this.#writeWaiting();
+        this.#queuedWrites.push({ ...SEAL, done: () => undefined });
+        this.#writeNextBatch();
       }
     });
   }
 
-  #prepareNext(): void {
+  #preallocateNextSegment(): void {
     try {
       this.#writer.prepareNext((error) => {
-        if (this.#closing === undefined) this.#fail(error);
+        if (this.#finishClose === undefined) this.#fail(error);
       });
     } catch (error) {
       this.#fail(error);
@@ -455,21 +465,21 @@ export class WriteAheadLog implements DurableLog {
   }
 
   #fail(cause: unknown): void {
-    if (this.#failed !== undefined) return;
+    if (this.#failure !== undefined) return;
     const reason = cause instanceof Error ? cause.message : String(cause);
     const message = `A write or sync to disk failed in ${this.#options.folder}: ${reason}`;
     const failure = new TriadError("TRIAD_STORE_FAILED", message, undefined, { cause });
-    this.#failed = failure;
+    this.#failure = failure;
     this.#options.onFatal(failure);
-    const abandoned = [...(this.#writing ?? []), ...this.#waiting];
-    this.#writing = undefined;
-    this.#waiting = [];
+    const abandoned = [...(this.#flushingWrites ?? []), ...this.#queuedWrites];
+    this.#flushingWrites = undefined;
+    this.#queuedWrites = [];
     for (const { done } of abandoned) done(failure);
-    this.#closing?.();
+    this.#finishClose?.();
   }
 
   /** The restart is durable, so the files before it can be removed. */
-  #begun(error: Error | null, done: (error: Error | null) => void): void {
+  #onRestartDurable(error: Error | null, done: (error: Error | null) => void): void {
     if (error === null) this.#removeFiles(this.#layout.dropFilesBeforeRestart());
     done(error);
   }
@@ -490,7 +500,7 @@ export class WriteAheadLog implements DurableLog {
    * lost everything.
    */
   #writeFirstBatch(): void {
-    this.#hardStateWaits = true;
+    this.#isHardStateDirty = true;
     this.#write([]);
     this.#writer.file.fdatasyncSync();
   }
