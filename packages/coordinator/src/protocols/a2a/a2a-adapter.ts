@@ -24,7 +24,7 @@ import { ShownTask } from "./shown-task.ts";
 import { listTasks } from "./task-list.ts";
 
 /** The methods of 0.3, with their names in 1.0. */
-const RENAMED: ReadonlyMap<string, string> = new Map([
+const V03_METHODS: ReadonlyMap<string, string> = new Map([
   ["message/send", "SendMessage"],
   ["message/stream", "SendStreamingMessage"],
   ["tasks/get", "GetTask"],
@@ -33,20 +33,20 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ["agent/getAuthenticatedExtendedCard", "GetExtendedAgentCard"],
 ]);
 
-const named = z.object({ id: z.string() });
-const versionOf = ({ request }: AdapterCall): string =>
+const taskIdSchema = z.object({ id: z.string() });
+const readVersion = ({ request }: AdapterCall): string =>
   String(request.headers["a2a-version"] || "0.3");
-const senderOf = (request: AdapterCall["request"]): Sender => ({
+const readSender = (request: AdapterCall["request"]): Sender => ({
   agent: agentOf(request),
   user: readChatHeaders(request.headers).user,
 });
 
 export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
   const getAgentCard = (call: AdapterCall): Promise<unknown> =>
-    sendCard(ports, call, versionOf(call).startsWith("0."));
+    sendCard(ports, call, readVersion(call).startsWith("0."));
   const callA2a = async (call: AdapterCall): Promise<unknown> => {
     const rpc = readRpc(call.request.body);
-    if (!/^(?:1\.0|0\.3)(?:\.\d+)?$/.test(versionOf(call)))
+    if (!/^(?:1\.0|0\.3)(?:\.\d+)?$/.test(readVersion(call)))
       throw new RpcError(A2A.version, "This agent speaks the versions 1.0 and 0.3.");
     const result = await serve(
       call,
@@ -73,22 +73,24 @@ async function serve(
   params: unknown,
 ): Promise<object | AsyncIterable<object>> {
   const { request, signal } = call;
-  const isOlder = RENAMED.has(method);
-  const shown = (task: string): ShownTask =>
-    new ShownTask(session, isOlder, task, getBaseAddress(request));
-  const found = async (): Promise<string> => (await session.find(readParams(named, params).id)).id;
-  switch (RENAMED.get(method) ?? method) {
+  const isV03 = V03_METHODS.has(method);
+  const createView = (task: string): ShownTask =>
+    new ShownTask(session, isV03, task, getBaseAddress(request));
+  const findTaskId = async (): Promise<string> => (await session.find(readParams(taskIdSchema, params).id)).id;
+  switch (V03_METHODS.get(method) ?? method) {
     case "SendMessage": {
-      const { task, waits, complaint } = await takeMessage(session, params, senderOf(request));
+      // `complaint` is set if the message was an invalid answer to a question, and says why.
+      const { task, waits, complaint } = await takeMessage(session, params, readSender(request));
+      // A blocking request drains the stream, until the task ends or asks a question.
       if (waits) for await (const _part of session.follow(task, signal));
       if (waits) await session.cancelIfLeft(call, "a2a", task);
-      return shown(task).event("task", shown(task).whole(await session.standing(task), complaint));
+      return createView(task).event("task", createView(task).whole(await session.standing(task), complaint));
     }
     case "SendStreamingMessage": {
-      const { task, answered, complaint } = await takeMessage(session, params, senderOf(request));
+      const { task, answered, complaint } = await takeMessage(session, params, readSender(request));
       return (async function* (): AsyncGenerator<object> {
         try {
-          yield* shown(task).answer(signal, answered, complaint);
+          yield* createView(task).answer(signal, answered, complaint);
         } finally {
           await session.cancelIfLeft(call, "a2a", task);
         }
@@ -98,24 +100,24 @@ async function serve(
     // because a client that reconnects can't know that the task has ended, and still wants the
     // answer.
     case "SubscribeToTask":
-      return shown(await found()).subscription(signal);
+      return createView(await findTaskId()).subscription(signal);
     case "GetTask": {
-      const task = await found();
-      return shown(task).whole(await session.standing(task));
+      const task = await findTaskId();
+      return createView(task).whole(await session.standing(task));
     }
     case "CancelTask": {
-      const task = await found();
+      const task = await findTaskId();
       await session.cancel(task);
-      const standing = await session.standing(task);
-      const { phase, status } = standing.task;
+      const snapshot = await session.standing(task);
+      const { phase, status } = snapshot.task;
       if (phase === "ended" && status !== "cancelled")
         throw new RpcError(A2A.hasEnded, `The task has ended already: ${status}.`);
-      return shown(task).whole(standing);
+      return createView(task).whole(snapshot);
     }
     case "ListTasks":
       return listTasks(session, params, getBaseAddress(request));
     case "GetExtendedAgentCard":
-      return cardOf(request, session, isOlder);
+      return cardOf(request, session, isV03);
     default:
       throw /pushNotificationConfig/i.test(method) ? noPush() : noMethod(method);
   }

@@ -10,13 +10,13 @@ import type { AdapterPorts } from "../adapter-ports.ts";
 import { getBaseAddress } from "../session/base-address.ts";
 import { Session } from "../session/session.ts";
 
-const STRANGER: Caller = { who: "", can: [], space: "" };
-const CACHED = {
+const ANONYMOUS_CALLER: Caller = { who: "", can: [], space: "" };
+const CACHE_HEADERS = {
   "cache-control": "private, max-age=60",
   vary: "Authorization, A2A-Version, Origin",
 };
 
-const inPath = ({ params }: FastifyRequest): unknown =>
+const readAgentParam = ({ params }: FastifyRequest): unknown =>
   (params as { readonly agent?: unknown }).agent;
 
 /**
@@ -24,7 +24,7 @@ const inPath = ({ params }: FastifyRequest): unknown =>
  * agent with the path prefix `/agents/NAME` or the query `?agent=NAME`.
  */
 export function agentOf(request: FastifyRequest): string | undefined {
-  const agent = inPath(request) ?? (request.query as { readonly agent?: unknown }).agent;
+  const agent = readAgentParam(request) ?? (request.query as { readonly agent?: unknown }).agent;
   if (agent === undefined || (typeof agent === "string" && isToken(agent))) return agent;
   throw new TriadError("TRIAD_BAD_REQUEST", "agent: is not a valid agent name");
 }
@@ -36,25 +36,25 @@ export function agentOf(request: FastifyRequest): string | undefined {
 export async function sendCard(
   ports: AdapterPorts,
   { request, reply }: AdapterCall,
-  isOlder: boolean,
+  isV03: boolean,
 ): Promise<unknown> {
   const caller = await ports.guard
     .callerOf(request.headers.authorization)
     .catch((error: unknown) => {
-      if (error instanceof TriadError) return STRANGER;
+      if (error instanceof TriadError) return ANONYMOUS_CALLER;
       throw error;
     });
-  const card = cardOf(request, new Session(ports, caller), isOlder);
+  const card = cardOf(request, new Session(ports, caller), isV03);
   const etag = `"${ports.sha256(new TextEncoder().encode(JSON.stringify(card))).slice(0, 32)}"`;
-  void reply.headers({ ...CACHED, etag });
+  void reply.headers({ ...CACHE_HEADERS, etag });
   return request.headers["if-none-match"]?.includes(etag) === true ? reply.code(304).send() : card;
 }
 
 /**
- * Builds the card, in the format of 0.3 if `isOlder` is set. Some 1.0 clients send no version and
+ * Builds the card, in the format of 0.3 if `isV03` is set. Some 1.0 clients send no version and
  * therefore get the 0.3 card, so that card also lists the interfaces of both versions.
  */
-export function cardOf(request: FastifyRequest, session: Session, isOlder: boolean): object {
+export function cardOf(request: FastifyRequest, session: Session, isV03: boolean): object {
   const { state } = session.ports;
   const agent = agentOf(request);
   const agents = session.agents(agent);
@@ -63,13 +63,13 @@ export function cardOf(request: FastifyRequest, session: Session, isOlder: boole
       "TRIAD_AGENT_UNKNOWN",
       `The team has no agent "${agent}" that takes requests.`,
     );
-  const byQuery = agent === undefined ? "/a2a" : `/a2a?agent=${agent}`;
+  const pathWithQuery = agent === undefined ? "/a2a" : `/a2a?agent=${agent}`;
   const url =
     getBaseAddress(request) +
-    (inPath(request) === undefined ? byQuery : `/agents/${encodeURIComponent(agent ?? "")}/a2a`);
-  const own = agent === undefined ? undefined : agents[0]?.description;
+    (readAgentParam(request) === undefined ? pathWithQuery : `/agents/${encodeURIComponent(agent ?? "")}/a2a`);
+  const agentDescription = agent === undefined ? undefined : agents[0]?.description;
   const description =
-    own ??
+    agentDescription ??
     session.team().description ??
     "A team of agents that runs in Triad. It takes requests as text.";
   const skills = agents.map(
@@ -95,9 +95,9 @@ export function cardOf(request: FastifyRequest, session: Session, isOlder: boole
     defaultOutputModes: ["text/plain"],
     skills:
       skills.length === 0 ? [{ id: "team", name: "team", description, tags: ["team"] }] : skills,
-    ...securityOf(session.ports, isOlder),
+    ...buildSecurity(session.ports, isV03),
   };
-  if (!isOlder) return card;
+  if (!isV03) return card;
   return {
     ...card,
     url,
@@ -108,26 +108,26 @@ export function cardOf(request: FastifyRequest, session: Session, isOlder: boole
 }
 
 /** The card's security schemes: a bearer key, and OpenID Connect if sign-in is configured. */
-function securityOf({ needsKey, signIn }: AdapterPorts, isOlder: boolean): object {
+function buildSecurity({ needsKey, signIn }: AdapterPorts, isV03: boolean): object {
   if (!needsKey) return {};
   const key = { scheme: "Bearer" };
-  const ways: [name: string, scheme: object, scopes: readonly string[]][] = [
-    ["bearer", isOlder ? { type: "http", ...key } : { httpAuthSecurityScheme: key }, []],
+  const authMethods: [name: string, scheme: object, scopes: readonly string[]][] = [
+    ["bearer", isV03 ? { type: "http", ...key } : { httpAuthSecurityScheme: key }, []],
   ];
   if (signIn !== undefined) {
     const provider = {
       openIdConnectUrl: `${signIn.issuer.replace(/\/$/, "")}/.well-known/openid-configuration`,
     };
-    const scheme = isOlder
+    const scheme = isV03
       ? { type: "openIdConnect", ...provider }
       : { openIdConnectSecurityScheme: provider };
-    ways.push(["signIn", scheme, signIn.scope.split(" ")]);
+    authMethods.push(["signIn", scheme, signIn.scope.split(" ")]);
   }
-  const securitySchemes = Object.fromEntries(ways.map(([name, scheme]) => [name, scheme]));
-  if (isOlder)
-    return { securitySchemes, security: ways.map(([name, , scopes]) => ({ [name]: scopes })) };
+  const securitySchemes = Object.fromEntries(authMethods.map(([name, scheme]) => [name, scheme]));
+  if (isV03)
+    return { securitySchemes, security: authMethods.map(([name, , scopes]) => ({ [name]: scopes })) };
   return {
     securitySchemes,
-    securityRequirements: ways.map(([name, , list]) => ({ schemes: { [name]: { list } } })),
+    securityRequirements: authMethods.map(([name, , list]) => ({ schemes: { [name]: { list } } })),
   };
 }

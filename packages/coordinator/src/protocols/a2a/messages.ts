@@ -23,7 +23,7 @@ const REFERENCES_MAX = 100;
 
 const metadata = z.record(z.string(), anyJson).nullish().catch(undefined);
 
-const sent = z.object({
+const sendParamsSchema = z.object({
   message: z.object({
     messageId: z.string().min(1),
     taskId: z.string().nullish(),
@@ -42,7 +42,7 @@ const sent = z.object({
     })
     .nullish(),
 });
-type Message = z.output<typeof sent>["message"];
+type Message = z.output<typeof sendParamsSchema>["message"];
 
 /** The agent and the user that the request names in its URL and headers. */
 export interface Sender {
@@ -50,77 +50,81 @@ export interface Sender {
   readonly user: string | undefined;
 }
 
+/** The task that a message has opened or answered. */
 export interface Taken {
   readonly task: string;
   /** Whether the client waits until the task ends or asks a question. */
   readonly waits: boolean;
+  /** The id of the question that the message has answered. */
   readonly answered?: string;
+  /** Why that answer was rejected. The question then stays open. */
   readonly complaint?: string | undefined;
 }
 
 export async function takeMessage(
   session: Session,
   params: unknown,
-  { agent, user: inHeader }: Sender,
+  { agent, user: headerUser }: Sender,
 ): Promise<Taken> {
-  const { message, configuration: how, metadata: ofRequest } = readParams(sent, params);
-  if (how?.taskPushNotificationConfig || how?.pushNotificationConfig) throw noPush();
-  const waits = how?.returnImmediately !== true && how?.blocking !== false;
+  const { message, configuration: config, metadata: requestMetadata } = readParams(sendParamsSchema, params);
+  if (config?.taskPushNotificationConfig || config?.pushNotificationConfig) throw noPush();
+  const waits = config?.returnImmediately !== true && config?.blocking !== false;
   const { messageId, taskId, contextId } = message;
-  const given = { ...ofRequest, ...message.metadata };
-  checkNamed(session.caller, given["user"]);
+  const mergedMetadata = { ...requestMetadata, ...message.metadata };
+  checkNamed(session.caller, mergedMetadata["user"]);
   const user =
-    inHeader ?? z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(given["user"]).data;
+    headerUser ?? z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(mergedMetadata["user"]).data;
   if (taskId)
     return {
-      ...(await answer(session, taskId, message, session.digest("a2a", messageId), user)),
+      ...(await answerQuestion(session, taskId, message, session.digest("a2a", messageId), user)),
       waits,
     };
-  const where = {
+  const target = {
     ...(contextId ? { conversation: contextId } : {}),
     ...(agent === undefined ? {} : { to: agent }),
   };
-  const order = { input: textOf(message), ...where };
+  const baseRequest = { input: joinParts(message), ...target };
   // The digest by which a retry is recognized. Two clients may both number their messages from 1,
   // so a message without a `contextId` counts as a retry only if it comes with the same API key.
   // The metadata is left out, so it may differ in a retry.
-  const digestOf = (...person: readonly string[]): string =>
+  const computeDigest = (...person: readonly string[]): string =>
     contextId
-      ? session.sharedDigest("a2a", messageId, order, ...person)
-      : session.digest("a2a", messageId, order, ...person);
+      ? session.sharedDigest("a2a", messageId, baseRequest, ...person)
+      : session.digest("a2a", messageId, baseRequest, ...person);
   await session.ports.reads.current();
   // Two users of one API key may also use the same message ids, so the digest includes the user. A
   // message that was recorded before feature level 4 has a digest without its user.
   const { state } = session.ports;
-  const isEarlier = (name: string): boolean =>
-    state.request(digestOf(name)) === undefined &&
-    findTasksByDigest(state, digestOf()).at(-1)?.user === name;
-  const person = user === undefined || isEarlier(user) ? [] : [user];
-  const [key, digest] = [session.digest("a2a", messageId, ...person), digestOf(...person)];
+  const hasLegacyDigest = (name: string): boolean =>
+    state.request(computeDigest(name)) === undefined &&
+    findTasksByDigest(state, computeDigest()).at(-1)?.user === name;
+  const userScope = user === undefined || hasLegacyDigest(user) ? [] : [user];
+  const [key, digest] = [session.digest("a2a", messageId, ...userScope), computeDigest(...userScope)];
   // Metadata becomes a fact of the conversation. An end user may not set facts, so their metadata
   // does not count as one if it only names the `user`.
   const isFact = (name: string): boolean => name !== "user" || session.caller.user === undefined;
-  const facts = Object.keys(given).some(isFact) ? { metadata: given } : {};
+  const facts = Object.keys(mergedMetadata).some(isFact) ? { metadata: mergedMetadata } : {};
   const observations = toObservations(
     await describeReferences(session, message.referenceTaskIds ?? [], contextId),
-    utf8Length(order.input) + utf8Length(JSON.stringify(facts)),
+    utf8Length(baseRequest.input) + utf8Length(JSON.stringify(facts)),
     [],
-    getSizeLimits(getRequestDefaults(state, where.conversation)),
+    getSizeLimits(getRequestDefaults(state, target.conversation)),
   );
   // A message can answer an open `inChat` question only if it has no facts and no observations, so
   // both are left out while such a question is open.
-  const more =
+  const extras =
     contextId && isId(contextId) && agent === undefined && asksInChat(session, contextId)
       ? {}
       : {
           ...(Object.keys(facts).length === 0 ? {} : { facts }),
           ...(observations.length === 0 ? {} : { observations }),
         };
-  const whole = { ...order, ...more, ...(user === undefined ? {} : { user }), idempotencyKey: key };
+  const submitRequest = { ...baseRequest, ...extras, ...(user === undefined ? {} : { user }), idempotencyKey: key };
   // `chat` is the digest without the user, so a retry that omits the user finds the task too.
-  return { task: await session.open(whole, { digest, chat: digestOf(), repeats: true }), waits };
+  return { task: await session.open(submitRequest, { digest, chat: computeDigest(), repeats: true }), waits };
 }
 
+/** Whether the conversation has an open question that its next message would answer. */
 function asksInChat({ ports: { state }, caller }: Session, context: string): boolean {
   const tasks = state
     .conversationTasks(conversationOf(caller, context))
@@ -131,23 +135,23 @@ function asksInChat({ ports: { state }, caller }: Session, context: string): boo
   );
 }
 
-async function answer(
+async function answerQuestion(
   session: Session,
-  name: string,
+  taskId: string,
   message: Message,
   key: string,
   user?: string,
 ): Promise<Omit<Taken, "waits">> {
   const { state } = session.ports;
   const { contextId } = message;
-  const task = await session.find(name);
+  const task = await session.find(taskId);
   if (
     contextId &&
     ![idOf, conversationOf].some((read) => read(session.caller, contextId) === task.conversation)
   )
     throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
-  const shared = session.sharedDigest("a2a", message.messageId, task.id);
-  if (listAnswerIds(state, task).some((id) => id === shared || id === key))
+  const answerId = session.sharedDigest("a2a", message.messageId, task.id);
+  if (listAnswerIds(state, task).some((id) => id === answerId || id === key))
     return { task: task.id };
   const questionId = message.metadata?.["questionId"];
   const question = listOpenQuestions(state, task).find(({ id }) => (questionId ?? id) === id);
@@ -161,11 +165,11 @@ async function answer(
   return {
     task: task.id,
     answered: question.id,
-    complaint: await session.answer(question, textOf(message), shared, user),
+    complaint: await session.answer(question, joinParts(message), answerId, user),
   };
 }
 
-function textOf({ parts }: Message): string {
+function joinParts({ parts }: Message): string {
   const texts = parts.map(({ text, data }) => {
     if (text === undefined && data === undefined)
       throw new RpcError(A2A.content, "A message can have texts and data, but no files.");

@@ -15,22 +15,22 @@ import type { Session } from "../session/session.ts";
 /** Skips the tasks of the message's own conversation, because the agent already knows them. */
 export async function describeReferences(
   session: Session,
-  names: readonly string[],
+  taskIds: readonly string[],
   contextId: string | null | undefined,
 ): Promise<readonly Said[]> {
   const { caller, ports } = session;
   const { state } = ports;
   const defaults = getRequestDefaults(state, contextId ?? undefined);
-  let room = getSizeLimits(defaults).referencedTextsBytesMax;
-  async function read(body: Body): Promise<string> {
-    if (typeof body === "string" || body.bytes > room) return markBeginning(body);
-    room -= body.bytes;
+  let remainingBytes = getSizeLimits(defaults).referencedTextsBytesMax;
+  async function readWithinLimit(body: Body): Promise<string> {
+    if (typeof body === "string" || body.bytes > remainingBytes) return markBeginning(body);
+    remainingBytes -= body.bytes;
     return ports.readBody(body);
   }
 
   const texts: string[] = [];
-  for (const name of names) {
-    const task = isId(name) && session.may("read") ? state.task(idOf(caller, name)) : undefined;
+  for (const taskId of taskIds) {
+    const task = isId(taskId) && session.may("read") ? state.task(idOf(caller, taskId)) : undefined;
     if (task === undefined || !reaches(caller, { task })) {
       texts.push("The message refers to a task that is not known here.");
       continue;
@@ -38,8 +38,8 @@ export async function describeReferences(
     if (contextId && task.conversation === conversationOf(caller, contextId)) continue;
     // A reference must not bring back what a guardrail has refused or redacted.
     const record = task.refusal === "input" || isUnchecked(task) ? undefined : state.input(task.id);
-    const input = await read(toBody(getAgentInput(record), getAgentInputBody(record)));
-    const output = await read(task.output ?? "");
+    const input = await readWithinLimit(toBody(getAgentInput(record), getAgentInputBody(record)));
+    const output = await readWithinLimit(task.output ?? "");
     texts.push(
       `The message refers to a task that is ${task.status}.\nIts request: ${input}\nIts answer: ${output}`,
     );

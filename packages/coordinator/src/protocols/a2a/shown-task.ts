@@ -44,7 +44,7 @@ export const updatedAt = (
 ): number => endedAt ?? state.taskEvent(id, events)?.at ?? openedAt;
 
 /** Parts of these types are sent unchanged, each as the data of a status update. */
-const AS_DATA: readonly AnyPart["type"][] = [
+const DATA_PART_TYPES: readonly AnyPart["type"][] = [
   "call",
   "result",
   "progress",
@@ -54,7 +54,7 @@ const AS_DATA: readonly AnyPart["type"][] = [
   "data",
 ];
 
-const KINDS = {
+const V03_EVENT_KINDS = {
   task: "task",
   statusUpdate: "status-update",
   artifactUpdate: "artifact-update",
@@ -62,19 +62,19 @@ const KINDS = {
 
 export class ShownTask {
   private readonly session: Session;
-  private readonly isOlder: boolean;
+  private readonly isV03: boolean;
   private readonly ids: { readonly taskId: string; readonly contextId: string };
   /** Whether the stream's artifact has text of the current step. */
   private hasText = false;
 
-  private readonly base: string;
+  private readonly baseUrl: string;
 
-  /** @param base the coordinator's address as the client knows it */
-  constructor(session: Session, isOlder: boolean, taskId: string, base: string) {
-    this.base = base;
+  /** @param baseUrl the coordinator's address as the client knows it */
+  constructor(session: Session, isV03: boolean, taskId: string, baseUrl: string) {
+    this.baseUrl = baseUrl;
     const { conversation } = session.ports.reads.found(taskId);
     this.session = session;
-    this.isOlder = isOlder;
+    this.isV03 = isV03;
     // A client that has chosen the context id expects the same id back, without the tenant and the
     // owner that Triad adds to it.
     this.ids = { taskId, contextId: nameOfConversation(session.caller, conversation) };
@@ -84,16 +84,16 @@ export class ShownTask {
    * Returns the complete A2A task, with its status and artifacts.
    * @param complaint why the last answer to the task's question was rejected
    */
-  whole(standing: Standing, complaint?: string): object {
-    const { output } = standing;
-    return this.task(
-      this.statusOf(standing, complaint),
-      output === undefined ? [] : [this.artifact(output), ...this.files(standing)],
+  whole(snapshot: Standing, complaint?: string): object {
+    const { output } = snapshot;
+    return this.buildTask(
+      this.describeStatus(snapshot, complaint),
+      output === undefined ? [] : [this.buildArtifact(output), ...this.buildFileArtifacts(snapshot)],
     );
   }
 
-  event(kind: keyof typeof KINDS, fields: object): object {
-    return this.isOlder ? { kind: KINDS[kind], ...fields } : { [kind]: fields };
+  event(kind: keyof typeof V03_EVENT_KINDS, fields: object): object {
+    return this.isV03 ? { kind: V03_EVENT_KINDS[kind], ...fields } : { [kind]: fields };
   }
 
   /**
@@ -106,12 +106,12 @@ export class ShownTask {
     answered?: string,
     complaint?: string,
   ): AsyncGenerator<object, void> {
-    yield this.event("task", this.task(this.status("working"), []));
+    yield this.event("task", this.buildTask(this.buildStatus("working"), []));
     let isNew = answered === undefined;
     for await (const part of this.session.follow(this.ids.taskId, signal)) {
       isNew ||= part.type === "answer" && part.id === answered;
-      yield* this.texts(part);
-      if (isNew) yield* this.tool(part);
+      yield* this.streamText(part);
+      if (isNew) yield* this.streamDataPart(part);
     }
     yield* this.end(complaint);
   }
@@ -123,56 +123,57 @@ export class ShownTask {
    */
   async *subscription(signal: AbortSignal): AsyncGenerator<object, void> {
     const { taskId } = this.ids;
-    const begun = await this.session.standing(taskId);
-    yield this.event("task", this.whole(begun));
-    let asked = begun.question?.id;
+    const initial = await this.session.standing(taskId);
+    yield this.event("task", this.whole(initial));
+    let openQuestionId = initial.question?.id;
     for await (const part of followTaskParts(taskId, this.session.ports, signal)) {
-      if (part.type === "end" || (part.type === "waits" && this.isOlder)) break;
-      yield* this.texts(part);
-      if (begun.task.phase === "ended") continue;
-      if (asked === undefined) yield* this.tool(part);
-      if (part.type !== "waits" && (part.type !== "answer" || part.id !== asked)) continue;
-      const standing = await this.session.standing(taskId);
-      const question = part.type === "waits" ? standing.question?.id : undefined;
-      if (question !== asked)
-        yield this.update(
-          question === undefined ? this.status("working") : this.statusOf(standing),
+      if (part.type === "end" || (part.type === "waits" && this.isV03)) break;
+      yield* this.streamText(part);
+      if (initial.task.phase === "ended") continue;
+      if (openQuestionId === undefined) yield* this.streamDataPart(part);
+      if (part.type !== "waits" && (part.type !== "answer" || part.id !== openQuestionId)) continue;
+      const snapshot = await this.session.standing(taskId);
+      const question = part.type === "waits" ? snapshot.question?.id : undefined;
+      if (question !== openQuestionId)
+        yield this.buildStatusUpdate(
+          question === undefined ? this.buildStatus("working") : this.describeStatus(snapshot),
           false,
         );
-      asked = question;
+      openQuestionId = question;
     }
     yield* this.end();
   }
 
-  private *texts(part: AnyPart): Generator<object> {
-    if (part.type === "text") yield this.text(part.text, this.hasText);
-    if (part.type === "void") yield this.text(part.kept, false);
+  /** A `void` part retracts text. The artifact is then replaced by what remains valid (`kept`). */
+  private *streamText(part: AnyPart): Generator<object> {
+    if (part.type === "text") yield this.buildTextUpdate(part.text, this.hasText);
+    if (part.type === "void") yield this.buildTextUpdate(part.kept, false);
     if (part.type === "text" || part.type === "void" || part.type === "step")
       this.hasText = part.type === "text" || (part.type === "void" && part.kept !== "");
   }
 
   /** The final chunk has the whole output, because some clients keep only the last chunk. */
   private async *end(complaint?: string): AsyncGenerator<object, void> {
-    const standing = await this.session.standing(this.ids.taskId);
-    if (standing.output !== undefined) yield this.text(standing.output, false, true);
-    for (const artifact of this.files(standing))
+    const snapshot = await this.session.standing(this.ids.taskId);
+    if (snapshot.output !== undefined) yield this.buildTextUpdate(snapshot.output, false, true);
+    for (const artifact of this.buildFileArtifacts(snapshot))
       yield this.event("artifactUpdate", { ...this.ids, artifact, append: false, lastChunk: true });
-    yield this.update(this.statusOf(standing, complaint), true);
+    yield this.buildStatusUpdate(this.describeStatus(snapshot, complaint), true);
   }
 
-  private *tool(part: AnyPart): Generator<object> {
-    if (!AS_DATA.includes(part.type)) return;
+  private *streamDataPart(part: AnyPart): Generator<object> {
+    if (!DATA_PART_TYPES.includes(part.type)) return;
     const id = "id" in part ? part.id : crypto.randomUUID();
-    yield this.update(
-      this.status("working", `${this.ids.taskId}-${part.type}-${id}`, [this.part("data", part)]),
+    yield this.buildStatusUpdate(
+      this.buildStatus("working", `${this.ids.taskId}-${part.type}-${id}`, [this.buildPart("data", part)]),
       false,
     );
   }
 
-  private files({ task, output }: Standing): readonly object[] {
-    const partOf = ({ id, name, type }: FileView): object => {
-      const url = `${this.base}/v1/files/${encodeURIComponent(id)}`;
-      return this.isOlder
+  private buildFileArtifacts({ task, output }: Standing): readonly object[] {
+    const toFilePart = ({ id, name, type }: FileView): object => {
+      const url = `${this.baseUrl}/v1/files/${encodeURIComponent(id)}`;
+      return this.isV03
         ? { kind: "file", file: { uri: url, name, mimeType: type } }
         : { url, filename: name, mediaType: type };
     };
@@ -180,13 +181,13 @@ export class ShownTask {
     return files.map((file, i) => ({
       artifactId: `file-${i + 1}`,
       name: file.name,
-      parts: [partOf(file)],
+      parts: [toFilePart(file)],
     }));
   }
 
-  private task(status: object, artifacts: readonly object[]): object {
+  private buildTask(status: object, artifacts: readonly object[]): object {
     return {
-      ...(this.isOlder ? { kind: "task" } : {}),
+      ...(this.isV03 ? { kind: "task" } : {}),
       id: this.ids.taskId,
       contextId: this.ids.contextId,
       status,
@@ -194,68 +195,68 @@ export class ShownTask {
     };
   }
 
-  private statusOf(standing: Standing, complaint?: string): object {
-    const { id, error, refusal } = standing.task;
-    const timestamp = iso(updatedAt(this.session.ports.state, standing.task));
-    const { question } = standing;
+  private describeStatus(snapshot: Standing, complaint?: string): object {
+    const { id, error, refusal } = snapshot.task;
+    const timestamp = iso(updatedAt(this.session.ports.state, snapshot.task));
+    const { question } = snapshot;
     if (question !== undefined) {
       const { choices, schema } = question;
       const rules =
-        (choices ?? schema) === undefined ? [] : [this.part("data", { choices, schema })];
+        (choices ?? schema) === undefined ? [] : [this.buildPart("data", { choices, schema })];
       const messageId = complaint === undefined ? question.id : crypto.randomUUID();
       return {
-        ...this.status(
-          stateOf(standing),
+        ...this.buildStatus(
+          stateOf(snapshot),
           messageId,
-          [this.part("text", formatQuestion(question, complaint)), ...rules],
+          [this.buildPart("text", formatQuestion(question, complaint)), ...rules],
           { questionId: question.id },
         ),
         timestamp,
       };
     }
-    if (waitsForReviewer(this.session.ports.state, standing.task))
+    if (waitsForReviewer(this.session.ports.state, snapshot.task))
       return {
-        ...this.status("working", `${id}-staff`, [this.part("text", WAITS_FOR_REVIEWER)]),
+        ...this.buildStatus("working", `${id}-staff`, [this.buildPart("text", WAITS_FOR_REVIEWER)]),
         timestamp,
       };
-    const why = error === null ? refusal && standing.output : `${error.code}: ${error.message}`;
-    const reason = why === undefined ? [] : [this.part("text", why)];
-    return { ...this.status(stateOf(standing), `${id}-end`, reason), timestamp };
+    const reasonText = error === null ? refusal && snapshot.output : `${error.code}: ${error.message}`;
+    const reason = reasonText === undefined ? [] : [this.buildPart("text", reasonText)];
+    return { ...this.buildStatus(stateOf(snapshot), `${id}-end`, reason), timestamp };
   }
 
-  private status(
+  private buildStatus(
     state: string,
     messageId?: string,
     parts: readonly object[] = [],
     metadata?: object,
   ): object {
-    const by = this.isOlder ? { kind: "message", role: "agent" } : { role: "ROLE_AGENT" };
+    const sender = this.isV03 ? { kind: "message", role: "agent" } : { role: "ROLE_AGENT" };
     return {
-      state: this.isOlder ? state : stateName(state),
+      state: this.isV03 ? state : stateName(state),
       ...(parts.length === 0
         ? {}
-        : { message: { messageId, ...by, ...this.ids, parts, ...(metadata && { metadata }) } }),
+        : { message: { messageId, ...sender, ...this.ids, parts, ...(metadata && { metadata }) } }),
     };
   }
 
-  private update(status: object, final: boolean): object {
-    return this.event("statusUpdate", { ...this.ids, status, ...(this.isOlder ? { final } : {}) });
+  private buildStatusUpdate(status: object, final: boolean): object {
+    return this.event("statusUpdate", { ...this.ids, status, ...(this.isV03 ? { final } : {}) });
   }
 
-  private text(text: string, append: boolean, lastChunk = false): object {
+  private buildTextUpdate(text: string, append: boolean, lastChunk = false): object {
     return this.event("artifactUpdate", {
       ...this.ids,
-      artifact: this.artifact(text),
+      artifact: this.buildArtifact(text),
       append,
       lastChunk,
     });
   }
 
-  private artifact(text: string): object {
-    return { artifactId: "answer", name: "answer", parts: [this.part("text", text)] };
+  private buildArtifact(text: string): object {
+    return { artifactId: "answer", name: "answer", parts: [this.buildPart("text", text)] };
   }
 
-  private part(kind: "text" | "data", value: unknown): object {
-    return { ...(this.isOlder ? { kind } : {}), [kind]: value };
+  private buildPart(kind: "text" | "data", value: unknown): object {
+    return { ...(this.isV03 ? { kind } : {}), [kind]: value };
   }
 }

@@ -2,8 +2,8 @@
  * Implements `ListTasks` of A2A 1.0 on top of the cluster's own task list.
  *
  * A2A wants the tasks sorted by their last change, and their total number. Both would require
- * reading all tasks. So the tasks are read in batches (`part`) of a limited size, and are sorted
- * only within a batch. A page token names its batch and the last task that was sent.
+ * reading all tasks. So the tasks are read in batches of a limited size, and are sorted only within
+ * a batch. A page token names its batch and the last task that was sent.
  */
 import { isId, type TaskStatus } from "@triad/protocol";
 import { z } from "zod";
@@ -52,7 +52,7 @@ const query = z.object({
   includeArtifacts: z.boolean().default(false),
 });
 
-export async function listTasks(session: Session, params: unknown, base: string): Promise<object> {
+export async function listTasks(session: Session, params: unknown, baseUrl: string): Promise<object> {
   const {
     contextId,
     status,
@@ -63,9 +63,9 @@ export async function listTasks(session: Session, params: unknown, base: string)
   } = readParams(query, params);
   const { state } = session.ports;
   session.needs("read", "Listing tasks");
-  const [, before = "0", lastAt = "0", lastId = "", part = pageToken] = TOKEN.exec(pageToken) ?? [];
-  const { found, next } = await partOf(session, contextId, status, part);
-  const all = found
+  const [, earlierCount = "0", lastAt = "0", lastId = "", batchCursor = pageToken] = TOKEN.exec(pageToken) ?? [];
+  const { found: batch, next } = await readBatch(session, contextId, status, batchCursor);
+  const matching = batch
     .map((task) => ({
       task,
       question: listOpenQuestions(state, task)[0],
@@ -78,54 +78,54 @@ export async function listTasks(session: Session, params: unknown, base: string)
         (since === undefined || one.at >= Date.parse(since)),
     )
     .sort((a, b) => b.at - a.at || (a.task.id < b.task.id ? 1 : -1));
-  const left = all.filter(
+  const remaining = matching.filter(
     ({ at, task }) =>
       lastId === "" || at < Number(lastAt) || (at === Number(lastAt) && task.id < lastId),
   );
   const tasks: object[] = [];
   let length = 0;
-  for (const one of left.slice(0, pageSize)) {
-    const standing = includeArtifacts ? await session.standing(one.task.id) : one;
+  for (const entry of remaining.slice(0, pageSize)) {
+    const snapshot = includeArtifacts ? await session.standing(entry.task.id) : entry;
     tasks.push({
-      ...new ShownTask(session, false, one.task.id, base).whole(standing),
+      ...new ShownTask(session, false, entry.task.id, baseUrl).whole(snapshot),
       ...(includeArtifacts ? {} : { artifacts: undefined }),
     });
-    length += standing.output?.length ?? 0;
+    length += snapshot.output?.length ?? 0;
     if (length > ARTIFACTS_LENGTH_MAX) break;
   }
-  const totalSize = Number(before) + all.length;
-  const last = tasks.length < left.length ? left[tasks.length - 1] : undefined;
-  const nextPart = next === undefined ? "" : `${totalSize} 0  ${next}`;
+  const totalSize = Number(earlierCount) + matching.length;
+  const last = tasks.length < remaining.length ? remaining[tasks.length - 1] : undefined;
+  const nextBatchToken = next === undefined ? "" : `${totalSize} 0  ${next}`;
   return {
     tasks,
-    nextPageToken: last === undefined ? nextPart : `${before} ${last.at} ${last.task.id} ${part}`,
+    nextPageToken: last === undefined ? nextBatchToken : `${earlierCount} ${last.at} ${last.task.id} ${batchCursor}`,
     pageSize,
     totalSize,
   };
 }
 
-async function partOf(
+async function readBatch(
   { caller, ports }: Session,
   context: string,
   status: string,
   after: string,
 ): Promise<{ readonly found: readonly TaskRecord[]; readonly next?: string | undefined }> {
   const reads = await ports.reads.current();
-  const recordsOf = (rows: readonly { readonly task: string }[]): readonly TaskRecord[] =>
+  const readAccessibleTasks = (rows: readonly { readonly task: string }[]): readonly TaskRecord[] =>
     rows
       .flatMap(({ task }) => ports.state.task(task) ?? [])
       .filter((task) => reaches(caller, { task }));
   if (context !== "")
     return {
       found: isId(context)
-        ? recordsOf(ports.state.conversationTasks(conversationOf(caller, context)))
+        ? readAccessibleTasks(ports.state.conversationTasks(conversationOf(caller, context)))
         : [],
     };
-  const found = new Map<string, TaskRecord>();
+  const tasksById = new Map<string, TaskRecord>();
   let next: string | undefined = after;
   for (let pages = 0; pages < PAGES_READ && next !== undefined; pages++) {
     const { space, user = "" } = caller;
-    const given = Object.entries({
+    const filters = Object.entries({
       status: STATUSES[status]?.join(),
       space,
       user,
@@ -134,12 +134,12 @@ async function partOf(
       limit: String(ROWS_READ),
     });
     const page = await reads.tasks(
-      readParams(taskFilter, Object.fromEntries(given.filter(([, value]) => value !== ""))),
+      readParams(taskFilter, Object.fromEntries(filters.filter(([, value]) => value !== ""))),
     );
-    for (const task of recordsOf(page.tasks)) found.set(task.id, task);
+    for (const task of readAccessibleTasks(page.tasks)) tasksById.set(task.id, task);
     next = page.next;
   }
   // The cursor of the next batch may contain the id of another user's task, so an end user gets
   // only the first batch.
-  return { found: [...found.values()], next: caller.user === undefined ? next : undefined };
+  return { found: [...tasksById.values()], next: caller.user === undefined ? next : undefined };
 }

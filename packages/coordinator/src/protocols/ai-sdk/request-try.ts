@@ -26,7 +26,7 @@ const CLOSE_MS = 50;
 export class RequestTry {
   /** The same for all tries of the request. */
   readonly digest: string;
-  private readonly afterMs: number;
+  private readonly sinceFirstTryMs: number;
   private readonly firstAt: number;
   private readonly ports: AdapterPorts;
 
@@ -54,18 +54,18 @@ export class RequestTry {
   private constructor(ports: AdapterPorts, digest: string, afterMs: number) {
     this.ports = ports;
     this.digest = digest;
-    this.afterMs = afterMs;
+    this.sinceFirstTryMs = afterMs;
     this.firstAt = ports.clock.wallMs() - afterMs;
   }
 
   get isRepeat(): boolean {
-    return this.afterMs > 0;
+    return this.sinceFirstTryMs > 0;
   }
 
   /** Whether a later try has taken over the task, so that nobody waits for this try. */
   get isOvertaken(): boolean {
     const { tasks = [] } = this.ports.state.request(this.digest) ?? {};
-    return tasks.some(({ shown }) => Number(shown) > this.afterMs);
+    return tasks.some(({ shown: recordedMs }) => Number(recordedMs) > this.sinceFirstTryMs);
   }
 
   /**
@@ -73,12 +73,12 @@ export class RequestTry {
    * reveal that if the chat was deleted meanwhile, or had no task yet.
    * @throws TriadError TRIAD_NOT_READY
    */
-  async refuseIfAbandoned({ hasLeft }: AdapterCall): Promise<void> {
+  async refuseIfAbandoned({ hasLeft: hasDisconnected }: AdapterCall): Promise<void> {
     if (this.ports.loopLag.recentMs() < FREEZE_MS) {
       return;
     }
     await pause(this.ports.clock, CLOSE_MS);
-    if (hasLeft()) {
+    if (hasDisconnected()) {
       throw new TriadError("TRIAD_NOT_READY", "The client has left a frozen coordinator.");
     }
   }
@@ -87,16 +87,20 @@ export class RequestTry {
    * Removes the tasks that came after the request's first try. Both lists have the oldest first.
    */
   omitLaterTasks(tasks: readonly TaskRecord[]): readonly TaskRecord[] {
-    const [noted] = findTasksByDigest(this.ports.state, this.digest);
-    if (noted !== undefined) {
-      return tasks.slice(0, tasks.findIndex(({ id }) => id === noted.id) + 1);
+    const [recordedTask] = findTasksByDigest(this.ports.state, this.digest);
+    if (recordedTask !== undefined) {
+      return tasks.slice(0, tasks.findIndex(({ id }) => id === recordedTask.id) + 1);
     }
     return this.isRepeat ? tasks.filter(({ openedAt }) => openedAt <= this.firstAt) : tasks;
   }
 
-  /** Records this try's task in the log, where the other tries can see it. */
+  /**
+   * Records this try's task in the table that deduplicates requests, where the other tries can see
+   * it. The free-form field `shown` gets the time since the first try, which orders the tries. The
+   * flag for a disconnected client (`isLeft`) stays off.
+   */
   async note(task: string): Promise<void> {
-    const { ports, digest, afterMs } = this;
+    const { ports, digest, sinceFirstTryMs: afterMs } = this;
     await ports.commands.write({
       type: "NoteRequest",
       digest,
@@ -117,12 +121,13 @@ export class RequestTry {
 export async function answerTry(
   ports: AdapterPorts,
   call: AdapterCall,
-  { task, tried }: { readonly task: string; readonly tried: RequestTry | undefined },
+  { task, tried: requestTry }: { readonly task: string; readonly tried: RequestTry | undefined },
   send: () => Promise<boolean>,
 ): Promise<boolean> {
-  if (tried?.isRepeat) {
-    await tried.note(task);
+  if (requestTry?.isRepeat) {
+    await requestTry.note(task);
   }
+  // A client that disconnected before the response began may be retrying elsewhere.
   const mayRetry = call.hasLeft();
   if (await send()) {
     return false;
@@ -130,12 +135,12 @@ export async function answerTry(
 
   const session = new Session(ports, call.request.caller);
   const { cancelOnDisconnect = [] } = session.team(ports.state.task(task));
-  if (tried !== undefined && call.hasLeft() && cancelOnDisconnect.includes("ai-sdk")) {
+  if (requestTry !== undefined && call.hasLeft() && cancelOnDisconnect.includes("ai-sdk")) {
     if (mayRetry) {
       await pause(ports.clock, RETRY_WAIT_MS);
     }
     await ports.reads.current();
-    if (tried.isOvertaken) {
+    if (requestTry.isOvertaken) {
       return false;
     }
   }

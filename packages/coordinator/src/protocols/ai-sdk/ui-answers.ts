@@ -29,19 +29,19 @@ export class UiAnswers {
   private readonly session: Session;
   private readonly user: string | undefined;
   private readonly tasks: readonly TaskRecord[];
-  private readonly asked: UiRequest;
+  private readonly request: UiRequest;
 
   /** @param tasks the chat's latest tasks, the oldest first */
   constructor(
     session: Session,
     user: string | undefined,
     tasks: readonly TaskRecord[],
-    asked: UiRequest,
+    request: UiRequest,
   ) {
     this.session = session;
     this.user = user;
     this.tasks = tasks;
-    this.asked = asked;
+    this.request = request;
   }
 
   /**
@@ -50,16 +50,16 @@ export class UiAnswers {
    */
   async continueMessage(continued: SentMessage): Promise<AnswerMessage> {
     const { state } = this.session.ports;
-    const own = this.match([continued], (task) => listOpenQuestions(state, task));
-    for (const match of own) {
-      const complaint = await this.pass(match);
-      if (complaint !== undefined) throw new TriadError("TRIAD_ANSWER_INVALID", complaint);
+    const matches = this.match([continued], (task) => listOpenQuestions(state, task));
+    for (const match of matches) {
+      const rejection = await this.submitAnswer(match);
+      if (rejection !== undefined) throw new TriadError("TRIAD_ANSWER_INVALID", rejection);
     }
     await this.passAll();
     const listAll = (task: TaskRecord): readonly Question[] =>
       [...listQuestions(state, task)].map(([question]) => question).reverse();
     // An earlier request, or somebody else, may have answered them all.
-    const first = own[0] ?? this.match([continued], listAll).at(-1);
+    const first = matches[0] ?? this.match([continued], listAll).at(-1);
     if (first !== undefined)
       return {
         task: first.task,
@@ -68,7 +68,7 @@ export class UiAnswers {
         continued,
       };
     const latest = this.tasks.at(-1);
-    if (latest !== undefined && this.asked.route === undefined)
+    if (latest !== undefined && this.request.route === undefined)
       return { task: latest.id, answered: "", mark: "", continued };
     throw new TriadError(
       "TRIAD_TASK_NOT_FOUND",
@@ -85,12 +85,12 @@ export class UiAnswers {
     const { session, user } = this;
     const { state } = session.ports;
     let hasAnswered = false;
-    for (const match of this.match(this.asked.messages, (task) => listOpenQuestions(state, task))) {
+    for (const match of this.match(this.request.messages, (task) => listOpenQuestions(state, task))) {
       const isUsable = match.given.kind !== "error" || isBrowserCall(state, match.question);
       if (
         isUsable &&
         session.mayAnswer(match.question, user) &&
-        (await this.pass(match)) === undefined
+        (await this.submitAnswer(match)) === undefined
       )
         hasAnswered = true;
     }
@@ -139,20 +139,20 @@ export class UiAnswers {
   }
 
   private isDropped(task: TaskRecord): boolean {
-    const { session, user, asked } = this;
+    const { session, user, request: asked } = this;
     const { state } = session.ports;
     const open = listOpenQuestions(state, task);
     if (!open.some((question) => isBrowserCall(state, question)) || !waitsForPeople(state, task)) {
       return false;
     }
-    const shown = new Set(
+    const sentCallIds = new Set(
       asked.messages.flatMap(({ parts }) => parts.map((part) => removeMark(part.toolCallId ?? ""))),
     );
     return open.every(
       (question) =>
         isAboutCall(state, question) &&
         session.mayAnswer(question, user) &&
-        !listUiIds(state, task, question).some((id) => shown.has(id)),
+        !listUiIds(state, task, question).some((id) => sentCallIds.has(id)),
     );
   }
 
@@ -173,18 +173,18 @@ export class UiAnswers {
   }
 
   /** Passes one answer on. Returns the reason if the answer is rejected. */
-  private pass({ question, given }: Match): Promise<string | undefined> {
+  private submitAnswer({ question, given }: Match): Promise<string | undefined> {
     const { session, user } = this;
     const value = toAnswerValue(session.ports.state, question, given);
-    const expectsMessage = this.asked.continued === undefined;
+    const expectsMessage = this.request.continued === undefined;
     return session.answer(question, value, session.digest(question.id), user, expectsMessage);
   }
 }
 
 /** Whether the chat UI shows the question as a part of its call, and not as the tool `ask`. */
 export function isAboutCall(state: StateReader, question: Question): boolean {
-  const { task, asked, member, n } = question;
-  const { toolCall } = state.effect(task, asked, member, n) ?? {};
+  const { task, asked: step, member, n } = question;
+  const { toolCall } = state.effect(task, step, member, n) ?? {};
   return toolCall !== undefined && (isApproval(state, question) || isBrowserCall(state, question));
 }
 
@@ -206,39 +206,39 @@ function findSharedId(state: StateReader, task: TaskRecord, question: Question):
     : question.id;
 }
 
-const isBrowserCall = (state: StateReader, { task, asked, member, n }: Question): boolean =>
-  state.effect(task, asked, member, n)?.kind === "browser";
+const isBrowserCall = (state: StateReader, { task, asked: step, member, n }: Question): boolean =>
+  state.effect(task, step, member, n)?.kind === "browser";
 
 /**
  * Converts what the browser has sent to the question's answer. A tool's result is wrapped in an
  * object, to tell it from a typed message, which can answer the same call.
  * @throws TriadError TRIAD_BAD_REQUEST
  */
-function toAnswerValue(state: StateReader, question: Question, given: GivenAnswer): Json {
-  if (given.kind === "click") {
-    const reason = cutWithMark(given.reason.trim(), limits.REASON_LENGTH_MAX);
-    if (given.isApproved) return "yes";
-    return reason !== "" && takesReason(state, question) ? { no: reason } : "no";
+function toAnswerValue(state: StateReader, question: Question, answer: GivenAnswer): Json {
+  if (answer.kind === "click") {
+    const reason = cutWithMark(answer.reason.trim(), limits.REASON_LENGTH_MAX);
+    if (answer.isApproved) return "yes";
+    return reason !== "" && mayPassReason(state, question) ? { no: reason } : "no";
   }
   if (isBrowserCall(state, question))
-    return given.kind === "error" ? { error: given.error } : { output: given.output };
-  if (given.kind === "error")
+    return answer.kind === "error" ? { error: answer.error } : { output: answer.output };
+  if (answer.kind === "error")
     throw new TriadError(
       "TRIAD_BAD_REQUEST",
       "A question needs an answer. Only a tool of the page can end with an error.",
     );
   // With `client.streamChat`, approvals are answered with buttons. If a tool output arrives for one
   // anyway, it is turned into a string, so that it can't change the call's arguments.
-  const isText = removeMark(given.id) !== question.id && isApproval(state, question);
-  return isText ? JSON.stringify(given.output) : given.output;
+  const isText = removeMark(answer.id) !== question.id && isApproval(state, question);
+  return isText ? JSON.stringify(answer.output) : answer.output;
 }
 
 /**
  * Whether the reason for a denial may be passed on. A model reads the reason, so it must not bypass
  * the team's input guardrails.
  */
-function takesReason(state: StateReader, { task, asked, member, n }: Question): boolean {
-  const effect = state.effect(task, asked, member, n);
+function mayPassReason(state: StateReader, { task, asked: step, member, n }: Question): boolean {
+  const effect = state.effect(task, step, member, n);
   const { checksReasons } = getTaskDefaults(state, state.task(task));
   const isSafe = checksReasons || !hasInputGuardrails(state);
   return isSafe && effect !== undefined && approvesTool(effect);

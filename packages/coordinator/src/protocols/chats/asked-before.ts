@@ -37,15 +37,15 @@ export function isAnsweredWith({ phase, output }: TaskRecord, message: string): 
 /** Whether the question's recorded answer equals the answer that this text would give. */
 export function gotAnswer(
   state: StateReader,
-  { task, asked, member, n }: Question,
+  { task, asked: step, member, n }: Question,
   text: string,
 ): boolean {
-  const effect = state.effect(task, asked, member, n);
+  const effect = state.effect(task, step, member, n);
   try {
     if (effect?.outcome?.kind !== "returned") return false;
     const { value, body } = effect.outcome;
-    const given = parseChatText(effect, text);
-    return body === undefined ? value === given : body.ref === sha256(Buffer.from(given));
+    const parsedAnswer = parseChatText(effect, text);
+    return body === undefined ? value === parsedAnswer : body.ref === sha256(Buffer.from(parsedAnswer));
   } catch (error) {
     if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return false;
     throw error;
@@ -85,25 +85,27 @@ export function findQuestion(
   task: TaskRecord,
   message?: Said,
 ): AskedBefore | undefined {
-  const shown = message === undefined ? undefined : normalizeText(message.text);
-  let over: AskedBefore | undefined;
-  for (const [found, effect] of listQuestions(state, task)) {
+  const messageText = message === undefined ? undefined : normalizeText(message.text);
+  let latestClosed: AskedBefore | undefined;
+  for (const [question, effect] of listQuestions(state, task)) {
+    // Skips a question that the message does not show. Ids (`asks`) decide if the protocol has
+    // them, and otherwise the text. Without a message the test is undefined, so nothing is skipped.
     if (
-      (message?.asks?.includes(found.id) ??
-        shown?.includes(
+      (message?.asks?.includes(question.id) ??
+        messageText?.includes(
           normalizeText(
-            effect.question === null && found.answeredBy !== "staff"
+            effect.question === null && question.answeredBy !== "staff"
               ? effect.name
-              : found.text.slice(0, effect.questionBody && COMPARED_LENGTH),
+              : question.text.slice(0, effect.questionBody && COMPARED_LENGTH),
           ),
         )) === false
     )
       continue;
-    if (found.isOpen) return found;
-    if (message === undefined && found.answeredBy === "staff") continue;
-    over ??= found;
+    if (question.isOpen) return question;
+    if (message === undefined && question.answeredBy === "staff") continue;
+    latestClosed ??= question;
   }
-  return over;
+  return latestClosed;
 }
 
 /** The task's open questions, the latest first. */
@@ -117,8 +119,8 @@ export function findAnswered(
   state: StateReader,
   openBefore: readonly AskedBefore[],
 ): AskedBefore | undefined {
-  return openBefore.findLast(({ task, asked, member, n }) => {
-    const effect = state.effect(task, asked, member, n);
+  return openBefore.findLast(({ task, asked: step, member, n }) => {
+    const effect = state.effect(task, step, member, n);
     return effect?.answer?.inChat === true && effect.state !== "asked";
   });
 }

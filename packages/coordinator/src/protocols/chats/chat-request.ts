@@ -71,8 +71,8 @@ export interface ChatRequest {
 }
 
 /** Whether the last message is the user's and has a text or files, as every request must. */
-export function endsWithUser(said: readonly Said[]): boolean {
-  const last = said.at(-1);
+export function endsWithUser(messages: readonly Said[]): boolean {
+  const last = messages.at(-1);
   return last?.by === "user" && (last.text.trim() !== "" || last.files !== undefined);
 }
 
@@ -103,35 +103,35 @@ export class ChatDigests {
   private readonly request: ChatRequest;
   private readonly sha256: Sha256;
   private readonly names: ChatNames;
-  private readonly isNamed: boolean;
+  private readonly hasIdOrUser: boolean;
 
   constructor(request: ChatRequest, sha256: Sha256) {
     this.request = request;
     this.sha256 = sha256;
     this.names = resolveChatNames(request);
-    this.isNamed = this.names.chat !== undefined || isPersonal(request.caller, this.names);
+    this.hasIdOrUser = this.names.chat !== undefined || isPersonal(request.caller, this.names);
   }
 
   /** The digest of the whole request. */
   whole(): string {
-    return this.isNamed ? this.owned("request", this.content()) : this.wholeByKey();
+    return this.hasIdOrUser ? this.hashWithOwner("request", this.content()) : this.wholeByKey();
   }
 
   /** The digest of the whole request as feature level 2 computed it, which includes the API key. */
   wholeByKey(): string {
-    return this.byKey(this.names, this.content());
+    return this.hashWithApiKey(this.names, this.content());
   }
 
   /**
    * The digest of a chat up to a message. Clients change system messages, for example to insert the
    * time. So system messages count only if the chat has neither an id nor a known user.
    */
-  chat(said: readonly Said[], after?: ChatRequest["after"]): string {
-    const counted = this.isNamed ? filterSpoken(said) : said;
+  chat(messages: readonly Said[], after?: ChatRequest["after"]): string {
+    const counted = this.hasIdOrUser ? omitSystemMessages(messages) : messages;
     const hashes = counted.flatMap(({ by, files = [] }, at) =>
       by === "user" ? files.map(({ hash }) => [at, hash]) : [],
     );
-    return this.owned("chat", [
+    return this.hashWithOwner("chat", [
       trimMessages(counted),
       counted.map(({ name }) => name),
       after,
@@ -141,17 +141,17 @@ export class ChatDigests {
 
   /** The digest of the chat's id, whatever its messages are. Undefined if the chat has no id. */
   id(): string | undefined {
-    return this.names.chat === undefined ? undefined : this.owned("id", null);
+    return this.names.chat === undefined ? undefined : this.hashWithOwner("id", null);
   }
 
   /** The digest of the user's messages alone. */
-  asked(said: readonly Said[]): string {
-    return this.owned("asked", trimMessages(said.filter(({ by }) => by === "user")));
+  asked(messages: readonly Said[]): string {
+    return this.hashWithOwner("asked", trimMessages(messages.filter(({ by }) => by === "user")));
   }
 
   /** The digest `chat` as feature level 2 computed it, without headers and system messages. */
-  chatByKey(said: readonly Said[]): string {
-    return this.byKey(this.request.inBody, trimMessages(filterSpoken(said)));
+  chatByKey(messages: readonly Said[]): string {
+    return this.hashWithApiKey(this.request.inBody, trimMessages(omitSystemMessages(messages)));
   }
 
   private content(): unknown {
@@ -159,14 +159,14 @@ export class ChatDigests {
     return idempotencyKey === undefined ? body : [idempotencyKey, body];
   }
 
-  private owned(kind: string, content: unknown): string {
+  private hashWithOwner(kind: string, content: unknown): string {
     const { caller, agent = "" } = this.request;
     const { user = "", chat = "" } = this.names;
     return this.sha256(
       encodeCanonical([
         kind,
         identifyOwner(caller),
-        this.isNamed ? "" : caller.who,
+        this.hasIdOrUser ? "" : caller.who,
         agent,
         user,
         chat,
@@ -175,7 +175,7 @@ export class ChatDigests {
     );
   }
 
-  private byKey({ user = "", chat = "" }: ChatNames, content: unknown): string {
+  private hashWithApiKey({ user = "", chat = "" }: ChatNames, content: unknown): string {
     const { caller, agent = "" } = this.request;
     return this.sha256(
       encodeCanonical([caller.who, caller.space, agent, user, chat, JSON.stringify(content)]),
@@ -183,7 +183,7 @@ export class ChatDigests {
   }
 }
 
-const filterSpoken = (said: readonly Said[]): readonly Said[] =>
-  said.filter(({ by }) => by !== "system");
-const trimMessages = (said: readonly Said[]): readonly (readonly string[])[] =>
-  said.map(({ by, text }) => [by, text.trim()]);
+const omitSystemMessages = (messages: readonly Said[]): readonly Said[] =>
+  messages.filter(({ by }) => by !== "system");
+const trimMessages = (messages: readonly Said[]): readonly (readonly string[])[] =>
+  messages.map(({ by, text }) => [by, text.trim()]);

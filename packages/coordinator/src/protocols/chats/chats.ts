@@ -89,7 +89,7 @@ export class ChatMessage {
   /** The last task of the same message or chat. A new one inherits its idempotency keys. */
   private regenerates: string | undefined;
   /** The position of the agent's last message, or -1. */
-  private readonly lastAnswer: number;
+  private readonly lastAnswerIndex: number;
   /**
    * The id under which this message is recorded if it answers a question. `ofChat` identifies the
    * chat up to this message, and `whole` adds the digest of the request.
@@ -97,16 +97,16 @@ export class ChatMessage {
   private readonly answerId: { readonly ofChat: string; readonly whole: string };
 
   constructor(ports: AdapterPorts, request: ChatRequest) {
-    const { caller, said, after, repeats, idempotencyKey } = request;
-    checkSpeakers(caller, said);
+    const { caller, said: messages, after, repeats, idempotencyKey } = request;
+    checkSpeakers(caller, messages);
     this.ports = ports;
     this.request = request;
     this.session = new Session(ports, caller);
     this.digests = new ChatDigests(request, ports.sha256);
-    this.lastAnswer = said.findLastIndex(({ by }) => by === "assistant");
-    const byKey = this.digests.wholeByKey();
-    const digest = ports.state.request(byKey) !== undefined ? byKey : this.digests.whole();
-    const chat = this.digests.chat(said, after);
+    this.lastAnswerIndex = messages.findLastIndex(({ by }) => by === "assistant");
+    const legacyDigest = this.digests.wholeByKey();
+    const digest = ports.state.request(legacyDigest) !== undefined ? legacyDigest : this.digests.whole();
+    const chat = this.digests.chat(messages, after);
     this.sender = {
       digest,
       chat,
@@ -116,6 +116,7 @@ export class ChatMessage {
     this.answerId = { ofChat, whole: `${ofChat}${digest.slice(0, DIGITS)}` };
   }
 
+  /** Finds or opens the task, by the rules above. */
   async take(): Promise<ChatTask> {
     const { state } = this.ports;
     const tries = this.earlierTries();
@@ -123,12 +124,12 @@ export class ChatMessage {
     this.regenerates = tries.at(-1)?.id;
     if (task === undefined) return { ...(await this.takeNew()), notice };
     // A client that lost its connection has not seen the answer yet, so it gets no notice.
-    const isBack =
+    const isReconnect =
       state
         .request(this.sender.digest)
         ?.tasks.some((one) => one.task === task && one.isLeft === true) === true;
     await this.session.note(this.sender.digest, task);
-    return { ...this.opened(task), notice: isBack ? undefined : notice };
+    return { ...this.toChatTask(task), notice: isReconnect ? undefined : notice };
   }
 
   /**
@@ -145,9 +146,9 @@ export class ChatMessage {
     )
       return [];
     // The digest also leads to a task whose question this message has answered.
-    const isOwn = (task: TaskRecord): boolean =>
+    const wasOpenedByMessage = (task: TaskRecord): boolean =>
       ports.state.input(task.id)?.input === getTaskInput(request.said) && !this.hasAnswered(task);
-    return findTasksByDigest(ports.state, sender.chat).filter(isOwn);
+    return findTasksByDigest(ports.state, sender.chat).filter(wasOpenedByMessage);
   }
 
   private async takeNew(): Promise<ChatTask> {
@@ -156,28 +157,28 @@ export class ChatMessage {
     if (request.after !== undefined) return this.follow(request.after);
     const isRepeatedIn = (task: TaskRecord): boolean =>
       sender.repeats === true && listAnswerIds(state, task).includes(answerId.whole);
-    const earlier = findEarlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer);
-    return (await this.takeUnfinished(earlier)) ?? this.takeAfter(earlier);
+    const earlier = findEarlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswerIndex);
+    return (await this.continueUnfinished(earlier)) ?? this.answerOrOpen(earlier);
   }
 
   /**
    * Continues the conversation of a previous message whose answer the chat lacks. Returns undefined
    * if the chat has that answer, or if the previous message's task is not known.
    */
-  private async takeUnfinished(earlier: Earlier | undefined): Promise<ChatTask | undefined> {
+  private async continueUnfinished(earlier: Earlier | undefined): Promise<ChatTask | undefined> {
     const { ports, request, digests } = this;
     const previous = request.said.slice(0, -1).findLastIndex(({ by }) => by === "user");
-    if (earlier !== undefined && (previous < this.lastAnswer || this.isAnswer(earlier)))
+    if (earlier !== undefined && (previous < this.lastAnswerIndex || this.isAnswer(earlier)))
       return undefined;
     const unfinished = await findUnfinishedTask(ports, request, digests, previous);
     if (unfinished === undefined) return undefined;
     const question = findQuestion(ports.state, unfinished);
     const openBefore = listOpenAsked(ports.state, unfinished);
-    const task = await this.continued(unfinished, Math.max(previous, this.lastAnswer));
+    const task = await this.continueConversation(unfinished, Math.max(previous, this.lastAnswerIndex));
     // The conversation has taken the message as the answer to a question with `inChat`.
     if (task === unfinished.id && question !== undefined)
-      return shownAfter(unfinished, findAnswered(ports.state, openBefore) ?? question);
-    return task === undefined ? undefined : this.opened(task);
+      return toAnsweredTask(unfinished, findAnswered(ports.state, openBefore) ?? question);
+    return task === undefined ? undefined : this.toChatTask(task);
   }
 
   private isAnswer({ task, question }: Earlier): boolean {
@@ -190,7 +191,7 @@ export class ChatMessage {
     );
   }
 
-  private async takeAfter(earlier: Earlier | undefined): Promise<ChatTask> {
+  private async answerOrOpen(earlier: Earlier | undefined): Promise<ChatTask> {
     if (earlier?.question === undefined) return this.open(earlier?.task);
     const { state } = this.ports;
     const { task, question } = earlier;
@@ -223,7 +224,7 @@ export class ChatMessage {
     // A "yes" to an earlier question must not approve this one.
     const isOvertaken = answers !== undefined && answers < listAnswerIds(state, task).length;
     return isOvertaken
-      ? { ...shownAfter(task, question), complaint: OVERTAKEN }
+      ? { ...toAnsweredTask(task, question), complaint: OVERTAKEN }
       : this.answer(task, question);
   }
 
@@ -236,7 +237,7 @@ export class ChatMessage {
    * an error. Earlier messages with a file are skipped, because they were rejected.
    */
   private answerText(): string {
-    const since = this.request.said.slice(this.lastAnswer + 1);
+    const since = this.request.said.slice(this.lastAnswerIndex + 1);
     const texts = since.flatMap(({ by, text, files }, at) =>
       by === "user" && text !== "" && (files === undefined || at === since.length - 1)
         ? [text]
@@ -247,7 +248,7 @@ export class ChatMessage {
 
   async answer(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
     await this.session.note(this.sender.chat, task.id);
-    if (!question.isOpen || this.hasAnswered(task)) return shownAfter(task, question);
+    if (!question.isOpen || this.hasAnswered(task)) return toAnsweredTask(task, question);
     if (this.request.said.at(-1)?.files !== undefined) return this.answerWithFiles(task, question);
     const complaint = await this.session.answer(
       question,
@@ -255,7 +256,7 @@ export class ChatMessage {
       this.answerId.whole,
       resolveChatNames(this.request).user,
     );
-    return { ...shownAfter(task, question), complaint };
+    return { ...toAnsweredTask(task, question), complaint };
   }
 
   /**
@@ -263,13 +264,13 @@ export class ChatMessage {
    * conversation, which takes it as the answer if the question has `inChat`.
    */
   private async answerWithFiles(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
-    const { task: asker, asked, member, n } = question;
-    if (this.ports.state.effect(asker, asked, member, n)?.answer?.inChat !== true)
-      return { ...shownAfter(task, question), complaint: TEXT_ONLY };
+    const { task: asker, asked: step, member, n } = question;
+    if (this.ports.state.effect(asker, step, member, n)?.answer?.inChat !== true)
+      return { ...toAnsweredTask(task, question), complaint: TEXT_ONLY };
     const openBefore = listOpenAsked(this.ports.state, task);
-    const taken = await this.submit({ conversation: task.conversation }, [], task.id, false);
-    if (taken !== task.id) return this.opened(taken);
-    return shownAfter(task, findAnswered(this.ports.state, openBefore) ?? question);
+    const taskId = await this.submit({ conversation: task.conversation }, [], task.id, false);
+    if (taskId !== task.id) return this.toChatTask(taskId);
+    return toAnsweredTask(task, findAnswered(this.ports.state, openBefore) ?? question);
   }
 
   /** @param unsent what was said before the messages of the request */
@@ -277,8 +278,8 @@ export class ChatMessage {
     earlier: TaskRecord | undefined,
     unsent: () => Promise<readonly Said[]> = async () => [],
   ): Promise<ChatTask> {
-    const task = await this.continued(earlier, this.lastAnswer);
-    return this.opened(task ?? (await this.beginConversation(await unsent())));
+    const task = await this.continueConversation(earlier, this.lastAnswerIndex);
+    return this.toChatTask(task ?? (await this.beginConversation(await unsent())));
   }
 
   /** Opens a task in a new conversation, which inherits the chat's idempotency keys (rule C6). */
@@ -291,30 +292,30 @@ export class ChatMessage {
     return task;
   }
 
-  private opened(task: string): ChatTask {
+  private toChatTask(task: string): ChatTask {
     return { task, left: () => this.session.left(this.sender.digest, task) };
   }
 
   /**
    * Opens a task in the conversation of `earlier` (rule C1). Returns undefined if that conversation
    * already has a newer task.
-   * @param known the position of the last message that the conversation has
+   * @param lastKnownIndex the position of the last message that the conversation has
    */
-  private async continued(
+  private async continueConversation(
     earlier: TaskRecord | undefined,
-    known: number,
+    lastKnownIndex: number,
   ): Promise<string | undefined> {
     const { state } = this.ports;
-    const { said } = this.request;
+    const { said: messages } = this.request;
     if (earlier === undefined || state.conversation(earlier.conversation)?.opened !== earlier.place)
       return undefined;
-    const system = filterSystemMessages(said.slice(0, known + 1));
+    const system = filterSystemMessages(messages.slice(0, lastKnownIndex + 1));
     // Follows C3.
     const changed = system.length === 0 || hasSystemMessages(state, earlier, system) ? [] : system;
     const history = [
       ...changed,
       ...findUnheardMessages(state, earlier),
-      ...said.slice(known + 1, -1),
+      ...messages.slice(lastKnownIndex + 1, -1),
     ];
     const steers = earlier.phase !== "ended" && isInstructed(state, earlier); // Follows C4.
     try {
@@ -323,7 +324,7 @@ export class ChatMessage {
         history,
         earlier.id,
       );
-      if (steers) await this.session.note(this.digests.asked(said), task);
+      if (steers) await this.session.note(this.digests.asked(messages), task);
       return task;
     } catch (error) {
       // Another request has continued the same chat at this moment.
@@ -333,15 +334,15 @@ export class ChatMessage {
   }
 
   async submit(
-    where: Pick<SubmitRequest, "conversation" | "whenBusy">,
+    target: Pick<SubmitRequest, "conversation" | "whenBusy">,
     history: readonly Said[],
     follows?: string,
     namesAgent = true,
   ): Promise<string> {
-    const { said, agent, caller } = this.request;
+    const { said: messages, agent, caller } = this.request;
     const { user = caller.name } = resolveChatNames(this.request);
-    const input = getTaskInput(said);
-    const last = said.at(-1)?.files ?? [];
+    const input = getTaskInput(messages);
+    const last = messages.at(-1)?.files ?? [];
     const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
     const files = await storeFiles(this.ports, caller, caller.user ?? user, last, earlier);
     const attached = [...earlier, ...last].filter((file) => files.has(file));
@@ -349,11 +350,11 @@ export class ChatMessage {
       history,
       utf8Length(input),
       attached,
-      getSizeLimits(getRequestDefaults(this.ports.state, where.conversation)),
+      getSizeLimits(getRequestDefaults(this.ports.state, target.conversation)),
     );
-    const order = {
+    const submitRequest = {
       input,
-      ...where,
+      ...target,
       observations,
       ...(files.size === 0 ? {} : { files: attached.flatMap((file) => files.get(file) ?? []) }),
       ...(agent === undefined || !namesAgent ? {} : { to: agent }),
@@ -367,7 +368,7 @@ export class ChatMessage {
       ...(otherVersions && { otherVersions }),
       ...(this.regenerates !== undefined && { regenerates: this.regenerates }),
     };
-    const task = await this.session.open(order, sender, {
+    const task = await this.session.open(submitRequest, sender, {
       history: locateUserMessages(history, observations, attached),
       hasPage: this.request.hasPage === true,
       imported: history.flatMap(({ imported }) => imported ?? []),
@@ -390,7 +391,7 @@ export function getTaskInput(chatMessages: readonly Said[]): string {
  * The result for a message that has answered a question. Repeating an answer changes nothing, so a
  * broken connection need not be recorded.
  */
-const shownAfter = (task: TaskRecord, question: AskedBefore): ChatTask => ({
+const toAnsweredTask = (task: TaskRecord, question: AskedBefore): ChatTask => ({
   task: task.id,
   answered: question.id,
   left: async () => undefined,

@@ -39,13 +39,13 @@ export interface Search {
 
 export function findEarlierTask(search: Search, lastAnswer: number): Earlier | undefined {
   const { state, request, digests } = search;
-  const { said, caller, inBody, inHeaders } = request;
-  const message = said[lastAnswer];
+  const { said: messages, caller, inBody, inHeaders } = request;
+  const message = messages[lastAnswer];
   if (message === undefined) return undefined;
   // In the Responses API, a task has a message for each round.
-  const before = said.slice(
+  const history = messages.slice(
     0,
-    said.findLastIndex(({ by }, at) => at < lastAnswer && by !== "assistant") + 1,
+    messages.findLastIndex(({ by }, at) => at < lastAnswer && by !== "assistant") + 1,
   );
   const choose = (tasks: readonly TaskRecord[], names: ChatNames): Earlier | undefined =>
     chooseTask(
@@ -56,21 +56,21 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
         message,
       ),
       names,
-      before,
+      history,
     );
-  const own = findTasksByDigest(state, digests.chat(before));
-  const hasOwnName = inHeaders.chat !== undefined || inHeaders.user !== undefined;
-  if (hasOwnName && own.length > 0) return choose(own, resolveChatNames(request));
+  const currentMatches = findTasksByDigest(state, digests.chat(history));
+  const isNamedInHeaders = inHeaders.chat !== undefined || inHeaders.user !== undefined;
+  if (isNamedInHeaders && currentMatches.length > 0) return choose(currentMatches, resolveChatNames(request));
   // The older digests (`chatByKey`) include neither system messages nor headers, so the system
   // messages are compared here.
   const needsSameSystem = inBody.chat === undefined && !isPersonal(caller, inBody);
-  const byKey = findTasksByDigest(state, digests.chatByKey(before)).filter(
+  const legacyMatches = findTasksByDigest(state, digests.chatByKey(history)).filter(
     (task) =>
       task.user === inBody.user &&
-      !own.some(({ id }) => id === task.id) &&
-      (!needsSameSystem || hasSystemMessages(state, task, before)),
+      !currentMatches.some(({ id }) => id === task.id) &&
+      (!needsSameSystem || hasSystemMessages(state, task, history)),
   );
-  return choose([...byKey, ...own], inBody);
+  return choose([...legacyMatches, ...currentMatches], inBody);
 }
 
 /** The oldest first. */
@@ -93,18 +93,18 @@ function filterMatching(
 
 function chooseTask(
   { state, request, isRepeatedIn }: Search,
-  all: readonly Earlier[],
+  candidates: readonly Earlier[],
   names: ChatNames,
-  before: readonly Said[],
+  history: readonly Said[],
 ): Earlier | undefined {
-  if (all.length <= 1 || names.chat !== undefined) return all.at(-1); // Follows E2.
+  if (candidates.length <= 1 || names.chat !== undefined) return candidates.at(-1); // Follows E2.
   if (!isPersonal(request.caller, names)) return undefined;
-  const repeated = all.findLast(({ task }) => isRepeatedIn(task));
+  const repeated = candidates.findLast(({ task }) => isRepeatedIn(task));
   if (repeated !== undefined) return repeated;
   // Follows E3.
-  const alike = preferTasks(all, ({ task }) => hasSystemMessages(state, task, before));
-  const left = preferTasks(alike, ({ question }) => question?.isOpen === true);
-  return left.length === 1 ? left[0] : undefined;
+  const withSameSystem = preferTasks(candidates, ({ task }) => hasSystemMessages(state, task, history));
+  const remaining = preferTasks(withSameSystem, ({ question }) => question?.isOpen === true);
+  return remaining.length === 1 ? remaining[0] : undefined;
 }
 
 function preferTasks(

@@ -21,7 +21,7 @@ import type { Said } from "./chat-request.ts";
 const toChatEntry = ({ by, text }: Observation): Said => ({ by, text });
 
 /** The tasks of a conversation up to this one, without those that ended before any agent ran. */
-function listHeardTasks(state: StateReader, last: TaskRecord): readonly TaskRecord[] {
+function listTasksSeenByAgents(state: StateReader, last: TaskRecord): readonly TaskRecord[] {
   return state
     .conversationTasks(last.conversation)
     .flatMap(({ task }) => state.task(task) ?? [])
@@ -35,7 +35,7 @@ export async function readHistory(
 ): Promise<readonly Said[]> {
   const newestFirst: Said[][] = [];
   let bytes = 0;
-  for (const task of listHeardTasks(state, last).toReversed()) {
+  for (const task of listTasksSeenByAgents(state, last).toReversed()) {
     // One task more than fits is read, so that the agent is told that messages are left out.
     if (bytes > limits.VALUE_BYTES_MAX) break;
     const { input = "", observations = [] } = state.input(task.id) ?? {};
@@ -79,15 +79,15 @@ export function hasSystemMessages(
   task: TaskRecord,
   chatMessages: readonly Said[],
 ): boolean {
-  const wanted = filterSystemMessages(chatMessages);
+  const expected = filterSystemMessages(chatMessages);
   const systemMessages = filterSystemMessages(
-    listHeardTasks(state, task).flatMap(({ id }) =>
+    listTasksSeenByAgents(state, task).flatMap(({ id }) =>
       (state.input(id)?.observations ?? []).map(toChatEntry),
     ),
   );
-  if (wanted.length === 0) return systemMessages.length === 0;
-  return wanted.every(
-    ({ text }, at) => systemMessages.at(at - wanted.length)?.text.trim() === text.trim(),
+  if (expected.length === 0) return systemMessages.length === 0;
+  return expected.every(
+    ({ text }, at) => systemMessages.at(at - expected.length)?.text.trim() === text.trim(),
   );
 }
 
@@ -117,29 +117,29 @@ export function toObservations(
   attached: readonly ChatFile[],
   { combinedRequestBytesMax }: SizeLimits,
 ): readonly Observation[] {
-  const kept: Observation[] = [];
+  const observations: Observation[] = [];
   const hashes = new Set(attached.map(({ hash }) => hash));
   const all = history.map((one) => withFiles(one, hashes)).filter(({ text }) => text !== "");
   // Under a combined limit, the history gets what the input and the empty facts leave.
-  const combinedRoom =
+  const combinedBytesMax =
     combinedRequestBytesMax === undefined
       ? undefined
       : combinedRequestBytesMax - inputBytes - "{}".length;
-  const room = combinedRoom ?? limits.VALUE_BYTES_MAX;
-  let left = room - NOTE_BYTES;
+  const bytesMax = combinedBytesMax ?? limits.VALUE_BYTES_MAX;
+  let remainingBytes = bytesMax - NOTE_BYTES;
   for (const one of all.toReversed()) {
-    left -= utf8Length(one.text) + one.by.length + 3;
-    if (left < 0) break;
-    kept.push(one);
+    remainingBytes -= utf8Length(one.text) + one.by.length + 3;
+    if (remainingBytes < 0) break;
+    observations.push(one);
   }
-  kept.reverse();
-  const lost = all.length - kept.length;
-  if (lost > 0 && room > NOTE_BYTES)
-    kept.unshift({
+  observations.reverse();
+  const omittedCount = all.length - observations.length;
+  if (omittedCount > 0 && bytesMax > NOTE_BYTES)
+    observations.unshift({
       by: "history",
-      text: `[Earlier messages left out, because the chat is too long: ${lost}]`,
+      text: `[Earlier messages left out, because the chat is too long: ${omittedCount}]`,
     });
-  return joinOldest(kept, combinedRoom);
+  return joinOldest(observations, combinedBytesMax);
 }
 
 /**
@@ -161,7 +161,7 @@ export function locateUserMessages(
       ? observations.findLastIndex((one) => one.by === "history")
       : observation;
     const end = chatMessages.length - observations.length + position + 1;
-    const own = chatMessages.slice(isJoined ? 0 : end - 1, end).flatMap(({ files = [] }) => files);
-    return [{ observation, files: attached.flatMap((file, n) => (own.includes(file) ? [n] : [])) }];
+    const messageFiles = chatMessages.slice(isJoined ? 0 : end - 1, end).flatMap(({ files = [] }) => files);
+    return [{ observation, files: attached.flatMap((file, n) => (messageFiles.includes(file) ? [n] : [])) }];
   });
 }

@@ -9,25 +9,28 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { identifyOwner } from "./chat-request.ts";
 
-const computeDigest = ({ sha256 }: AdapterPorts, task: string): string =>
+const computeOpenerKey = ({ sha256 }: AdapterPorts, task: string): string =>
   sha256(encodeCanonical(["signed in", task]));
-const createMark = ({ sha256 }: AdapterPorts, caller: Caller): string =>
+const hashCaller = ({ sha256 }: AdapterPorts, caller: Caller): string =>
   sha256(encodeCanonical(identifyOwner(caller)));
-const findOpener = (ports: AdapterPorts, task: string): string | undefined =>
-  ports.state.request(computeDigest(ports, task))?.tasks.at(-1)?.shown;
+const readOpenerHash = (ports: AdapterPorts, task: string): string | undefined =>
+  ports.state.request(computeOpenerKey(ports, task))?.tasks.at(-1)?.shown;
 
 /**
- * A task's record does not say which signed-in user opened it. So this is written to the log
- * separately, before the client learns the task's id.
+ * Records which signed-in user (`subject`) has opened the task, which the task's record does not
+ * say. Call this before the client learns the task's id.
+ *
+ * The user's hash goes into the table that deduplicates requests, whose field `shown` can hold any
+ * string. Its flag for a disconnected client (`isLeft`) does not apply.
  */
 export async function noteOpener(ports: AdapterPorts, caller: Caller, task: string): Promise<void> {
-  if (caller.subject === undefined || findOpener(ports, task) !== undefined) return;
+  if (caller.subject === undefined || readOpenerHash(ports, task) !== undefined) return;
   await ports.commands.write({
     type: "NoteRequest",
-    digest: computeDigest(ports, task),
+    digest: computeOpenerKey(ports, task),
     task,
     isLeft: false,
-    shown: createMark(ports, caller),
+    shown: hashCaller(ports, caller),
   });
 }
 
@@ -45,8 +48,9 @@ export function isOwnTask(
   // their messages, so the caller must own the conversation too.
   if (!reaches(caller, { task }) || !reaches(caller, { conversation: task.conversation }))
     return false;
+  // The id of a tenant's task ends with `@` and the tenant's name.
   if (caller.space !== "" && !task.id.endsWith(`@${caller.space}`)) return false;
   if (user !== undefined && (task.user ?? user) !== user) return false;
-  const opener = caller.subject === undefined ? undefined : findOpener(ports, task.id);
-  return opener === undefined || opener === createMark(ports, caller);
+  const opener = caller.subject === undefined ? undefined : readOpenerHash(ports, task.id);
+  return opener === undefined || opener === hashCaller(ports, caller);
 }

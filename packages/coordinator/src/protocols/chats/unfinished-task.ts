@@ -33,19 +33,19 @@ export async function findUnfinishedTask(
 ): Promise<TaskRecord | undefined> {
   const { state } = ports;
   if (previous < 0 || resolveChatNames(request).chat === undefined) return undefined; // Follows F1.
-  const before = request.said.slice(0, previous + 1);
-  const own = findTasksByDigest(state, digests.chat(before)).at(-1);
-  if (own === undefined) return findTasksByDigest(state, digests.asked(before)).at(-1); // Follows F2.
-  if (!isInstructed(state, own)) return undefined;
-  if (own.status !== "completed" || own.steers === true) return own;
-  const shown = request.said
+  const history = request.said.slice(0, previous + 1);
+  const task = findTasksByDigest(state, digests.chat(history)).at(-1);
+  if (task === undefined) return findTasksByDigest(state, digests.asked(history)).at(-1); // Follows F2.
+  if (!isInstructed(state, task)) return undefined;
+  if (task.status !== "completed" || task.steers === true) return task;
+  const displayedTexts = request.said
     .slice(previous + 1)
     .flatMap(({ by, text }) => (by === "assistant" ? [text] : []));
   // Follows F3.
-  return dense(await readTaskText(ports, own)).startsWith(dense(shown.join(""))) ? own : undefined;
+  return removeWhitespace(await readTaskText(ports, task)).startsWith(removeWhitespace(displayedTexts.join(""))) ? task : undefined;
 }
 
-const dense = (text: string): string => text.replaceAll(/\s+/g, "");
+const removeWhitespace = (text: string): string => text.replaceAll(/\s+/g, "");
 
 /** Returns all the text that a task has streamed. The task must have ended. */
 async function readTaskText(ports: PartPorts, { id }: TaskRecord): Promise<string> {

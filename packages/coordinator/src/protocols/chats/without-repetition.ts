@@ -16,45 +16,46 @@ export function listSeenTexts(
   const opening = chatMessages
     .slice(0, -1)
     .findLastIndex(({ by, text }) => by === "user" && text === input);
-  const own = opening < 0 ? [] : chatMessages.slice(opening).filter(({ by }) => by === "assistant");
-  return own
+  const assistantMessages = opening < 0 ? [] : chatMessages.slice(opening).filter(({ by }) => by === "assistant");
+  return assistantMessages
     .flatMap(({ text }) => text.split("\n\n"))
     .filter((paragraph) => paragraph.trim() !== "");
 }
 
 export async function* withoutRepetition(
   parts: AsyncIterable<AnyPart>,
-  answered: string,
-  seen: readonly string[],
+  answeredQuestionId: string,
+  seenParagraphs: readonly string[],
 ): AsyncGenerator<AnyPart, void> {
-  let unused = seen;
+  let unmatchedParagraphs = seenParagraphs;
   let text = "";
   /**
    * Set from the answer until the asking step ends: the step's text before the answer, and what the
    * reader has been given.
    */
-  let asker: { readonly before: string; readonly shown: ShownStep } | undefined;
+  let askingStep: { readonly before: string; readonly shown: ShownStep } | undefined;
   for await (const part of parts) {
     if (part.type === "text") text += part.text;
+    // A `void` part retracts text, and `kept` is what remains valid.
     if (part.type === "void") text = part.kept;
     const isText = part.type === "text" || part.type === "void";
     if (
-      asker !== undefined &&
+      askingStep !== undefined &&
       (isText || part.type === "stepEnd" || part.type === "waits" || part.type === "end")
     ) {
-      const { length, mayGoOn } = findRepetition(text, unused);
-      const isHeld = isText && mayGoOn;
-      const from = Math.max(length, text.startsWith(asker.before) ? asker.before.length : 0);
-      if (!isHeld)
-        yield* asker.shown.next([from === 0 ? text : asker.before + text.slice(from)], true);
+      const { length, mayGoOn } = findRepetition(text, unmatchedParagraphs);
+      const mustBuffer = isText && mayGoOn;
+      const from = Math.max(length, text.startsWith(askingStep.before) ? askingStep.before.length : 0);
+      if (!mustBuffer)
+        yield* askingStep.shown.next([from === 0 ? text : askingStep.before + text.slice(from)], true);
     }
-    if (asker === undefined || !isText) yield part;
+    if (askingStep === undefined || !isText) yield part;
     if (part.type === "question")
-      unused = unused.filter((paragraph) => !part.text.split("\n\n").includes(paragraph));
+      unmatchedParagraphs = unmatchedParagraphs.filter((paragraph) => !part.text.split("\n\n").includes(paragraph));
     if (part.type === "stepEnd")
-      [unused, text, asker] = [findRepetition(text, unused).left, "", undefined];
-    if (part.type === "answer" && part.id === answered)
-      asker = { before: text, shown: new ShownStep(part.step, text) };
+      [unmatchedParagraphs, text, askingStep] = [findRepetition(text, unmatchedParagraphs).left, "", undefined];
+    if (part.type === "answer" && part.id === answeredQuestionId)
+      askingStep = { before: text, shown: new ShownStep(part.step, text) };
   }
 }
 

@@ -34,7 +34,7 @@ const fields = z.object({
   required: z.array(z.string()).optional(),
 });
 
-export function formOf({ text, choices, schema }: Question, complaint: string | undefined): object {
+export function formOf({ text, choices, schema }: Question, validationError: string | undefined): object {
   const asText = {
     type: "string",
     enum: choices,
@@ -46,7 +46,7 @@ export function formOf({ text, choices, schema }: Question, complaint: string | 
     properties: { answer },
     required: ["answer"],
   };
-  const message = complaint === undefined ? text : `${complaint}\n\n${text}`;
+  const message = validationError === undefined ? text : `${validationError}\n\n${text}`;
   return { method: "elicitation/create", params: { mode: "form", message, requestedSchema } };
 }
 

@@ -62,7 +62,7 @@ class Exchange {
   /**
    * Resolves when a tool has begun its work. Rejects with an error that is not the client's fault.
    */
-  private readonly begun = Promise.withResolvers<"begun">();
+  private readonly toolStarted = Promise.withResolvers<"begun">();
   /**
    * The running handler. It is awaited here, because the SDK does not wait if the client has gone.
    */
@@ -83,7 +83,7 @@ class Exchange {
       rpc,
       session.ports.mcpStrict,
     );
-    const handler = createMcpHandler(() => this.server(), {
+    const handler = createMcpHandler(() => this.createServer(), {
       keepAliveMs: 0,
       onerror: (err) => request.log.debug({ err }, "MCP request refused"),
     });
@@ -91,15 +91,15 @@ class Exchange {
       new Request("http://localhost/mcp", { method: "POST", headers, signal }),
       { parsedBody: body },
     );
-    const messages = messagesOf(response, signal);
+    const messages = readMessages(response, signal);
     const first = messages.next();
     try {
-      const early = await Promise.race([this.begun.promise, first]);
-      if (early === "begun" || (early.done !== true && "method" in early.value))
-        return await sendEvents(call, lines(first, messages)); // Follows M1.
+      const firstOutcome = await Promise.race([this.toolStarted.promise, first]);
+      if (firstOutcome === "begun" || (firstOutcome.done !== true && "method" in firstOutcome.value))
+        return await sendEvents(call, toEventLines(first, messages)); // Follows M1.
       if (rpc.method === "initialize") void reply.header(SESSION_HEADER, crypto.randomUUID());
       void reply.code((await response).status);
-      return early.value; // Follows M2.
+      return firstOutcome.value; // Follows M2.
     } finally {
       await this.work;
       await messages.return();
@@ -107,7 +107,7 @@ class Exchange {
     }
   }
 
-  private server(): Server {
+  private createServer(): Server {
     const { session } = this;
     const { description: instructions } = session.team();
     const server = new Server(SERVER, {
@@ -115,13 +115,13 @@ class Exchange {
       ...(instructions === undefined ? {} : { instructions }),
     });
     server.setRequestHandler("tools/list", () =>
-      this.watched(async () => {
+      this.runHandler(async () => {
         await session.ports.reads.current();
         return { tools: [...listTools(session)], ...NOT_CACHED } as ListToolsResult;
       }),
     );
     server.setRequestHandler("tools/call", (_request, context) =>
-      this.watched(() => this.callTool(context)),
+      this.runHandler(() => this.callTool(context)),
     );
     return server;
   }
@@ -130,11 +130,11 @@ class Exchange {
    * Runs a handler and hides its unexpected errors, whose messages the SDK would send to the
    * client.
    */
-  private watched<T>(run: () => Promise<T>): Promise<T> {
+  private runHandler<T>(run: () => Promise<T>): Promise<T> {
     const result = run().catch((error: unknown) => {
       if (error instanceof RpcError) throw new ProtocolError(error.code, error.message);
       if (this.call.reply.sent) this.call.request.log.error({ err: error }, "an MCP tool failed");
-      this.begun.reject(error); // Follows M1.
+      this.toolStarted.reject(error); // Follows M1.
       throw new Error("Internal error. See the coordinator's log. The request may be repeated.");
     });
     this.work = Promise.allSettled([result]);
@@ -144,17 +144,17 @@ class Exchange {
   private async callTool({ mcpReq }: ServerContext): Promise<CallToolResult> {
     const { call, session, rpc } = this;
     const { headers } = call.request;
-    const can = withElicitation.safeParse(mcpReq.envelope).data?.[CLIENT_CAPABILITIES_META_KEY]
+    const elicitation = withElicitation.safeParse(mcpReq.envelope).data?.[CLIENT_CAPABILITIES_META_KEY]
       .elicitation;
     const run = await beginCall(session, rpc.params, {
       signal: call.signal,
       hasLeft: call.hasLeft,
-      hasForms: can !== undefined && ("form" in can || !("url" in can)),
+      hasForms: elicitation !== undefined && ("form" in elicitation || !("url" in elicitation)),
       key: headers["idempotency-key"]?.toString(),
       call: callDigest(session, headers, rpc.id),
       user: readChatHeaders(headers).user,
     });
-    this.begun.resolve("begun");
+    this.toolStarted.resolve("begun");
     const progressToken = mcpReq._meta?.progressToken;
     let progress = 0;
     const result = await run(async (message) => {
@@ -169,11 +169,11 @@ class Exchange {
 }
 
 /** Yields the messages of the SDK's response, whether that is JSON or an event stream. */
-async function* messagesOf(
-  answer: Promise<Response>,
+async function* readMessages(
+  pendingResponse: Promise<Response>,
   signal: AbortSignal,
 ): AsyncGenerator<object, void> {
-  const response = await answer;
+  const response = await pendingResponse;
   if (signal.aborted || response.body === null) return;
   if (response.headers.get("content-type")?.startsWith("text/event-stream") !== true)
     return yield (await response.json()) as object;
@@ -183,7 +183,7 @@ async function* messagesOf(
     if (data !== "") yield JSON.parse(data);
 }
 
-async function* lines(
+async function* toEventLines(
   first: Promise<IteratorResult<object, void>>,
   others: AsyncIterable<object>,
 ): AsyncGenerator<string, void> {

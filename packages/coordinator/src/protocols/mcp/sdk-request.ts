@@ -18,25 +18,25 @@ export interface SdkRequest {
   readonly body: unknown;
 }
 
-const NEWEST = "2026-07-28";
-const HEADERS_DIFFER = -32_020;
-const PASSED = ["accept", "content-type", "mcp-protocol-version", "mcp-method", "mcp-name"];
+const NEWEST_VERSION = "2026-07-28";
+const HEADER_MISMATCH_CODE = -32_020;
+const FORWARDED_HEADERS = ["accept", "content-type", "mcp-protocol-version", "mcp-method", "mcp-name"];
 
-const common = z.looseObject({
+const commonParamsSchema = z.looseObject({
   name: z.string().optional(),
   _meta: z.looseObject({ [VERSION]: z.string().optional() }).default({}),
 });
 
 export function sdkRequest(
-  given: IncomingHttpHeaders,
+  incomingHeaders: IncomingHttpHeaders,
   body: unknown,
   rpc: RpcRequest,
   isStrict: boolean,
 ): SdkRequest {
   const headers = Object.fromEntries(
-    PASSED.flatMap((name) => (given[name] === undefined ? [] : [[name, String(given[name])]])),
+    FORWARDED_HEADERS.flatMap((name) => (incomingHeaders[name] === undefined ? [] : [[name, String(incomingHeaders[name])]])),
   );
-  const { _meta: meta, ...params } = readParams(common, rpc.params);
+  const { _meta: meta, ...params } = readParams(commonParamsSchema, rpc.params);
   const mcpHeaders = {
     "mcp-protocol-version": meta[VERSION],
     "mcp-method": rpc.method,
@@ -45,33 +45,33 @@ export function sdkRequest(
   // A proxy may allow a request by these headers, so the body must say the same. The SDK checks
   // that only in the newest version.
   for (const [name, value] of Object.entries(mcpHeaders))
-    if (value !== undefined && decoded(headers[name] ?? value) !== value)
-      throw new RpcError(HEADERS_DIFFER, `The header ${name} differs from the body.`, 400);
+    if (value !== undefined && decodeHeader(headers[name] ?? value) !== value)
+      throw new RpcError(HEADER_MISMATCH_CODE, `The header ${name} differs from the body.`, 400);
   return isStrict
     ? { headers, body }
-    : completed(rpc, params, meta, meta[VERSION] ?? headers["mcp-protocol-version"]);
+    : fillMissingFields(rpc, params, meta, meta[VERSION] ?? headers["mcp-protocol-version"]);
 }
 
-function decoded(header: string): string {
+function decodeHeader(header: string): string {
   const [, base64] = /^=\?base64\?(.*)\?=$/.exec(header) ?? [];
   return base64 === undefined ? header : Buffer.from(base64, "base64").toString();
 }
 
-function completed(
+function fillMissingFields(
   { id, method }: RpcRequest,
   params: Readonly<Record<string, unknown>>,
   meta: Readonly<Record<string, unknown>>,
-  named?: string,
+  requestedVersion?: string,
 ): SdkRequest {
-  const { [VERSION]: _version, [CAPABILITIES]: can = {}, [CLIENT]: _client, ...others } = meta;
-  const isOlder = named === undefined || SUPPORTED_PROTOCOL_VERSIONS.includes(named);
+  const { [VERSION]: _version, [CAPABILITIES]: capabilities = {}, [CLIENT]: _client, ...otherMeta } = meta;
+  const isOlder = requestedVersion === undefined || SUPPORTED_PROTOCOL_VERSIONS.includes(requestedVersion);
   const headers = {
     accept: "application/json, text/event-stream",
     "content-type": "application/json",
   };
-  const request = (more: object, own: object = {}): SdkRequest => ({
-    headers: { ...headers, ...own },
-    body: { jsonrpc: "2.0", id, method, params: { ...params, ...more } },
+  const request = (extraParams: object, extraHeaders: object = {}): SdkRequest => ({
+    headers: { ...headers, ...extraHeaders },
+    body: { jsonrpc: "2.0", id, method, params: { ...params, ...extraParams } },
   });
   // Only the older versions have these two methods, and only the newest has `server/discover`.
   if (method === "initialize")
@@ -80,15 +80,15 @@ function completed(
       capabilities: {},
       clientInfo: { name: "", version: "" },
     });
-  if (method !== "server/discover" && (isOlder || (method === "ping" && named === NEWEST)))
-    return request({ _meta: others });
-  const version = isOlder ? NEWEST : named;
+  if (method !== "server/discover" && (isOlder || (method === "ping" && requestedVersion === NEWEST_VERSION)))
+    return request({ _meta: otherMeta });
+  const version = isOlder ? NEWEST_VERSION : requestedVersion;
   const name =
     typeof params["name"] === "string"
       ? { "mcp-name": `=?base64?${Buffer.from(params["name"]).toString("base64")}?=` }
       : {};
   return request(
-    { _meta: { ...others, [VERSION]: version, [CAPABILITIES]: can } },
+    { _meta: { ...otherMeta, [VERSION]: version, [CAPABILITIES]: capabilities } },
     {
       "mcp-protocol-version": encodeURI(version.toWellFormed()),
       "mcp-method": encodeURI(method.toWellFormed()),

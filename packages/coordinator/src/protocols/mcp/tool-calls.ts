@@ -31,6 +31,7 @@ export type ToolRun = (report: (line: string) => Promise<void>) => Promise<objec
 interface Client {
   readonly hasForms: boolean;
   readonly signal: AbortSignal;
+  /** Whether the client has disconnected. */
   readonly hasLeft: () => boolean;
   /** The request's Idempotency-Key header. */
   readonly key: string | undefined;
@@ -40,8 +41,9 @@ interface Client {
   readonly user: string | undefined;
 }
 
-interface Begun {
+interface StartedCall {
   readonly task: string;
+  /** Why the call's answer to a question was rejected. */
   readonly complaint?: string | undefined;
   /** Set if the call opened the task. */
   readonly digest?: string;
@@ -61,26 +63,26 @@ const toolCall = z.object({
 });
 
 const TOOLS: Readonly<
-  Record<string, (session: Session, input: unknown, client: Client) => Promise<Begun>>
+  Record<string, (session: Session, input: unknown, client: Client) => Promise<StartedCall>>
 > = {
   async ask(session, input, { key, user }) {
     const { message, agent, conversation } = readParams(askInput, input);
     // Models fill fields that they don't need with empty texts.
-    const order = {
+    const submitRequest = {
       input: message,
       ...(agent ? { to: agent } : {}),
       ...(conversation ? { conversation } : {}),
       ...(user ? { user } : {}),
     };
-    const byKey = session.digest("mcp", order, key);
+    const apiKeyDigest = session.digest("mcp", submitRequest, key);
     // A call in a conversation may be repeated with another API key.
-    const isShared = Boolean(conversation) && session.ports.state.request(byKey) === undefined;
-    const digest = isShared ? session.sharedDigest("mcp", order, key) : byKey;
+    const isShared = Boolean(conversation) && session.ports.state.request(apiKeyDigest) === undefined;
+    const digest = isShared ? session.sharedDigest("mcp", submitRequest, key) : apiKeyDigest;
     // Many clients cancel a call after a timeout, and their model then calls again. The earlier
     // task is looked up so that the result can warn of repeated tool calls.
-    const chat = session.digest("mcp order", order);
+    const chat = session.digest("mcp order", submitRequest);
     const earlier = findTasksByDigest(session.ports.state, chat).at(-1);
-    const task = await session.open(order, {
+    const task = await session.open(submitRequest, {
       digest,
       chat,
       ...(key === undefined ? {} : { repeats: true }),
@@ -132,20 +134,20 @@ export async function beginCall(
   const tool = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
   if (tool === undefined) throw new RpcError(RPC.params, `There is no tool ${quoted(name)}.`);
   try {
-    const begun = await (requestState === undefined
+    const started = await (requestState === undefined
       ? tool(session, input, client)
-      : takeForm(session, requestState, inputResponses, client.user));
-    const { task } = begun;
+      : submitForm(session, requestState, inputResponses, client.user));
+    const { task } = started;
     // `get` only watches a task, so cancelling or leaving that call must not cancel the task.
-    const isWork = name !== "get";
-    if (isWork && client.call !== undefined) await session.note(client.call, task);
+    const controlsTask = name !== "get";
+    if (controlsTask && client.call !== undefined) await session.note(client.call, task);
     return async (report) => {
-      if (begun.was === undefined && begun.complaint === undefined)
+      if (started.was === undefined && started.complaint === undefined)
         for await (const line of progress(session, task, client.signal)) await report(line);
-      if (isWork) await session.cancelIfLeft(client, "mcp", task);
-      if (client.signal.aborted && begun.digest !== undefined)
-        await session.left(begun.digest, task);
-      return resultOf(session, begun, client);
+      if (controlsTask) await session.cancelIfLeft(client, "mcp", task);
+      if (client.signal.aborted && started.digest !== undefined)
+        await session.left(started.digest, task);
+      return buildResult(session, started, client);
     };
   } catch (error) {
     // The error becomes a tool result, so that the model sees it and can correct its call.
@@ -157,12 +159,12 @@ export async function beginCall(
   }
 }
 
-async function takeForm(
+async function submitForm(
   session: Session,
   name: string,
   forms: Readonly<Record<string, FilledForm>>,
   user?: string,
-): Promise<Begun> {
+): Promise<StartedCall> {
   const task = await session.find(name);
   for (const question of listOpenQuestions(session.ports.state, task)) {
     const form = forms[question.id];
@@ -177,13 +179,13 @@ async function takeForm(
   return { task: task.id };
 }
 
-async function resultOf(
+async function buildResult(
   session: Session,
-  { task, complaint, notice, was }: Begun,
+  { task, complaint, notice, was }: StartedCall,
   client: Client,
 ): Promise<object> {
-  const standing = await session.standing(task);
-  const { question } = standing;
+  const snapshot = await session.standing(task);
+  const { question } = snapshot;
   if (question !== undefined && was === undefined && showsForm(session, question, client))
     return {
       resultType: "input_required",
@@ -192,8 +194,8 @@ async function resultOf(
     };
   return toolResult(
     session,
-    standing,
-    complaint !== undefined || (hasFailed(standing.task) && was !== "cancelled"),
+    snapshot,
+    complaint !== undefined || (hasFailed(snapshot.task) && was !== "cancelled"),
     { complaint, notice },
   );
 }
@@ -209,13 +211,13 @@ async function* progress(
   task: string,
   signal: AbortSignal,
 ): AsyncGenerator<string> {
-  const late = new AbortController();
-  const cancel = session.ports.clock.schedule(WAIT_MS, () => late.abort());
-  let goesOn = false;
+  const timeout = new AbortController();
+  const cancel = session.ports.clock.schedule(WAIT_MS, () => timeout.abort());
+  let isSameAgent = false;
   try {
-    for await (const part of session.follow(task, AbortSignal.any([signal, late.signal]))) {
-      if (part.type === "step" && !goesOn) yield `${part.agent || "An ensemble"} works on it.`;
-      if (part.type === "stepEnd") goesOn = part.goesOn === true;
+    for await (const part of session.follow(task, AbortSignal.any([signal, timeout.signal]))) {
+      if (part.type === "step" && !isSameAgent) yield `${part.agent || "An ensemble"} works on it.`;
+      if (part.type === "stepEnd") isSameAgent = part.goesOn === true;
       if (part.type === "call") yield `The tool ${part.tool} is called.`;
     }
   } finally {

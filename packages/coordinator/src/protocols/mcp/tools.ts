@@ -55,13 +55,13 @@ export function listTools(session: Session): readonly object[] {
     return { name, description, inputSchema, annotations: { readOnlyHint } };
   };
   const { description } = session.team();
-  const about = `Gives a request to the agents of the team "${session.ports.state.team()?.name ?? "triad"}" and returns their answer. Each call starts a new task.`;
+  const askDescription = `Gives a request to the agents of the team "${session.ports.state.team()?.name ?? "triad"}" and returns their answer. Each call starts a new task.`;
   return [
     tool(
       "ask",
       askInput,
       [
-        about,
+        askDescription,
         ...(description === undefined ? [] : [description]),
         ...session.agents().map(agentLine),
       ].join("\n"),
@@ -95,13 +95,13 @@ export const refusal = (text: string): object => ({ content: content(text), isEr
  */
 export function toolResult(
   session: Session,
-  standing: Standing,
+  snapshot: Standing,
   isError: boolean,
   { complaint, notice }: Readonly<Record<"complaint" | "notice", string | undefined>>,
 ): object {
-  const { task: record, question } = standing;
+  const { task: record, question } = snapshot;
   const { id, conversation, status } = record;
-  const about = {
+  const fields = {
     task: id,
     conversation,
     status: record.phase === "ended" ? status : question === undefined ? "running" : "waiting",
@@ -110,24 +110,24 @@ export function toolResult(
     schema: question?.schema,
     notice,
   };
-  const text = textOf(session, standing, complaint);
+  const text = formatResultText(session, snapshot, complaint);
   return {
-    content: content(text, JSON.stringify(about)),
-    structuredContent: { ...about, text },
+    content: content(text, JSON.stringify(fields)),
+    structuredContent: { ...fields, text },
     isError,
   };
 }
 
-function textOf(
+function formatResultText(
   session: Session,
   { task, question, output }: Standing,
-  complaint: string | undefined,
+  validationError: string | undefined,
 ): string {
   if (output !== undefined) return output;
   if (question !== undefined && needsPerson(session, question))
     return `${question.text}\n\n${FOR_A_PERSON}`;
   if (question !== undefined)
-    return `${formatQuestion(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
+    return `${formatQuestion(question, validationError)}\n\nAsk the user this, and then call the tool \`answer\`.`;
   if (waitsForReviewer(session.ports.state, task))
     return `${WAITS_FOR_REVIEWER} Tell the user so, and call the tool \`get\` when they ask again.`;
   const { error } = task;

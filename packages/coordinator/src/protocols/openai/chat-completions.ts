@@ -14,6 +14,7 @@ import {
   toCitations,
 } from "./shown-answer.ts";
 
+/** The metadata that a response and each of its chunks carry. */
 export interface About {
   readonly id: string;
   readonly model: string;
@@ -43,12 +44,12 @@ export async function createCompletion(
   notice?: string,
 ): Promise<object | undefined> {
   const sources: SourcePart[] = [];
-  const thoughts = new Appended();
-  let thought = "";
+  const reasoningBuffer = new Appended();
+  let reasoning = "";
   let next = await parts.next();
   for (; next.done !== true; next = await parts.next()) {
     if (next.value.type === "source") sources.push(next.value);
-    thought += getReasoningDelta(next.value, thoughts);
+    reasoning += getReasoningDelta(next.value, reasoningBuffer);
   }
   const end = next.value;
   if (end === undefined) return undefined;
@@ -56,11 +57,11 @@ export async function createCompletion(
     ...(notice === undefined ? [] : [notice]),
     ...(end.type === "end" ? [end.output] : formatQuestions(end)),
   ].join("\n\n");
-  const more = {
+  const optionalFields = {
     ...toAnnotations(sources, content.length),
-    ...(thought === "" ? {} : { reasoning_content: thought }),
+    ...(reasoning === "" ? {} : { reasoning_content: reasoning }),
   };
-  const message = { role: "assistant", content, refusal: getRefusal(end), ...more };
+  const message = { role: "assistant", content, refusal: getRefusal(end), ...optionalFields };
   return {
     id,
     object: "chat.completion",
@@ -87,23 +88,23 @@ export async function* streamCompletion(
   });
   const delta = (fields: object, reason: string | null = null): object =>
     chunk([{ index: 0, delta: fields, logprobs: null, finish_reason: reason }]);
-  const [shown, thoughts] = [new Appended(), new Appended()];
+  const [textBuffer, reasoningBuffer] = [new Appended(), new Appended()];
   try {
     yield delta({ role: "assistant", content: "" });
     let next = await parts.next();
     for (; next.done !== true; next = await parts.next()) {
-      const text = getTextDelta(next.value, shown);
+      const text = getTextDelta(next.value, textBuffer);
       if (text !== "") yield delta({ content: text });
-      const thought = getReasoningDelta(next.value, thoughts);
-      if (thought !== "") yield delta({ reasoning_content: thought });
+      const reasoning = getReasoningDelta(next.value, reasoningBuffer);
+      if (reasoning !== "") yield delta({ reasoning_content: reasoning });
       if (next.value.type === "source" && next.value.url !== undefined)
-        yield delta(toAnnotations([next.value], shown.length));
+        yield delta(toAnnotations([next.value], textBuffer.length));
     }
     const end = next.value;
     if (end === undefined) return;
     for (const question of formatQuestions(end)) {
-      shown.breakHere();
-      yield delta({ content: shown.add(question) });
+      textBuffer.breakHere();
+      yield delta({ content: textBuffer.add(question) });
     }
     const refusal = getRefusal(end);
     yield delta(refusal === null ? {} : { refusal }, toFinishReason(end));
@@ -117,16 +118,16 @@ export async function* streamCompletion(
  * This protocol can't retract text. If text is discarded (`void`), it stays on the screen, and the
  * valid text follows as a new paragraph.
  */
-function getTextDelta(part: AnyPart, shown: Appended): string {
-  if (part.type === "text") return shown.add(part.text);
-  if (endsText(part)) shown.breakHere();
-  return part.type === "void" && part.kept !== "" ? shown.add(part.kept) : "";
+function getTextDelta(part: AnyPart, buffer: Appended): string {
+  if (part.type === "text") return buffer.add(part.text);
+  if (endsText(part)) buffer.breakHere();
+  return part.type === "void" && part.kept !== "" ? buffer.add(part.kept) : "";
 }
 
-function getReasoningDelta(part: AnyPart, shown: Appended): string {
+function getReasoningDelta(part: AnyPart, buffer: Appended): string {
   if (part.type !== "reasoning" || part.text === "") return "";
-  if (part.at === 0) shown.breakHere();
-  return shown.add(part.text);
+  if (part.at === 0) buffer.breakHere();
+  return buffer.add(part.text);
 }
 
 function toAnnotations(sources: readonly SourcePart[], at: number): object {

@@ -1,45 +1,58 @@
 /**
- * After a question is answered, the step emits its text again, and the chat's history tells what to
- * skip (chats/without-repetition.ts). A request with `previous_response_id` has no history. So the
- * text of each response that ends with a question is recorded, and kept as long as the task.
+ * Stores the text that earlier responses of a task have sent, so that a client of the Responses API
+ * does not get it twice.
+ *
+ * For example, a response says "I found order 7." and then asks for an approval. After the user's
+ * answer, the step is replayed and emits that sentence again. Such repeats are usually recognized
+ * from the chat history in the request (chats/without-repetition.ts). A request with
+ * `previous_response_id` has no history, so this file supplies one.
+ *
+ * The texts have no table of their own. They use the one that deduplicates requests, which is a
+ * replicated map from a digest to tasks, with an optional string (`shown`) for each. The command
+ * `NoteRequest` writes an entry, `state.request` reads it, and it is deleted with its task.
  */
 import { encodeCanonical, limits } from "@triad/protocol";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 
-/** @param answers how many answers the task had before the response */
-const computeDigest = ({ sha256 }: AdapterPorts, task: string, answers: number): string =>
-  sha256(encodeCanonical(["response", task, answers]));
+/**
+ * The key of one response's text. A task has one more response after each answered question.
+ * @param answerCount how many of the task's questions were answered before this response
+ */
+const computeResponseKey = ({ sha256 }: AdapterPorts, task: string, answerCount: number): string =>
+  sha256(encodeCanonical(["response", task, answerCount]));
 
 /**
- * Call this before the client learns that the response is complete.
+ * Stores the text of a response that ends with a question. Call this before the client learns that
+ * the response is complete, so that its next request finds the text.
  * @param texts the response's messages before the question
  */
 export async function keepResponse(
   ports: AdapterPorts,
   task: string,
-  answers: number,
+  answerCount: number,
   texts: readonly string[],
 ): Promise<void> {
-  const shown = texts.join("\n\n").slice(0, limits.SHOWN_LENGTH_MAX).toWellFormed();
-  if (shown === "") return;
+  const sentText = texts.join("\n\n").slice(0, limits.SHOWN_LENGTH_MAX).toWellFormed();
+  if (sentText === "") return;
   await ports.commands.write({
     type: "NoteRequest",
-    digest: computeDigest(ports, task, answers),
+    digest: computeResponseKey(ports, task, answerCount),
     task,
+    // This flag marks a request whose client has disconnected, which does not apply here.
     isLeft: false,
-    shown,
+    shown: sentText,
   });
 }
 
-/** The task's message and its responses so far, as a history would have them. */
+/** Returns the task's input and its responses so far as chat messages. `by` is a message's role. */
 export function readEarlierResponses(ports: AdapterPorts, task: string): readonly Said[] {
   const { state, reads } = ports;
-  const length = listAnswerIds(state, reads.found(task)).length + 1;
+  const responseCount = listAnswerIds(state, reads.found(task)).length + 1;
   const texts = Array.from(
-    { length },
-    (_, answers) => state.request(computeDigest(ports, task, answers))?.tasks.at(-1)?.shown ?? "",
+    { length: responseCount },
+    (_, answerCount) => state.request(computeResponseKey(ports, task, answerCount))?.tasks.at(-1)?.shown ?? "",
   );
   return [
     { by: "user", text: state.input(task)?.input ?? "" },

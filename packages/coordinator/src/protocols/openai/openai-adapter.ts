@@ -73,12 +73,12 @@ class OpenAiAdapter {
     const { messages, stream_options: options } = body;
     if (!Array.isArray(messages)) throw unfit("messages", "a list of messages is missing");
     const chatMessages = messages.map((message, at) => readMessage(message, `messages.${at}`));
-    const asked = readRequestOptions(body, chatMessages, "messages");
+    const parsed = readRequestOptions(body, chatMessages, "messages");
     const withUsage = isFields(options) && options["include_usage"] === true;
-    return this.answer(call, asked, undefined, (parts, { task, notice }) => {
-      const about = this.about(`chatcmpl-${task}`, asked);
-      if (!asked.stream) return createCompletion(parts, about, notice);
-      return chunksAsEvents(streamCompletion(parts, about, withUsage));
+    return this.serveTask(call, parsed, undefined, (parts, { task, notice }) => {
+      const metadata = this.buildMetadata(`chatcmpl-${task}`, parsed);
+      if (!parsed.stream) return createCompletion(parts, metadata, notice);
+      return chunksAsEvents(streamCompletion(parts, metadata, withUsage));
     });
   }
 
@@ -89,11 +89,11 @@ class OpenAiAdapter {
       ...(typeof instructions === "string" ? [{ by: "system", text: instructions }] : []),
       ...readMessages(input),
     ];
-    const asked = readRequestOptions(body, chatMessages, "input");
-    return this.answer(
+    const parsed = readRequestOptions(body, chatMessages, "input");
+    return this.serveTask(
       call,
-      asked,
-      typeof previous === "string" ? findResponse(previous) : undefined,
+      parsed,
+      typeof previous === "string" ? parseResponseId(previous) : undefined,
       (parts, { task, answered }) => {
         // A task has a response for each question, and one for its end.
         const answers =
@@ -101,20 +101,20 @@ class OpenAiAdapter {
             ? 0
             : listAnswerIds(this.ports.state, this.ports.reads.found(task)).length;
         const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
-        const about = {
-          ...this.about(id, asked),
+        const metadata = {
+          ...this.buildMetadata(id, parsed),
           previous: typeof previous === "string" ? previous : null,
         };
-        const response = new Response(about, (file) => this.pictureOf(file, call));
+        const response = new Response(metadata, (file) => this.readImageAsBase64(file, call));
         const events = response.events(parts, (texts) =>
           keepResponse(this.ports, task, answers, texts),
         );
-        return asked.stream ? numberEvents(events) : awaitLastResponse(events);
+        return parsed.stream ? numberEvents(events) : awaitLastResponse(events);
       },
     );
   }
 
-  private async pictureOf(
+  private async readImageAsBase64(
     { id, type }: FileView,
     { request }: AdapterCall,
   ): Promise<string | undefined> {
@@ -128,12 +128,12 @@ class OpenAiAdapter {
     return (await buffer(await this.ports.files.read(file))).toString("base64");
   }
 
-  private about(id: string, { model }: Asked): About {
+  private buildMetadata(id: string, { model }: Asked): About {
     return { id, model, created: Math.floor(this.ports.clock.wallMs() / MS_PER_SECOND) };
   }
 
   /** Finds or opens the task, and responds with what `write` returns: events, or one object. */
-  private async answer(
+  private async serveTask(
     call: AdapterCall,
     { said, agent, user }: Asked,
     after: ChatRequest["after"],
@@ -156,28 +156,30 @@ class OpenAiAdapter {
       inHeaders: readChatHeaders(request.headers),
       ...(typeof key === "string" ? { idempotencyKey: key } : {}),
     });
-    const shown =
+    const history =
       after === undefined || task.answered === undefined
         ? said
         : [...readEarlierResponses(this.ports, task.task), ...said];
-    const answer = write(answerParts(this.partsOf(task, shown, signal), task.answered), task);
-    const sent = await (answer instanceof Promise ? answer : sendEvents(call, answer));
+    const response = write(answerParts(this.streamParts(task, history, signal), task.answered), task);
+    const sent = await (response instanceof Promise ? response : sendEvents(call, response));
     if (sent) return sent;
+    // The client has not received the whole response. `left` records that, so that an equal request
+    // gets the same task.
     await new Session(this.ports, request.caller).cancelIfLeft(call, "openai", task.task);
     await task.left();
     return sent;
   }
 
   /** If the user's answer was rejected, the reason is put before the repeated question. */
-  private async *partsOf(
+  private async *streamParts(
     task: ChatTask,
     chatMessages: readonly Said[],
     signal: AbortSignal,
   ): AsyncGenerator<AnyPart, void> {
-    const { complaint } = task;
+    const { complaint: rejection } = task;
     for await (const part of followChatParts(this.ports, task, chatMessages, signal)) {
-      if (complaint !== undefined && part.type === "question")
-        yield { ...part, text: `${complaint}\n\n${part.text}` };
+      if (rejection !== undefined && part.type === "question")
+        yield { ...part, text: `${rejection}\n\n${part.text}` };
       else yield part;
     }
   }
@@ -187,7 +189,7 @@ class OpenAiAdapter {
  * Parses a response id into its task and its number of earlier answers. Ids with `~0` come from
  * feature level 2, which did not count answers to subagents, so their number is unknown.
  */
-function findResponse(id: string): ChatRequest["after"] {
+function parseResponseId(id: string): ChatRequest["after"] {
   const [, task = "", answers] = RESPONSE_ID.exec(id) ?? [];
   if (!isId(task))
     throw new TriadError("TRIAD_TASK_NOT_FOUND", `There is no response ${id}.`, [
@@ -231,6 +233,6 @@ async function awaitLastResponse(
 ): Promise<object | undefined> {
   let last: ResponseEvent | undefined;
   for await (const event of events) last = event;
-  const isWhole = last !== undefined && /^response\.(completed|incomplete|failed)$/.test(last.type);
-  return isWhole ? (last?.["response"] as object) : undefined;
+  const isFinal = last !== undefined && /^response\.(completed|incomplete|failed)$/.test(last.type);
+  return isFinal ? (last?.["response"] as object) : undefined;
 }

@@ -34,7 +34,7 @@ function isOptional(choice: unknown): boolean {
 }
 
 /** The fields that are rejected, each with a test for the harmless values that are accepted. */
-const REFUSED: Readonly<Record<string, (value: unknown, body: Fields) => boolean>> = {
+const UNSUPPORTED_FIELDS: Readonly<Record<string, (value: unknown, body: Fields) => boolean>> = {
   n: (value) => value === 1,
   logprobs: (value) => value === false,
   top_logprobs: (value) => value === 0,
@@ -52,7 +52,7 @@ const REFUSED: Readonly<Record<string, (value: unknown, body: Fields) => boolean
   text: (value) =>
     isFields(value) && (!isFields(value["format"]) || value["format"]["type"] === "text"),
 };
-const WHY: Readonly<Record<string, string>> = {
+const REJECTION_REASONS: Readonly<Record<string, string>> = {
   tools: "agents have their own tools, so `tool_choice` can't demand one of a client",
   functions: "agents have their own tools, so `function_call` can't demand one of a client",
   conversation: "use `previous_response_id`",
@@ -62,10 +62,10 @@ const WHY: Readonly<Record<string, string>> = {
 
 export function readBody(body: unknown): Fields {
   if (!isFields(body)) throw new TriadError("TRIAD_BAD_REQUEST", "The body must be a JSON object.");
-  for (const [name, isHarmless] of Object.entries(REFUSED)) {
+  for (const [name, isHarmless] of Object.entries(UNSUPPORTED_FIELDS)) {
     const value = body[name];
     if (value !== undefined && value !== null && !isHarmless(value, body))
-      throw unfit(name, WHY[name] ?? "this is not supported");
+      throw unfit(name, REJECTION_REASONS[name] ?? "this is not supported");
   }
   return body;
 }
@@ -81,8 +81,8 @@ export function refuseSideRequest(headers: IncomingHttpHeaders): void {
   throw new TriadError("TRIAD_BAD_REQUEST", message);
 }
 
-export function readRequestOptions(body: Fields, said: readonly Said[], param: string): Asked {
-  const { model, stream, user, safety_identifier: safe } = body;
+export function readRequestOptions(body: Fields, messages: readonly Said[], param: string): Asked {
+  const { model, stream, user, safety_identifier: safetyIdentifier } = body;
   if (typeof model !== "string")
     throw unfit("model", "a name is missing, such as `triad` or `triad/AGENT`");
   const [team, ...agent] = model.split("/");
@@ -92,26 +92,26 @@ export function readRequestOptions(body: Fields, said: readonly Said[], param: s
       `There is no model "${model}". Use \`triad\`, or \`triad/AGENT\` for one agent. /v1/models lists all.`,
       [{ path: "model" }],
     );
-  if (said.length === 0) throw unfit(param, "there is no message");
-  if (!endsWithUser(said))
+  if (messages.length === 0) throw unfit(param, "there is no message");
+  if (!endsWithUser(messages))
     throw unfit(param, "the last message must be by the user, with a text or a file");
-  const who = user ?? safe;
+  const userId = user ?? safetyIdentifier;
   if (
-    who !== undefined &&
-    who !== null &&
-    (typeof who !== "string" || who.length > limits.NAME_LENGTH_MAX)
+    userId !== undefined &&
+    userId !== null &&
+    (typeof userId !== "string" || userId.length > limits.NAME_LENGTH_MAX)
   )
     throw unfit("user", `it must be a text of at most ${limits.NAME_LENGTH_MAX} characters`);
   return {
     model,
-    said,
+    said: messages,
     stream: stream === true,
     ...(agent.length === 0 ? {} : { agent: agent.join("/") }),
-    ...(who === undefined || who === null || who === "" ? {} : { user: who }),
+    ...(userId === undefined || userId === null || userId === "" ? {} : { user: userId }),
   };
 }
 
-const SPEAKERS: Readonly<Record<string, string>> = {
+const ROLES: Readonly<Record<string, string>> = {
   user: "user",
   assistant: "assistant",
   system: "system",
@@ -123,9 +123,9 @@ const SPEAKERS: Readonly<Record<string, string>> = {
 /** @param param the field that has the message, for errors */
 export function readMessage(message: unknown, param: string): Said {
   if (!isFields(message)) throw unfit(param, "it must be an object with `role` and `content`");
-  const by = Object.entries(SPEAKERS).find(([role]) => role === message["role"])?.[1];
+  const by = Object.entries(ROLES).find(([role]) => role === message["role"])?.[1];
   if (by === undefined)
-    throw unfit(`${param}.role`, `it must be one of ${Object.keys(SPEAKERS).join(", ")}`);
+    throw unfit(`${param}.role`, `it must be one of ${Object.keys(ROLES).join(", ")}`);
   const { content, name, tool_calls: calls } = message;
   const text = readText(content, `${param}.content`);
   const files = Array.isArray(content) ? content.filter(isFile).map(readFilePart) : [];
@@ -176,13 +176,13 @@ function readText(content: unknown, param: string): string {
   if (!Array.isArray(content)) throw unfit(param, "it must be a text, or a list of texts");
   const texts = content.map((part: unknown, at) => {
     const { type, text, refusal } = isFields(part) ? part : {};
-    const found = isFile(part) ? "" : (text ?? refusal);
-    if (typeof found !== "string")
+    const partText = isFile(part) ? "" : (text ?? refusal);
+    if (typeof partText !== "string")
       throw unfit(
         `${param}.${at}`,
         `only texts are supported, not ${JSON.stringify(type ?? part)?.slice(0, 80)}`,
       );
-    return found;
+    return partText;
   });
   return texts.join("");
 }

@@ -71,22 +71,22 @@ const getText = (value: Json | undefined): string =>
   typeof value === "string" ? value : JSON.stringify(value ?? null);
 
 export class Response {
-  private readonly about: About & { readonly previous: string | null };
+  private readonly metadata: About & { readonly previous: string | null };
   private readonly items: (Item | undefined)[] = [];
   /** The message that is being written. */
   private message: { readonly index: number; readonly id: string; text: string } | undefined;
-  private thought: { readonly index: number; readonly id: string; text: string } | undefined;
+  private reasoning: { readonly index: number; readonly id: string; text: string } | undefined;
   /** Sources that will be attached to the next message that ends. */
   private readonly sources: SourcePart[] = [];
-  private readonly pictureOf: (file: FileView) => Promise<string | undefined>;
+  private readonly readImage: (file: FileView) => Promise<string | undefined>;
 
-  /** @param pictureOf the bytes of a picture as base64. Undefined for any other file */
+  /** @param readImage the bytes of a picture as base64. Undefined for any other file */
   constructor(
-    about: About & { readonly previous: string | null },
-    pictureOf: (file: FileView) => Promise<string | undefined>,
+    metadata: About & { readonly previous: string | null },
+    readImage: (file: FileView) => Promise<string | undefined>,
   ) {
-    this.about = about;
-    this.pictureOf = pictureOf;
+    this.metadata = metadata;
+    this.readImage = readImage;
   }
 
   /**
@@ -98,10 +98,10 @@ export class Response {
     beforeQuestion: (texts: readonly string[]) => Promise<void>,
   ): AsyncGenerator<ResponseEvent, void> {
     try {
-      yield { type: "response.created", response: this.whole("in_progress") };
-      yield { type: "response.in_progress", response: this.whole("in_progress") };
+      yield { type: "response.created", response: this.buildResponse("in_progress") };
+      yield { type: "response.in_progress", response: this.buildResponse("in_progress") };
       let next = await parts.next();
-      for (; next.done !== true; next = await parts.next()) yield* this.take(next.value);
+      for (; next.done !== true; next = await parts.next()) yield* this.translatePart(next.value);
       if (next.value === undefined) return;
       if (next.value.type === "waits") {
         yield* this.close();
@@ -119,7 +119,7 @@ export class Response {
       const { message, code } = error.body.error;
       yield {
         type: "response.failed",
-        response: { ...this.whole("failed"), error: { code, message } },
+        response: { ...this.buildResponse("failed"), error: { code, message } },
       };
     } finally {
       await parts.return(undefined);
@@ -135,7 +135,7 @@ export class Response {
     const cut = cutBy(end);
     const status = cut === undefined ? "completed" : "incomplete";
     const response = {
-      ...this.whole(status),
+      ...this.buildResponse(status),
       usage: toUsage(end.usage),
       ...(cut === undefined
         ? {}
@@ -148,9 +148,9 @@ export class Response {
     yield { type: `response.${status}`, response };
   }
 
-  private *take(part: AnyPart): Generator<ResponseEvent> {
+  private *translatePart(part: AnyPart): Generator<ResponseEvent> {
     if (part.type === "text") yield* this.write(part.text);
-    else if (part.type === "reasoning") yield* this.think(part.text);
+    else if (part.type === "reasoning") yield* this.writeReasoning(part.text);
     else if (part.type === "source") this.sources.push(part);
     else if (part.type === "void") {
       const index = this.message?.index;
@@ -166,13 +166,13 @@ export class Response {
 
   private async *pictures(files: readonly FileView[]): AsyncGenerator<ResponseEvent> {
     for (const file of files) {
-      const result = await this.pictureOf(file);
+      const result = await this.readImage(file);
       if (result === undefined) continue;
       yield* this.close();
       const index = this.items.length;
       const item: OtherItem = {
         type: "image_generation_call",
-        id: `ig_${this.about.id}_${index}`,
+        id: `ig_${this.metadata.id}_${index}`,
         status: "completed",
         result,
       };
@@ -186,59 +186,59 @@ export class Response {
     }
   }
 
-  private *think(text: string): Generator<ResponseEvent> {
+  private *writeReasoning(text: string): Generator<ResponseEvent> {
     if (text === "") return;
-    const isNew = this.thought === undefined;
+    const isNew = this.reasoning === undefined;
     if (isNew) yield* this.close();
-    this.thought ??= {
+    this.reasoning ??= {
       index: this.items.length,
-      id: `rs_${this.about.id}_${this.items.length}`,
+      id: `rs_${this.metadata.id}_${this.items.length}`,
       text: "",
     };
-    const { id, index } = this.thought;
-    const place = { item_id: id, output_index: index, summary_index: 0 };
+    const { id, index } = this.reasoning;
+    const position = { item_id: id, output_index: index, summary_index: 0 };
     if (isNew) {
       this.items.push({ type: "reasoning", id, summary: [] });
       yield { type: "response.output_item.added", output_index: index, item: this.items[index] };
       yield {
         type: "response.reasoning_summary_part.added",
-        ...place,
+        ...position,
         part: { type: "summary_text", text: "" },
       };
     }
-    this.thought.text += text;
-    yield { type: "response.reasoning_summary_text.delta", ...place, delta: text };
+    this.reasoning.text += text;
+    yield { type: "response.reasoning_summary_text.delta", ...position, delta: text };
   }
 
-  private *endThought(): Generator<ResponseEvent> {
-    if (this.thought === undefined) return;
-    const { id, index, text } = this.thought;
-    const [place, part] = [
+  private *endReasoning(): Generator<ResponseEvent> {
+    if (this.reasoning === undefined) return;
+    const { id, index, text } = this.reasoning;
+    const [position, part] = [
       { item_id: id, output_index: index, summary_index: 0 },
       { type: "summary_text", text },
     ];
     this.items[index] = { type: "reasoning", id, summary: [part] };
-    this.thought = undefined;
-    yield { type: "response.reasoning_summary_text.done", ...place, text };
-    yield { type: "response.reasoning_summary_part.done", ...place, part };
+    this.reasoning = undefined;
+    yield { type: "response.reasoning_summary_text.done", ...position, text };
+    yield { type: "response.reasoning_summary_part.done", ...position, part };
     yield { type: "response.output_item.done", output_index: index, item: this.items[index] };
   }
 
   private *write(text: string): Generator<ResponseEvent> {
-    yield* this.endThought();
+    yield* this.endReasoning();
     if (this.message === undefined) {
       const index = this.items.length;
-      this.message = { index, id: `msg_${this.about.id}_${index}`, text: "" };
+      this.message = { index, id: `msg_${this.metadata.id}_${index}`, text: "" };
       const item = this.messageItem("in_progress", []);
       this.items.push(item);
       yield { type: "response.output_item.added", output_index: index, item };
-      yield { type: "response.content_part.added", ...this.place, part: toTextContent("") };
+      yield { type: "response.content_part.added", ...this.textPosition, part: toTextContent("") };
     }
     this.message.text += text;
-    yield { type: "response.output_text.delta", ...this.place, delta: text, logprobs: [] };
+    yield { type: "response.output_text.delta", ...this.textPosition, delta: text, logprobs: [] };
   }
 
-  private get place(): object {
+  private get textPosition(): object {
     return { item_id: this.message?.id, output_index: this.message?.index, content_index: 0 };
   }
 
@@ -247,7 +247,7 @@ export class Response {
   }
 
   private *close(status: "completed" | "incomplete" = "completed"): Generator<ResponseEvent> {
-    yield* this.endThought();
+    yield* this.endReasoning();
     if (this.message === undefined) return;
     const { index, text } = this.message;
     const annotations = this.sources
@@ -258,15 +258,15 @@ export class Response {
     for (const [at, annotation] of annotations.entries())
       yield {
         type: "response.output_text.annotation.added",
-        ...this.place,
+        ...this.textPosition,
         annotation_index: at,
         annotation,
       };
     const part = toTextContent(text, annotations);
     const item = this.messageItem(status, [part]);
     this.items[index] = item;
-    yield { type: "response.output_text.done", ...this.place, text, logprobs: [] };
-    yield { type: "response.content_part.done", ...this.place, part };
+    yield { type: "response.output_text.done", ...this.textPosition, text, logprobs: [] };
+    yield { type: "response.content_part.done", ...this.textPosition, part };
     yield { type: "response.output_item.done", output_index: index, item };
     this.message = undefined;
   }
@@ -283,22 +283,22 @@ export class Response {
       error: null,
       approval_request_id: null,
     };
-    const place = { item_id: item.id, output_index: this.items.length };
+    const position = { item_id: item.id, output_index: this.items.length };
     this.items.push(item);
-    yield { type: "response.output_item.added", output_index: place.output_index, item };
-    yield { type: "response.mcp_call.in_progress", ...place };
-    yield { type: "response.mcp_call_arguments.done", ...place, arguments: item.arguments };
+    yield { type: "response.output_item.added", output_index: position.output_index, item };
+    yield { type: "response.mcp_call.in_progress", ...position };
+    yield { type: "response.mcp_call_arguments.done", ...position, arguments: item.arguments };
   }
 
   private *result({ id, output, error, refused }: ResultPart): Generator<ResponseEvent> {
     const index = this.items.findIndex((item) => item?.id === `mcp_${id}`);
-    const begun = this.items[index];
+    const callItem = this.items[index];
     // The call was part of an earlier response.
-    if (begun?.type !== "mcp_call") return;
+    if (callItem?.type !== "mcp_call") return;
     const problem = refused === true ? "a person did not allow this call" : (error ?? null);
     const status = problem === null ? "completed" : "failed";
     const item: CallItem = {
-      ...begun,
+      ...callItem,
       status,
       output: problem === null ? getText(output) : null,
       error: problem,
@@ -308,8 +308,8 @@ export class Response {
     yield { type: "response.output_item.done", output_index: index, item };
   }
 
-  private whole(status: string): object {
-    const { id, model, created, previous } = this.about;
+  private buildResponse(status: string): object {
+    const { id, model, created, previous } = this.metadata;
     const output = this.items.filter((item) => item !== undefined);
     return {
       id,

@@ -22,36 +22,36 @@ export type AnswerParts = AsyncGenerator<AnyPart, AnswerEnd | undefined>;
 /**
  * The parts up to the end of the task, or until it waits for a person. Returns that end, or nothing
  * if the reader has gone.
- * @param answered if the request answered a question, only what came after it
+ * @param answeredQuestionId if the request answered a question, only what came after it
  * @throws TaskFailed
  */
-export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: string): AnswerParts {
-  const open = new Map<string, QuestionPart>();
-  let isOurs = answered === undefined;
-  let before = NO_USAGE;
+export async function* answerParts(parts: AsyncIterable<AnyPart>, answeredQuestionId?: string): AnswerParts {
+  const openQuestions = new Map<string, QuestionPart>();
+  let belongsToRequest = answeredQuestionId === undefined;
+  let earlierUsage = NO_USAGE;
   for await (const part of parts) {
-    if (part.type === "question") open.set(part.id, part);
-    if (part.type === "answer") open.delete(part.id);
+    if (part.type === "question") openQuestions.set(part.id, part);
+    if (part.type === "answer") openQuestions.delete(part.id);
     if (part.type === "end") {
       if (part.status !== "completed" && part.steeredBy === undefined)
         throw new TaskFailed(
           part.error ?? { code: "TRIAD_TASK_FAILED", message: `the task is ${part.status}` },
         );
-      return { ...part, usage: without(part.usage, before) };
+      return { ...part, usage: subtractUsage(part.usage, earlierUsage) };
     }
     if (part.type === "waits") {
       const questions = [
         ...(part.forStaff ? [{ text: WAITS_FOR_REVIEWER }] : []),
-        ...open.values(),
+        ...openQuestions.values(),
       ];
       // A question that is still open after its answer means that the answer was rejected.
-      if (isOurs || open.has(answered ?? ""))
-        return { ...part, usage: without(part.usage, before), questions };
-    } else if (isOurs) yield part;
-    else if (part.type === "stepEnd") before = sumUsage(before, part.usage);
-    else if (part.type === "answer" && part.id === answered) {
-      before = sumUsage(before, part.usage);
-      isOurs = true;
+      if (belongsToRequest || openQuestions.has(answeredQuestionId ?? ""))
+        return { ...part, usage: subtractUsage(part.usage, earlierUsage), questions };
+    } else if (belongsToRequest) yield part;
+    else if (part.type === "stepEnd") earlierUsage = sumUsage(earlierUsage, part.usage);
+    else if (part.type === "answer" && part.id === answeredQuestionId) {
+      earlierUsage = sumUsage(earlierUsage, part.usage);
+      belongsToRequest = true;
     }
   }
   return undefined;
@@ -63,7 +63,7 @@ export function cutBy(end: AnswerEnd): "guardrail" | "length" | undefined {
   return end.refusal !== undefined ? "guardrail" : end.cutShort === true ? "length" : undefined;
 }
 
-const without = (all: Usage, before: Usage): Usage => ({
+const subtractUsage = (all: Usage, before: Usage): Usage => ({
   tokensIn: Math.max(0, all.tokensIn - before.tokensIn),
   tokensOut: Math.max(0, all.tokensOut - before.tokensOut),
   costUsd: Math.max(0, all.costUsd - before.costUsd),

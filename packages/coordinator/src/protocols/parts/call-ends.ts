@@ -19,6 +19,8 @@ export function isOver(
   { undoes }: Pick<EffectRecord, "undoes"> = {},
 ): boolean {
   if (task === undefined || task.phase === "ended") return true;
+  // An effect that undoes another (`undoes`) may still run in a committed step. Other effects are
+  // over once the task is being undone. `task.steps` counts the committed steps.
   return undoes === undefined && (task.undoing !== undefined || (step > 0 && step <= task.steps));
 }
 

@@ -11,37 +11,38 @@ export function buildLiveScene(
   { scene: recorded, callIds }: Recorded,
   step: number,
   live: Emitted | undefined,
-  page?: UiDetail,
+  uiDetail?: UiDetail,
 ): Scene {
   if (live === undefined) return recorded;
   const scene = withLive(recorded, live.text);
-  const hasThoughts =
+  const skipsLiveReasoning =
     live.thoughts === "" ||
     scene.some((item) => typeof item !== "string" && item.type === "thoughts");
-  const thoughts: Scene = hasThoughts
+  const thoughts: Scene = skipsLiveReasoning
     ? []
     : [{ type: "thoughts", text: live.thoughts, isWhole: false }];
+  // A tool's streamed input is sent only until the calls themselves are recorded.
   const hasCalls = recorded.some((item) => typeof item !== "string" && "sharedId" in item);
-  const parts = live.parts.flatMap((part, i): readonly Happening[] => {
+  const liveParts = live.parts.flatMap((part, i): readonly Happening[] => {
     const id = `live-${live.fence}-${live.skipped + i}`;
     if (part.type === "data") return [{ ...part, step, id, transient: true }];
-    if (part.type === "input" && page === "route" && !hasCalls)
+    if (part.type === "input" && uiDetail === "route" && !hasCalls)
       return [{ type: "data", name: INPUT_DATA, data: { ...part }, step, id, transient: true }];
     if (part.type !== "progress") return [];
     const call = callIds.get(part.toolCall);
     return call === undefined ? [] : [{ type: "progress", step, id, call, output: part.output }];
   });
   // The progress of a call that has ended comes before its result.
-  const byCall = Map.groupBy(parts, (part) => (part.type === "progress" ? part.call : ""));
-  const before = (item: Scene[number]): Scene =>
+  const byCall = Map.groupBy(liveParts, (part) => (part.type === "progress" ? part.call : ""));
+  const listProgressBefore = (item: Scene[number]): Scene =>
     typeof item !== "string" && item.type === "result" ? (byCall.get(item.id) ?? []) : [];
-  const shown = scene.flatMap((item) => [...before(item), item]);
+  const withProgress = scene.flatMap((item) => [...listProgressBefore(item), item]);
   // Provider-executed calls are shown from the live output only until the model's response is
   // recorded, because the record has them at their correct positions.
-  const ofProvider = (
-    isLikeSdk(page) && recorded.every((item) => Object(item).name === USAGE_DATA) ? live.parts : []
+  const providerCalls = (
+    isLikeSdk(uiDetail) && recorded.every((item) => Object(item).name === USAGE_DATA) ? live.parts : []
   )
     .flatMap((part) => (part.type === "providerCall" ? part.parts : []))
     .flatMap((part) => showProviderPart(part, step));
-  return [...thoughts, ...ofProvider, ...shown, ...parts];
+  return [...thoughts, ...providerCalls, ...withProgress, ...liveParts];
 }

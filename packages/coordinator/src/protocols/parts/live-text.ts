@@ -15,11 +15,14 @@ import type { AnyLivePart } from "@triad/protocol/internal";
 const PARTS_LENGTH_KEPT = 2_000_000;
 const UNREAD_LENGTH_MAX = 64 * 1024 * 1024;
 
+/** The text of the live events with the numbers `from` to `n`. A resent piece may cover many. */
 interface Piece {
   readonly from: number;
   readonly n: number;
   readonly text: string;
+  /** The number of the effect that must be applied before this piece is shown. */
   readonly after: number;
+  /** The channel: reasoning, or parts as JSON lines. Absent for the answer's text. */
   readonly of?: "thoughts" | "parts";
 }
 
@@ -32,7 +35,7 @@ export interface Emitted {
   readonly skipped: number;
 }
 
-interface Joined {
+interface JoinedOutput {
   count: number;
   text: string;
   thoughts: string;
@@ -43,7 +46,7 @@ interface Joined {
   line: string;
 }
 
-const nothing = (): Joined => ({
+const createEmptyOutput = (): JoinedOutput => ({
   count: 0,
   text: "",
   thoughts: "",
@@ -57,12 +60,12 @@ export class LiveText {
   readonly fence: number;
   /** In order and without gaps, from the first event on. */
   private readonly pieces: Piece[] = [];
-  private early: Piece[] = [];
+  private outOfOrder: Piece[] = [];
   /**
    * Caches the joined text of the first pieces, so that a new piece does not join all of them
    * again.
    */
-  private joined = nothing();
+  private joined = createEmptyOutput();
   private unreadLength = 0;
 
   constructor(fence: number) {
@@ -70,30 +73,30 @@ export class LiveText {
   }
 
   /** @returns whether an earlier event is missing */
-  add({ n, from = n, text, after = 0, beside }: LiveEvent): boolean {
+  add({ n, from = n, text, after = 0, beside: sideChannel }: LiveEvent): boolean {
     // Only the route of a chat agent reads its chunks.
-    if (beside?.isChat) return false;
-    const isFull = beside?.of === "parts" && this.unreadLength > UNREAD_LENGTH_MAX;
-    this.unreadLength += beside?.text.length ?? 0;
-    this.early.push({ from, n, text, after, ...beside, ...(isFull && { text: "\n" }) });
-    this.early.sort((a, b) => a.from - b.from || b.n - a.n);
+    if (sideChannel?.isChat) return false;
+    const isFull = sideChannel?.of === "parts" && this.unreadLength > UNREAD_LENGTH_MAX;
+    this.unreadLength += sideChannel?.text.length ?? 0;
+    this.outOfOrder.push({ from, n, text, after, ...sideChannel, ...(isFull && { text: "\n" }) });
+    this.outOfOrder.sort((a, b) => a.from - b.from || b.n - a.n);
     const waiting: Piece[] = [];
-    for (const piece of this.early) {
-      if (piece.from > this.next) waiting.push(piece);
-      else if (piece.n >= this.next) this.take(piece);
+    for (const piece of this.outOfOrder) {
+      if (piece.from > this.nextEventNumber) waiting.push(piece);
+      else if (piece.n >= this.nextEventNumber) this.append(piece);
     }
-    this.early = waiting;
+    this.outOfOrder = waiting;
     return waiting.length > 0;
   }
 
-  /** @param known the number of the latest effect that is applied here. It never falls */
-  upTo(known: number): Emitted {
+  /** @param lastAppliedEffect the number of the latest effect that is applied here. It never falls */
+  upTo(lastAppliedEffect: number): Emitted {
     const { pieces, joined } = this;
     if (joined.partsLength > PARTS_LENGTH_KEPT) joined.skipped += joined.parts.splice(0).length;
-    if (this.early.length === 0) this.unreadLength = 0;
+    if (this.outOfOrder.length === 0) this.unreadLength = 0;
     for (
       let piece = pieces[joined.count];
-      piece !== undefined && piece.after <= known;
+      piece !== undefined && piece.after <= lastAppliedEffect;
       piece = pieces[++joined.count]
     ) {
       join(joined, piece);
@@ -103,19 +106,19 @@ export class LiveText {
     return { ...joined, fence: this.fence };
   }
 
-  private get next(): number {
+  private get nextEventNumber(): number {
     return (this.pieces.at(-1)?.n ?? -1) + 1;
   }
 
   /** A resent event may cover the latest pieces and more. It then replaces them. */
-  private take(piece: Piece): void {
+  private append(piece: Piece): void {
     while ((this.pieces.at(-1)?.from ?? -1) >= piece.from) this.pieces.pop();
-    if (this.pieces.length < this.joined.count) this.joined = nothing();
+    if (this.pieces.length < this.joined.count) this.joined = createEmptyOutput();
     this.pieces.push(piece);
   }
 }
 
-function join(joined: Joined, { of, text }: Piece): void {
+function join(joined: JoinedOutput, { of, text }: Piece): void {
   if (of === "thoughts") joined.thoughts += text;
   else if (of === undefined) joined.text += text;
   else {

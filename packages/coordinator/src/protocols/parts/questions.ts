@@ -17,20 +17,21 @@ export interface Asker {
   readonly member: number;
 }
 
+/** `task`, `asked` (the step's number), `member` and `n` locate the effect that has asked. */
 export type Question = Omit<QuestionPart, "type" | "step" | "call">;
 
 export function toQuestion({ task, step, member }: Asker, effect: EffectRecord): Question {
   const { n, name, question, answer = {} } = effect;
   const schema = answer.schema === undefined ? undefined : parseSchema(answer.schema);
   const warning = warnOfEarlierCalls(effect);
-  const own = formatQuestionId(effect);
+  const questionId = formatQuestionId(effect);
   return {
-    id: `question-${task}-${step}-${member}-${n}-${own}`,
+    id: `question-${task}-${step}-${member}-${n}-${questionId}`,
     task,
     asked: step,
     member,
     n,
-    questionId: own,
+    questionId: questionId,
     ...(answer.answeredBy && { answeredBy: answer.answeredBy }),
     text: addWarning(
       question ?? `Nobody knows whether "${name}" happened. What did it return?`,
@@ -78,8 +79,8 @@ function listAllOpenQuestions(state: StateReader, task: TaskRecord): readonly Qu
 }
 
 /** Whether "yes" lets a tool run, here or at a remote agent. */
-export function isApproval(state: StateReader, { task, asked, member, n }: Question): boolean {
-  const effect = state.effect(task, asked, member, n);
+export function isApproval(state: StateReader, { task, asked: step, member, n }: Question): boolean {
+  const effect = state.effect(task, step, member, n);
   return effect !== undefined && kindOf(effect) === "approval";
 }
 

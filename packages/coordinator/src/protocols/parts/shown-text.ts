@@ -31,10 +31,10 @@ export function withLive(recorded: Scene, live: string): Scene {
   let at = 0;
   const scene = recorded.map((item) => {
     if (typeof item !== "string") return item;
-    const found = live.indexOf(item, at);
+    const index = live.indexOf(item, at);
     const from = at;
-    at = found === -1 ? live.length : found + item.length;
-    if (found !== -1) return live.slice(from, at);
+    at = index === -1 ? live.length : index + item.length;
+    if (index !== -1) return live.slice(from, at);
     const rest = live.slice(from);
     return rest + item.slice(measureOverlap(rest, item));
   });
@@ -62,6 +62,7 @@ export function withOutput(scene: Scene, output: string): Scene {
   return [...scene, `${/\s$/.test(last) ? "" : "\n\n"}${output}`];
 }
 
+/** Remembers what one reader has received of a step. */
 export class ShownStep {
   private readonly step: number;
   private text: string;
@@ -69,14 +70,14 @@ export class ShownStep {
   private readonly reported = new Set<string>();
   /** The calls whose errors the chat UI shows. Another attempt may still make them succeed. */
   private readonly failedCalls = new Set<string>();
-  private readonly isPage: boolean;
+  private readonly isChatUi: boolean;
 
   /**
    * @param text what the reader has already
-   * @param isPage whether the reader is a chat UI, because only that can replace a call's result
+   * @param isChatUi whether the reader is a chat UI, because only that can replace a call's result
    */
-  constructor(step: number, text = "", isPage = false) {
-    this.isPage = isPage;
+  constructor(step: number, text = "", isChatUi = false) {
+    this.isChatUi = isChatUi;
     this.text = text;
     this.step = step;
   }
@@ -89,20 +90,20 @@ export class ShownStep {
     let at = 0;
     for (const item of scene) {
       if (typeof item === "string") {
-        yield* this.say(item, at);
+        yield* this.diffText(item, at);
         at += item.length;
-      } else if (item.type === "thoughts") yield* this.think(item);
+      } else if (item.type === "thoughts") yield* this.diffReasoning(item);
       else if (this.isNew(item)) {
         this.reported.add(`${item.type} ${item.id}`);
-        if (item.type === "result") this.noteResult(item);
+        if (item.type === "result") this.trackFailure(item);
         yield item;
       }
     }
-    if (isOver && at < this.text.length) yield this.takeBack(at);
+    if (isOver && at < this.text.length) yield this.retract(at);
   }
 
-  private noteResult({ id, error }: Extract<Happening, { type: "result" }>): void {
-    if (this.isPage && error !== undefined) this.failedCalls.add(id);
+  private trackFailure({ id, error }: Extract<Happening, { type: "result" }>): void {
+    if (this.isChatUi && error !== undefined) this.failedCalls.add(id);
     else this.failedCalls.delete(id);
   }
 
@@ -115,22 +116,22 @@ export class ShownStep {
     );
   }
 
-  private *think({ text, isWhole }: Thoughts): Generator<AnyPart> {
+  private *diffReasoning({ text, isWhole }: Thoughts): Generator<AnyPart> {
     const at = measureCommonPrefix(this.thoughts, 0, text);
     if (at === text.length && !(isWhole && at < this.thoughts.length)) return;
     this.thoughts = text;
     yield { type: "reasoning", step: this.step, at, text: text.slice(at) };
   }
 
-  private *say(text: string, at: number): Generator<AnyPart> {
-    const same = measureCommonPrefix(this.text, at, text);
-    if (same === text.length) return;
-    if (at + same < this.text.length) yield this.takeBack(at + same);
-    this.text += text.slice(same);
-    yield { type: "text", step: this.step, text: text.slice(same) };
+  private *diffText(text: string, at: number): Generator<AnyPart> {
+    const commonLength = measureCommonPrefix(this.text, at, text);
+    if (commonLength === text.length) return;
+    if (at + commonLength < this.text.length) yield this.retract(at + commonLength);
+    this.text += text.slice(commonLength);
+    yield { type: "text", step: this.step, text: text.slice(commonLength) };
   }
 
-  private takeBack(length: number): AnyPart {
+  private retract(length: number): AnyPart {
     this.text = this.text.slice(0, length);
     return { type: "void", step: this.step, kept: this.text };
   }
@@ -142,8 +143,8 @@ export class ShownStep {
  */
 function measureCommonPrefix(shown: string, at: number, text: string): number {
   // Usually one text continues the other, and comparing whole strings is much faster than a loop.
-  const both = shown.slice(at, at + text.length);
-  if (both === text.slice(0, both.length)) return both.length;
+  const overlap = shown.slice(at, at + text.length);
+  if (overlap === text.slice(0, overlap.length)) return overlap.length;
   let same = 0;
   while (same < text.length && shown[at + same] === text[same]) same++;
   const unit = text.charCodeAt(same - 1);

@@ -12,8 +12,8 @@ import { type AnyPart, type Json, type MessagePart, textOf } from "@triad/protoc
  */
 export type UiDetail = "basic" | "sdk" | "route";
 
-export const isLikeSdk = (page: UiDetail | undefined): boolean =>
-  page === "sdk" || page === "route";
+export const isLikeSdk = (detail: UiDetail | undefined): boolean =>
+  detail === "sdk" || detail === "route";
 
 interface FromProvider {
   /**
@@ -49,16 +49,16 @@ export type UiPart = Exclude<AnyPart, { type: "call" | "result" }> | UiCall | Ui
 /** Converts a call or result of a provider-executed tool. Returns nothing for any other part. */
 export function showProviderPart(part: MessagePart, step: number): readonly (UiCall | UiResult)[] {
   if (part.type !== "tool-call" && part.type !== "tool-result") return [];
-  const about = { step, id: part.toolCallId, provider: part.providerOptions ?? {} };
+  const commonFields = { step, id: part.toolCallId, provider: part.providerOptions ?? {} };
   if (part.type === "tool-call")
     return part.providerExecuted
-      ? [{ type: "call", ...about, tool: part.toolName, input: part.input }]
+      ? [{ type: "call", ...commonFields, tool: part.toolName, input: part.input }]
       : [];
   const { type, value = null } = part.output;
   return [
     {
       type: "result",
-      ...about,
+      ...commonFields,
       ...(type.startsWith("error") ? { error: textOf(value) } : { output: value }),
     },
   ];
@@ -74,8 +74,8 @@ export function withProviderCalls(
   let [from, to] = [0, 0];
   for (const part of parts) {
     if (part.type === "text") to = Math.max(to, text.indexOf(part.text, to) + part.text.length);
-    for (const shown of showProviderPart(part, step)) {
-      items.push(text.slice(from, to), shown);
+    for (const providerPart of showProviderPart(part, step)) {
+      items.push(text.slice(from, to), providerPart);
       from = to;
     }
   }

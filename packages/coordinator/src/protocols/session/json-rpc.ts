@@ -61,8 +61,8 @@ export function readParams<T>(schema: z.ZodType<T>, params: unknown): T {
   return parsed.data;
 }
 
-const findProblem = ({ issues: [issue] }: z.ZodError, whole: string): string =>
-  `${issue?.path.join(".") || whole}: ${issue?.message}.`;
+const findProblem = ({ issues: [issue] }: z.ZodError, rootName: string): string =>
+  `${issue?.path.join(".") || rootName}: ${issue?.message}.`;
 
 export const createResult = ({ id }: RpcRequest, result: object): object => ({
   jsonrpc: "2.0",
@@ -79,7 +79,7 @@ export const noMethod = (method: string, status?: number): RpcError =>
  */
 const WRONG_PARAMS: ReadonlySet<number> = new Set([400, 404, 409, 422]);
 
-interface OwnErrors {
+interface ProtocolErrorOptions {
   /** The protocol's numbers for Triad's codes. */
   readonly codes?: Readonly<Partial<Record<ErrorCode, number>>>;
   /** The `data` of an error with this number. */
@@ -93,10 +93,10 @@ interface OwnErrors {
  * keep their HTTP status.
  */
 export function rpcErrors({
-  codes: own = {},
+  codes: protocolCodes = {},
   dataOf,
   challenge,
-}: OwnErrors): ProtocolAdapter["sendError"] {
+}: ProtocolErrorOptions): ProtocolAdapter["sendError"] {
   return (error, request, reply) => {
     const send = ({ status, code, message, data = dataOf?.(code) }: RpcError): void => {
       const body = {
@@ -116,7 +116,7 @@ export function rpcErrors({
     if (publicError.code === "TRIAD_MALFORMED_JSON")
       return send(new RpcError(RPC.parse, message, status));
     if (request.body !== undefined && WRONG_PARAMS.has(status))
-      return send(new RpcError(own[publicError.code] ?? RPC.params, message));
+      return send(new RpcError(protocolCodes[publicError.code] ?? RPC.params, message));
     return send(new RpcError(status >= 500 ? RPC.internal : RPC.refused, message, status));
   };
 }

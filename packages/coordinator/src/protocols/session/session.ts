@@ -114,8 +114,8 @@ export class Session {
   /** The settings of the team's version that runs this task, or else of the current version. */
   team(task?: TaskRecord): Pick<TeamManifest, "description" | "cancelOnDisconnect"> {
     const { state } = this.ports;
-    const own = task === undefined ? undefined : state.version(chooseVersion(state, task) ?? "");
-    return (own ?? state.version(state.rollout()?.current ?? ""))?.team ?? {};
+    const taskVersion = task === undefined ? undefined : state.version(chooseVersion(state, task) ?? "");
+    return (taskVersion ?? state.version(state.rollout()?.current ?? ""))?.team ?? {};
   }
 
   /**
@@ -144,23 +144,23 @@ export class Session {
   /**
    * Opens a task, with the checks of POST /v1/tasks. Returns its id once this coordinator has it
    * too.
-   * @param order the adapter makes its `observations`, so it must check their speakers
+   * @param request the adapter makes its `observations`, so it must check their speakers
    *   (`checkSpeakers`)
    */
   async open(
-    order: SubmitRequest,
+    request: SubmitRequest,
     sender?: RequestSender,
     { serverFacts, ...fromChat }: ChatExtras = {},
   ): Promise<string> {
     const { commands, reads, state } = this.ports;
     const facts = serverFacts === undefined ? {} : { facts: serverFacts };
-    const refusal = submitRefusal({ ...order, ...facts });
+    const refusal = submitRefusal({ ...request, ...facts });
     if (refusal !== undefined) throw refusal;
     this.requireLoadedTeam();
     const { caller } = this;
-    const { observations, ...asked } = order;
-    const allowed = {
-      ...authorizeRequest(caller, asked),
+    const { observations, ...callerFields } = request;
+    const authorized = {
+      ...authorizeRequest(caller, callerFields),
       ...facts,
       ...(observations === undefined ? {} : { observations }),
     };
@@ -170,11 +170,11 @@ export class Session {
       caller.user === undefined || sender?.follows === undefined
         ? undefined
         : state.task(sender.follows);
-    const goesOn =
+    const continuesConversation =
       followed !== undefined &&
-      followed.conversation === order.conversation &&
+      followed.conversation === request.conversation &&
       reaches(caller, { task: followed });
-    const from = {
+    const submitOptions = {
       space: caller.space,
       chat: caller.chat,
       ...fromChat,
@@ -182,8 +182,8 @@ export class Session {
       ...(sender === undefined ? {} : { sender }),
     };
     const { task, commitIndex } = await commands.submit(
-      { ...(goesOn ? allowed : inSpaceOf(caller, allowed)), ...contextOfCaller(caller) },
-      from,
+      { ...(continuesConversation ? authorized : inSpaceOf(caller, authorized)), ...contextOfCaller(caller) },
+      submitOptions,
     );
     await reads.applied(commitIndex);
     return task;
@@ -257,9 +257,9 @@ export class Session {
   }
 
   /** @param by the user whom the request names */
-  mayAnswer({ task, asked, member, n }: Question, by: string | undefined): boolean {
+  mayAnswer({ task, asked: step, member, n }: Question, by: string | undefined): boolean {
     const { state } = this.ports;
-    const rules = state.effect(task, asked, member, n)?.answer ?? {};
+    const rules = state.effect(task, step, member, n)?.answer ?? {};
     return refuseAnswerer(rules, state.task(task)?.user, this.describeAnswerer(by)) === undefined;
   }
 
@@ -279,25 +279,25 @@ export class Session {
     expectsMessage = false,
   ): Promise<string | undefined> {
     this.requireLoadedTeam();
-    const { task, n, asked, member, questionId } = question;
-    const place = {
+    const { task, n, asked: step, member, questionId } = question;
+    const target = {
       n,
-      step: asked,
+      step: step,
       member,
       questionId,
       expectsMessage,
       ...this.describeAnswerer(by),
       ...(by === undefined ? {} : { isUser: true as const }),
     };
-    const given = effectBodySchema.safeParse(
+    const parsed = effectBodySchema.safeParse(
       typeof value === "string" ? { answer: value } : { done: value },
     );
-    if (!given.success) return `the answer does not fit: ${given.error.issues[0]?.message}`;
+    if (!parsed.success) return `the answer does not fit: ${parsed.error.issues[0]?.message}`;
     try {
       await this.ports.commands.resolveEffect(
         task,
-        place,
-        wordOf(given.data),
+        target,
+        wordOf(parsed.data),
         request,
         this.caller.who,
         contextOfCaller(this.caller).runtimeContext,

@@ -14,16 +14,16 @@ import { MessageOrder } from "./message-order.ts";
 
 /** The most concurrent requests, and how many of them may be retries. */
 const SENDING_MAX = 8;
-const REPEATING_MAX = 4;
+const RETRYING_MAX = 4;
 /** The most messages that are examined in one go, because each one reads the state. */
 const ADMITTED_MAX = 256;
-const PAUSE_MS_MIN = 2_000;
-const PAUSE_MS_MAX = 10 * 60_000;
+const BACKOFF_MS_MIN = 2_000;
+const BACKOFF_MS_MAX = 10 * 60_000;
 /**
  * Jitter: a backoff is randomly shortened by up to this share, so that messages that were rejected
  * together are not retried together.
  */
-const SPREAD = 0.25;
+const JITTER = 0.25;
 
 /**
  * Sends message `n`. Resolves with true if it needs no retry. Otherwise resolves with the
@@ -49,14 +49,14 @@ export class AddressQueue {
   /** Number of a message that was admitted and not accepted → its failed tries. */
   private readonly pending = new Map<number, number>();
   /** The scheduled retries. The `task` of a timer is the number of a message. */
-  private readonly repeats = new TimerQueue();
+  private readonly retryTimers = new TimerQueue();
   private readonly order = new MessageOrder();
   /** Those of `pending` whose first try may begin. */
   private readonly ready = new Set<number>();
   private next: number;
   private end = 0;
-  private sending = 0;
-  private repeating = 0;
+  private inFlight = 0;
+  private retriesInFlight = 0;
   private pausedUntilMs = 0;
   private isClosed = false;
 
@@ -77,7 +77,11 @@ export class AddressQueue {
     return this.pending.size + Math.max(0, this.end - this.next);
   }
 
-  /** @param first the oldest message that is kept @param end the number after the last message */
+  /**
+   * Takes the outbox's current range, and sends what is due. Call this periodically.
+   * @param first the oldest message that is kept
+   * @param end the number after the last message
+   */
   pass(first: number, end: number): void {
     this.next = Math.max(this.next, first);
     this.end = end;
@@ -93,26 +97,26 @@ export class AddressQueue {
   }
 
   /**
-   * @param mayRepeat false after a failure, so that a receiver that is down is not retried as fast
+   * @param mayRetry false after a failure, so that a receiver that is down is not retried as fast
    *   as it rejects requests
    */
-  private sendMore(mayRepeat: boolean): void {
+  private sendMore(mayRetry: boolean): void {
     const nowMs = this.ports.clock.monotonicMs();
-    while (!this.isClosed && nowMs >= this.pausedUntilMs && this.sending < SENDING_MAX) {
+    while (!this.isClosed && nowMs >= this.pausedUntilMs && this.inFlight < SENDING_MAX) {
       const fresh = this.findReady();
       const isNew = fresh !== undefined;
       const isDue =
-        mayRepeat &&
-        this.repeating < REPEATING_MAX &&
-        (this.repeats.nextAt ?? Number.POSITIVE_INFINITY) <= nowMs;
-      const free = isNew || isDue ? this.ports.take() : undefined;
-      if (free === undefined) return;
+        mayRetry &&
+        this.retriesInFlight < RETRYING_MAX &&
+        (this.retryTimers.nextAt ?? Number.POSITIVE_INFINITY) <= nowMs;
+      const releaseSlot = isNew || isDue ? this.ports.take() : undefined;
+      if (releaseSlot === undefined) return;
       // One request is reserved for retries, even if new messages keep coming.
-      const isRepeated = !isNew || (isDue && this.repeating === 0);
-      const n = isRepeated ? Number(this.repeats.takeDue(nowMs, 1)[0]?.task) : fresh;
+      const isRetry = !isNew || (isDue && this.retriesInFlight === 0);
+      const n = isRetry ? Number(this.retryTimers.takeDue(nowMs, 1)[0]?.task) : fresh;
       this.ready.delete(n);
-      if (this.pending.has(n)) void this.send(n, isRepeated ? 1 : 0, free);
-      else free();
+      if (this.pending.has(n)) void this.send(n, isRetry ? 1 : 0, releaseSlot);
+      else releaseSlot();
     }
   }
 
@@ -135,22 +139,22 @@ export class AddressQueue {
     if (following !== undefined) this.ready.add(following);
   }
 
-  private async send(n: number, repeating: number, free: () => void): Promise<void> {
+  private async send(n: number, repeating: number, releaseSlot: () => void): Promise<void> {
     const { clock, deliver, random } = this.ports;
-    this.sending++;
-    this.repeating += repeating;
+    this.inFlight++;
+    this.retriesInFlight += repeating;
     const outcome = await deliver(n);
-    this.sending--;
-    this.repeating -= repeating;
-    free();
+    this.inFlight--;
+    this.retriesInFlight -= repeating;
+    releaseSlot();
     const tries = this.pending.get(n);
     if (outcome === true) this.finish(n);
     else if (tries !== undefined) {
       const nowMs = clock.monotonicMs();
       this.pending.set(n, tries + 1);
       this.pausedUntilMs = Math.max(this.pausedUntilMs, nowMs + outcome);
-      this.repeats.add({
-        at: nowMs + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** tries) * (1 - SPREAD * random()),
+      this.retryTimers.add({
+        at: nowMs + Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** tries) * (1 - JITTER * random()),
         task: String(n),
       });
     }

@@ -42,8 +42,8 @@ interface Receiver {
   readonly keys: readonly Buffer[];
 }
 
-const PASS_MS = 200;
-const ANSWER_MS = 15_000;
+const POLL_INTERVAL_MS = 200;
+const RESPONSE_TIMEOUT_MS = 15_000;
 /** The most concurrent requests, across all tenants and URLs. Each takes a socket. */
 const REQUESTS_MAX = 512;
 /**
@@ -85,7 +85,7 @@ export class Webhooks {
       urls.map((url) => [parts.sha256(Buffer.from(url)), { url, keys: signing }]),
     );
     this.stopListening = parts.replica.onApplied(({ events }) => {
-      if (!parts.replica.leads) this.forget();
+      if (!parts.replica.leads) this.closeQueues();
       else
         for (const event of events)
           if ("task" in event && event.task !== undefined) this.watch(spaceOf(event.task));
@@ -96,7 +96,7 @@ export class Webhooks {
   stop(): void {
     this.cancel?.();
     this.stopListening();
-    this.forget();
+    this.closeQueues();
     this.stopping.abort();
   }
 
@@ -104,7 +104,7 @@ export class Webhooks {
     if (this.spaces?.has(space) === false) this.spaces.set(space, new Map());
   }
 
-  private forget(): void {
+  private closeQueues(): void {
     if (this.spaces === undefined) return;
     for (const queues of this.spaces.values()) for (const queue of queues.values()) queue.close();
     this.spaces = undefined;
@@ -112,19 +112,19 @@ export class Webhooks {
   }
 
   private schedule(): void {
-    this.cancel = schedulePass(this.parts.clock, PASS_MS, () => {
-      if (this.parts.replica.leads) this.pass();
-      else this.forget();
+    this.cancel = schedulePass(this.parts.clock, POLL_INTERVAL_MS, () => {
+      if (this.parts.replica.leads) this.pollOutboxes();
+      else this.closeQueues();
       this.schedule();
     }).cancel;
   }
 
-  private pass(): void {
+  private pollOutboxes(): void {
     const { state, metrics } = this.parts;
-    const known = Object.keys(state.outbox()?.addresses ?? {});
+    const storedAddresses = Object.keys(state.outbox()?.addresses ?? {});
     if (
-      known.length !== this.receivers.size ||
-      known.some((digest) => !this.receivers.has(digest))
+      storedAddresses.length !== this.receivers.size ||
+      storedAddresses.some((digest) => !this.receivers.has(digest))
     ) {
       this.write("", { type: "SetNoticeAddresses", addresses: [...this.receivers.keys()] });
       return;
@@ -138,14 +138,14 @@ export class Webhooks {
     this.watch("");
     let pending = 0;
     for (const [space, queues] of this.spaces) {
-      this.passOf(space, queues);
+      this.pollOutbox(space, queues);
       for (const { size } of queues.values()) pending += size;
       if (queues.size === 0) this.spaces.delete(space);
     }
     metrics.webhooksPending.set(pending);
   }
 
-  private passOf(space: string, queues: Map<string, AddressQueue>): void {
+  private pollOutbox(space: string, queues: Map<string, AddressQueue>): void {
     const { first = 0, next = 0, addresses = {} } = this.parts.state.outbox(space) ?? {};
     for (const [address, queue] of queues) {
       if ((addresses[address] ?? next) < next) continue;
@@ -205,10 +205,10 @@ export class Webhooks {
       .finally(() => this.writing.delete(name));
   }
 
-  private receiverOf(space: string, address: string): Receiver | undefined {
-    const own = address === OWN_ADDRESS ? this.parts.state.webhook(space) : undefined;
-    if (own === undefined) return this.receivers.get(address);
-    const { url, secret, old } = own;
+  private findReceiver(space: string, address: string): Receiver | undefined {
+    const tenantWebhook = address === OWN_ADDRESS ? this.parts.state.webhook(space) : undefined;
+    if (tenantWebhook === undefined) return this.receivers.get(address);
+    const { url, secret, old } = tenantWebhook;
     const secrets =
       old !== undefined && old.until > this.parts.clock.wallMs() ? [secret, old.secret] : [secret];
     return { url, keys: secrets.flatMap((one) => keyOf(one) ?? []) };
@@ -221,7 +221,7 @@ export class Webhooks {
     warn: (details: object, message: string) => void,
   ): Promise<true | number> {
     const { state, reads, clock, metrics } = this.parts;
-    const receiver = this.receiverOf(space, address);
+    const receiver = this.findReceiver(space, address);
     const message = state.outboxMessage(n, space);
     if (receiver === undefined || message === undefined) return true;
     const { url, headers: login } = loginOf(new URL(receiver.url));
@@ -235,20 +235,20 @@ export class Webhooks {
         ...login,
         ...signedHeaders(receiver.keys, id, clock.wallMs(), body),
       };
-      const signal = AbortSignal.any([this.stopping.signal, AbortSignal.timeout(ANSWER_MS)]);
-      const answer = await fetch(url, {
+      const signal = AbortSignal.any([this.stopping.signal, AbortSignal.timeout(RESPONSE_TIMEOUT_MS)]);
+      const response = await fetch(url, {
         method: "POST",
         headers,
         body,
         redirect: "manual",
         signal,
       });
-      await answer.body?.cancel();
-      metrics.webhooks.inc({ outcome: answer.ok ? "accepted" : "refused" });
-      if (answer.ok) return true;
-      warn({ to, id, status: answer.status }, "a webhook was refused; it is repeated");
-      return BUSY.has(answer.status)
-        ? retryAfterMs(answer.headers.get("retry-after") ?? "", clock.wallMs())
+      await response.body?.cancel();
+      metrics.webhooks.inc({ outcome: response.ok ? "accepted" : "refused" });
+      if (response.ok) return true;
+      warn({ to, id, status: response.status }, "a webhook was refused; it is repeated");
+      return BUSY.has(response.status)
+        ? retryAfterMs(response.headers.get("retry-after") ?? "", clock.wallMs())
         : 0;
     } catch (error) {
       metrics.webhooks.inc({ outcome: "failed" });

@@ -81,18 +81,18 @@ export function aggregate(
   { quorum, moreThan = 0 }: VoteRules,
   closing: boolean,
 ): Vote {
-  const way = aggregationOf(kind).kind;
-  if (way === "join") throw new Error(`aggregate ${kind} was let into the log without \`by\``);
+  const method = aggregationOf(kind).kind;
+  if (method === "join") throw new Error(`aggregate ${kind} was let into the log without \`by\``);
   const votes = members.toSorted((a, b) => a.member - b.member);
   const finished = votes.filter((vote) => vote.state === "finished");
   const missing = votes.filter((vote) => vote.state !== "finished");
-  const over = closing || votes.every((vote) => vote.state !== "open");
+  const isClosed = closing || votes.every((vote) => vote.state !== "open");
   const first = finished[0];
-  if (first === undefined) return { decided: false, impossible: over };
+  if (first === undefined) return { decided: false, impossible: isClosed };
   const picked = { decided: true, votes: 1, share: 1, majority: false, enough: true } as const;
   if (kind === "first") return { ...picked, winner: first.member, complete: true, missing: [] };
   if (kind === "best") {
-    if (!over) return { decided: false, impossible: false };
+    if (!isClosed) return { decided: false, impossible: false };
     if (missing.length > 0 && finished.length < quorum) return { decided: false, impossible: true };
     const best = finished.reduce((one, other) => (ratingOf(other) > ratingOf(one) ? other : one));
     return {
@@ -107,20 +107,20 @@ export function aggregate(
   // assigned.
   const weighted = kind === "weighted" && votes.some((vote) => vote.weight > 0);
   const weightOf = (vote: MemberVote): number => (weighted ? vote.weight : 1);
-  const groups = groupsOf(finished, weightOf);
-  const leader = groups.reduce((best, group) => (ahead(group, best) ? group : best));
-  const asked = votes.reduce((sum, vote) => sum + weightOf(vote), 0);
-  const majority = 2 * leader.weight > asked;
-  const enough = moreThan === 0 || leader.weight > moreThan * asked;
+  const groups = groupByAnswer(finished, weightOf);
+  const leader = groups.reduce((best, group) => (isAhead(group, best) ? group : best));
+  const totalWeight = votes.reduce((sum, vote) => sum + weightOf(vote), 0);
+  const majority = 2 * leader.weight > totalWeight;
+  const enough = moreThan === 0 || leader.weight > moreThan * totalWeight;
 
-  if (!over && !(majority && enough)) return { decided: false, impossible: false };
+  if (!isClosed && !(majority && enough)) return { decided: false, impossible: false };
   const complete = !canOvertake(leader, groups, missing, weightOf);
   if (!complete && finished.length < quorum) return { decided: false, impossible: true };
   return {
     decided: true,
     winner: leader.lowest,
     votes: leader.members,
-    share: leader.weight / asked,
+    share: leader.weight / totalWeight,
     majority,
     enough,
     complete,
@@ -144,7 +144,7 @@ export function plainText(output: string): string {
 }
 
 /** In ascending order of their lowest members, because the votes are in that order. */
-function groupsOf(
+function groupByAnswer(
   finished: readonly MemberVote[],
   weightOf: (vote: MemberVote) => number,
 ): readonly Group[] {
@@ -161,7 +161,7 @@ function groupsOf(
   return [...groups.values()];
 }
 
-function ahead(group: Group, other: Group): boolean {
+function isAhead(group: Group, other: Group): boolean {
   return (
     group.weight > other.weight || (group.weight === other.weight && group.lowest < other.lowest)
   );
@@ -188,7 +188,7 @@ function canOvertake(
   });
   const newcomer: Group = { members: others.length, lowest: lowestOther, weight };
   return (
-    ahead(newcomer, leader) ||
-    groups.some((group) => group !== leader && ahead(joined(group), leader))
+    isAhead(newcomer, leader) ||
+    groups.some((group) => group !== leader && isAhead(joined(group), leader))
   );
 }

@@ -32,12 +32,12 @@ const NOTHING: Measurements = { steps: 0, serviceMs: 0, costUsd: 0 };
  * Cached by an agent's statistics, which are immutable, because each decision needs those of the
  * whole pool.
  */
-const measured = new WeakMap<RoutingCandidate["skills"], Measurements>();
+const totalsCache = new WeakMap<RoutingCandidate["skills"], Measurements>();
 
 /** All measurements of the agent, over all skills. */
 export function sumMeasurements({ skills }: RoutingCandidate): Measurements {
-  const known = measured.get(skills);
-  if (known !== undefined) return known;
+  const cached = totalsCache.get(skills);
+  if (cached !== undefined) return cached;
   let [steps, serviceMs, costUsd] = [0, 0, 0];
   for (const skill in skills) {
     const row = toMeasurements(skills[skill]);
@@ -45,10 +45,10 @@ export function sumMeasurements({ skills }: RoutingCandidate): Measurements {
     serviceMs += row.steps * row.serviceMs;
     costUsd += row.steps * row.costUsd;
   }
-  const found =
+  const totals =
     steps === 0 ? NOTHING : { steps, serviceMs: serviceMs / steps, costUsd: costUsd / steps };
-  measured.set(skills, found);
-  return found;
+  totalsCache.set(skills, totals);
+  return totals;
 }
 
 function toMeasurements(row: SkillStatistics | undefined): Measurements {

@@ -15,7 +15,7 @@ import { sendEvents } from "../../session/send-events.ts";
 import { LiveLines } from "./live-lines.ts";
 
 /** If lines are missing, the worker is asked to send them again after this time. */
-const ASK_AGAIN_MS = 200;
+const RESEND_DELAY_MS = 200;
 
 type Event = StreamEvent | string;
 
@@ -38,10 +38,13 @@ class AnswerFollower {
   private readonly id: string;
   private task: TaskRecord | undefined;
   private live = new LiveLines(0);
-  /** The start of the step that the client follows, and how many of its lines have been sent. */
+  /**
+   * The fencing token of the step's start that the client follows, and how many of its lines have
+   * been sent.
+   */
   private sent = { fence: 0, lines: 0 };
   private changed = Promise.withResolvers<void>();
-  private cancelAsking: (() => void) | undefined;
+  private cancelResendTimer: (() => void) | undefined;
 
   constructor(ports: PartPorts, id: string) {
     this.ports = ports;
@@ -58,7 +61,7 @@ class AnswerFollower {
           this.readTask();
         }
       }),
-      () => this.cancelAsking?.(),
+      () => this.cancelResendTimer?.(),
     ];
     signal.addEventListener("abort", () => this.changed.resolve(), { once: true });
     try {
@@ -108,7 +111,7 @@ class AnswerFollower {
     const [member] = this.task?.step?.members ?? [];
     if (member?.state === "assigned" && member.fence > this.live.fence) {
       this.live = new LiveLines(member.fence);
-      this.askWorker();
+      this.requestResend();
     }
     this.changed.resolve();
   }
@@ -122,15 +125,15 @@ class AnswerFollower {
       this.live = new LiveLines(event.fence);
     }
     if (event.fence === this.live.fence && !this.live.add(event)) {
-      this.cancelAsking ??= this.ports.clock.schedule(ASK_AGAIN_MS, () => {
-        this.cancelAsking = undefined;
-        this.askWorker();
+      this.cancelResendTimer ??= this.ports.clock.schedule(RESEND_DELAY_MS, () => {
+        this.cancelResendTimer = undefined;
+        this.requestResend();
       });
     }
     this.changed.resolve();
   }
 
-  private askWorker(): void {
+  private requestResend(): void {
     const [member] = this.task?.step?.members ?? [];
     if (member?.state === "assigned") {
       this.ports.messenger.toWorker(member.worker, { kind: "retell", fence: member.fence });

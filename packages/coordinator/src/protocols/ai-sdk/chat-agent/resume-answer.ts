@@ -14,27 +14,27 @@ import { replayContinuedMessage } from "./continued-message.ts";
 /**
  * After an approval or a browser tool's result, the answer to a user's message continues in a later
  * request. Returns the task of the newest such request, or undefined if there is none.
- * @param question the id of the user's message
- * @param asked the task whose request ended with that message. It is undefined if Triad has only
+ * @param userMessageId the id of the user's message
+ * @param originalTask the task whose request ended with that message. It is undefined if Triad has only
  *   seen the continuation, as in a chat that began before the application moved to Triad
  */
 export async function findContinuation(
   ports: PartPorts,
   chat: StoredChat,
-  question: string,
-  asked: TaskRecord | undefined,
+  userMessageId: string,
+  originalTask: TaskRecord | undefined,
 ): Promise<TaskRecord | undefined> {
   const latest = chat.latest();
-  const later = asked ? latest.filter(({ place }) => place > asked.place) : latest.slice(-1);
+  const later = originalTask ? latest.filter(({ place }) => place > originalTask.place) : latest.slice(-1);
   for (const task of later.toReversed()) {
-    if (task.isForChatAgent && (await readQuestionId(ports, task)) === question) {
+    if (task.isForChatAgent && (await readLastUserMessageId(ports, task)) === userMessageId) {
       return task;
     }
   }
   return undefined;
 }
 
-async function readQuestionId(ports: PartPorts, task: TaskRecord): Promise<string | undefined> {
+async function readLastUserMessageId(ports: PartPorts, task: TaskRecord): Promise<string | undefined> {
   for await (const { id, role } of readMessagesBackwards(ports, task)) {
     if (role === "user") {
       return id;
@@ -43,17 +43,17 @@ async function readQuestionId(ports: PartPorts, task: TaskRecord): Promise<strin
   return undefined;
 }
 
-/** @param isNamed whether the browser has asked for this answer with `answerTo` */
+/** @param hasAnswerTo whether the browser has asked for this answer with `answerTo` */
 export async function resumeAnswer(
   ports: PartPorts,
   call: AdapterCall,
   task: TaskRecord,
-  isNamed: boolean,
+  hasAnswerTo: boolean,
 ): Promise<void> {
   const { resumesChatWork } = getTaskDefaults(ports.state, task);
   // Without `answerTo`, the browser may already show this finished answer, or be waiting for a
   // later one.
-  const isUnwanted = resumesChatWork && task.phase === "ended" && !isNamed;
+  const isUnwanted = resumesChatWork && task.phase === "ended" && !hasAnswerTo;
   // A stopped answer has no record of its chunks.
   if (isUnwanted || task.status === "cancelled") {
     await call.reply.code(204).send();

@@ -24,6 +24,10 @@ import { createAnswerId, createPortableId } from "./ui-ids.ts";
 
 export interface AnswerMessage {
   readonly task: string;
+  /**
+   * A suffix that keeps the ids in a task's further messages unique, such as `~1a2b3c4d`. It is
+   * empty in the task's first message.
+   */
   readonly mark: string;
   /** The id of the question that was answered. The stream begins after that answer. */
   readonly answered?: string | undefined;
@@ -55,21 +59,21 @@ export async function* streamMessageChunks(
   const writer = new MessageWriter(message, reader);
   // Some chat UIs keep resending an approval until its call has a result, whichever step it is in.
   const isRepeating = continued?.parts.at(-1)?.type === "step-start";
-  let earlier: UiPart[] | undefined = answered === undefined ? undefined : [];
-  if (earlier === undefined) yield* writer.begin([]);
+  let partsBeforeAnswer: UiPart[] | undefined = answered === undefined ? undefined : [];
+  if (partsBeforeAnswer === undefined) yield* writer.begin([]);
   for await (const part of parts) {
     const isLast = part.type === "waits" || part.type === "end";
-    if (earlier !== undefined) {
+    if (partsBeforeAnswer !== undefined) {
       if (!isLast && !(part.type === "answer" && laterAnswers.includes(part.id))) {
-        earlier.push(part);
+        partsBeforeAnswer.push(part);
         continue;
       }
       // The stream has reached its end without that answer. An error keeps `useChat` from sending
       // the same answer again and again.
       if (isLast && complaint === undefined)
         return yield { type: "error", errorText: "This question is over." };
-      yield* writer.begin(earlier);
-      earlier = undefined;
+      yield* writer.begin(partsBeforeAnswer);
+      partsBeforeAnswer = undefined;
     }
     if (part.type === "waits" && isRepeating && !writer.isAsking) continue;
     yield* writer.write(part);
@@ -88,8 +92,9 @@ class MessageWriter {
   private readonly layout: StepLayout;
   private readonly chunks: UiChunks;
   /** The calls that the UI already has, by call id and by approval id. */
-  private readonly shown = new Map<string | undefined, SentMessage["parts"][number]>();
+  private readonly existingCalls = new Map<string | undefined, SentMessage["parts"][number]>();
   private readonly providerCalls = new Set<string>();
+  /** Triad's id of a call → the model's id, where a route's UI uses the latter. */
   private readonly sharedIds = new Map<string, string>();
 
   constructor(message: AnswerMessage, reader: UiReader) {
@@ -105,7 +110,7 @@ class MessageWriter {
       sendsDecisions: files !== undefined,
     });
     for (const part of message.continued?.parts ?? [])
-      this.shown.set(part.toolCallId, part).set(part.approval?.id, part);
+      this.existingCalls.set(part.toolCallId, part).set(part.approval?.id, part);
   }
 
   get isAsking(): boolean {
@@ -118,7 +123,7 @@ class MessageWriter {
    */
   *begin(earlier: readonly UiPart[]): Generator<UIMessageChunk> {
     const { continued, complaint, answered, mark } = this.message;
-    for (const part of earlier) this.noteId(part);
+    for (const part of earlier) this.registerId(part);
     yield this.chunks.start;
     if (continued === undefined) {
       yield { type: "start-step" };
@@ -127,15 +132,15 @@ class MessageWriter {
     if (complaint) yield* this.write({ type: "text", step: 0, text: complaint });
 
     const missed = earlier.filter(isToolPart).filter((part) => !this.isShown(part));
-    const over = new Set(
+    const closedIds = new Set(
       missed.flatMap(({ type, id }) => (type === "result" || type === "answer" ? id : [])),
     );
-    if (complaint === undefined && answered !== undefined) over.add(answered);
-    for (const part of missed) if (mark === "" || !over.has(part.id)) yield* this.write(part);
+    if (complaint === undefined && answered !== undefined) closedIds.add(answered);
+    for (const part of missed) if (mark === "" || !closedIds.has(part.id)) yield* this.write(part);
   }
 
   *write(part: UiPart): Generator<UIMessageChunk> {
-    this.noteId(part);
+    this.registerId(part);
     // Skips the streamed input of calls in a further message, where the calls have other ids.
     if (part.type === "data" && part.name === INPUT_DATA && this.message.mark !== "") return;
     if (part.type === "call" && part.needsApproval !== true && this.isShown(part)) return;
@@ -151,7 +156,7 @@ class MessageWriter {
     for (const chunk of [...this.translate(laidOut), ...this.chunks.endText()]) {
       if (chunk.type === "tool-approval-response") yield chunk;
       if (!chunk.type.startsWith("tool-output") || !("toolCallId" in chunk)) continue;
-      const call = this.shown.get(chunk.toolCallId);
+      const call = this.existingCalls.get(chunk.toolCallId);
       if (call !== undefined && (!call.state?.startsWith("output") || call["preliminary"] === true))
         yield chunk;
     }
@@ -159,33 +164,33 @@ class MessageWriter {
 
   private *translate(parts: Iterable<LaidOutPart>): Generator<UIMessageChunk> {
     for (const part of parts)
-      for (const own of this.chunks.next(part)) {
+      for (const rawChunk of this.chunks.next(part)) {
         const chunk = {
-          ...withAddress(own, this.reader.files),
-          ...("toolCallId" in own && { toolCallId: this.toUiId(own.toolCallId) }),
-          ...("approvalId" in own && { approvalId: this.toUiId(own.approvalId) }),
+          ...withAddress(rawChunk, this.reader.files),
+          ...("toolCallId" in rawChunk && { toolCallId: this.toUiId(rawChunk.toolCallId) }),
+          ...("approvalId" in rawChunk && { approvalId: this.toUiId(rawChunk.approvalId) }),
         };
         const isKnown =
           chunk.type === "tool-approval-response" &&
-          this.shown.get(chunk.approvalId)?.approval?.approved === chunk.approved;
+          this.existingCalls.get(chunk.approvalId)?.approval?.approved === chunk.approved;
         // A route masks error messages. An error that its own UI has reported must not be masked,
         // so it is not sent back.
-        const isOwnError =
+        const isBrowserError =
           chunk.type === "tool-output-error" &&
           this.reader.route !== undefined &&
-          this.shown.get(chunk.toolCallId)?.state === "output-error";
-        if (!isKnown && !isOwnError) yield chunk;
+          this.existingCalls.get(chunk.toolCallId)?.state === "output-error";
+        if (!isKnown && !isBrowserError) yield chunk;
       }
   }
 
-  private noteId(part: UiPart): void {
+  private registerId(part: UiPart): void {
     if (part.type === "call" && part.provider !== undefined) this.providerCalls.add(part.id);
     const { sharedId } = part as SharedId;
     if (sharedId !== undefined && isToolPart(part)) this.sharedIds.set(part.id, sharedId);
   }
 
   private isShown({ id }: ToolPart): boolean {
-    return this.shown.has(this.toUiId(id));
+    return this.existingCalls.has(this.toUiId(id));
   }
 
   private toUiId(id: string): string {

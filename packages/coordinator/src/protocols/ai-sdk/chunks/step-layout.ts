@@ -19,11 +19,11 @@ import { INPUT_DATA, USAGE_DATA } from "../../parts/ui-parts.ts";
 /** `nextStep` begins a step. `isLast` means that the stream ends with this empty step. */
 export type LaidOutPart = UiPart | { readonly type: "nextStep"; readonly isLast: boolean };
 
-type Held = UiCall | (QuestionPart & Pick<UiCall, "place">);
+type BufferedPart = UiCall | (QuestionPart & Pick<UiCall, "place">);
 
 export class StepLayout {
   private readonly mayAnswer: (question: QuestionPart) => boolean;
-  private held: readonly Held[] = [];
+  private buffered: readonly BufferedPart[] = [];
   /**
    * The open ids in the current step: this user's questions (`asked`), and all others (`running`).
    */
@@ -44,7 +44,7 @@ export class StepLayout {
 
   /** Whether a question for this user is open. */
   get isAsking(): boolean {
-    return this.asked.size > 0 || this.listOwn().length > 0;
+    return this.asked.size > 0 || this.listUserQuestions().length > 0;
   }
 
   *next(part: UiPart): Generator<LaidOutPart> {
@@ -53,22 +53,22 @@ export class StepLayout {
       case "question":
         // Skips duplicates. A question about an undo appears twice: in its own step and in the last
         // one.
-        if (this.asked.has(part.id) || this.held.some(({ id }) => id === part.id)) return;
-        this.held = [...this.held, part];
+        if (this.asked.has(part.id) || this.buffered.some(({ id }) => id === part.id)) return;
+        this.buffered = [...this.buffered, part];
         // Keeps holding the call, because its approval request is the next part.
         if (part.type === "call" && part.needsApproval === true) return;
-        return yield* this.showOthers();
+        return yield* this.flushOtherCalls();
       case "progress":
         // Rule L2: a call with a preliminary result counts as open.
         if (this.asked.size === 0) yield part;
         return;
       case "result":
-        yield* this.show(this.held.filter(({ id }) => id === part.id));
+        yield* this.flush(this.buffered.filter(({ id }) => id === part.id));
         this.running.delete(part.id);
         if (part.provider === undefined) this.endsBefore ??= "words";
         return yield part;
       case "answer":
-        return yield* this.takeAnswer(part);
+        return yield* this.handleAnswer(part);
       case "data":
         if (part.name === USAGE_DATA) return void this.usage.push(part);
         if (part.name === INPUT_DATA && Object(part.data).at === 0) {
@@ -99,13 +99,13 @@ export class StepLayout {
 
   /** Sends the questions that were held back, after all other open calls (rule L1). */
   *showQuestions(): Generator<LaidOutPart> {
-    yield* this.showOthers();
-    const own = this.listOwn();
-    if (own.length > 0 && this.running.size > 0) this.endsBefore = "anything";
-    const getPosition = (part: Held): number =>
+    yield* this.flushOtherCalls();
+    const userParts = this.listUserQuestions();
+    if (userParts.length > 0 && this.running.size > 0) this.endsBefore = "anything";
+    const getPosition = (part: BufferedPart): number =>
       part.place ?? (part.type === "call" ? 0 : Number.MAX_SAFE_INTEGER);
-    yield* this.show(own.toSorted((a, b) => getPosition(a) - getPosition(b)));
-    for (const { type, id } of own) if (type === "question") this.asked.add(id);
+    yield* this.flush(userParts.toSorted((a, b) => getPosition(a) - getPosition(b)));
+    for (const { type, id } of userParts) if (type === "question") this.asked.add(id);
     yield* this.usage.splice(0);
   }
 
@@ -113,40 +113,40 @@ export class StepLayout {
    * Shows a held question before its answer, so that a later reader gets the same steps as one who
    * saw the task wait.
    */
-  private *takeAnswer(answer: Extract<AnyPart, { type: "answer" }>): Generator<LaidOutPart> {
-    if (this.held.some(({ id }) => id === answer.id)) yield* this.showQuestions();
-    this.held = this.held.filter(({ id }) => id !== answer.id);
+  private *handleAnswer(answer: Extract<AnyPart, { type: "answer" }>): Generator<LaidOutPart> {
+    if (this.buffered.some(({ id }) => id === answer.id)) yield* this.showQuestions();
+    this.buffered = this.buffered.filter(({ id }) => id !== answer.id);
     this.asked.delete(answer.id);
     this.endsBefore = "anything";
     yield answer;
-    yield* this.showOthers();
+    yield* this.flushOtherCalls();
   }
 
   /** The held questions for this user, and the calls that they approve. */
-  private listOwn(): readonly Held[] {
+  private listUserQuestions(): readonly BufferedPart[] {
     const ids = new Set(
-      this.held.flatMap((part) =>
+      this.buffered.flatMap((part) =>
         part.type === "question" && this.mayAnswer(part) ? [part.id, part.call] : [],
       ),
     );
-    return this.held.filter(({ id }) => ids.has(id));
+    return this.buffered.filter(({ id }) => ids.has(id));
   }
 
-  private *showOthers(): Generator<LaidOutPart> {
+  private *flushOtherCalls(): Generator<LaidOutPart> {
     if (this.asked.size > 0) return; // Follows L2.
-    const own = new Set(this.listOwn());
-    const others = this.held.filter((part) => !own.has(part));
-    yield* this.show(others);
+    const userParts = new Set(this.listUserQuestions());
+    const others = this.buffered.filter((part) => !userParts.has(part));
+    yield* this.flush(others);
     for (const { id } of others) this.running.add(id);
     // Rule L3: `useChat` treats an automatic approval as if the user had given it.
     if (others.some((part) => part.type === "call" && part.verdict?.type === "approved"))
       this.endsBefore ??= "words";
   }
 
-  private *show(parts: readonly Held[]): Generator<LaidOutPart> {
+  private *flush(parts: readonly BufferedPart[]): Generator<LaidOutPart> {
     if (parts.length === 0) return;
     if (this.endsBefore === "anything") yield* this.beginStep();
-    this.held = this.held.filter((part) => !parts.includes(part));
+    this.buffered = this.buffered.filter((part) => !parts.includes(part));
     this.isEmpty = false;
     yield* parts;
   }

@@ -43,20 +43,20 @@ interface ChunkOptions {
 export class UiChunks {
   readonly start: UIMessageChunk;
   private readonly options: ChunkOptions;
-  private readonly mark: { readonly providerExecuted?: true };
-  private text: string | undefined;
-  private texts = 0;
+  private readonly executionFlag: { readonly providerExecuted?: true };
+  private openTextId: string | undefined;
+  private textCount = 0;
   private step = 0;
   /** The text of the agent's step: before the last `start-step`, and since then. */
-  private before = "";
-  private now = "";
+  private earlierText = "";
+  private currentText = "";
   /**
    * The id of the open reasoning part, the reasoning text of the agent's step, and the other chunks
    * that a `reset-step` would remove.
    */
-  private thought: string | undefined;
-  private thoughts = "";
-  private kept: UIMessageChunk[] = [];
+  private openReasoningId: string | undefined;
+  private reasoningText = "";
+  private chunksToRestore: UIMessageChunk[] = [];
   /** The unanswered questions, by id. */
   private readonly questions = new Map<string, QuestionPart>();
   /** For each call id, the reason that `toolApproval` gave for asking a person. */
@@ -66,28 +66,29 @@ export class UiChunks {
     const { messageId, marksCalls } = options;
     this.options = options;
     this.start = { type: "start", ...(messageId !== undefined && { messageId }) };
-    this.mark = marksCalls ? { providerExecuted: true } : {};
+    this.executionFlag = marksCalls ? { providerExecuted: true } : {};
   }
 
   /** Notes the step's text so far without sending it, because an earlier message shows it. */
   skipText(text: string): void {
-    this.before = text;
+    this.earlierText = text;
   }
 
   *next(part: LaidOutPart): Generator<UIMessageChunk> {
     switch (part.type) {
       case "step":
         this.step = part.step;
-        this.before = "";
-        this.now = "";
-        this.thoughts = "";
+        this.earlierText = "";
+        this.currentText = "";
+        this.reasoningText = "";
         return;
       case "text":
         return yield* this.writeText(part.text);
       case "void":
-        return yield* this.reset(part.kept.slice(this.before.length));
+        // The step has retracted text, and `kept` is what remains valid.
+        return yield* this.reset(part.kept.slice(this.earlierText.length));
       case "reasoning":
-        return yield* this.reason(part);
+        return yield* this.updateReasoning(part);
       case "source":
         return yield* this.add(toSourceChunk(part));
       case "data": {
@@ -111,7 +112,7 @@ export class UiChunks {
           type: "tool-output-available",
           toolCallId: part.call,
           output: part.output,
-          ...this.mark,
+          ...this.executionFlag,
           preliminary: true,
         };
         return;
@@ -139,14 +140,14 @@ export class UiChunks {
 
   private *showCall(call: UiCall): Generator<UIMessageChunk> {
     const { id, tool, input, dynamic, isRefused } = call;
-    const about = {
+    const callFields = {
       toolCallId: id,
       toolName: tool,
       ...(dynamic && { dynamic }),
       ...this.describeRunner(call),
     };
-    const mustNotRun = isRefused === true && !about.providerExecuted;
-    for (const chunk of toCallChunks(about, input, mustNotRun)) {
+    const mustNotRun = isRefused === true && !callFields.providerExecuted;
+    for (const chunk of toCallChunks(callFields, input, mustNotRun)) {
       yield* this.add(chunk);
     }
   }
@@ -169,7 +170,7 @@ export class UiChunks {
     providerExecuted?: true;
     providerMetadata?: ProviderMetadata;
   } {
-    if (provider === undefined) return this.mark;
+    if (provider === undefined) return this.executionFlag;
     const hasData = Object.keys(provider).length > 0;
     return {
       providerExecuted: true,
@@ -180,12 +181,12 @@ export class UiChunks {
   private toResultChunk(result: UiResult): UIMessageChunk {
     const { id: toolCallId, refused, error, output = null } = result;
     if (refused === true) return { type: "tool-output-denied", toolCallId };
-    const about = { toolCallId, ...this.describeRunner(result) };
+    const callFields = { toolCallId, ...this.describeRunner(result) };
     return error === undefined
-      ? { type: "tool-output-available", ...about, output }
+      ? { type: "tool-output-available", ...callFields, output }
       : {
           type: "tool-output-error",
-          ...about,
+          ...callFields,
           errorText: error,
           ...(result.thrown && { thrown: result.thrown }),
         };
@@ -211,67 +212,67 @@ export class UiChunks {
     // Rule U2: `useChat` overlooks an open approval whose call has `providerExecuted`, and would
     // keep resending this answer. So the answer gets the flag too while an approval is open.
     const isBesideApproval = [...this.questions.values()].some(({ call }) => call !== undefined);
-    yield* this.add({ ...chunk, ...(isBesideApproval && this.mark) });
+    yield* this.add({ ...chunk, ...(isBesideApproval && this.executionFlag) });
   }
 
   private *add(chunk: UIMessageChunk): Generator<UIMessageChunk> {
     yield* this.endText();
-    this.kept.push(chunk);
+    this.chunksToRestore.push(chunk);
     yield chunk;
   }
 
   /** Replaces the text of the current step, and writes its other chunks again (rule U1). */
   private *reset(text: string): Generator<UIMessageChunk> {
-    this.text = undefined;
-    this.thought = undefined;
-    this.now = "";
+    this.openTextId = undefined;
+    this.openReasoningId = undefined;
+    this.currentText = "";
     yield { type: "reset-step" };
-    yield* this.kept;
-    yield* this.writeReasoning(this.thoughts);
+    yield* this.chunksToRestore;
+    yield* this.writeReasoning(this.reasoningText);
     yield* this.writeText(text);
   }
 
-  private *reason({ at, text }: ReasoningPart): Generator<UIMessageChunk> {
-    const goesOn = at === this.thoughts.length;
-    this.thoughts = this.thoughts.slice(0, at) + text;
-    yield* goesOn ? this.writeReasoning(text) : this.reset(this.now);
+  private *updateReasoning({ at, text }: ReasoningPart): Generator<UIMessageChunk> {
+    const isAppend = at === this.reasoningText.length;
+    this.reasoningText = this.reasoningText.slice(0, at) + text;
+    yield* isAppend ? this.writeReasoning(text) : this.reset(this.currentText);
   }
 
   private *writeReasoning(text: string): Generator<UIMessageChunk> {
     if (text === "") return;
-    if (this.thought === undefined) {
+    if (this.openReasoningId === undefined) {
       yield* this.endText();
-      this.thought = `reasoning-${this.step}-${this.thoughts.length - text.length}`;
-      yield { type: "reasoning-start", id: this.thought };
+      this.openReasoningId = `reasoning-${this.step}-${this.reasoningText.length - text.length}`;
+      yield { type: "reasoning-start", id: this.openReasoningId };
     }
-    yield { type: "reasoning-delta", id: this.thought, delta: text };
+    yield { type: "reasoning-delta", id: this.openReasoningId, delta: text };
   }
 
   private *writeText(text: string): Generator<UIMessageChunk> {
     if (text === "") return;
-    if (this.text === undefined) {
+    if (this.openTextId === undefined) {
       yield* this.endText();
-      this.text = `text-${++this.texts}`;
-      yield { type: "text-start", id: this.text };
+      this.openTextId = `text-${++this.textCount}`;
+      yield { type: "text-start", id: this.openTextId };
     }
-    this.now += text;
-    yield { type: "text-delta", id: this.text, delta: text };
+    this.currentText += text;
+    yield { type: "text-delta", id: this.openTextId, delta: text };
   }
 
   /** Ends the open text part or reasoning part. */
   *endText(): Generator<UIMessageChunk> {
-    if (this.thought !== undefined) yield { type: "reasoning-end", id: this.thought };
-    this.thought = undefined;
-    if (this.text !== undefined) yield { type: "text-end", id: this.text };
-    this.text = undefined;
+    if (this.openReasoningId !== undefined) yield { type: "reasoning-end", id: this.openReasoningId };
+    this.openReasoningId = undefined;
+    if (this.openTextId !== undefined) yield { type: "text-end", id: this.openTextId };
+    this.openTextId = undefined;
   }
 
   private *nextStep(isLast: boolean): Generator<UIMessageChunk> {
     yield* this.endText();
-    this.before += this.now;
-    this.now = "";
-    this.thoughts = "";
-    this.kept = [];
+    this.earlierText += this.currentText;
+    this.currentText = "";
+    this.reasoningText = "";
+    this.chunksToRestore = [];
     yield { type: "finish-step" };
     yield { type: "start-step" };
     // `useChat` notices a step only with the next chunk that writes its message.
@@ -305,18 +306,18 @@ export class UiChunks {
  * With `mustNotRun`, uses chunks that show the call but don't make the browser run it (rule U3).
  */
 function toCallChunks(
-  about: { readonly toolCallId: string; readonly toolName: string },
+  callFields: { readonly toolCallId: string; readonly toolName: string },
   input: unknown,
   mustNotRun: boolean,
 ): readonly UIMessageChunk[] {
   if (!mustNotRun) {
-    return [{ type: "tool-input-available", ...about, input }];
+    return [{ type: "tool-input-available", ...callFields, input }];
   }
   return [
-    { type: "tool-input-start", ...about },
+    { type: "tool-input-start", ...callFields },
     {
       type: "tool-input-delta",
-      toolCallId: about.toolCallId,
+      toolCallId: callFields.toolCallId,
       inputTextDelta: JSON.stringify(input),
     },
   ];
@@ -324,11 +325,11 @@ function toCallChunks(
 
 function toQuestionChunks(
   question: QuestionPart,
-  why: string | undefined,
+  approvalReason: string | undefined,
 ): readonly UIMessageChunk[] {
   const { id, call, text, choices, schema, tool, warning } = question;
   if (call !== undefined) {
-    const reason = [why, warning].filter((text) => text !== undefined).join("\n\n");
+    const reason = [approvalReason, warning].filter((text) => text !== undefined).join("\n\n");
     return [
       {
         type: "tool-approval-request",
@@ -373,12 +374,12 @@ function toSourceChunk({
 }
 
 function toBrowserResultChunk({ id: toolCallId, answer }: AnswerPart): UIMessageChunk {
-  const given = typeof answer === "object" && answer !== null ? answer : {};
-  if ("output" in given)
-    return { type: "tool-output-available", toolCallId, output: given["output"] };
+  const result = typeof answer === "object" && answer !== null ? answer : {};
+  if ("output" in result)
+    return { type: "tool-output-available", toolCallId, output: result["output"] };
   return {
     type: "tool-output-error",
     toolCallId,
-    errorText: "error" in given ? String(given["error"]) : "The page has not answered.",
+    errorText: "error" in result ? String(result["error"]) : "The page has not answered.",
   };
 }

@@ -18,23 +18,23 @@ const COMPARED_MAX = 16;
 
 export class BrowserChatEdits {
   private readonly ports: AdapterPorts;
-  private readonly asked: UiRequest;
+  private readonly request: UiRequest;
   private readonly toKey: (message: SentMessage) => string;
   /** The known messages that have changed, each with the task of its earlier version. */
   private readonly edited: ReadonlyMap<SentMessage, string>;
 
-  constructor(ports: AdapterPorts, chat: BrowserChat, user: string | undefined, asked: UiRequest) {
+  constructor(ports: AdapterPorts, chat: BrowserChat, user: string | undefined, request: UiRequest) {
     const { state } = ports;
     this.ports = ports;
-    this.asked = asked;
+    this.request = request;
     this.toKey = ({ id }) => chat.digestOfMessage(user, id);
-    const own = asked.messages.filter(({ role }) => role === "user").slice(-COMPARED_MAX);
+    const userMessages = request.messages.filter(({ role }) => role === "user").slice(-COMPARED_MAX);
     // Some clients give all their messages the same id. Edits can't be detected then.
-    const hasIds = new Set(own.map(({ id }) => id)).size === own.length;
+    const hasIds = new Set(userMessages.map(({ id }) => id)).size === userMessages.length;
     this.edited = new Map(
-      (hasIds ? own : []).flatMap((message) => {
-        const { task = "", shown } = state.request(this.toKey(message))?.tasks.at(-1) ?? {};
-        return shown === undefined || isSameMessage(state, task, shown, message)
+      (hasIds ? userMessages : []).flatMap((message) => {
+        const { task = "", shown: recordedHash } = state.request(this.toKey(message))?.tasks.at(-1) ?? {};
+        return recordedHash === undefined || isSameMessage(state, task, recordedHash, message)
           ? []
           : [[message, task]];
       }),
@@ -56,9 +56,13 @@ export class BrowserChatEdits {
     });
   }
 
-  /** Records a hash of the new message and of each edited one, together with this task. */
+  /**
+   * Records a hash of the new message and of each edited one, together with this task. This uses
+   * the table that deduplicates requests, whose field `shown` can hold any string. Its flag for a
+   * disconnected client (`isLeft`) does not apply.
+   */
   async note(task: string): Promise<void> {
-    const messages = new Set([...this.edited.keys(), ...this.asked.messages.slice(-1)]);
+    const messages = new Set([...this.edited.keys(), ...this.request.messages.slice(-1)]);
     await Promise.all(
       [...messages].map((message) =>
         this.ports.commands.write({
@@ -73,13 +77,13 @@ export class BrowserChatEdits {
   }
 
   private findFirstReplaced(tasks: readonly TaskRecord[]): number | undefined {
-    const { again, messageId, message, messages } = this.asked;
+    const { again: isRegenerate, messageId, message, messages } = this.request;
     const [first] = this.edited.values();
     if (first !== undefined) return tasks.findIndex(({ id }) => id === first);
     // The browser may also declare an edit with `messageId`. That is needed for messages from
     // before 0.7.0, which have no recorded hash.
-    if (again || messageId !== message) return undefined;
-    const kept = new Set(messages.map(({ id }) => parseAnswerId(id)));
-    return tasks.findLastIndex(({ id }) => kept.has(id)) + 1;
+    if (isRegenerate || messageId !== message) return undefined;
+    const remainingTaskIds = new Set(messages.map(({ id }) => parseAnswerId(id)));
+    return tasks.findLastIndex(({ id }) => remainingTaskIds.has(id)) + 1;
   }
 }

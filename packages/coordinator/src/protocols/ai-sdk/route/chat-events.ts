@@ -69,21 +69,23 @@ export class ChatEvents {
 
   private add(event: EventRecord): void {
     const { importKey, type, by, step, task, text, messages = "" } = event;
+    // `CLUSTER_VOICE` is the author of the events that Triad writes itself.
     if (importKey !== undefined) this.byKey.set(importKey, event);
     else if (by === CLUSTER_VOICE && !messages.startsWith('[{"role":"assistant"'))
       this.notes.push(event);
     // Skips the history that was imported under older `defaults`. It has no import key, so it is
     // imported once more.
     else if (type !== "observed" || step > 0) {
-      const own = this.byTask.get(task) ?? { message: [], answer: [] };
-      const isVerdict =
+      const taskEvents = this.byTask.get(task) ?? { message: [], answer: [] };
+      const isGuardrailVerdict =
         type === "ended" ? text === REFUSED : type === "round" && REWRITE.test(text);
-      (type === "opened" || isVerdict ? own.message : own.answer).push(event);
-      this.byTask.set(task, own);
+      (type === "opened" || isGuardrailVerdict ? taskEvents.message : taskEvents.answer).push(event);
+      this.byTask.set(task, taskEvents);
     }
   }
 }
 
+/** Matches the JSON of an event in which a guardrail has rewritten the user's message. */
 const REWRITE = /^\{"messages":\[\{"role":"triad",[^[]*\[\{"type":"checked"/;
 
 export async function readMessages(

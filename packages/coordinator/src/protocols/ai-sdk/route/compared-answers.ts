@@ -17,59 +17,59 @@ export interface UnchangedAnswer {
 }
 
 type Ports = Pick<AdapterPorts, "state" | "onApplied">;
-type Compared = ExpiringMap<UnchangedAnswer & { readonly digest: string }>;
+type ComparisonCache = ExpiringMap<UnchangedAnswer & { readonly digest: string }>;
 
 const BYTES_MAX = 8 * 1024 * 1024;
 const ENTRY_BYTES = 400;
 const CALL_BYTES = 80;
 
-const byCoordinator = new WeakMap<Ports, Compared>();
+const byCoordinator = new WeakMap<Ports, ComparisonCache>();
 
-function getCompared(ports: Ports): Compared {
-  const known = byCoordinator.get(ports);
-  if (known !== undefined) {
-    return known;
+function getCache(ports: Ports): ComparisonCache {
+  const existing = byCoordinator.get(ports);
+  if (existing !== undefined) {
+    return existing;
   }
-  const compared: Compared = new ExpiringMap(BYTES_MAX);
-  byCoordinator.set(ports, compared);
+  const cache: ComparisonCache = new ExpiringMap(BYTES_MAX);
+  byCoordinator.set(ports, cache);
   ports.onApplied(({ writes, events, restored }) => {
     // The team's settings decide what the chat UI is shown, so a new team invalidates the cache.
     if (restored === true || events.some(({ kind }) => kind === "team")) {
-      compared.clear();
+      cache.clear();
     }
     for (const key of writes?.keys() ?? []) {
-      compared.delete(key);
+      cache.delete(key);
     }
   });
-  return compared;
+  return cache;
 }
 
 /**
  * Runs the comparison, or returns its cached result.
- * @param sent everything except the task that the comparison depends on
+ * @param inputs everything except the task that the comparison depends on
  * @param compare returns undefined if the answer was changed
  */
 export async function compareOnce(
   ports: Ports,
   task: Pick<TaskRecord, "id" | "phase" | "events">,
-  sent: unknown,
+  inputs: unknown,
   compare: () => Promise<UnchangedAnswer | undefined>,
 ): Promise<UnchangedAnswer | undefined> {
   if (task.phase !== "ended") {
     return compare();
   }
-  const compared = getCompared(ports);
+  const cache = getCache(ports);
   const key = keys.task(task.id);
-  const digest = hash("sha256", JSON.stringify(sent), "base64");
-  const known = compared.get(key);
-  if (known?.digest === digest) {
-    return known;
+  const digest = hash("sha256", JSON.stringify(inputs), "base64");
+  const cached = cache.get(key);
+  if (cached?.digest === digest) {
+    return cached;
   }
 
   const answer = await compare();
-  const isAsBefore = ports.state.task(task.id)?.events === task.events;
-  if (answer !== undefined && isAsBefore) {
-    compared.set(key, { ...answer, digest }, ENTRY_BYTES + answer.calls.length * CALL_BYTES);
+  const isTaskUnchanged = ports.state.task(task.id)?.events === task.events;
+  if (answer !== undefined && isTaskUnchanged) {
+    cache.set(key, { ...answer, digest }, ENTRY_BYTES + answer.calls.length * CALL_BYTES);
   }
   return answer;
 }

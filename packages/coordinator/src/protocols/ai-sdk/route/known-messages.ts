@@ -26,6 +26,7 @@ export interface RoutePosition {
   readonly known: readonly (KnownMessage | undefined)[];
   /** The task that the last message has already opened in an earlier request. */
   readonly repeated: TaskRecord | undefined;
+  /** The task that a new one would follow. */
   readonly after: TaskRecord | undefined;
   readonly isEdit: boolean;
   /**
@@ -45,18 +46,18 @@ export async function findRoutePosition(
     messages.flatMap(({ id, role }, at) => (role === "user" ? [[id, at]] : [])),
   );
   const shownBranch = new Map([...chat.path(chat.head())].map((task) => [task.id, task]));
-  const others = chat.otherVersions(chat.head());
+  const otherBranchTasks = chat.otherVersions(chat.head());
   const known: (KnownMessage | undefined)[] = messages.map(() => undefined);
   const pace = new Pace();
   let isEdit = false;
-  for (const task of [...shownBranch.values(), ...others].filter((one) => chat.shows(one))) {
+  for (const task of [...shownBranch.values(), ...otherBranchTasks].filter((one) => chat.shows(one))) {
     const { replies = [] } = readChatMessage(state, task.id);
-    const typed = replies.map(({ message, form, text }) => decodeMessageForm(message, form, text));
-    for (const [n, first] of [readUserMessage(state, task.id), ...typed].entries()) {
-      const at = positions.get(first.id) ?? -1;
+    const replyMessages = replies.map(({ message, form, text }) => decodeMessageForm(message, form, text));
+    for (const [n, original] of [readUserMessage(state, task.id), ...replyMessages].entries()) {
+      const at = positions.get(original.id) ?? -1;
       const sent = messages[at];
       if (sent === undefined || known[at]?.isSame) continue;
-      const isSame = isSentAgain(state, task.id, first, sent);
+      const isSame = isSentAgain(state, task.id, original, sent);
       if (isSame || known[at] === undefined) known[at] = { task, isSame, isReply: n > 0 };
       isEdit ||= !isSame && at === messages.length - 1;
     }
@@ -75,9 +76,9 @@ export async function findRoutePosition(
   const isNext = previous === -1 ? messages.length > 1 : known[previous]?.task.id === after?.id;
   // Only matching ids decide what a message may answer or cancel. Matching texts only decide what
   // the model reads.
-  const shown = [...shownBranch.values()].filter((task) => chat.shows(task));
-  const read = newest === undefined ? await matchByContent(state, shown, messages) : known;
-  return { known: read, repeated: undefined, after, isEdit, isNext };
+  const visibleTasks = [...shownBranch.values()].filter((task) => chat.shows(task));
+  const matches = newest === undefined ? await matchByContent(state, visibleTasks, messages) : known;
+  return { known: matches, repeated: undefined, after, isEdit, isNext };
 }
 
 /**

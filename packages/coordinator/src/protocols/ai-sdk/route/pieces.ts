@@ -17,10 +17,12 @@ export interface Piece {
   /** Equal for equal content, whatever the id of its message. */
   readonly key: string;
   readonly message: SentMessage;
+  /** Whether the input guardrails must check it. */
   readonly needsCheck: boolean;
   readonly files: NonNullable<EventRecord["files"]>;
 }
 
+/** An item of the history that the model should read: recorded already, or still to import. */
 export type Wanted = EventRecord | Piece;
 
 const digest = (content: unknown): string => hash("sha256", JSON.stringify(content)).slice(0, 32);
@@ -41,7 +43,7 @@ const LEFT_OUT = "Earlier messages are left out, because the chat is too long.";
 /** The key of the note (`LEFT_OUT`) that replaces this piece and the new pieces before it. */
 const getCutKey = ({ key, message }: Piece): string => digest(["cut", key, message.id]);
 
-interface Importing {
+interface ImportContext {
   /** The pieces that the conversation has, by their keys. */
   readonly stored: ReadonlyMap<string, EventRecord>;
   readonly hasGuardrails: boolean;
@@ -52,29 +54,31 @@ interface Importing {
 
 /** Replaces each piece by its stored event, or by what the request must import. */
 export function importPieces(
-  wanted: readonly Wanted[],
-  importing: Importing,
+  history: readonly Wanted[],
+  context: ImportContext,
 ): readonly (EventRecord | ImportedMessage)[] {
-  const { hasGuardrails, isShown, warnings } = importing;
-  const items = findStoredPieces(wanted, importing);
-  const fresh = items.filter((item) => "key" in item);
+  const { hasGuardrails, isShown, warnings } = context;
+  const items = findStoredPieces(history, context);
+  const newPieces = items.filter((item) => "key" in item);
+  // Guardrails check a limited number of pieces per request, so older pieces are dropped.
   const firstChecked = hasGuardrails
-    ? fresh.filter(({ needsCheck }) => needsCheck).at(-limits.SHAPED_CHECKS_MAX)
+    ? newPieces.filter(({ needsCheck }) => needsCheck).at(-limits.SHAPED_CHECKS_MAX)
     : undefined;
-  const allowed = fresh.slice(firstChecked === undefined ? 0 : fresh.indexOf(firstChecked));
+  const allowed = newPieces.slice(firstChecked === undefined ? 0 : newPieces.indexOf(firstChecked));
   const messages = allowed.map(({ message }, n) => ({
     ...message,
     id: message.id === allowed[n - 1]?.message.id ? `${message.id}-${n}` : message.id,
     parts: message.parts.map((part) => explainDenial(part, hasGuardrails)),
   }));
-  const taken = importMessages(messages, {
+  // The filter removes the truncation note that `importMessages` may put first.
+  const importedMessages = importMessages(messages, {
     isFromRoute: true,
     sizeLimits: CURRENT_SIZE_LIMITS,
   }).filter(({ shown }, n) => n > 0 || JSON.parse(shown).id === messages[0]?.id);
-  const lost = fresh.length - taken.length;
-  if (lost > 0)
+  const droppedCount = newPieces.length - importedMessages.length;
+  if (droppedCount > 0)
     warnings.push(
-      `the history is too long to import, so the model lacks its oldest ${lost} texts and calls`,
+      `the history is too long to import, so the model lacks its oldest ${droppedCount} texts and calls`,
     );
 
   let count = 0;
@@ -86,15 +90,16 @@ export function importPieces(
       needsCheck,
       files,
     } = item;
-    const imported = taken[count++ - lost];
-    const unshown = JSON.stringify({ id, role, parts: [] });
+    const imported = importedMessages[count++ - droppedCount];
+    const emptyUiMessage = JSON.stringify({ id, role, parts: [] });
+    // The last of the dropped pieces becomes a note that stands for them all.
     if (imported === undefined)
-      return count < lost
+      return count < droppedCount
         ? []
         : [
             {
               key: getCutKey(item),
-              shown: unshown,
+              shown: emptyUiMessage,
               events: [{ by: CLUSTER_VOICE, text: LEFT_OUT }],
             },
           ];
@@ -103,7 +108,7 @@ export function importPieces(
     return [
       {
         key,
-        shown: isShown ? imported.shown : unshown,
+        shown: isShown ? imported.shown : emptyUiMessage,
         events: [{ ...event, ...(files.length > 0 && { files }) }],
         ...(needsCheck && { needsCheck }),
         ...("key" in (items[at - 1] ?? {}) && { follows: true }),
@@ -117,12 +122,12 @@ export function importPieces(
  * dropped: the beginning of a history that was too long, and exchanges that a guardrail rejected.
  */
 function findStoredPieces(
-  wanted: readonly Wanted[],
-  { stored, warnings }: Importing,
+  history: readonly Wanted[],
+  { stored, warnings }: ImportContext,
 ): readonly Wanted[] {
-  const cutAt = wanted.findLastIndex((item) => "key" in item && stored.has(getCutKey(item)));
+  const cutAt = history.findLastIndex((item) => "key" in item && stored.has(getCutKey(item)));
   let isRefused = false;
-  return wanted.flatMap((item, at) => {
+  return history.flatMap((item, at) => {
     if (!("key" in item)) {
       isRefused = false;
       return item;
@@ -130,6 +135,7 @@ function findStoredPieces(
     if (at <= cutAt) return at === cutAt ? (stored.get(getCutKey(item)) ?? []) : [];
     const { id, role, parts } = item.message;
     const event = stored.get(item.key);
+    // A piece that a guardrail has rejected is stored as an empty event.
     const isEmpty = event?.text === "" && (event.messages ?? event.files) === undefined;
     if (isEmpty)
       warnings.push(`a guardrail has refused a text of the message ${JSON.stringify(id)}`);

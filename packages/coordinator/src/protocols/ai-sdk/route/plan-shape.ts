@@ -25,6 +25,7 @@ export interface ShapePlan {
   readonly warnings: readonly string[];
 }
 
+/** A recorded event, which has a `seq`, or a message to import, which has `shown`. */
 type Item = EventRecord | ImportedMessage;
 
 /**
@@ -50,12 +51,12 @@ export async function planShape(
     warnings,
   });
 
-  const { kept, rest } = alignItems(items, events);
-  await keepSummaries(ports, events, kept, rest);
-  const hidden = listHiddenRanges(events, kept);
-  const bytes = rest.reduce((sum, item) => sum + ("seq" in item ? countEventBytes(item) : 0), 0);
+  const { kept: keptSeqs, rest: toAppend } = alignItems(items, events);
+  await keepSummaries(ports, events, keptSeqs, toAppend);
+  const hidden = listHiddenRanges(events, keptSeqs);
+  const bytes = toAppend.reduce((sum, item) => sum + ("seq" in item ? countEventBytes(item) : 0), 0);
   if (
-    Math.max(rest.length, hidden.length) > limits.SHAPED_EVENTS_MAX ||
+    Math.max(toAppend.length, hidden.length) > limits.SHAPED_EVENTS_MAX ||
     bytes > limits.SHAPED_BYTES_MAX
   )
     throw new TriadError(
@@ -71,10 +72,10 @@ export async function planShape(
     shape: {
       upTo,
       hidden,
-      appended: rest.map((item) => ("seq" in item ? item.seq : "imported")),
+      appended: toAppend.map((item) => ("seq" in item ? item.seq : "imported")),
       tasks: tasks.slice(0, limits.SHAPED_EVENTS_MAX),
     },
-    imported: rest.filter((item) => "shown" in item),
+    imported: toAppend.filter((item) => "shown" in item),
     warnings,
   };
 }
@@ -84,18 +85,18 @@ function alignItems(
   items: readonly Item[],
   events: ChatEvents,
 ): { readonly kept: Set<number>; readonly rest: readonly Item[] } {
-  const { shown } = events;
+  const { shown: visibleEvents } = events;
   const kept = new Set<number>();
   let next = 0;
   let lastKept = 0;
   for (const item of items) {
     if (!("seq" in item)) break;
     const id = events.identify(item);
-    while (next < shown.length && events.identify(shown[next] as EventRecord) !== id) next++;
-    const found = shown[next++];
-    if (found === undefined) break;
-    kept.add(found.seq);
-    lastKept = found.seq;
+    while (next < visibleEvents.length && events.identify(visibleEvents[next] as EventRecord) !== id) next++;
+    const match = visibleEvents[next++];
+    if (match === undefined) break;
+    kept.add(match.seq);
+    lastKept = match.seq;
   }
   const rest = items.slice(kept.size);
 
@@ -110,7 +111,7 @@ function alignItems(
   // A note may also correct an older note. So if one note moves to the end, all newer notes move
   // too.
   let notesKept = 0;
-  for (const { seq, copyOf = seq } of shown) {
+  for (const { seq, copyOf = seq } of visibleEvents) {
     const mayStay = rest.length === 0 || seq < lastKept;
     if (mayStay && copyOf === notes[notesKept]?.seq) {
       kept.add(seq);
@@ -127,18 +128,18 @@ function alignItems(
 async function keepSummaries(
   ports: AdapterPorts,
   events: ChatEvents,
-  kept: Set<number>,
-  rest: readonly Item[],
+  keptSeqs: Set<number>,
+  toAppend: readonly Item[],
 ): Promise<void> {
   const firstRemoved =
-    events.shown.find(({ seq }) => !kept.has(seq))?.seq ?? Number.POSITIVE_INFINITY;
-  const staying = [...events.shown.filter(({ seq }) => kept.has(seq)), ...rest];
+    events.shown.find(({ seq }) => !keptSeqs.has(seq))?.seq ?? Number.POSITIVE_INFINITY;
+  const staying = [...events.shown.filter(({ seq }) => keptSeqs.has(seq)), ...toAppend];
   const tasks = new Set(
     staying.flatMap((item) => ("seq" in item && item.type === "opened" ? item.task : [])),
   );
   for (const summary of events.summaries) {
     const [{ from = summary.seq } = {}] = findParts(await readMessages(ports, summary), "summary");
-    if (from <= firstRemoved && tasks.has(summary.task)) kept.add(summary.seq);
+    if (from <= firstRemoved && tasks.has(summary.task)) keptSeqs.add(summary.seq);
   }
 }
 
@@ -148,15 +149,15 @@ async function keepSummaries(
  */
 function listHiddenRanges(
   { shown, summaries, all }: ChatEvents,
-  kept: ReadonlySet<number>,
+  keptSeqs: ReadonlySet<number>,
 ): readonly EventRange[] {
   const ranges: EventRange[] = [];
   let from = 1;
-  let removes = false;
+  let isInHiddenRange = false;
   for (const { seq } of [...shown, ...summaries].sort((a, b) => a.seq - b.seq)) {
-    if (kept.has(seq) && removes) ranges.push([from, seq - 1]);
-    removes = !kept.has(seq);
-    if (!removes) from = seq + 1;
+    if (keptSeqs.has(seq) && isInHiddenRange) ranges.push([from, seq - 1]);
+    isInHiddenRange = !keptSeqs.has(seq);
+    if (!isInHiddenRange) from = seq + 1;
   }
-  return removes ? [...ranges, [from, all.length]] : ranges;
+  return isInHiddenRange ? [...ranges, [from, all.length]] : ranges;
 }

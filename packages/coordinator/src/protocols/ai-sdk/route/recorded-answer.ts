@@ -103,24 +103,24 @@ export function isSameAnswer(
   { text, thoughts, calls }: RecordedAnswer,
   { status }: TaskRecord,
 ): boolean {
-  const sent = parts.filter(
+  const sentCalls = parts.filter(
     (part) => isCall(part) && (calls.has(getCallId(part)) || !isUnmade(part)),
   );
-  if (!sent.every((call) => isSameCall(call, calls.get(getCallId(call))))) return false;
+  if (!sentCalls.every((call) => isSameCall(call, calls.get(getCallId(call))))) return false;
   const answerText = readText(parts);
-  const isAtWork = status === "running" || status === "queued";
+  const isRunning = status === "running" || status === "queued";
   // The user has written again before the route saved the answer.
-  if (isAtWork && parts.length === 0) return true;
-  const ids = new Set(sent.map(getCallId));
+  if (isRunning && parts.length === 0) return true;
+  const ids = new Set(sentCalls.map(getCallId));
   const recorded = [...calls.keys()];
   // If the saved answer has an open call, it can't have the calls that came later.
-  const isEarly = !sent.every(hasEnded);
-  const known = isEarly ? recorded.slice(0, ids.size) : recorded;
-  if (!known.every((id) => ids.has(id))) return false;
-  const hasFirstThoughts =
-    (isEarly || status !== "completed") && thoughts.join("").startsWith(readThoughts(parts));
-  if (!hasFirstThoughts && !hasAllThoughts(parts, thoughts)) return false;
-  if (isEarly) return text.startsWith(answerText);
+  const hasOpenCall = !sentCalls.every(hasEnded);
+  const expectedIds = hasOpenCall ? recorded.slice(0, ids.size) : recorded;
+  if (!expectedIds.every((id) => ids.has(id))) return false;
+  const hasReasoningPrefix =
+    (hasOpenCall || status !== "completed") && thoughts.join("").startsWith(readThoughts(parts));
+  if (!hasReasoningPrefix && !hasAllThoughts(parts, thoughts)) return false;
+  if (hasOpenCall) return text.startsWith(answerText);
   return (
     answerText === text ||
     (status !== "completed" && parts.length > 0 && text.startsWith(answerText))

@@ -19,7 +19,10 @@ import { type Position, StoredMessage, type Taken } from "../stored/stored-messa
 import { isAboutCall, UiAnswers } from "../ui-answers.ts";
 import type { RouteRequest, UiRequest } from "../ui-messages.ts";
 
-/** "startOver" means that a task of the chat has just been ended, so the chat must be read again. */
+/**
+ * The task whose answer is to be streamed. "startOver" means that a task of the chat has just been
+ * ended, so the chat must be read again.
+ */
 export type RouteResult = Taken | "startOver";
 
 /** How the route's messages compare with the chat that Triad has. */
@@ -95,9 +98,9 @@ export class RouteMessage extends StoredMessage {
   ): Promise<Taken> {
     const { callDigest, chat, session } = this;
     for (const id of isEdit ? chat.listOpenOnOtherBranches(repeated) : []) await session.cancel(id);
-    const taken = await this.showAgain(task, notice);
+    const result = await this.showAgain(task, notice);
     await session.note(callDigest, task);
-    return taken;
+    return result;
   }
 
   /**

@@ -6,12 +6,12 @@ import { planRegeneration } from "../../chats/regenerated.ts";
 import { findRoutePosition } from "./known-messages.ts";
 import type { RouteMessage, RouteResult } from "./route-message.ts";
 
-const NOT_LAST =
+const NOT_LAST_WARNING =
   "the last message is known, so its answer is shown again and no model reads the message before it; a new message must come last";
 
 export async function takeWithRouteHistory(message: RouteMessage): Promise<RouteResult> {
-  const { ports, chat, asked } = message;
-  const match = await findRoutePosition(ports, chat, asked.messages);
+  const { ports, chat, asked: request } = message;
+  const match = await findRoutePosition(ports, chat, request.messages);
   const earlierResult = await message.findEarlierResult(match);
   if (earlierResult !== undefined) return earlierResult;
 
@@ -22,9 +22,9 @@ export async function takeWithRouteHistory(message: RouteMessage): Promise<Route
 
   const { task, notice } = planRegeneration(ports.state, match.repeated ? [match.repeated] : []);
   if (task !== undefined) {
-    const taken = await message.showEarlierAnswer(match, task, notice);
-    const skipsNewMessage = asked.messages.at(-2)?.role === "user" && !match.known.at(-2);
-    return skipsNewMessage ? { ...taken, warnings: [NOT_LAST] } : taken;
+    const result = await message.showEarlierAnswer(match, task, notice);
+    const skipsNewMessage = request.messages.at(-2)?.role === "user" && !match.known.at(-2);
+    return skipsNewMessage ? { ...result, warnings: [NOT_LAST_WARNING] } : result;
   }
 
   if (match.isNext) {

@@ -68,12 +68,13 @@ export class WantedHistory {
    * The events of consecutive unchanged exchanges. They are sorted by `seq` before they are added,
    * because the events of a task that has waited lie between those of later tasks.
    */
-  private run: EventRecord[] = [];
-  private runPosition = 0;
-  private readonly passed = { message: new Set<string>(), answer: new Set<string>() };
+  private pendingEvents: EventRecord[] = [];
+  private pendingPosition = 0;
+  /** The tasks whose user message, and those whose answer, the route's history still has. */
+  private readonly includedTasks = { message: new Set<string>(), answer: new Set<string>() };
   private readonly answers = new Map<string, Promise<RecordedAnswer>>();
   private allCalls: Map<string, Part> | undefined;
-  private readonly takenCalls = new Set<string>();
+  private readonly addedCallIds = new Set<string>();
   private readonly ports: AdapterPorts;
   private readonly chat: StoredChat;
   private readonly events: ChatEvents;
@@ -98,12 +99,12 @@ export class WantedHistory {
       await this.addExchange(exchange, previous, after);
       if (this.pace.took()) await this.pace.rest();
     }
-    this.endRun();
+    this.flushEvents();
     return this.items;
   }
 
   listRemoved(task: string): HistoryShape["tasks"][number]["removed"] {
-    return (["message", "answer"] as const).filter((what) => !this.passed[what].has(task));
+    return (["message", "answer"] as const).filter((what) => !this.includedTasks[what].has(task));
   }
 
   /**
@@ -121,13 +122,13 @@ export class WantedHistory {
     } else {
       const { task, isSame } = known;
       const answer = await this.dropChangedDenials(task, takeAnswer(others, replies));
-      const own = this.events.byTask.get(task.id);
-      const isComing = task.phase !== "ended" && task.conversation === after?.conversation;
-      if (isSame) this.passed.message.add(task.id);
-      if (isSame && isComing && own === undefined) this.passed.answer.add(task.id);
-      if (isSame && own?.message[0]?.type === "opened") this.addEvents(task, own.message);
-      else if (!isSame || !(isComing || task.refusal === "input"))
-        this.addUserMessage(message as SentMessage, own?.message[0]);
+      const taskEvents = this.events.byTask.get(task.id);
+      const isPending = task.phase !== "ended" && task.conversation === after?.conversation;
+      if (isSame) this.includedTasks.message.add(task.id);
+      if (isSame && isPending && taskEvents === undefined) this.includedTasks.answer.add(task.id);
+      if (isSame && taskEvents?.message[0]?.type === "opened") this.addEvents(task, taskEvents.message);
+      else if (!isSame || !(isPending || task.refusal === "input"))
+        this.addUserMessage(message as SentMessage, taskEvents?.message[0]);
 
       const hasReplies =
         replies === (readChatMessage(this.ports.state, task.id).replies?.length ?? 0);
@@ -138,7 +139,7 @@ export class WantedHistory {
       const mayBeAnswer =
         other === others.at(-1) &&
         previous !== undefined &&
-        !this.passed.answer.has(previous.id) &&
+        !this.includedTasks.answer.has(previous.id) &&
         previous.status === "completed";
       if (!(mayBeAnswer && (await this.addUnchanged(previous, [other]))))
         await this.addOtherAnswer(other);
@@ -161,8 +162,8 @@ export class WantedHistory {
     const results = rounds.flatMap((round) => round.results);
     const changed = denials.filter((call) => {
       const result = results.find(({ toolCallId }) => toolCallId === getCallId(call));
-      const reason = readLetters(call.approval?.reason);
-      return result !== undefined && !readLetters(result.output).includes(reason);
+      const reason = normalizeForSearch(call.approval?.reason);
+      return result !== undefined && !normalizeForSearch(result.output).includes(reason);
     });
     for (const call of changed) this.checkCall(call, undefined);
     return answer.map((message) => ({
@@ -180,7 +181,7 @@ export class WantedHistory {
     if (events === undefined) return false;
     const parts = answer.flatMap(({ role, parts }) => (role === "assistant" ? parts : []));
     const sent = { parts, lastEvent: events.at(-1)?.id };
-    const same = await compareOnce(this.ports, task, sent, async () => {
+    const unchanged = await compareOnce(this.ports, task, sent, async () => {
       const recorded = await this.readAnswer(task.id);
       if (!isSameAnswer(parts, recorded, task)) return undefined;
       // If the agent stopped at a tool call, the task's output only repeats that call's result, and
@@ -193,12 +194,12 @@ export class WantedHistory {
       const unsaid = events.flatMap((event, at) => (isHiddenStep(event) ? at : []));
       return { calls: [...recorded.calls.keys()], unsaid };
     });
-    if (same === undefined) return false;
-    for (const id of same.calls) this.takenCalls.add(id);
-    this.passed.answer.add(task.id);
+    if (unchanged === undefined) return false;
+    for (const id of unchanged.calls) this.addedCallIds.add(id);
+    this.includedTasks.answer.add(task.id);
     this.addEvents(
       task,
-      events.filter((_, at) => !same.unsaid.includes(at)),
+      events.filter((_, at) => !unchanged.unsaid.includes(at)),
     );
     return true;
   }
@@ -209,12 +210,12 @@ export class WantedHistory {
     const recorded = await this.readAnswer(task.id);
     const { answer: events = [] } = this.events.byTask.get(task.id) ?? {};
     const parts = answer.flatMap((message) => message.parts);
-    const kept = new Set(
+    const unchangedCallIds = new Set(
       parts
         .filter((part) => isCall(part) && this.checkCall(part, recorded.calls.get(getCallId(part))))
         .map(getCallId),
     );
-    const rounds = kept.size === 0 ? [] : await this.readRounds(events);
+    const rounds = unchangedCallIds.size === 0 ? [] : await this.readRounds(events);
     const texts = new Set(parts.map((part) => readText([part])));
     // The recorded events would bring back the reasoning that the route has removed.
     const keepsEvents = hasAllThoughts(parts, recorded.thoughts);
@@ -222,18 +223,18 @@ export class WantedHistory {
       this.warnings.push(
         `the thoughts of the answer ${JSON.stringify(answer[0]?.id)} were changed, so the model does not get them`,
       );
-    const whole = rounds.filter(
+    const intactRounds = rounds.filter(
       ({ calls, text }) =>
-        keepsEvents && calls.every(({ toolCallId }) => kept.has(toolCallId)) && texts.has(text),
+        keepsEvents && calls.every(({ toolCallId }) => unchangedCallIds.has(toolCallId)) && texts.has(text),
     );
     const ending = task.status === "completed" ? events.slice(-2) : [];
     const output =
       ending[0]?.type === "step"
         ? condense(joinTextParts(await readMessages(this.ports, ending[0])))
         : undefined;
-    if (output !== undefined && readText(parts).includes(output)) this.passed.answer.add(task.id);
+    if (output !== undefined && readText(parts).includes(output)) this.includedTasks.answer.add(task.id);
 
-    const inRounds = whole.map(({ text }) => text);
+    const roundTexts = intactRounds.map(({ text }) => text);
     for (const message of answer) {
       if (message.role === "user") this.addUserMessage(message);
       else
@@ -244,9 +245,9 @@ export class WantedHistory {
             const round = rounds.find(({ calls }) =>
               calls.some(({ toolCallId }) => toolCallId === id),
             );
-            if (kept.has(id))
-              this.addRecordedCall(message, recorded.calls.get(id) as Part, round, whole);
-          } else if (inRounds.includes(text)) inRounds.splice(inRounds.indexOf(text), 1);
+            if (unchangedCallIds.has(id))
+              this.addRecordedCall(message, recorded.calls.get(id) as Part, round, intactRounds);
+          } else if (roundTexts.includes(text)) roundTexts.splice(roundTexts.indexOf(text), 1);
           else if (keepsEvents && text === output && ending.length > 0)
             this.add(...ending.splice(0));
           else
@@ -259,14 +260,14 @@ export class WantedHistory {
     message: SentMessage,
     call: Part,
     round?: Round,
-    whole: readonly Round[] = [],
+    intactRounds: readonly Round[] = [],
   ): void {
     const id = getCallId(call);
     // Skips a call that is still open, because the conversation gets a separate note about it.
-    if (this.takenCalls.has(id) || !hasEnded(call)) return;
-    this.takenCalls.add(id);
-    if (round !== undefined && whole.includes(round)) {
-      for (const { toolCallId } of round.calls) this.takenCalls.add(toolCallId);
+    if (this.addedCallIds.has(id) || !hasEnded(call)) return;
+    this.addedCallIds.add(id);
+    if (round !== undefined && intactRounds.includes(round)) {
+      for (const { toolCallId } of round.calls) this.addedCallIds.add(toolCallId);
       this.add(round.event);
       return;
     }
@@ -331,19 +332,19 @@ export class WantedHistory {
   }
 
   private addEvents({ place }: TaskRecord, events: readonly EventRecord[]): void {
-    if (place < this.runPosition) this.endRun();
-    this.runPosition = place;
-    for (const event of events) this.run.push(event);
+    if (place < this.pendingPosition) this.flushEvents();
+    this.pendingPosition = place;
+    for (const event of events) this.pendingEvents.push(event);
   }
 
   private add(...items: readonly Wanted[]): void {
-    this.endRun();
+    this.flushEvents();
     this.items.push(...items);
   }
 
-  private endRun(): void {
-    for (const event of this.run.sort((a, b) => a.seq - b.seq)) this.items.push(event);
-    this.run = [];
+  private flushEvents(): void {
+    for (const event of this.pendingEvents.sort((a, b) => a.seq - b.seq)) this.items.push(event);
+    this.pendingEvents = [];
   }
 
   private readAnswer(task: string): Promise<RecordedAnswer> {
@@ -381,7 +382,7 @@ export class WantedHistory {
 }
 
 /** Without white space and quotes, because a result may quote a text. */
-const readLetters = (value: unknown): string =>
+const normalizeForSearch = (value: unknown): string =>
   JSON.stringify(value).replaceAll(/\\[nrt]?|["\s]/g, "");
 
 function groupExchanges(
@@ -390,12 +391,12 @@ function groupExchanges(
 ): readonly Exchange[] {
   const exchanges: Exchange[] = [{ rest: [], replies: 0 }];
   for (const [at, message] of messages.entries()) {
-    const [last, own] = [exchanges.at(-1) as Exchange, known[at]];
-    const isReply = own?.isReply && own.isSame && own.task.id === last.known?.task.id;
+    const [last, match] = [exchanges.at(-1) as Exchange, known[at]];
+    const isReply = match?.isReply && match.isSame && match.task.id === last.known?.task.id;
     if (isReply) last.replies++;
     if (isReply || message.role === "assistant") last.rest.push(message);
     else if (message.role === "user")
-      exchanges.push({ message, known: own?.isReply ? undefined : own, rest: [], replies: 0 });
+      exchanges.push({ message, known: match?.isReply ? undefined : match, rest: [], replies: 0 });
   }
   return exchanges;
 }

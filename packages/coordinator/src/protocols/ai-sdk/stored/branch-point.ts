@@ -19,15 +19,15 @@ export async function findBranchPoint(
    * Tasks begin in the order of their positions (`place`). So once the search has passed the
    * `opened` event of this or an earlier task, no event of a later task can come before it.
    */
-  let isBefore = false;
-  for (let seq = events; seq > 0 && !(isBefore && lastAgent !== undefined); seq--) {
+  let hasPassedOpening = false;
+  for (let seq = events; seq > 0 && !(hasPassedOpening && lastAgent !== undefined); seq--) {
     const event = state.eventRecord(conversation, seq);
     if (event === undefined) break;
     if (event.copyOf !== undefined) continue;
     const task = state.task(event.task);
     if (task?.conversation === conversation && task.place > place)
       [events, lastAgent] = [seq - 1, undefined];
-    else if (event.type === "opened") isBefore = true;
+    else if (event.type === "opened") hasPassedOpening = true;
     else if ((event.type === "step" || event.type === "round") && task?.refusal !== "input")
       lastAgent ??= event.by;
     if (pace.took(event.text.length)) await pace.rest();

@@ -31,7 +31,7 @@ import { readMessagePage } from "./opened-chat.ts";
 import { hashChatOwner, StoredChat } from "./stored-chat.ts";
 
 export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
-  const current =
+  const withFreshState =
     (operation: (ports: AdapterPorts, call: AdapterCall) => Promise<unknown>) =>
     async (call: AdapterCall) => {
       await ports.reads.current();
@@ -42,7 +42,7 @@ export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
   const operations = { listChats, getChat, changeChat, removeChat, getChatFile };
   return {
     operations: Object.fromEntries(
-      Object.entries(operations).map(([name, operation]) => [name, current(operation)]),
+      Object.entries(operations).map(([name, operation]) => [name, withFreshState(operation)]),
     ),
     sendError,
   };
@@ -52,11 +52,11 @@ const PAGE_MAX = 100;
 /**
  * How long a request waits for a change. Proxies close a connection that is silent for a minute.
  */
-const FOLLOW_MS = 25_000;
+const LONG_POLL_MS = 25_000;
 
-const whose = z.strictObject({ user: z.string().min(1).max(limits.NAME_LENGTH_MAX).optional() });
+const userQuery = z.strictObject({ user: z.string().min(1).max(limits.NAME_LENGTH_MAX).optional() });
 const limit = z.coerce.number().int().min(1).max(PAGE_MAX).default(50);
-const listQuery = whose.extend({
+const listQuery = userQuery.extend({
   limit,
   archived: z.enum(["true", "false"]).optional(),
   after: z
@@ -64,13 +64,13 @@ const listQuery = whose.extend({
     .regex(/^\d{16}\.[0-9a-f]{64}$/, "must be `next` of the previous page")
     .optional(),
 });
-const openQuery = whose.extend({
+const openQuery = userQuery.extend({
   limit,
   before: z.string().optional(),
   since: z.coerce.number().int().min(0).optional(),
 });
-const fileQuery = whose.extend({ grant: z.string().optional() });
-const changes = z.strictObject({
+const fileQuery = userQuery.extend({ grant: z.string().optional() });
+const changeSchema = z.strictObject({
   title: z.string().trim().min(1).max(limits.CHAT_TITLE_LENGTH_MAX).optional(),
   archived: z.boolean().optional(),
   metadata: z
@@ -84,13 +84,13 @@ const changes = z.strictObject({
   head: z.string().optional(),
 });
 
-function read<T>(schema: z.ZodType<T>, given: unknown, whole: string): T {
-  const parsed = validateBounded(schema, given);
+function parseInput<T>(schema: z.ZodType<T>, input: unknown, inputName: string): T {
+  const parsed = validateBounded(schema, input);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw new TriadError(
     "TRIAD_BAD_REQUEST",
-    `${issue?.path.join(".") || whole}: ${issue?.message}.`,
+    `${issue?.path.join(".") || inputName}: ${issue?.message}.`,
   );
 }
 
@@ -101,7 +101,7 @@ const readUser = ({ headers }: FastifyRequest, inQuery: string | undefined): str
 function getStoredChat(
   ports: AdapterPorts,
   request: FastifyRequest,
-  { user }: z.output<typeof whose> = read(whose, request.query, "query"),
+  { user }: z.output<typeof userQuery> = parseInput(userQuery, request.query, "query"),
 ): StoredChat {
   return new StoredChat(
     ports,
@@ -134,7 +134,7 @@ function toChatView({
 }
 
 async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {
-  const query = read(listQuery, request.query, "query");
+  const query = parseInput(listQuery, request.query, "query");
   const user = readUser(request, query.user);
   if (user === undefined && request.caller.subject === undefined)
     throw new TriadError(
@@ -161,7 +161,7 @@ async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise
 }
 
 async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): Promise<object> {
-  const query = read(openQuery, request.query, "query");
+  const query = parseInput(openQuery, request.query, "query");
   const chat = getStoredChat(ports, request, query);
   if (chat.found().version === query.since)
     await waitUntil(ports, () => chat.record()?.version !== query.since, signal);
@@ -179,31 +179,32 @@ async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): P
   return { ...toChatView(record), ...page };
 }
 
-/** Resolves when the state fulfils the condition, or after FOLLOW_MS. */
+/** Resolves when the state fulfils the condition, or after LONG_POLL_MS. */
 async function waitUntil(
   { onApplied, clock }: AdapterPorts,
-  holds: () => boolean,
+  condition: () => boolean,
   signal: AbortSignal,
 ): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const end = (): void => resolve();
-  const stops = [onApplied(() => holds() && end()), clock.schedule(FOLLOW_MS, end)];
+  const cleanUps = [onApplied(() => condition() && end()), clock.schedule(LONG_POLL_MS, end)];
   signal.addEventListener("abort", end, { once: true });
-  if (!signal.aborted && !holds()) await promise;
-  for (const stop of stops) stop();
+  if (!signal.aborted && !condition()) await promise;
+  for (const stop of cleanUps) stop();
 }
 
 async function changeChat(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {
-  const { head: message, ...fields } = read(changes, request.body, "body");
+  const { head: message, ...fields } = parseInput(changeSchema, request.body, "body");
   const chat = getStoredChat(ports, request);
+  // Throws if the chat does not exist.
   chat.found();
   const head = message === undefined ? undefined : chat.find(message)?.task.id;
   if (message !== undefined && head === undefined)
     throw new TriadError("TRIAD_BAD_REQUEST", "`head` is no message of this chat.");
-  const given = Object.entries({ ...fields, title: fields.title?.toWellFormed(), head }).filter(
+  const changedFields = Object.entries({ ...fields, title: fields.title?.toWellFormed(), head }).filter(
     ([, value]) => value !== undefined,
   );
-  await ports.commands.write({ type: "ChangeChat", chat: chat.key, ...Object.fromEntries(given) });
+  await ports.commands.write({ type: "ChangeChat", chat: chat.key, ...Object.fromEntries(changedFields) });
   return toChatView(chat.found());
 }
 
@@ -243,16 +244,16 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
 async function getChatFile(ports: AdapterPorts, { request, reply }: AdapterCall): Promise<unknown> {
   const { state } = ports;
   const { file: name } = request.params as { readonly file: string };
-  const { grant = "", ...query } = read(fileQuery, request.query, "query");
+  const { grant = "", ...query } = parseInput(fileQuery, request.query, "query");
   const chat = hasOnlyGrant(request)
     ? readChat(state, verifyGrant(ports, grant, name))
     : getStoredChat(ports, request, query).found();
   const { branches = [], head = "" } = chat ?? {};
   const id = idIn(spaceOf(head), nameIn(name));
-  const isOwn =
+  const belongsToChat =
     isFileId(name) &&
     branches.some(({ conversation }) => state.get(keys.heldFile(conversation, id)) !== undefined);
-  const file = isOwn ? readFileRecord(state, id) : undefined;
+  const file = belongsToChat ? readFileRecord(state, id) : undefined;
   if (file === undefined)
     throw new TriadError("TRIAD_FILE_NOT_FOUND", "This chat has no such file.");
   return sendFile(reply, file, await ports.files.read(file));

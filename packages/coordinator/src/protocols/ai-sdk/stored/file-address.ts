@@ -35,11 +35,12 @@ export function addressFiles(
 
 /** Returns the key of the grant's chat. @throws TriadError TRIAD_UNAUTHORIZED */
 export function verifyGrant({ sign, clock }: Ports, grant: string, file: string): string {
-  const [, key = "", untilMs, given] = /^([0-9a-f]{64})\.(\d+)\.([0-9a-f]{64})$/.exec(grant) ?? [];
-  const wanted = sign(`${key}.${untilMs} ${file}`);
+  // A grant is `chatKey.expiry.signature`. `sign` returns a signature for each configured key.
+  const [, key = "", untilMs, signature] = /^([0-9a-f]{64})\.(\d+)\.([0-9a-f]{64})$/.exec(grant) ?? [];
+  const validSignatures = sign(`${key}.${untilMs} ${file}`);
   const isSigned =
-    given !== undefined &&
-    wanted.some((one) => timingSafeEqual(Buffer.from(given), Buffer.from(one)));
+    signature !== undefined &&
+    validSignatures.some((one) => timingSafeEqual(Buffer.from(signature), Buffer.from(one)));
   if (isSigned && clock.wallMs() < Number(untilMs)) return key;
   throw new TriadError(
     "TRIAD_UNAUTHORIZED",

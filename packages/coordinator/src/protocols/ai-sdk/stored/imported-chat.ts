@@ -28,7 +28,7 @@ type ImportedEvent = ImportedMessage["events"][number];
 /** A longer text or value is cut to this many bytes of JSON, so that three fit into one event. */
 const VALUE_BYTES_MAX = 40_000;
 
-const REPLACED =
+const REPLACED_CALLS_HEADING =
   "An earlier version of this chat has made these calls, and they were not undone:\n";
 
 const countBytes = (value: unknown): number => utf8Length(JSON.stringify(value));
@@ -51,7 +51,7 @@ const SIZES: readonly Sizes[] = [
 ];
 
 /** With `importsWholeValues`, nothing is cut as long as the whole history fits. */
-const WHOLE: Sizes = { shown: Number.POSITIVE_INFINITY, heard: limits.VALUE_BYTES_MAX };
+const UNTRUNCATED: Sizes = { shown: Number.POSITIVE_INFINITY, heard: limits.VALUE_BYTES_MAX };
 
 interface ImportOptions {
   readonly sizeLimits: SizeLimits;
@@ -68,8 +68,8 @@ function takeNewest(
 ): readonly ImportedMessage[] {
   const { isFromRoute = false, userMessagesMax = Number.POSITIVE_INFINITY } = options;
   const bytesMax = options.sizeLimits.chatImportBytesMax;
-  const kept: ImportedMessage[] = [];
-  let [bytes, events, ofUser] = [0, 0, 0];
+  const newest: ImportedMessage[] = [];
+  let [bytes, events, userMessages] = [0, 0, 0];
   for (const message of messages.toReversed()) {
     let imported = importMessage(message, sizes, isFromRoute);
     const isHuge =
@@ -77,31 +77,31 @@ function takeNewest(
       imported.events.length > limits.CHAT_IMPORT_EVENTS_MAX / 2;
     if (isHuge && sizes === SIZES.at(-1))
       imported = createNote(
-        `left-out-${kept.length}`,
+        `left-out-${newest.length}`,
         "[A message is left out, because it is too long]",
       );
     bytes += countBytes(imported);
     events += Math.max(1, imported.events.length);
     if (bytes > bytesMax || events >= limits.CHAT_IMPORT_EVENTS_MAX) break;
-    if (message.role === "user" && ++ofUser > userMessagesMax) break;
-    kept.unshift(imported);
+    if (message.role === "user" && ++userMessages > userMessagesMax) break;
+    newest.unshift(imported);
   }
-  return kept;
+  return newest;
 }
 
 export function importMessages(
   messages: readonly SentMessage[],
   options: ImportOptions,
 ): readonly ImportedMessage[] {
-  let kept: readonly ImportedMessage[] = [];
-  for (const sizes of options.sizeLimits.importsWholeValues ? [WHOLE, ...SIZES] : SIZES) {
-    if (kept.length === messages.length) break;
-    const taken = takeNewest(messages, sizes, options);
-    if (taken.length > kept.length) kept = taken;
+  let best: readonly ImportedMessage[] = [];
+  for (const sizes of options.sizeLimits.importsWholeValues ? [UNTRUNCATED, ...SIZES] : SIZES) {
+    if (best.length === messages.length) break;
+    const candidate = takeNewest(messages, sizes, options);
+    if (candidate.length > best.length) best = candidate;
   }
-  if (kept.length === messages.length) return kept;
-  const text = `[Earlier messages left out, because the chat is too long: ${messages.length - kept.length}]`;
-  return [createNote("left-out", text), ...kept];
+  if (best.length === messages.length) return best;
+  const text = `[Earlier messages left out, because the chat is too long: ${messages.length - best.length}]`;
+  return [createNote("left-out", text), ...best];
 }
 
 function createNote(id: string, text: string): ImportedMessage {
@@ -120,19 +120,19 @@ export function noteReplacedCalls(
     .flatMap(({ events }) => events)
     .flatMap(({ by, text, messages }) => {
       if (messages !== undefined && by === CLUSTER_VOICE) return `- ${text}`;
-      const isEarlierNote = by === CLUSTER_VOICE && text.startsWith(REPLACED);
-      return isEarlierNote ? text.slice(REPLACED.length) : [];
+      const isEarlierNote = by === CLUSTER_VOICE && text.startsWith(REPLACED_CALLS_HEADING);
+      return isEarlierNote ? text.slice(REPLACED_CALLS_HEADING.length) : [];
     });
   return lines.length === 0
     ? []
-    : [createNote("replaced-calls", fitText(REPLACED + lines.join("\n")))];
+    : [createNote("replaced-calls", fitText(REPLACED_CALLS_HEADING + lines.join("\n")))];
 }
 
 function importMessage(message: SentMessage, sizes: Sizes, isFromRoute: boolean): ImportedMessage {
-  const { id, role, metadata, parts: given } = message;
-  const parts = given.map(convertInvocation).map(settlePart);
-  const isTyped = isFromRoute && role === "user";
-  const linked = isTyped ? parts.filter(isLinkedFile).slice(0, limits.FILES_MAX) : [];
+  const { id, role, metadata, parts: rawParts } = message;
+  const parts = rawParts.map(convertInvocation).map(settlePart);
+  const isUserInput = isFromRoute && role === "user";
+  const linked = isUserInput ? parts.filter(isLinkedFile).slice(0, limits.FILES_MAX) : [];
   const events: ImportedEvent[] = [];
   const texts: string[] = [];
   const takeText = (): string => fitText(texts.splice(0).join("\n\n").trim(), sizes.heard);
@@ -145,22 +145,22 @@ function importMessage(message: SentMessage, sizes: Sizes, isFromRoute: boolean)
   const text = takeText();
   if (text !== "" || linked.length > 0)
     events.push({ by: role, text, ...encodeLinkedFiles(linked) });
-  const shown = {
+  const uiMessage = {
     id,
     role,
     ...fitFields({ metadata }, sizes.shown),
     parts: parts.map((part) => fitFields(part, sizes.shown)),
   };
   return {
-    shown: JSON.stringify({ ...shown, ...(isTyped && { digest: digestMessage(message) }) }),
+    shown: JSON.stringify({ ...uiMessage, ...(isUserInput && { digest: digestMessage(message) }) }),
     events,
-    ...(isTyped && events.length > 0 && { needsCheck: true }),
+    ...(isUserInput && events.length > 0 && { needsCheck: true }),
   };
 }
 
 function fitFields(fields: object, bytesMax: number): object {
-  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(given.map(([name, value]) => [name, fitValue(value, bytesMax)]));
+  const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries.map(([name, value]) => [name, fitValue(value, bytesMax)]));
 }
 
 const toText = (value: unknown): string => (typeof value === "string" ? value : "");

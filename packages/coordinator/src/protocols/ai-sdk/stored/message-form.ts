@@ -47,7 +47,7 @@ export function encodeMessageForm(
   const addresses = files
     .map(({ hash, isLinked }) => (isLinked ? {} : { url: `${FILE_URL_PREFIX}${hash}` }))
     .values();
-  const short = parts.map((part) => ({
+  const compactParts = parts.map((part) => ({
     ...part,
     ...(typeof part.text === "string" ? { text: part.text.length } : {}),
     ...(part.type === "file" ? addresses.next().value : {}),
@@ -56,7 +56,7 @@ export function encodeMessageForm(
     .filter((one) => one.text !== "" || one.files !== undefined)
     .slice(1 - limits.OBSERVATIONS_MAX);
   const form = JSON.stringify({
-    parts: short,
+    parts: compactParts,
     metadata,
     open,
     ...(earlier.length === 0 ? {} : { earlier: earlier.map(({ id }) => id) }),
@@ -73,16 +73,16 @@ export function encodeMessageForm(
  */
 export function decodeMessageForm(id: string, form: string, text: string): UIMessage {
   const { parts, metadata } = JSON.parse(form) as Form;
-  let at = 0;
-  const whole = parts.map((part) => {
+  let offset = 0;
+  const restoredParts = parts.map((part) => {
     if (typeof part.text !== "number") return part;
-    at += part.text;
-    return { ...part, text: text.slice(at - part.text, at) };
+    offset += part.text;
+    return { ...part, text: text.slice(offset - part.text, offset) };
   });
   return {
     id,
     role: "user",
-    parts: whole as UIMessage["parts"],
+    parts: restoredParts as UIMessage["parts"],
     ...(metadata === undefined ? {} : { metadata }),
   };
 }

@@ -76,29 +76,29 @@ export async function readMessagePage(
     !(head.status === "waiting" && waitsForPeople(ports.state, head));
   const messages: UIMessage[] = [];
   const versions: MessagePage["versions"][number][] = [];
-  const more: { next?: string; error?: string } = {};
+  const optionalFields: { next?: string; error?: string } = {};
   let [tasks, length] = [0, 0];
   for (const task of chat.path(
     query.before === undefined ? head : findPreviousTask(chat, query.before),
   )) {
     if (!chat.shows(task)) continue;
-    const { messages: own, error } = await readExchange(ports, task, query.reader);
+    const { messages: taskMessages, error } = await readExchange(ports, task, query.reader);
     const isFirst = chat.parentOf(task) === undefined;
-    messages.unshift(...(isFirst ? readImportedHistory(ports, task) : []), ...own);
-    if (task.id === head?.id && error !== undefined) more.error = error;
+    messages.unshift(...(isFirst ? readImportedHistory(ports, task) : []), ...taskMessages);
+    if (task.id === head?.id && error !== undefined) optionalFields.error = error;
     const leaves = chat.versionsOf(task, record);
     const heads = leaves.map(({ id }) => createAnswerId({ task: id, mark: "" }));
     const shown = leaves.findIndex(({ conversation }) => conversation === task.conversation);
     if (heads.length > 0)
       versions.unshift({ message: getUserMessageId(ports.state, task.id), heads, shown });
-    length += JSON.stringify(own).length;
+    length += JSON.stringify(taskMessages).length;
     if (!isFirst && (++tasks === query.limit || length > LENGTH_MAX)) {
-      more.next = createAnswerId({ task: task.id, mark: "" });
+      optionalFields.next = createAnswerId({ task: task.id, mark: "" });
       break;
     }
     await nextIteration();
   }
-  return { messages, versions, running, ...more };
+  return { messages, versions, running, ...optionalFields };
 }
 
 function findPreviousTask(chat: StoredChat, message: string): TaskRecord | undefined {
@@ -131,7 +131,7 @@ async function readExchange(
   ports: AdapterPorts,
   { id }: TaskRecord,
   reader: UiReader,
-): Promise<Joined> {
+): Promise<RebuiltMessages> {
   const { notice, replies = [] } = readChatMessage(ports.state, id);
   const parts = [
     ...createNoticeParts(notice),
@@ -139,9 +139,9 @@ async function readExchange(
       await collectItems(
         hideReviewerQuestions(readTaskParts(id, ports, chooseUiDetail(ports.state, id))),
       )
-    ).map(asAsked),
+    ).map(withoutIsOver),
   ];
-  const addressed = (message: UIMessage): UIMessage => ({
+  const withFileUrls = (message: UIMessage): UIMessage => ({
     ...message,
     parts: message.parts.map((part) => withAddress(part, reader.files)),
   });
@@ -149,17 +149,17 @@ async function readExchange(
   let error: string | undefined;
   for (const [n, reply] of [undefined, ...replies].entries()) {
     messages.push(
-      addressed(
+      withFileUrls(
         reply === undefined
           ? readUserMessage(ports.state, id)
           : decodeMessageForm(reply.message, reply.form, reply.text),
       ),
     );
-    const own = takePartsUntil(parts, replies[n]);
+    const messageParts = takePartsUntil(parts, replies[n]);
     const answer = await joinChunks(
       streamMessageChunks(
-        endAtQuestions(own),
-        repeatOpenQuestion(getAnswerMessage(ports, id, reply), own),
+        endAtQuestions(messageParts),
+        repeatOpenQuestion(getAnswerMessage(ports, id, reply), messageParts),
         reader,
       ),
     );
@@ -174,7 +174,7 @@ async function readExchange(
  * running an answered call again (rule U3 in ui-chunks.ts), but no browser runs the calls of an
  * opened chat.
  */
-function asAsked(part: AnyPart): AnyPart {
+function withoutIsOver(part: AnyPart): AnyPart {
   if (part.type !== "question" || part.tool === undefined) return part;
   return { ...part, tool: { name: part.tool.name, input: part.tool.input } };
 }
@@ -221,12 +221,12 @@ async function collectItems<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
   return all;
 }
 
-interface Joined {
+interface RebuiltMessages {
   readonly messages: readonly UIMessage[];
   readonly error: string | undefined;
 }
 
-async function joinChunks(chunks: AsyncIterable<UIMessageChunk>): Promise<Joined> {
+async function joinChunks(chunks: AsyncIterable<UIMessageChunk>): Promise<RebuiltMessages> {
   const all = await collectItems(chunks);
   let messages: readonly UIMessage[] = [];
   const stream = createUIMessageStream({

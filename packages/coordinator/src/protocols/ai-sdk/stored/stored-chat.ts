@@ -39,7 +39,7 @@ import {
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
 /** How many of the chat's last tasks are searched for an open question. */
-const LATEST = 64;
+const LATEST_TASKS_MAX = 64;
 const TRIES_MAX = 16;
 
 export interface FoundMessage {
@@ -103,7 +103,7 @@ export class StoredChat {
   readonly id: string;
   readonly key: string;
   readonly user: string | undefined;
-  private readonly list: string;
+  private readonly ownerDigest: string;
   private readonly ports: Ports;
   private readonly caller: Caller;
 
@@ -112,15 +112,15 @@ export class StoredChat {
     this.caller = caller;
     this.id = id;
     this.user = user;
-    this.list = hashChatOwner(ports, caller, user);
-    this.key = ports.sha256(encodeCanonical([this.list, id.toWellFormed()]));
+    this.ownerDigest = hashChatOwner(ports, caller, user);
+    this.key = ports.sha256(encodeCanonical([this.ownerDigest, id.toWellFormed()]));
   }
 
   record(): ChatRecord | undefined {
     return readChat(this.ports.state, this.key);
   }
 
-  /** @throws TriadError TRIAD_CHAT_NOT_FOUND */
+  /** Returns the chat's record, which must exist. @throws TriadError TRIAD_CHAT_NOT_FOUND */
   found(): ChatRecord {
     const chat = this.record();
     if (chat === undefined) throw new TriadError("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
@@ -129,7 +129,7 @@ export class StoredChat {
 
   /** The fields from which the chat's record is created, if this text is its first message. */
   names(text: string): Pick<ChatRecord, "key" | "list" | "id" | "title"> {
-    return { key: this.key, list: this.list, id: this.id, title: chatTitleOf(text) };
+    return { key: this.key, list: this.ownerDigest, id: this.id, title: chatTitleOf(text) };
   }
 
   head(): TaskRecord | undefined {
@@ -148,6 +148,7 @@ export class StoredChat {
     return findTaskChat(this.ports.state, task)?.key === this.key ? task : undefined;
   }
 
+  /** The task before this one. `place` is a task's depth in the tree. */
   parentOf({ conversation, place }: TaskRecord): TaskRecord | undefined {
     const { state } = this.ports;
     const before = readTaskAt(state, conversation, place - 1);
@@ -165,9 +166,9 @@ export class StoredChat {
 
   /** The last tasks of the shown branch, the oldest first. */
   latest(): readonly TaskRecord[] {
-    const found: TaskRecord[] = [];
-    for (const task of this.path(this.head())) if (found.unshift(task) === LATEST) break;
-    return found.filter((task) => this.shows(task));
+    const tasks: TaskRecord[] = [];
+    for (const task of this.path(this.head())) if (tasks.unshift(task) === LATEST_TASKS_MAX) break;
+    return tasks.filter((task) => this.shows(task));
   }
 
   /**
@@ -213,11 +214,11 @@ export class StoredChat {
    */
   versionsOf(task: TaskRecord, { branches }: ChatRecord): readonly TaskRecord[] {
     const parent = this.parentOf(task);
-    const goesOn = (conversation: string): boolean =>
+    const continuesAfterParent = (conversation: string): boolean =>
       conversation === parent?.conversation &&
       readTaskAt(this.ports.state, conversation, parent.place + 1) !== undefined;
     const forks = branches.filter(
-      ({ conversation, after }) => after === parent?.id || goesOn(conversation),
+      ({ conversation, after }) => after === parent?.id || continuesAfterParent(conversation),
     );
     return forks.length < 2
       ? []
@@ -226,9 +227,9 @@ export class StoredChat {
 
   /** Finds a message by its id. An edit may reuse an id, so the shown branch is searched first. */
   find(id: string): FoundMessage | undefined {
-    const answered = parseAnswerId(id);
-    const named = answered === undefined ? undefined : this.task(answered);
-    for (const tasks of named === undefined ? [this.path(this.head()), this.tasks()] : [[named]]) {
+    const taskId = parseAnswerId(id);
+    const namedTask = taskId === undefined ? undefined : this.task(taskId);
+    for (const tasks of namedTask === undefined ? [this.path(this.head()), this.tasks()] : [[namedTask]]) {
       for (const task of tasks) {
         const found = this.findIn(task, id);
         if (found !== undefined && this.shows(task)) return found;
@@ -244,11 +245,11 @@ export class StoredChat {
   isUnchanged({ task, reply, earlier }: FoundMessage, sent: SentMessage): boolean {
     const { state } = this.ports;
     if (earlier !== undefined) return false;
-    const first =
+    const original =
       reply === undefined
         ? readUserMessage(state, task.id)
         : decodeMessageForm(reply.message, reply.form, reply.text);
-    return isSentAgain(state, task.id, first, sent);
+    return isSentAgain(state, task.id, original, sent);
   }
 
   private findIn(task: TaskRecord, id: string): FoundMessage | undefined {
@@ -271,6 +272,7 @@ export class StoredChat {
     return earlier < 0 ? undefined : { task, earlier };
   }
 
+  /** The newest task of a branch. */
   leafOf(conversation: string): TaskRecord | undefined {
     const { state } = this.ports;
     return readTaskAt(state, conversation, state.conversation(conversation)?.opened ?? 0);

@@ -61,6 +61,7 @@ import {
 import { chooseOtherVersions } from "./other-versions.ts";
 import { type FoundMessage, getAnswerMessage, type StoredChat } from "./stored-chat.ts";
 
+/** The task that handles a request, and which of its assistant messages is to be streamed. */
 export type Taken = ChatTask &
   AnswerMessage & { readonly warnings?: readonly string[] | undefined };
 
@@ -80,6 +81,7 @@ const OPEN_KEPT = 16;
 const NO_EDIT =
   "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
 
+/** The disconnect handler (`ChatTask.left`) of a request that needs none. */
 export const nothingLeft = async (): Promise<void> => undefined;
 
 /** One try to find the task. route/route-message.ts extends it for the messages of a route (S6). */
@@ -90,11 +92,13 @@ export class StoredMessage {
   protected readonly caller: ChatRequest["caller"];
   /** The last task of the branch that the chat shows. */
   protected readonly head: TaskRecord | undefined;
+  /** The request's last message, in the AI SDK's format. */
   protected readonly sent: SentMessage;
   /** The message that an edit or a regenerate names. */
   private readonly named: FoundMessage | undefined;
   /** The task that this very message has opened before. */
   private readonly repeated: TaskRecord | undefined;
+  /** The same message, reduced to its text and files. */
   private readonly said: Said;
 
   constructor(
@@ -103,23 +107,23 @@ export class StoredMessage {
     chat: StoredChat,
     asked: UiRequest,
   ) {
-    const { again, messageId, messages } = asked;
+    const { again: isRegenerate, messageId, messages } = asked;
     const last = messages.at(-1);
     this.ports = ports;
     this.caller = caller;
     this.chat = chat;
     this.asked = asked;
     this.head = chat.head();
-    const found = asked.route === undefined ? this.findLast(last?.id ?? messageId) : undefined;
-    const isSame = found !== undefined && (last === undefined || chat.isUnchanged(found, last));
-    const replaced = again || messageId === undefined ? undefined : chat.find(messageId);
-    this.named = replaced ?? (again || !isSame ? found : undefined);
-    this.repeated = isSame && found.reply === undefined ? found.task : undefined;
+    const storedMessage = asked.route === undefined ? this.findLast(last?.id ?? messageId) : undefined;
+    const isSame = storedMessage !== undefined && (last === undefined || chat.isUnchanged(storedMessage, last));
+    const replaced = isRegenerate || messageId === undefined ? undefined : chat.find(messageId);
+    this.named = replaced ?? (isRegenerate || !isSame ? storedMessage : undefined);
+    this.repeated = isSame && storedMessage.reply === undefined ? storedMessage.task : undefined;
     // For a known message, the stored version is used. The browser's copy may be redacted, or have
     // its files at URLs that Triad does not fetch.
     const sent =
-      isSame && (found.reply === undefined || last === undefined)
-        ? readUserMessage(ports.state, found.task.id)
+      isSame && (storedMessage.reply === undefined || last === undefined)
+        ? readUserMessage(ports.state, storedMessage.task.id)
         : last;
     if (sent === undefined)
       throw new TriadError("TRIAD_BAD_REQUEST", "The chat has no such message.");
@@ -135,23 +139,24 @@ export class StoredMessage {
     return head !== undefined && chat.shows(head) ? { task: head } : undefined;
   }
 
+  /** Finds or opens the task, by the rules above. */
   async take(): Promise<Taken> {
     const { asked, named, repeated, head, sent } = this;
     const { state } = this.ports;
-    const known = findTasksByDigest(state, this.request().sender.chat).filter(
+    const earlierTasks = findTasksByDigest(state, this.request().sender.chat).filter(
       ({ id }) => this.chat.task(id) !== undefined,
     );
-    for (const task of [named?.task, head, ...known].filter((one) => one !== undefined)) {
+    for (const task of [named?.task, head, ...earlierTasks].filter((one) => one !== undefined)) {
       const reply = readChatMessage(state, task.id).replies?.find(
         ({ message }) => message === sent.id,
       );
       if (reply !== undefined) return this.repeatReply(task, reply);
     }
     if (named?.reply !== undefined) throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
-    if (asked.again && repeated !== undefined) return this.regenerate(repeated, known);
-    const same = known.at(-1);
-    if (same !== undefined) return this.repeat(same, known); // Follows S4.
-    const position = this.position();
+    if (asked.again && repeated !== undefined) return this.regenerate(repeated, earlierTasks);
+    const existingTask = earlierTasks.at(-1);
+    if (existingTask !== undefined) return this.repeat(existingTask, earlierTasks); // Follows S4.
+    const position = this.choosePosition();
     const mayBeAnswer = named === undefined && position.after?.id === head?.id && !asked.hasClicked;
     const question = mayBeAnswer ? this.questionOf(head) : undefined;
     return head === undefined || question === undefined
@@ -160,16 +165,16 @@ export class StoredMessage {
   }
 
   /**
-   * @param earlier goes into the request's digest, so that a message that is run again gets a new
+   * @param digestSalt goes into the request's digest, so that a message that is run again gets a new
    *   task. It identifies the earlier tasks or the request
    */
   protected request(
-    earlier = "",
+    digestSalt = "",
     place?: ChatPlace,
     otherVersions?: ChatRequest["otherVersions"],
   ): ChatMessage {
     const { caller, chat, said, asked } = this;
-    const body = [said.text, said.files?.map(({ hash }) => hash), earlier];
+    const body = [said.text, said.files?.map(({ hash }) => hash), digestSalt];
     const names = { inBody: {}, inHeaders: { chat: chat.id, user: chat.user } };
     return new ChatMessage(this.ports, {
       caller,
@@ -190,16 +195,16 @@ export class StoredMessage {
    * Applies rule S1. An unknown `parentId` names a message that was rejected and that only the
    * browser has, so the new message follows the head.
    */
-  private position(): Position {
+  private choosePosition(): Position {
     const { named, head, chat } = this;
     const { parentId } = this.asked;
     if (head === undefined) return { after: undefined, history: this.readFirstHistory() };
-    if (named !== undefined) return this.before(named);
+    if (named !== undefined) return this.findPositionBefore(named);
     if (parentId === null) return { after: undefined, history: [] };
     const parent = parentId === undefined ? undefined : chat.find(parentId);
     if (parent === undefined) return { after: head, history: [] };
     if (parent.earlier !== undefined)
-      return this.before({ ...parent, earlier: parent.earlier + 1 });
+      return this.findPositionBefore({ ...parent, earlier: parent.earlier + 1 });
     if (
       parent.reply?.message !==
       readChatMessage(this.ports.state, parent.task.id).replies?.at(-1)?.message
@@ -234,7 +239,7 @@ export class StoredMessage {
     return [...imported.map(wrapImported), ...sent.filter(({ by }) => by === "system")];
   }
 
-  private before({ task, earlier }: FoundMessage): Position {
+  private findPositionBefore({ task, earlier }: FoundMessage): Position {
     const after = this.chat.parentOf(task);
     if (after !== undefined) return { after, history: [] };
     const history = readImportedMessages(this.ports.state, task.id);
@@ -248,12 +253,12 @@ export class StoredMessage {
    * earlier text, the chat shows that text's branch again. If the first edit cancelled that
    * branch's task, a new task runs.
    */
-  protected async repeat(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
+  protected async repeat(task: TaskRecord, earlierTasks: readonly TaskRecord[]): Promise<Taken> {
     const { notice } = readChatMessage(this.ports.state, task.id);
     const isEdit = this.named !== undefined && this.head?.id !== task.id;
     if (isEdit && this.chat.defaults().editReplacesTasks) {
       if (task.status === "cancelled" || task.undoing !== undefined)
-        return this.open(this.position(), known.map(({ id }) => id).join());
+        return this.open(this.choosePosition(), earlierTasks.map(({ id }) => id).join());
       for (const id of this.chat.listOpenOnOtherBranches(task))
         await this.ports.commands.cancel(id, this.caller.who);
     }
@@ -262,22 +267,22 @@ export class StoredMessage {
       : { task: task.id, mark: "", notice, left: nothingLeft };
   }
 
-  private async regenerate(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
+  private async regenerate(task: TaskRecord, earlierTasks: readonly TaskRecord[]): Promise<Taken> {
     const { state } = this.ports;
     const { tryDigest } = this.asked;
-    const [tried] = tryDigest
+    const [existingTask] = tryDigest
       ? findTasksByDigest(state, this.request(tryDigest).sender.digest)
       : [];
-    if (tried !== undefined) {
-      const { notice } = readChatMessage(state, tried.id);
-      return { task: tried.id, mark: "", notice, left: nothingLeft };
+    if (existingTask !== undefined) {
+      const { notice } = readChatMessage(state, existingTask.id);
+      return { task: existingTask.id, mark: "", notice, left: nothingLeft };
     }
 
-    const tries = [...known.filter(({ id }) => id !== task.id), task];
-    const { task: same, notice } = planRegeneration(state, tries);
-    if (same !== undefined)
-      return this.showAgain(same, notice ?? readChatMessage(state, same).notice);
-    return this.open(this.before({ task }), tryDigest ?? tries.map(({ id }) => id).join(), notice);
+    const tries = [...earlierTasks.filter(({ id }) => id !== task.id), task];
+    const { task: reusedTask, notice } = planRegeneration(state, tries);
+    if (reusedTask !== undefined)
+      return this.showAgain(reusedTask, notice ?? readChatMessage(state, reusedTask).notice);
+    return this.open(this.findPositionBefore({ task }), tryDigest ?? tries.map(({ id }) => id).join(), notice);
   }
 
   protected async showAgain(task: string, notice: string | undefined): Promise<Taken> {
@@ -293,19 +298,19 @@ export class StoredMessage {
 
   /** Opens a task, in the same conversation or in a new branch (rule S2). */
   protected async open(
-    { after, history: lacking, route, keepsOthers = false }: Position,
-    earlier?: string,
+    { after, history: missingHistory, route, keepsOthers = false }: Position,
+    digestSalt?: string,
     notice?: string,
   ): Promise<Taken> {
     const { state } = this.ports;
     const { chat, head, sent, said } = this;
-    const goesOn =
+    const continuesBranch =
       after !== undefined && state.conversation(after.conversation)?.opened === after.place;
     const branchPoint =
-      after === undefined || goesOn ? undefined : await findBranchPoint(state, after);
+      after === undefined || continuesBranch ? undefined : await findBranchPoint(state, after);
     const upTo = (branchPoint ?? (after && state.conversation(after.conversation)))?.events ?? 0;
     const plan = route && (await planShape(this.ports, chat, this.asked.messages, route, upTo));
-    const history = plan?.imported.map(wrapImported) ?? lacking;
+    const history = plan?.imported.map(wrapImported) ?? missingHistory;
     const first = history.find(({ by }) => by === "user") ?? said;
     const position: ChatPlace = {
       ...chat.names(first.imported?.events[0]?.text ?? getTaskInput([first])),
@@ -317,32 +322,32 @@ export class StoredMessage {
       ...(plan && { shape: plan.shape }),
     };
     const steers =
-      goesOn && route?.isNext !== false && after.phase !== "ended" && isInstructed(state, after);
-    const where = goesOn
+      continuesBranch && route?.isNext !== false && after.phase !== "ended" && isInstructed(state, after);
+    const target = continuesBranch
       ? { conversation: after.conversation, ...(steers ? { whenBusy: "steer" as const } : {}) }
       : {};
     const latest = chat.record()?.open === 0 ? [] : chat.latest();
-    const asking = new Map(
+    const openQuestionsByTask = new Map(
       latest
         .filter((one) => this.questionOf(one) !== undefined)
         .map((one) => [one.id, listOpenAsked(state, one)]),
     );
     const otherVersions = await chooseOtherVersions(state, chat.otherVersions(after), {
       conversation: this.head?.conversation,
-      isReplaced: ({ phase }) => !goesOn && !keepsOthers && phase !== "ended",
+      isReplaced: ({ phase }) => !continuesBranch && !keepsOthers && phase !== "ended",
     });
-    const task = await this.request(earlier, position, otherVersions).submit(
-      where,
+    const task = await this.request(digestSalt, position, otherVersions).submit(
+      target,
       after === undefined || plan ? history : [...this.listContextAfter(after), ...history],
-      goesOn ? after.id : undefined,
+      continuesBranch ? after.id : undefined,
     );
     // The conversation may have taken the message as the answer to an `inChat` question of an
     // earlier task. `task` is then that earlier task.
-    const openBefore = asking.get(task) ?? [];
+    const openBefore = openQuestionsByTask.get(task) ?? [];
     const question = findAnswered(state, openBefore) ?? openBefore[0];
     if (question === undefined)
       return { task, mark: "", notice, warnings: plan?.warnings, left: nothingLeft };
-    return this.noteReply(task, this.replyTo(question));
+    return this.recordReply(task, this.buildReply(question));
   }
 
   /**
@@ -358,6 +363,7 @@ export class StoredMessage {
     ];
   }
 
+  /** Finds an open question of the task that the sender may answer. */
   protected questionOf(task: TaskRecord | undefined): AskedBefore | undefined {
     if (task === undefined || task.phase === "ended" || !this.chat.shows(task)) return undefined;
     const session = new Session(this.ports, this.caller);
@@ -366,7 +372,7 @@ export class StoredMessage {
     )?.[0];
   }
 
-  private replyTo({ id: question }: AskedBefore): ChatReply {
+  private buildReply({ id: question }: AskedBefore): ChatReply {
     const { sent, said } = this;
     const open =
       this.head &&
@@ -386,14 +392,14 @@ export class StoredMessage {
    * and never opens a task.
    */
   protected async reply(task: TaskRecord, question: AskedBefore): Promise<Taken> {
-    const reply = this.replyTo(question);
+    const reply = this.buildReply(question);
     const { asks } = this.asked.said.findLast(({ by }) => by === "assistant") ?? {};
     // The chat UI still shows an earlier question, which somebody else has answered.
     if (asks?.includes(question.id) === false)
-      return this.noteReply(task.id, { ...reply, complaint: OVERTAKEN });
-    const taken = await this.noteReply(task.id, reply);
+      return this.recordReply(task.id, { ...reply, complaint: OVERTAKEN });
+    const result = await this.recordReply(task.id, reply);
     const { complaint } = await this.request().answer(task, question);
-    return complaint === undefined ? taken : this.noteReply(task.id, { ...reply, complaint });
+    return complaint === undefined ? result : this.recordReply(task.id, { ...reply, complaint });
   }
 
   protected async repeatReply(task: TaskRecord, reply: ChatReply): Promise<Taken> {
@@ -412,7 +418,7 @@ export class StoredMessage {
     return { ...getAnswerMessage(this.ports, task.id, reply), left: nothingLeft };
   }
 
-  private async noteReply(task: string, reply: ChatReply): Promise<Taken> {
+  private async recordReply(task: string, reply: ChatReply): Promise<Taken> {
     await this.ports.commands.write({
       type: "ChangeChat",
       chat: this.chat.key,

@@ -19,27 +19,27 @@ export async function takeStored(
   ports: AdapterPorts,
   caller: ChatRequest["caller"],
   chat: StoredChat,
-  asked: UiRequest,
+  request: UiRequest,
 ): Promise<Taken> {
-  checkSpeakers(caller, asked.said);
-  const { route } = asked;
+  checkSpeakers(caller, request.said);
+  const { route } = request;
   if (route !== undefined)
-    return retryOnConflict(ports, () => takeFromRoute(ports, caller, chat, { ...asked, route }));
+    return retryOnConflict(ports, () => takeFromRoute(ports, caller, chat, { ...request, route }));
 
-  if (chat.record() === undefined) await adoptBrowserChat(ports, caller, chat, asked);
-  return retryOnConflict(ports, () => new StoredMessage(ports, caller, chat, asked).take());
+  if (chat.record() === undefined) await adoptBrowserChat(ports, caller, chat, request);
+  return retryOnConflict(ports, () => new StoredMessage(ports, caller, chat, request).take());
 }
 
 async function takeFromRoute(
   ports: AdapterPorts,
   caller: ChatRequest["caller"],
   chat: StoredChat,
-  asked: UiRequest & { readonly route: RouteRequest },
+  request: UiRequest & { readonly route: RouteRequest },
 ): Promise<Taken> {
-  const message = new RouteMessage(ports, caller, chat, asked);
-  const take = chat.defaults().routeOwnsHistory ? takeWithRouteHistory : takeWithTriadHistory;
-  const result = await take(message);
-  return result === "startOver" ? takeFromRoute(ports, caller, chat, asked) : result;
+  const message = new RouteMessage(ports, caller, chat, request);
+  const resolveTask = chat.defaults().routeOwnsHistory ? takeWithRouteHistory : takeWithTriadHistory;
+  const result = await resolveTask(message);
+  return result === "startOver" ? takeFromRoute(ports, caller, chat, request) : result;
 }
 
 /**
@@ -54,20 +54,20 @@ async function adoptBrowserChat(
   { messages }: UiRequest,
 ): Promise<void> {
   const { state } = ports;
-  const last = new BrowserChat(ports, caller, chat.id)
+  const lastTask = new BrowserChat(ports, caller, chat.id)
     .tasks(chat.user)
     .findLast(({ user }) => user === chat.user);
-  const shown = messages.findLast(({ role }) => role === "assistant");
+  const lastAnswer = messages.findLast(({ role }) => role === "assistant");
   if (
-    last === undefined ||
-    (shown !== undefined &&
-      state.task(parseAnswerId(shown.id) ?? "")?.conversation !== last.conversation)
+    lastTask === undefined ||
+    (lastAnswer !== undefined &&
+      state.task(parseAnswerId(lastAnswer.id) ?? "")?.conversation !== lastTask.conversation)
   )
     return;
-  const [first = { task: last.id }] = state.conversationTasks(last.conversation);
+  const [first = { task: lastTask.id }] = state.conversationTasks(lastTask.conversation);
   await ports.commands.write({
     type: "AdoptChat",
     ...chat.names(state.input(first.task)?.input ?? ""),
-    task: last.id,
+    task: lastTask.id,
   });
 }

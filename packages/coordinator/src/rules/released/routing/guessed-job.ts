@@ -54,12 +54,12 @@ function listSameJob(
   name: string,
   candidates: readonly RoutingCandidate[],
 ): readonly RoutingCandidate[] {
-  const own = tx.agent(name)?.manifest;
-  const first = candidates.find(({ agent }) => agent === name);
+  const routedManifest = tx.agent(name)?.manifest;
+  const routedCandidate = candidates.find(({ agent }) => agent === name);
   const jobs = guessSharedJobs(candidates.flatMap(({ agent }) => tx.agent(agent)?.manifest ?? []));
-  if (own === undefined || first === undefined || !jobs.has(name)) return [];
+  if (routedManifest === undefined || routedCandidate === undefined || !jobs.has(name)) return [];
   return candidates.filter(({ agent, affinity }) => {
-    const isNear = declaresJob(own) || Math.abs(first.affinity - affinity) < NAME_AFFINITY_MIN;
+    const isNear = declaresJob(routedManifest) || Math.abs(routedCandidate.affinity - affinity) < NAME_AFFINITY_MIN;
     return isNear && jobs.get(agent) === jobs.get(name);
   });
 }

@@ -30,8 +30,9 @@ export function addAttempt(
   attempts: readonly RecentAttempt[],
   attempt: RecentAttempt,
 ): readonly RecentAttempt[] {
-  const own = attempts.filter(([, customer]) => customer !== 0 && customer === attempt[1]);
-  const replaced = own.length < CUSTOMER_MAX ? undefined : own[0];
+  // Customer 0 stands for all anonymous tasks, and has no limit.
+  const customerAttempts = attempts.filter(([, customer]) => customer !== 0 && customer === attempt[1]);
+  const replaced = customerAttempts.length < CUSTOMER_MAX ? undefined : customerAttempts[0];
   return [...attempts.filter((one) => one !== replaced), attempt].slice(-ATTEMPTS_KEPT);
 }
 

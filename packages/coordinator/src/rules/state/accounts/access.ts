@@ -21,21 +21,22 @@ export function addKey(
   app: Application,
   { key: id, digest, can, chat, signal, lifetimeMs, maker, until, who }: AddKey,
 ): CommandResult {
-  const known = app.tx.accessKeys();
-  const same = known.find((key) => key.id === id);
-  if (same?.digest === digest) return { outcome: "duplicate" };
-  if (same !== undefined)
+  const allKeys = app.tx.accessKeys();
+  const existing = allKeys.find((key) => key.id === id);
+  if (existing?.digest === digest) return { outcome: "duplicate" };
+  if (existing !== undefined)
     return {
       outcome: "conflict",
       code: "TRIAD_KEY_EXISTS",
       message: `there is another key ${id}; revoke it first`,
     };
-  const own = known.filter((key) => spaceOf(key.id) === spaceOf(id)).length;
-  if (!hasShare(own, known.length, limits.ACCESS_KEYS_MAX))
-    return refuseCommand("TRIAD_KEYS_MAX", `there are ${own} keys`);
+  const tenantKeyCount = allKeys.filter((key) => spaceOf(key.id) === spaceOf(id)).length;
+  // The tenants (`space`) share the cluster's limit, and each gets a fair share of it.
+  if (!hasShare(tenantKeyCount, allKeys.length, limits.ACCESS_KEYS_MAX))
+    return refuseCommand("TRIAD_KEYS_MAX", `there are ${tenantKeyCount} keys`);
   if (maker !== undefined && app.tx.accessKey(maker) === undefined)
     return refuseCommand("TRIAD_UNAUTHORIZED", "your key was revoked");
-  const ends = [lifetimeMs === undefined ? undefined : app.at + lifetimeMs, until].filter(
+  const expiryTimes = [lifetimeMs === undefined ? undefined : app.at + lifetimeMs, until].filter(
     (at) => at !== undefined,
   );
   const record: AccessKeyRecord = {
@@ -43,7 +44,7 @@ export function addKey(
     digest,
     can,
     addedAt: app.at,
-    expiresAt: ends.length === 0 ? null : Math.min(...ends),
+    expiresAt: expiryTimes.length === 0 ? null : Math.min(...expiryTimes),
     ...(chat === undefined ? {} : { chat }),
     ...(signal && { signal }),
     ...(who === undefined ? {} : { madeBy: who }),
@@ -54,13 +55,13 @@ export function addKey(
 }
 
 export function removeKey(app: Application, { key: id }: RemoveKey): CommandResult {
-  const known = app.tx.accessKeys();
-  const key = known.find((one) => one.id === id);
+  const allKeys = app.tx.accessKeys();
+  const key = allKeys.find((one) => one.id === id);
   if (key === undefined) return refuseCommand("TRIAD_KEY_NOT_FOUND", `there is no key ${id}`);
   const revoked = [key];
   for (const { digest } of revoked) {
     app.tx.remove(keys.accessKey(digest));
-    revoked.push(...known.filter(({ maker }) => maker === digest));
+    revoked.push(...allKeys.filter(({ maker }) => maker === digest));
   }
   return ok;
 }

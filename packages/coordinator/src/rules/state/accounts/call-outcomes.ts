@@ -40,8 +40,11 @@ export function noteCallOutcome(
   // A model is only ever retried with the same request, so its input needs no digest.
   const digestInput = (): string =>
     target.kind === "model" ? "" : app.sha256(encodeCanonical(effect.input ?? "")).slice(0, 8);
-  /** @param failedInput undefined if the failure was already retried */
-  const note = (called: CallTarget, error: string | undefined, failedInput?: string): void => {
+  /**
+   * @param failedInput the digest of the input by which a later retry is recognized. It is empty if
+   * any input counts, and undefined if the failure was already retried
+   */
+  const recordOutcome = (called: CallTarget, error: string | undefined, failedInput?: string): void => {
     if (command.isCustomersFault !== true)
       app.emit({ kind: "callEnded", task, target: called, hasFailed: error !== undefined });
     if (error === undefined) return;
@@ -49,10 +52,10 @@ export function noteCallOutcome(
     updateFailedCalls(app, task, (calls) => addFailure(calls, failure, failedInput));
   };
 
-  noteRetry(app, task, target, digestInput);
-  for (const { model, error } of failedModels) note(createModelTarget(model), error);
-  if (outcome.kind === "threw") note(target, outcome.error.message, digestInput());
-  else note(target, undefined);
+  countRetry(app, task, target, digestInput);
+  for (const { model, error } of failedModels) recordOutcome(createModelTarget(model), error);
+  if (outcome.kind === "threw") recordOutcome(target, outcome.error.message, digestInput());
+  else recordOutcome(target, undefined);
   if (target.kind === "tool")
     addUsageOfTool(app, agent, target.name, {
       task,
@@ -60,7 +63,7 @@ export function noteCallOutcome(
       serviceMs,
     });
   for (const name of invalidCalls) {
-    note({ kind: "tool", name }, INVALID_INPUT, "");
+    recordOutcome({ kind: "tool", name }, INVALID_INPUT, "");
     addUsageOfTool(app, agent, name, { task, hasFailed: true, serviceMs: 0 });
   }
 }
@@ -79,21 +82,21 @@ function createModelTarget(model: string): CallTarget {
   return { kind: "model", name: shortenName(withoutServer(model)) };
 }
 
-const isOf = (call: CallTarget, { kind, name }: CallTarget): boolean =>
+const hasTarget = (call: CallTarget, { kind, name }: CallTarget): boolean =>
   call.kind === kind && call.name === name;
 
 /** Counts a call as a retry if it repeats the task's latest failed call of its tool or model. */
-function noteRetry(
+function countRetry(
   app: Application,
   id: string,
   target: CallTarget,
   digestInput: () => string,
 ): void {
-  const { failedInput } = app.tx.task(id)?.failedCalls?.find((call) => isOf(call, target)) ?? {};
+  const { failedInput } = app.tx.task(id)?.failedCalls?.find((call) => hasTarget(call, target)) ?? {};
   if (failedInput === undefined || (failedInput !== "" && failedInput !== digestInput())) return;
   updateFailedCalls(app, id, (calls) =>
     calls.map((call) => {
-      if (!isOf(call, target)) return call;
+      if (!hasTarget(call, target)) return call;
       const { failedInput: _, retries = 0, ...rest } = call;
       return { ...rest, retries: Math.min(call.count, retries + 1) };
     }),
@@ -118,7 +121,7 @@ function addFailure(
   failure: Omit<FailedCall, "count">,
   failedInput: string | undefined,
 ): readonly FailedCall[] {
-  const earlier = failedCalls.find((call) => isOf(call, failure));
+  const earlier = failedCalls.find((call) => hasTarget(call, failure));
   const retries = (earlier?.retries ?? 0) + (failedInput === undefined ? 1 : 0);
   const latest: FailedCall = {
     ...failure,

@@ -20,12 +20,12 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   if (answers === undefined) return openTask(app, command);
   const earlyResult = findDuplicate(app, command) ?? checkRequestFiles(app.tx, command);
   if (earlyResult !== undefined) return earlyResult;
-  const { value, body, ...place } = answers;
+  const { value, body, ...questionAddress } = answers;
   const request = `chat ${command.task}`;
   const by = command.user === undefined ? {} : { by: command.user };
   const result = applyEffectResolved(app, {
     type: "EffectResolved",
-    ...place,
+    ...questionAddress,
     ...by,
     verdict: { kind: "done", value, ...(body && { body }) },
     request,
@@ -40,18 +40,18 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   const conversation = app.tx.conversation(command.conversation);
   if (conversation !== undefined) {
     // Recorded together with its question, because "four" alone means nothing to a later reader.
-    const asked = app.tx.effect(answers.task, answers.step, answers.member, answers.n);
+    const questionEffect = app.tx.effect(answers.task, answers.step, answers.member, answers.n);
     const agent = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
-    const about = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
+    const eventFields = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
     const withQuestion = app.append(conversation, {
-      ...about,
+      ...eventFields,
       by: agent,
-      text: asked?.question ?? "",
-      ...(asked?.questionBody && { body: asked.questionBody }),
+      text: questionEffect?.question ?? "",
+      ...(questionEffect?.questionBody && { body: questionEffect.questionBody }),
     });
     app.putConversation(
       app.append(withQuestion, {
-        ...about,
+        ...eventFields,
         by: "user",
         ...labelsOf(command),
         text: input,

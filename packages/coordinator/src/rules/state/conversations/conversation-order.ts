@@ -1,10 +1,11 @@
 /**
- * Decides which task of a conversation may run. Tasks run one after the other. A task that waits
- * for a person lets others run, and later continues before those in the queue.
+ * Tells whether a task is working or only waiting. The tasks of a conversation run one at a time,
+ * as if under a lock. But a task that only waits, for example for an approval, lets others run, and
+ * later continues before those in the queue.
  *
- * A step has a member for each of its agents. A `parked` member is suspended and has no worker.
- * With `awaits`, it waits for subagent tasks; otherwise for a person, a signal or a time. A
- * `waiting` member only needs a worker.
+ * A step has one member for each agent that works on it: usually one, and several in an ensemble. A
+ * member in the state `parked` is suspended and has no worker. If its flag `awaits` is set, it
+ * waits for subagents' tasks. Otherwise it waits for a person, a signal or a timer.
  */
 
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
@@ -13,8 +14,8 @@ import { readOpenCalls } from "../store/journal-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /**
- * Whether the task does nothing until a person has answered or a time has come. The same holds for
- * a task that only awaits such tasks.
+ * Whether the task can do nothing until something outside happens: a person answers, a signal
+ * arrives or a timer fires. That includes a task whose unfinished subagents all wait in this way.
  */
 export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): boolean {
   if (task?.phase !== "open" || task.step === null) return false;
@@ -22,21 +23,24 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
   const unfinished = step.members.filter(({ state }) => state !== "finished");
   if (unfinished.length === 0) return false;
   return unfinished.every(({ member, state, awaits }) => {
+    // A member that has failed does no more work, so it does not keep the task active.
     if (state === "failed" || (state === "parked" && awaits !== true)) return true;
-    const address = { task: id, step: step.n, member };
+    const journalAddress = { task: id, step: step.n, member };
     if (state !== "parked") return false;
-    let awaitsPeople = false;
-    for (const call of readOpenCalls(tx, address, "newestFirst")) {
-      const called = tx.task(call);
+    let hasWaitingSubagent = false;
+    for (const subagentTaskId of readOpenCalls(tx, journalAddress, "newestFirst")) {
+      const subagentTask = tx.task(subagentTaskId);
       // A call that was cancelled before a retry never gets an outcome.
-      if (called?.phase === "ended") continue;
-      // The first pass of an undo goes on without such a subagent (undo-passes.ts).
-      if (called?.undoing?.mayAsk && task.undoing !== undefined && !task.undoing.mayAsk)
+      if (subagentTask?.phase === "ended") continue;
+      // An undo (saga compensation) has two passes: first all that needs no person, and then, with
+      // `mayAsk` set, what needs a person's answer (undo-passes.ts). A caller in its first pass
+      // does not wait for a subagent in its second, so the caller still has work to do.
+      if (subagentTask?.undoing?.mayAsk && task.undoing !== undefined && !task.undoing.mayAsk)
         return false;
-      if (!waitsForPeople(tx, called)) return false;
-      awaitsPeople = true;
+      if (!waitsForPeople(tx, subagentTask)) return false;
+      hasWaitingSubagent = true;
     }
-    return awaitsPeople;
+    return hasWaitingSubagent;
   });
 }
 
@@ -46,8 +50,8 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
  */
 export function getOpenStatus(tx: StateReader, { id, step }: TaskRecord): "running" | "waiting" {
   if (step === null) return "running";
-  const isIdle = step.members.some(({ state, awaits }) => state === "parked" && awaits !== true);
-  return isIdle || listStepQuestions(tx, id, step).length > 0 ? "waiting" : "running";
+  const isSuspended = step.members.some(({ state, awaits }) => state === "parked" && awaits !== true);
+  return isSuspended || listStepQuestions(tx, id, step).length > 0 ? "waiting" : "running";
 }
 
 /**
@@ -55,11 +59,11 @@ export function getOpenStatus(tx: StateReader, { id, step }: TaskRecord): "runni
  */
 export function findWakeTime(task: TaskRecord): number | undefined {
   if (task.status !== "waiting") return undefined;
-  const parked = (task.step?.members ?? []).filter(
+  const suspendedMembers = (task.step?.members ?? []).filter(
     ({ state, awaits }) => state === "parked" && awaits !== true,
   );
-  const ends = parked.flatMap((member) => member.sleepsUntil ?? []);
-  return ends.length === 0 || ends.length < parked.length ? undefined : Math.min(...ends);
+  const wakeTimes = suspendedMembers.flatMap((member) => member.sleepsUntil ?? []);
+  return wakeTimes.length === 0 || wakeTimes.length < suspendedMembers.length ? undefined : Math.min(...wakeTimes);
 }
 
 /** Whether the task has a question for a person. */
@@ -68,6 +72,6 @@ export function isAsking(task: TaskRecord): boolean {
 }
 
 /** Whether another task of the conversation may run now. */
-export function isFree(tx: StateReader, { busy }: ConversationRecord): boolean {
-  return busy === null || waitsForPeople(tx, tx.task(busy));
+export function isFree(tx: StateReader, { busy: runningTaskId }: ConversationRecord): boolean {
+  return runningTaskId === null || waitsForPeople(tx, tx.task(runningTaskId));
 }

@@ -10,13 +10,13 @@ import type { RequestedTask } from "../records/request-records.ts";
 import type { Application } from "../store/application.ts";
 
 /** Adds the task to the request, as its newest one. */
-export function addRequestTask(app: Application, digest: string, one: RequestedTask): void {
-  const task = app.tx.task(one.task);
+export function addRequestTask(app: Application, digest: string, entry: RequestedTask): void {
+  const task = app.tx.task(entry.task);
   const isKnown = task?.requests?.includes(digest) === true;
   const { requests = [] } = task ?? {};
   if (task === undefined || (!isKnown && requests.length >= limits.REQUESTS_KEPT)) return;
-  const others = (app.tx.request(digest)?.tasks ?? []).filter((other) => other.task !== one.task);
-  putRequestTasks(app, digest, [...others, one].slice(-limits.REQUESTS_KEPT));
+  const others = (app.tx.request(digest)?.tasks ?? []).filter((other) => other.task !== entry.task);
+  putRequestTasks(app, digest, [...others, entry].slice(-limits.REQUESTS_KEPT));
   if (!isKnown) app.putTask({ ...task, requests: [...requests, digest] });
 }
 

@@ -19,20 +19,20 @@ export function openRequested(app: Application, command: OpenTask): CommandResul
   const { sender, task: id } = command;
   if (sender === undefined || app.tx.task(id) !== undefined) return openOrAnswer(app, command);
   const tasks = app.tx.request(sender.digest)?.tasks ?? [];
-  const found =
+  const match =
     sender.repeats === true
       ? tasks.at(-1)
       : tasks.find(
           ({ task, isLeft, insteadOf }) =>
             (isLeft === true && isReusable(app, task)) || insteadOf === id,
         );
-  const earlier = found === undefined ? undefined : app.tx.task(found.task);
-  if (found !== undefined && earlier !== undefined) {
-    const { isLeft: _left, ...taken } = found;
+  const earlier = match === undefined ? undefined : app.tx.task(match.task);
+  if (match !== undefined && earlier !== undefined) {
+    const { isLeft: _left, ...entry } = match;
     putRequestTasks(
       app,
       sender.digest,
-      tasks.with(tasks.indexOf(found), { ...taken, insteadOf: id }),
+      tasks.with(tasks.indexOf(match), { ...entry, insteadOf: id }),
     );
     return { ...ok, task: earlier.id, conversation: earlier.conversation, status: earlier.status };
   }
@@ -66,6 +66,10 @@ function followsNewestTask(
   return follows === undefined || tx.task(follows)?.place === tx.conversation(conversation)?.opened;
 }
 
+/**
+ * Records a task under any digest, so that every coordinator can find it. Protocol adapters may
+ * store a string of their own with it, in `shown`.
+ */
 export function noteRequest(
   app: Application,
   { digest, task, isLeft, shown }: NoteRequest,

@@ -46,7 +46,7 @@ export interface Comparison {
 }
 
 /** A message of the user, as it first arrived. */
-interface Arrived {
+interface OriginalMessage {
   readonly id: string;
   readonly digest?: string;
 }
@@ -61,47 +61,47 @@ export async function compareHistory(
     messages.flatMap(({ id, role }, at) => (role === "user" ? [[id, at]] : [])),
   );
   const shownBranch = new Set([...chat.path(chat.head())].map(({ id }) => id));
-  const changed = new Set<string | undefined>();
+  const editedTaskIds = new Set<string | undefined>();
   /**
    * For each message's position, its matching task: the one on the shown branch, or else the
    * newest.
    */
-  const fitting = new Map<number, TaskRecord>();
+  const matchingTasks = new Map<number, TaskRecord>();
   const pace = new Pace();
   for (const task of [...chat.tasks()].reverse()) {
     const { replies = [] } = readChatMessage(state, task.id);
     const { input = "", imported = [] } = state.input(task.id) ?? {};
-    const own = [
+    const taskMessages = [
       readUserMessage(state, task.id),
       ...replies.map(({ message, form, text }) => decodeMessageForm(message, form, text)),
     ].map((message) => ({ id: message.id, digest: digestMessage(message) }));
-    const hasChanged = ({ id, digest }: Arrived): boolean => {
+    const hasChanged = ({ id, digest }: OriginalMessage): boolean => {
       const sent = messages[positions.get(id) ?? -1];
       return (
         sent !== undefined && digest !== undefined && !isSameMessage(state, task.id, digest, sent)
       );
     };
-    const all: readonly Arrived[] = [...own, ...imported.map(({ shown }) => JSON.parse(shown))];
+    const originals: readonly OriginalMessage[] = [...taskMessages, ...imported.map(({ shown }) => JSON.parse(shown))];
     // Follows H1.
-    if (changed.has(chat.parentOf(task)?.id) || all.some(hasChanged)) changed.add(task.id);
+    if (editedTaskIds.has(chat.parentOf(task)?.id) || originals.some(hasChanged)) editedTaskIds.add(task.id);
     // If a task ended before any agent ran, the history that it imported never reached the
     // conversation. Such a task does not match, so that the history is imported again.
     else if (chat.shows(task) && !(endedBeforeAnyAgent(task) && imported.length > 0))
-      for (const at of own.flatMap(({ id }) => positions.get(id) ?? []))
-        if (!shownBranch.has(fitting.get(at)?.id ?? "")) fitting.set(at, task);
+      for (const at of taskMessages.flatMap(({ id }) => positions.get(id) ?? []))
+        if (!shownBranch.has(matchingTasks.get(at)?.id ?? "")) matchingTasks.set(at, task);
     if (pace.took(input.length)) await pace.rest();
   }
 
   // Follows H2.
   const last = messages.length - 1;
-  const known = messages.findLastIndex((_message, at) => at < last && fitting.has(at));
-  const isEdit = changed.has(chat.head()?.id);
-  const repeated = fitting.get(last);
+  const lastMatchIndex = messages.findLastIndex((_message, at) => at < last && matchingTasks.has(at));
+  const isEdit = editedTaskIds.has(chat.head()?.id);
+  const repeated = matchingTasks.get(last);
   // If the route has cut the history down to the last answer, there is no user message to compare.
   const isCut = last === 1 && messages[0]?.role === "assistant" && !isEdit;
   const previous = repeated === undefined ? chat.head() : chat.parentOf(repeated);
-  const after = isCut ? previous : fitting.get(known);
-  const between = messages.slice(known + 1, last);
+  const after = isCut ? previous : matchingTasks.get(lastMatchIndex);
+  const between = messages.slice(lastMatchIndex + 1, last);
   const lacking = after === undefined ? between : removeAnswer(between, after);
   return { repeated, after, isEdit, lacking };
 }
@@ -123,12 +123,12 @@ function removeAnswer(messages: readonly SentMessage[], task: TaskRecord): reado
 export async function importLacking(
   ports: AdapterPorts,
   chat: StoredChat,
-  lacking: readonly SentMessage[],
+  missingMessages: readonly SentMessage[],
 ): Promise<readonly EarlierChatMessage[]> {
-  if (lacking.length === 0) return [];
-  const recorded = await readRecordedCalls(ports, chat, lacking);
+  if (missingMessages.length === 0) return [];
+  const recorded = await readRecordedCalls(ports, chat, missingMessages);
   const hasGuardrails = hasInputGuardrails(ports.state);
-  const corrected = lacking.map((message) => ({
+  const corrected = missingMessages.map((message) => ({
     ...message,
     parts: message.parts.map(
       (part) =>

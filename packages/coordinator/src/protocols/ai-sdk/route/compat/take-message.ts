@@ -8,8 +8,8 @@ import type { RouteMessage, RouteResult } from "../route-message.ts";
 import { compareHistory, importLacking } from "./route-history.ts";
 
 export async function takeWithTriadHistory(message: RouteMessage): Promise<RouteResult> {
-  const { ports, chat, asked } = message;
-  const match = await compareHistory(ports, chat, asked.messages);
+  const { ports, chat, asked: request } = message;
+  const match = await compareHistory(ports, chat, request.messages);
   const earlierResult = await message.findEarlierResult(match);
   if (earlierResult !== undefined) return earlierResult;
 

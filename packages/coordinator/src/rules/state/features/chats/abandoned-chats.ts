@@ -31,8 +31,8 @@ export function endAbandonedTasks(app: Application, key: string): void {
     id: task.id,
     endsAt: addRetention(tx, findWaitForUser(tx, task) ?? app.at),
   }));
-  const nextLook = Math.min(addRetention(tx, app.at), ...waits.map(({ endsAt }) => endsAt));
-  rescheduleChat(app, chat, Math.max(nextLook, app.at + PAUSE_MS_MIN));
+  const nextCheckAt = Math.min(addRetention(tx, app.at), ...waits.map(({ endsAt }) => endsAt));
+  rescheduleChat(app, chat, Math.max(nextCheckAt, app.at + PAUSE_MS_MIN));
   for (const { id, endsAt } of waits) {
     const task = tx.task(id);
     if (endsAt < app.at && task !== undefined && task.phase !== "ended")
@@ -42,6 +42,7 @@ export function endAbandonedTasks(app: Application, key: string): void {
 
 function listOpenTasks(tx: StateReader, chat: ChatRecord): readonly TaskRecord[] {
   const open: TaskRecord[] = [];
+  // With no path to exclude, this lists all tasks of the chat.
   for (const task of listOtherVersions(tx, chat, undefined)) {
     if (task.phase !== "ended") open.push(task);
     if (open.length === chat.open) break;

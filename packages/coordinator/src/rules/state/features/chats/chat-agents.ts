@@ -67,6 +67,7 @@ export function checkChatQuestion(
   if (findRootTask(tx, task).isForChatAgent !== true) {
     return undefined;
   }
+  // This is a call of a tool or a service, about which a replay would have to ask a person.
   if (isAgentsDeed(intent)) {
     const message = `the step ran again, and "${intent.name}" does not match its record; give that effect an \`id\``;
     return refuseCommand("TRIAD_EFFECT_MISMATCH", message);
@@ -85,6 +86,8 @@ export function listChatSpans(
   { conversation }: { readonly conversation: string },
   request: ChatAgentRequest | undefined,
 ): NonNullable<Dispatch["chat"]>["spans"] | undefined {
+  // A span is a range of a stored text (a pack). `place` is the position of the task that stores
+  // the pack, or 0 for this request itself.
   const spans = request?.spans.flatMap(({ place, pack, from, to }) => {
     const owner = place === 0 ? request : readChatRequestAt(state, conversation, place);
     const { text, body } = owner?.packs[pack] ?? {};

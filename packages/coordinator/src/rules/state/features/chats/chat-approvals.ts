@@ -16,23 +16,23 @@ import { type Application, ok, refuseCommand } from "../../store/application.ts"
 import type { StateReader } from "../../store/state-reader.ts";
 import { readChatRequestAt } from "./chat-agents.ts";
 
-interface Found {
+interface ApprovalMatch {
   readonly asker: TaskRecord;
   readonly asked: AskedCall;
 }
 
-const listAsked = (tx: StateReader, task: string): readonly AskedCall[] =>
+const listApprovals = (tx: StateReader, task: string): readonly AskedCall[] =>
   tx.get(keys.askedCalls(task))?.calls ?? [];
 
-function findApproval(tx: StateReader, key: string): Found | undefined {
+function findApproval(tx: StateReader, key: string): ApprovalMatch | undefined {
   const listed = tx.get(keys.chatApproval(key));
   const asker = listed && tx.task(listed.task);
-  const asked = asker && listAsked(tx, asker.id).findLast((one) => one.keys.includes(key));
+  const asked = asker && listApprovals(tx, asker.id).findLast((one) => one.keys.includes(key));
   return asker && asked && { asker, asked };
 }
 
-function putAsked({ tx }: Application, task: string, asked: AskedCall): void {
-  const others = listAsked(tx, task).filter(({ effect }) => effect !== asked.effect);
+function putApproval({ tx }: Application, task: string, asked: AskedCall): void {
+  const others = listApprovals(tx, task).filter(({ effect }) => effect !== asked.effect);
   tx.put(keys.askedCalls(task), { calls: [...others, asked] });
 }
 
@@ -43,15 +43,15 @@ export function isUnusedApproval(tx: StateReader, key: string): boolean {
 
 export function denyApprovals(app: Application, denied: readonly string[]): void {
   for (const key of denied) {
-    const found = findApproval(app.tx, key);
-    if (found !== undefined) {
-      putAsked(app, found.asker.id, { ...found.asked, isDenied: true });
+    const match = findApproval(app.tx, key);
+    if (match !== undefined) {
+      putApproval(app, match.asker.id, { ...match.asked, isDenied: true });
     }
   }
 }
 
 export function removeApprovals({ tx }: Application, task: string): void {
-  for (const key of listAsked(tx, task).flatMap((asked) => asked.keys)) {
+  for (const key of listApprovals(tx, task).flatMap((asked) => asked.keys)) {
     if (tx.get(keys.chatApproval(key))?.task === task) {
       tx.remove(keys.chatApproval(key));
     }
@@ -65,11 +65,15 @@ export function applyChatApproval(
   task: TaskRecord,
   command: ChatApproval,
 ): CommandResult {
-  return command.action === "ask" ? ask(app, command) : use(app, task, command);
+  return command.action === "ask" ? registerApproval(app, command) : consumeApproval(app, task, command);
 }
 
-function ask(app: Application, { task, key, call, effect }: ChatApproval): CommandResult {
-  const all = listAsked(app.tx, task);
+/**
+ * `key` is the hash that identifies the approval. `call` is a digest of the tool and its input, and
+ * `effect` is the input digest under which the call would be recorded.
+ */
+function registerApproval(app: Application, { task, key, call, effect }: ChatApproval): CommandResult {
+  const all = listApprovals(app.tx, task);
   const before = all.find((one) => one.effect === effect);
   if (before === undefined && all.length >= CHAT_APPROVALS_MAX) {
     return refuseCommand(
@@ -77,7 +81,7 @@ function ask(app: Application, { task, key, call, effect }: ChatApproval): Comma
       `one answer may ask for ${CHAT_APPROVALS_MAX} approvals`,
     );
   }
-  putAsked(app, task, {
+  putApproval(app, task, {
     ...before,
     effect,
     keys: [...new Set(before?.keys).add(key)],
@@ -87,13 +91,13 @@ function ask(app: Application, { task, key, call, effect }: ChatApproval): Comma
   return ok;
 }
 
-function use(app: Application, task: TaskRecord, command: ChatApproval): CommandResult {
+function consumeApproval(app: Application, task: TaskRecord, command: ChatApproval): CommandResult {
   const { tx } = app;
-  const found = findApproval(tx, command.key);
-  if (found === undefined || !found.asked.inputs.includes(command.call)) {
+  const match = findApproval(tx, command.key);
+  if (match === undefined || !match.asked.inputs.includes(command.call)) {
     return { ...ok, status: "closed" };
   }
-  const { asker, asked } = found;
+  const { asker, asked } = match;
   if (asked.use?.task === task.id) {
     return { ...ok, status: "granted" };
   }
@@ -103,11 +107,11 @@ function use(app: Application, task: TaskRecord, command: ChatApproval): Command
   if (asked.use !== undefined || outcome !== undefined) {
     return { ...ok, status: "used", details: outcome ?? null };
   }
-  if (asked.isDenied || wasDropped(tx, found, task)) {
+  if (asked.isDenied || wasDropped(tx, match, task)) {
     return { ...ok, status: "closed" };
   }
 
-  putAsked(app, asker.id, { ...asked, use: { task: task.id, effect: command.effect } });
+  putApproval(app, asker.id, { ...asked, use: { task: task.id, effect: command.effect } });
   return { ...ok, status: "granted" };
 }
 
@@ -122,15 +126,15 @@ function findOutcome(
 }
 
 /** Whether a later request of the asking chat no longer had the question, as after Regenerate. */
-function wasDropped(tx: StateReader, { asker, asked }: Found, clicked: TaskRecord): boolean {
+function wasDropped(tx: StateReader, { asker, asked }: ApprovalMatch, approvingTask: TaskRecord): boolean {
   const { conversation } = asker;
   const last =
-    clicked.conversation === conversation
-      ? clicked.place - 1
+    approvingTask.conversation === conversation
+      ? approvingTask.place - 1
       : (tx.conversation(conversation)?.opened ?? 0);
   for (let position = asker.place + 1; position <= last; position++) {
-    const { kept = [] } = readChatRequestAt(tx, conversation, position) ?? {};
-    if (!asked.keys.some((key) => kept.includes(key))) {
+    const { kept: remainingKeys = [] } = readChatRequestAt(tx, conversation, position) ?? {};
+    if (!asked.keys.some((key) => remainingKeys.includes(key))) {
       return true;
     }
   }
