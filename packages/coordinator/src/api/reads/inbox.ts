@@ -88,14 +88,14 @@ export class Inbox {
           continue;
         if ((after === "" || toSortKey(entry) > after) && candidates.push(entry) > 2 * limit) sortAndTrim();
       }
-      if ((task.questions === undefined || ++indexLookups % LOOKS_PER_READ === 0) && pace.took())
-        await pace.rest();
+      if ((task.questions === undefined || ++indexLookups % LOOKS_PER_READ === 0) && pace.shouldYield())
+        await pace.yield();
     }
     sortAndTrim();
     const views: OpenQuestion[] = [];
     for (const entry of candidates.slice(0, limit)) {
       views.push(...this.buildView(entry));
-      if (pace.took()) await pace.rest();
+      if (pace.shouldYield()) await pace.yield();
     }
     const agents = [...counts]
       .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -59,7 +59,7 @@ export class WaitingSteps {
       steps.push(...taskSteps);
       covered++;
       length += taskLength;
-      if (pace.took(taskLength, READS_PER_DISPATCH)) await pace.rest();
+      if (pace.shouldYield(taskLength, READS_PER_DISPATCH)) await pace.yield();
     }
     const next = covered < ids.length ? ids[covered - 1] : undefined;
     return { steps, covered, total: openTasks.size, ...(next !== undefined && { next }) };

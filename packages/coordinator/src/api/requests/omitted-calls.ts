@@ -56,7 +56,7 @@ export async function findOmittedCalls(
       // A task that ends early has a step without an event.
       const calls = collector.addStep(owner, event.type === "ended" ? owner.steps + 1 : event.step);
       if (keepsCalls) states.add(seq, calls);
-      if (pace.took(event.text.length, 2 + calls.length)) await pace.rest();
+      if (pace.shouldYield(event.text.length, 2 + calls.length)) await pace.yield();
     }
   }
   return { summary: collector.summarize(eventsRead <= EVENTS_MAX), states: states.words };
@@ -82,7 +82,7 @@ async function listRemovedEvents(
       : `${event.task} ${event.type} ${event.step}`;
     if (hidden.shows(event)) shownSteps.add(step);
     else removedSteps.set(step, seq);
-    if (pace.took()) await pace.rest();
+    if (pace.shouldYield()) await pace.yield();
   }
   return [...removedSteps]
     .filter(([step]) => !shownSteps.has(step) && !shownSteps.has(step.replace(" step ", " round ")))

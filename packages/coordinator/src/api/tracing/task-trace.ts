@@ -126,7 +126,7 @@ export async function taskTrace(
       });
       first ??= work;
       calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, deriveSpanId, content));
-      if (pace.took()) await pace.rest();
+      if (pace.shouldYield()) await pace.yield();
     }
     if (
       first === undefined ||

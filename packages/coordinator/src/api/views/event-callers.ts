@@ -16,7 +16,7 @@ export async function showCallers(
   const pace = new Pace();
   for (const { seq, type, by, task: id, text } of events) {
     if (by !== "user") continue;
-    if (pace.took()) await pace.rest();
+    if (pace.shouldYield()) await pace.yield();
     const task = state.task(id);
     if (task?.parent === undefined) continue;
     // A subagent also inherits the inputs of the subagents above it.

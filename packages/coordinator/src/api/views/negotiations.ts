@@ -82,7 +82,7 @@ export class Negotiations {
       const step = stepAt(n);
       if (step === undefined) return negotiated;
       replay(negotiated, step);
-      if (pace.took(step.outcome === "continue" ? 0 : STEP_COST)) await pace.rest();
+      if (pace.shouldYield(step.outcome === "continue" ? 0 : STEP_COST)) await pace.yield();
     }
     this.cache.set(
       task,
@@ -104,7 +104,7 @@ export class Negotiations {
         .flatMap(([task, n]) => this.state.step(task, n) ?? [])
         .filter(({ agent }) => agent === manifest.name);
       profiles.push(latest === undefined ? floatsFromBytes(profile) : this.computeProfile(steps));
-      if (pace.took(steps.length * STEP_COST)) await pace.rest();
+      if (pace.shouldYield(steps.length * STEP_COST)) await pace.yield();
     }
     return profiles;
   }

@@ -128,7 +128,7 @@ export class Outlines {
       else break;
       budget.read -= n + 1 - firstStepNumber(step);
       n = firstStepNumber(step) - 1;
-      if (pace.took(lengthOf(step.output))) await pace.rest();
+      if (pace.shouldYield(lengthOf(step.output))) await pace.yield();
     }
     budget.shown -= steps.length;
     return steps.reverse();
@@ -162,7 +162,7 @@ export class Outlines {
         gaps.set(n, currentGap);
       } else Object.assign(currentGap, { from, step: Math.min(step, currentGap.step) });
       n = from - 1;
-      if (pace.took()) await pace.rest();
+      if (pace.shouldYield()) await pace.yield();
     }
     return { events, gaps };
   }

@@ -18,15 +18,15 @@ export class Pace {
 
   /**
    * Call this after each read, with the length of the text in the record. If it returns true, the
-   * slice is full and `rest` must be awaited.
+   * slice is full and `yield` must be awaited.
    */
-  took(length = 0, reads = 1): boolean {
+  shouldYield(length = 0, reads = 1): boolean {
     this.length += length;
     this.reads += reads;
     return this.reads >= READS || this.length >= LENGTH;
   }
 
-  async rest(): Promise<void> {
+  async yield(): Promise<void> {
     this.reads = 0;
     this.length = 0;
     await nextIteration();

@@ -52,7 +52,7 @@ export async function requestView(
     if (!hidden.shows(event)) continue;
     const text = event.body === undefined ? event.text : await readBody(event.body);
     entries.push({ ...event, messages: decodeEvent({ ...event, text }) });
-    if (pace.took(text.length)) await pace.rest();
+    if (pace.shouldYield(text.length)) await pace.yield();
   }
   const visibleEvents = redactForUser(entries.reverse(), selection.user);
   const messages = buildPrompt(

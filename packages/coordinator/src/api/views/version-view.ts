@@ -92,7 +92,7 @@ async function sumFiguresByVersion(state: StateReader): Promise<ReadonlyMap<stri
       const sum = sums.get(agentFigures.version);
       sums.set(agentFigures.version, sum === undefined ? agentFigures : addFigures(sum, agentFigures));
     }
-    if (pace.took(0)) await pace.rest();
+    if (pace.shouldYield(0)) await pace.yield();
   }
   return sums;
 }

@@ -1,5 +1,5 @@
 /**
- * Encodes and decodes the frames of snapshot transfer. Like Raft's frames (raft-driver/frame.ts)
+ * Encodes and decodes the frames of snapshot transfer. Like Raft's frames (driver/frame.ts)
  * they are untrusted input: a frame that can't be parsed gives undefined, never an exception. The
  * crc of a frame also protects its chunk. The digest identifies the whole image.
  *

@@ -44,7 +44,7 @@ export async function listRows(root: TreeNode, openedAt: number, pace: Pace): Pr
     rows.push(toRow(node, depth, openedAt));
     for (const child of node.children?.toReversed() ?? [])
       pending.push({ node: child, depth: depth + 1 });
-    if (pace.took()) await pace.rest();
+    if (pace.shouldYield()) await pace.yield();
   }
   return rows;
 }

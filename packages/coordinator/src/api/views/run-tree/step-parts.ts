@@ -95,7 +95,7 @@ export async function readTaskEvents(
       starts.get(step)?.push(event);
     }
     lastAt = at;
-    if (pace.took()) await pace.rest();
+    if (pace.shouldYield()) await pace.yield();
   }
   return { starts, pauses };
 }

@@ -23,6 +23,7 @@ import type {
   FailureRecord,
   TaskRecord,
 } from "../../../rules/state/records/records.ts";
+import { countMembers } from "../../../rules/state/tasks/execution/members.ts";
 import { listJournalSteps } from "../../../rules/state/store/guardrail-state.ts";
 import type { JournalAddress } from "../../../rules/state/store/journal.ts";
 import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
@@ -82,9 +83,6 @@ export const EFFECT_STATES = {
   released: "again",
 } as const;
 
-const countMembers = ({ strategy }: TaskRecord): number =>
-  strategy.kind === "ensemble" ? strategy.agents : 1;
-
 /** Returns both lists in chronological order. */
 export async function stepWork(
   history: HistoryReader,
@@ -126,8 +124,8 @@ export async function stepWork(
       ...calledView(history, effect),
     });
     if (budget.bytes < 0) last = effect.n;
-    if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
-      await pace.rest();
+    if (pace.shouldYield(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
+      await pace.yield();
   }
   const failedAttempts = addresses.flatMap((place) => listFailedAttempts(history, place));
   const startTime = ({ startedAt = "" }: EffectView): string => startedAt;
@@ -160,8 +158,8 @@ export async function readPacedStep(
   const effects: EffectRecord[] = [];
   for (const effect of state.iterateEffects(task.id, step, member)) {
     effects.push(effect);
-    if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
-      await pace.rest();
+    if (pace.shouldYield(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
+      await pace.yield();
   }
   return { tx, work, isCommitted, unfinished, effects };
 }
@@ -184,7 +182,7 @@ async function listEffects(
         inCheck: step === CHECK_STEP,
         callState: callStates.get(effect.n),
       });
-    if (pace.took(0, state.effects.length)) await pace.rest();
+    if (pace.shouldYield(0, state.effects.length)) await pace.yield();
   }
   return listed.sort((a, b) => a.effect.n - b.effect.n);
 }

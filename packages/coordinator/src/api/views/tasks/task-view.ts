@@ -101,7 +101,7 @@ export async function stepsOf(
     const step = state.step(task.id, n);
     if (step === undefined) continue;
     steps.push(step);
-    if (pace.took(typeof step.output === "string" ? step.output.length : 0)) await pace.rest();
+    if (pace.shouldYield(typeof step.output === "string" ? step.output.length : 0)) await pace.yield();
   }
   return steps;
 }

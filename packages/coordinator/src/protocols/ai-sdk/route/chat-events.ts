@@ -40,7 +40,7 @@ export class ChatEvents {
       const event = state.eventRecord(conversation, seq);
       if (event === undefined) break;
       all.push(event);
-      if (pace.took(event.text.length)) await pace.rest();
+      if (pace.shouldYield(event.text.length)) await pace.yield();
     }
     return new ChatEvents(all);
   }

@@ -61,7 +61,7 @@ export async function findRoutePosition(
       if (isSame || known[at] === undefined) known[at] = { task, isSame, isReply: n > 0 };
       isEdit ||= !isSame && at === messages.length - 1;
     }
-    if (pace.took()) await pace.rest();
+    if (pace.shouldYield()) await pace.yield();
   }
 
   const last = known.at(-1);
@@ -100,7 +100,7 @@ async function matchByContent(
     if (task === undefined) break;
     if (!isSentAgain(state, task.id, readUserMessage(state, task.id), sent)) break;
     known[at] = { task, isSame: true, isReply: false };
-    if (pace.took()) await pace.rest();
+    if (pace.shouldYield()) await pace.yield();
   }
   return known;
 }

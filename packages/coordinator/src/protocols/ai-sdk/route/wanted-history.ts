@@ -97,7 +97,7 @@ export class WantedHistory {
       const previous =
         next === undefined ? after : next.known && this.chat.parentOf(next.known.task);
       await this.addExchange(exchange, previous, after);
-      if (this.pace.took()) await this.pace.rest();
+      if (this.pace.shouldYield()) await this.pace.yield();
     }
     this.flushEvents();
     return this.items;
@@ -359,7 +359,7 @@ export class WantedHistory {
     for (const task of this.chat.tasks()) {
       if (!this.chat.shows(task)) continue;
       for (const [id, call] of (await this.readAnswer(task.id)).calls) this.allCalls.set(id, call);
-      if (this.pace.took()) await this.pace.rest();
+      if (this.pace.shouldYield()) await this.pace.yield();
     }
     return this.allCalls;
   }

@@ -30,7 +30,7 @@ export async function findBranchPoint(
     else if (event.type === "opened") hasPassedOpening = true;
     else if ((event.type === "step" || event.type === "round") && task?.refusal !== "input")
       lastAgent ??= event.by;
-    if (pace.took(event.text.length)) await pace.rest();
+    if (pace.shouldYield(event.text.length)) await pace.yield();
   }
   return { task: id, events, ...(lastAgent === undefined ? {} : { lastAgent }) };
 }

@@ -218,7 +218,7 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
   // The newest first, so that no queued task begins.
   for (const task of chat.tasks()) {
     if (task.phase !== "ended") cancelled.push((await commands.cancel(task.id, who)).task);
-    if (pace.took()) await pace.rest();
+    if (pace.shouldYield()) await pace.yield();
   }
   const { deletedChatKeepsSignals } = chat.defaults();
   const scope = deletedChatKeepsSignals ? { keepsSignals: true as const } : {};

@@ -31,7 +31,7 @@ export async function chooseOtherVersions(
     if (isReplaced(task) && replaced.length < limits.OTHER_VERSIONS_MAX) replaced.push(task.id);
     const hasRoom = reported.length < limits.OTHER_VERSIONS_MAX;
     if (hasRoom && (task.phase !== "ended" || hasActed(state, task))) reported.push(task.id);
-    if (pace.took()) await pace.rest();
+    if (pace.shouldYield()) await pace.yield();
   }
   return replaced.length + reported.length === 0 ? undefined : { replaced, reported };
 }

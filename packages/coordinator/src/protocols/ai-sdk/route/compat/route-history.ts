@@ -89,7 +89,7 @@ export async function compareHistory(
     else if (chat.shows(task) && !(endedBeforeAnyAgent(task) && imported.length > 0))
       for (const at of taskMessages.flatMap(({ id }) => positions.get(id) ?? []))
         if (!shownBranch.has(matchingTasks.get(at)?.id ?? "")) matchingTasks.set(at, task);
-    if (pace.took(input.length)) await pace.rest();
+    if (pace.shouldYield(input.length)) await pace.yield();
   }
 
   // Follows H2.
