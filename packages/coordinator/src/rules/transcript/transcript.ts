@@ -49,8 +49,8 @@ export type ChainVerdict =
 export function eventId(event: Omit<TranscriptEvent, "id">, sha256: Sha256): string {
   // Lists each field, so that a field added to the object later does not silently change the id.
   const { seq, prev, type, at, task, step, by, text, body, facts, files } = event;
-  const named = files?.map(({ id, name, type, bytes }) => ({ id, name, type, bytes }));
-  const all = {
+  const fileFields = files?.map(({ id, name, type, bytes }) => ({ id, name, type, bytes }));
+  const hashedFields = {
     seq,
     prev,
     type,
@@ -60,11 +60,11 @@ export function eventId(event: Omit<TranscriptEvent, "id">, sha256: Sha256): str
     by,
     text,
     facts,
-    ...(named === undefined ? {} : { files: named }),
+    ...(fileFields === undefined ? {} : { files: fileFields }),
   };
-  if (body === undefined) return hashCanonical(all, sha256);
+  if (body === undefined) return hashCanonical(hashedFields, sha256);
   const { ref, bytes, chunks } = body;
-  return hashCanonical({ ...all, body: { ref, bytes, chunks } }, sha256);
+  return hashCanonical({ ...hashedFields, body: { ref, bytes, chunks } }, sha256);
 }
 
 /** Returns the event as the next link of a chain. */
@@ -74,7 +74,7 @@ export function appendEvent(
   sha256: Sha256,
 ): TranscriptEvent {
   const { type, at, task, step, by, text, body, facts, files, user, messages } = event;
-  const stored = body === undefined ? {} : { body };
+  const bodyField = body === undefined ? {} : { body };
   const linked = {
     seq: previous.seq + 1,
     prev: previous.root,
@@ -84,7 +84,7 @@ export function appendEvent(
     step,
     by,
     text,
-    ...stored,
+    ...bodyField,
     facts,
     ...(files === undefined ? {} : { files }),
     ...(user === undefined ? {} : { user }),
@@ -106,7 +106,7 @@ export function verifyChain(
   let seq = from?.seq ?? 1;
   let prev = from?.prev ?? "";
   for (const event of events) {
-    const reason = faultOf(event, seq, prev, sha256);
+    const reason = findFault(event, seq, prev, sha256);
     if (reason !== null) return { verified: false, seq, reason };
     prev = event.id;
     seq++;
@@ -114,7 +114,7 @@ export function verifyChain(
   return prev === root ? { verified: true } : { verified: false, seq: seq - 1, reason: "root" };
 }
 
-function faultOf(
+function findFault(
   event: TranscriptEvent,
   seq: number,
   prev: string,

@@ -66,12 +66,12 @@ export function addFeedback(
 ): void {
   changeFeedback(app, subject, ({ fits, misfits, ratings }, text) => {
     const isOther = (known: Uint8Array): boolean => !isSameVector(known, text);
-    const kept = {
+    const otherFeedback = {
       fits: fits.filter(isOther),
       misfits: misfits.filter(isOther),
       ratings: ratings.filter(({ vector }) => isOther(vector)),
     };
-    return { ...kept, [kind]: [...kept[kind], text].slice(-limits.LESSONS_MAX) };
+    return { ...otherFeedback, [kind]: [...otherFeedback[kind], text].slice(-limits.LESSONS_MAX) };
   });
 }
 
@@ -118,9 +118,9 @@ function changeFeedback(
   // The vector is copied, because it may be a view into the buffer of a whole log entry.
   const after = change(before, new Uint8Array(text));
   tx.put(keys.lessons(agent), after);
-  const kept = new Set(listTexts(after));
+  const remainingTexts = new Set(listTexts(after));
   for (const old of listTexts(before)) {
-    const isKept = kept.has(old) || [...kept].some((other) => isSameVector(old, other));
+    const isKept = remainingTexts.has(old) || [...remainingTexts].some((other) => isSameVector(old, other));
     if (!isKept) removeVector(app, agent, old);
   }
   const vector = findModelVector(tx, task);

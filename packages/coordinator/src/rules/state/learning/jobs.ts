@@ -14,11 +14,11 @@ import { getTaskRoutingRules } from "./team-routing.ts";
 const hasJobs = (tx: StateReader, task: TaskRecord | undefined): boolean =>
   getTaskRoutingRules(tx, task).jobsAreSkills;
 
-/** The agent itself, followed by the other agents that share its routed texts. */
-export function listSameJob(tx: StateReader, name: string, most: number): readonly string[] {
+/** The agent itself, followed by the agents that the router treats as interchangeable with it. */
+export function listSameJob(tx: StateReader, name: string, countMax: number): readonly string[] {
   const fallback = tx.agent(ROUTING_AGENT)?.manifest.routing?.fallback;
   const sameJob = name === fallback ? [] : getSkillIndex(tx).forUsers.listSameJob(name);
-  const others = sameJob.slice(0, most).filter((other) => other !== name && other !== fallback);
+  const others = sameJob.slice(0, countMax).filter((other) => other !== name && other !== fallback);
   return [name, ...others];
 }
 
@@ -35,6 +35,7 @@ export function listHandoffAlternatives(
 ): Member["alternatives"] {
   if (!hasJobs(tx, task) || task.strategy.kind !== "single") return undefined;
   const { instructed, handoffs = [] } = readAgentManifest(tx, chooseVersion(tx, task), from) ?? {};
+  // "rounds" means that Triad runs the agent's tool loop, so its model has chosen this hand-off.
   const isTransfer = instructed === "rounds" && !handoffs.includes(to);
   if (from !== ROUTING_AGENT && !isTransfer) return undefined;
   const agents = listSameJob(tx, to, ALTERNATIVES_MAX).filter((name) => name !== from);

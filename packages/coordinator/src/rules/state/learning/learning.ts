@@ -52,7 +52,10 @@ function getLearner({ tx, at }: Application, task: TaskRecord): RowLearner {
   return getTeamRoutingRules(tx).createRowLearner(at, hashCustomer(task));
 }
 
-/** @param measure absent if the attempt has failed */
+/**
+ * Returns the agent's field `attempts` with this attempt added, if the routing rules track them.
+ * @param measure absent if the attempt has failed
+ */
 function recordAttempt(
   { tx, at }: Application,
   task: TaskRecord,
@@ -131,15 +134,15 @@ export function learnQuality(
   if (task.isStaffTry) return;
   countOutcome(app, name, requires, toQualityFigures(quality));
   const versionFigures = addVersionFigures(app, name, version, toQualityFigures(quality));
-  const accepted = getTeamRoutingRules(app.tx).acceptRating({
+  const acceptedRating = getTeamRoutingRules(app.tx).acceptRating({
     agent: app.tx.agent(name),
     customer: hashCustomer(task),
     at: app.at,
   });
   const learner = getLearner(app, task);
   const update = (stats: SkillStatistics, share: number): SkillStatistics =>
-    accepted ? learner.observeQuality(accepted.fadeEarlierRatings(stats), share, quality) : stats;
-  updateSkills(app, name, requires, update, { ...versionFigures, ...accepted?.agentFields });
+    acceptedRating ? learner.observeQuality(acceptedRating.fadeEarlierRatings(stats), share, quality) : stats;
+  updateSkills(app, name, requires, update, { ...versionFigures, ...acceptedRating?.agentFields });
 }
 
 const toQualityFigures = (
@@ -156,7 +159,7 @@ function addVersionFigures(
 ): Pick<AgentRecord, "versions"> {
   if (version === undefined) return {};
   const before = app.tx.agent(name)?.versions ?? [];
-  const known = before.find((one) => one.version === version);
+  const previousSums = before.find((one) => one.version === version);
   const {
     steps = 0,
     failures = 0,
@@ -167,14 +170,14 @@ function addVersionFigures(
   } = added;
   const sums: VersionFigures = {
     version,
-    steps: (known?.steps ?? 0) + steps,
-    failures: (known?.failures ?? 0) + failures,
-    serviceMs: (known?.serviceMs ?? 0) + serviceMs,
-    costUsd: (known?.costUsd ?? 0) + costUsd,
-    judged: (known?.judged ?? 0) + judgedCount,
-    quality: (known?.quality ?? 0) + quality,
+    steps: (previousSums?.steps ?? 0) + steps,
+    failures: (previousSums?.failures ?? 0) + failures,
+    serviceMs: (previousSums?.serviceMs ?? 0) + serviceMs,
+    costUsd: (previousSums?.costUsd ?? 0) + costUsd,
+    judged: (previousSums?.judged ?? 0) + judgedCount,
+    quality: (previousSums?.quality ?? 0) + quality,
   };
-  if (known !== undefined) return { versions: before.map((one) => (one === known ? sums : one)) };
+  if (previousSums !== undefined) return { versions: before.map((one) => (one === previousSums ? sums : one)) };
   return { versions: [...before, sums].slice(-limits.VERSION_FIGURES_KEPT) };
 }
 

@@ -29,14 +29,15 @@ export function countTransfers(tx: StateReader, task: TaskRecord): number | unde
   if (readAgentManifest(tx, version, ROUTING_AGENT)?.routing?.transfers !== true) return undefined;
   if (findFirstDecision(tx, task)?.rule !== undefined) return undefined;
   let transfers = 0;
-  for (let n = 1, left = task.handoffs; left > 0; n++) {
+  for (let n = 1, unreadHandoffs = task.handoffs; unreadHandoffs > 0; n++) {
     const step = tx.step(task.id, n);
     if (step === undefined || n > STEPS_READ_MAX) return undefined;
     if (step.outcome !== "handoff") continue;
-    left--;
+    unreadHandoffs--;
     if (step.agent === ROUTING_AGENT) continue;
     const from = readAgentManifest(tx, version, step.agent);
     const to = tx.step(task.id, n + 1)?.agent ?? task.step?.members[0]?.agent ?? "";
+    // Only an agent whose tool loop Triad runs ("rounds") can transfer.
     if (from?.instructed !== "rounds" || declaresHandoff(tx, task, from, to)) return undefined;
     transfers++;
   }

@@ -32,16 +32,16 @@ export function shareTexts(
   const { task, step, seq } = event;
   const search = { text: toEventJson(event), searchesLeft: SEARCHES_MAX };
   for (const effect of effects) {
-    const { outcome, input: given, ...rest } = effect;
+    const { outcome, input: input, ...rest } = effect;
     if (outcome?.kind !== "returned") continue;
     const [valuePieces, inputPieces] = [
       findSharedPieces(outcome.value, search),
-      findSharedPieces(given ?? "", search),
+      findSharedPieces(input ?? "", search),
     ];
     if (valuePieces === undefined && inputPieces === undefined) continue;
     tx.put(keys.effect(task, step, 0, effect.n), {
       ...rest,
-      ...(inputPieces === undefined && given !== undefined ? { input: given } : {}),
+      ...(inputPieces === undefined && input !== undefined ? { input: input } : {}),
       outcome: valuePieces === undefined ? outcome : { ...outcome, value: "" },
       shares: [conversation, seq, valuePieces ?? null, inputPieces ?? null],
     });

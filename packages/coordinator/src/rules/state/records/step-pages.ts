@@ -18,7 +18,10 @@ interface RecordStore {
 
 const PAGE_STEPS = 8;
 
-/** Positions in a `StepRow`. */
+/**
+ * Positions in a `StepRow`. RARE_PARTS holds the fields that most steps lack, and TERMS the
+ * parameters with which the agent's context vector is updated.
+ */
 const STEP_NUMBER = 0;
 const VERSION = 15;
 const RARE_PARTS = 16;
@@ -55,7 +58,7 @@ export function addStep(
     verdict,
     inputEffect,
   } = step;
-  const rare: RareParts | null =
+  const optionalFields: RareParts | null =
     output === event.text && members === null && verdict === undefined && inputEffect === undefined
       ? null
       : {
@@ -64,7 +67,7 @@ export function addStep(
           ...(verdict === undefined ? {} : { verdict }),
           ...(inputEffect === undefined ? {} : { inputEffect }),
         };
-  const used = [usage.tokensIn, usage.tokensOut, usage.costUsd] as const;
+  const usageTuple = [usage.tokensIn, usage.tokensOut, usage.costUsd] as const;
   const { startedAt, finishedAt, version = null, terms = null } = step;
   const row: StepRow = [
     n,
@@ -78,12 +81,12 @@ export function addStep(
     requires,
     routing,
     agreement,
-    used,
+    usageTuple,
     view,
     startedAt,
     finishedAt,
     version,
-    rare,
+    optionalFields,
     terms,
   ];
   const key = getPageKey(task, n);
@@ -112,7 +115,7 @@ export function readStep(
     requires,
     routing,
     agreement,
-    used,
+    usageTuple,
     view,
     startedAt,
     finishedAt,
@@ -120,7 +123,7 @@ export function readStep(
   const event = state.get(keys.event(page.conversation, seq)) as TranscriptEvent | undefined;
   if (event === undefined)
     throw new Error(`step ${n} of task ${task} has no event in its transcript`);
-  const usage = { tokensIn: used[0], tokensOut: used[1], costUsd: used[2] };
+  const usage = { tokensIn: usageTuple[0], tokensOut: usageTuple[1], costUsd: usageTuple[2] };
   const { text: output, facts } = event;
   const step: { -readonly [K in keyof Step]: Step[K] } = {
     n,

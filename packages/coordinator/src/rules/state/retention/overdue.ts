@@ -9,7 +9,7 @@ import type { ChatRecord } from "../records/chat-records.ts";
 import { keys } from "../records/keys.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
-const PAGE = 1_000;
+const PAGE_SIZE = 1_000;
 
 /**
  * Whether a chat or a user's memory would be removed at `at`. If too many records are due to read
@@ -17,8 +17,9 @@ const PAGE = 1_000;
  */
 export function hasOverdueRecords(tx: StateReader, at: number): boolean {
   if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > at) return false;
-  const due = [...tx.first(keys.dues("own"), PAGE).values()].filter((one) => one.at <= at);
-  if (due.length === PAGE) return true;
+  // "own" is the expiry index (expiries.ts). Each of its ids is a kind, a space and a key.
+  const due = [...tx.first(keys.dues("own"), PAGE_SIZE).values()].filter((one) => one.at <= at);
+  if (due.length === PAGE_SIZE) return true;
 
   return due.some(({ id }) => {
     const [kind, key = ""] = id.split(" ");
@@ -38,14 +39,16 @@ const isPastRetention = (tx: StateReader, { updatedAt, open }: ChatRecord, at: n
 export function countOverdueChats(tx: StateReader, at: number): number {
   const { reachesAllFrom = Number.POSITIVE_INFINITY } = readRetentionRecord(tx) ?? {};
   let count = 0;
-  for (let page = tx.first(keys.chats, PAGE); page.size > 0; ) {
+  for (let page = tx.first(keys.chats, PAGE_SIZE); page.size > 0; ) {
     for (const chat of page.values()) {
+      // A chat is checked at its own `dueAt`, or by the sweep of idle chats from `reachesAllFrom`
+      // on.
       const isChecked = Math.min(chat.dueAt, reachesAllFrom) <= at;
       if (chat.open === 0 && isChecked && isPastRetention(tx, chat, at)) {
         count++;
       }
     }
-    page = tx.first(keys.chats, PAGE, [...page.keys()].at(-1));
+    page = tx.first(keys.chats, PAGE_SIZE, [...page.keys()].at(-1));
   }
   return count;
 }

@@ -65,12 +65,12 @@ function countDown(
   budget: WorkBudget,
   removeLast: (last: number) => number,
 ): number {
-  let left = count;
-  while (left > 0 && budget.records > 0) {
-    left = removeLast(left);
+  let remainingCount = count;
+  while (remainingCount > 0 && budget.records > 0) {
+    remainingCount = removeLast(remainingCount);
     budget.records--;
   }
-  return left;
+  return remainingCount;
 }
 
 function removeTaskRecords(
@@ -158,14 +158,14 @@ function removeConversationRecords(
       return last - 1;
     });
   const events = removeEvents(id, remains.events, inherited);
-  const shared = history && {
+  const sharedHistoryField = history && {
     history: { ...history, events: removeEvents(history.id, history.events, 0) },
   };
   const factChanges = countDown(remains.factChanges, budget, (change) => {
     app.tx.remove(keys.factChange(id, change));
     return change - 1;
   });
-  return { ...remains, ...shared, events, factChanges };
+  return { ...remains, ...sharedHistoryField, events, factChanges };
 }
 
 /** Releases its files, and then its entries in users' indexes. Returns whether all are gone. */

@@ -53,6 +53,7 @@ export type StateEvent =
       readonly target: CallTarget;
       readonly hasFailed: boolean;
     }
+  /** A service has answered, so it is available. */
   | { readonly kind: "reached"; readonly service: string }
   | { readonly kind: "taskEvent"; readonly task: string; readonly record: TaskEventRecord }
   | { readonly kind: "taskEnded"; readonly task: string; readonly status: EndStatus }
@@ -144,7 +145,7 @@ export class Application {
   /** How many records this command has spent on cancelling subagent tasks (cancel-calls.ts). */
   cancelledRecords = 0;
   /** The fences that this command has issued. Each command has a range of FENCE_STRIDE. */
-  private assigned = 0;
+  private issuedFenceCount = 0;
 
   constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, isDryRun = false) {
     this.isDryRun = isDryRun;
@@ -156,7 +157,7 @@ export class Application {
 
   /** Returns the fence (fencing token) for a new assignment of a step. Each fence is unique. */
   nextFence(): number {
-    return this.seq * limits.FENCE_STRIDE + this.assigned++;
+    return this.seq * limits.FENCE_STRIDE + this.issuedFenceCount++;
   }
 
   emit(event: StateEvent): void {

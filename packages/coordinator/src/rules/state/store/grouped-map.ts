@@ -53,23 +53,23 @@ export class GroupedMap<V> {
    */
   under(prefix: string): readonly (readonly [string, V])[] {
     if (!prefix.endsWith("/")) return [...this.values].filter(([key]) => key.startsWith(prefix));
-    const found: [string, V][] = [];
+    const matches: [string, V][] = [];
     if (this.groups === undefined && this.values.size <= SCANNED_MAX) {
       const group = getGroupKey(prefix);
       for (const [key, value] of this.values)
-        if (key.startsWith(prefix) && getGroupKey(key) === group) found.push([key, value]);
-      return found;
+        if (key.startsWith(prefix) && getGroupKey(key) === group) matches.push([key, value]);
+      return matches;
     }
     for (const key of this.updateGroups().get(getGroupKey(prefix)) ?? [])
-      if (key.startsWith(prefix)) found.push([key, this.values.get(key) as V]);
-    return found;
+      if (key.startsWith(prefix)) matches.push([key, this.values.get(key) as V]);
+    return matches;
   }
 
   private updateGroups(): ReadonlyMap<string, ReadonlySet<string>> {
-    const fresh = this.groups === undefined ? this.values.keys() : this.ungrouped;
+    const keysToGroup = this.groups === undefined ? this.values.keys() : this.ungrouped;
     const groups = this.groups ?? new Map<string, Set<string>>();
     this.groups = groups;
-    for (const key of fresh) {
+    for (const key of keysToGroup) {
       const group = getGroupKey(key);
       const keys = groups.get(group);
       if (keys === undefined) groups.set(group, new Set([key]));

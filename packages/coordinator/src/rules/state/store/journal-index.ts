@@ -1,7 +1,12 @@
 /**
- * Keeps the index of a large journal: the numbers of its open waits and of its new results. A step
- * may have ten thousand effects, and reading all of them for each result would stall the cluster.
- * Small journals have no index, so each reader falls back to a scan.
+ * Keeps the index of a large journal, which records a step's calls and waits (effects). A step may
+ * have ten thousand effects, and reading all of them for each result would stall the cluster. Small
+ * journals have no index, so each reader falls back to a scan.
+ *
+ * The index is stored as `fanOut`, and has three lists of effect numbers: `asked` for open
+ * questions and sleeps, `calling` for open subagent calls, and `news` for results that the step may
+ * not have received yet. `lastSeq` is the highest sequence number of a result that the index has
+ * seen.
  */
 
 import type { EffectRecord, JournalIndex } from "../records/effect-records.ts";

@@ -19,9 +19,9 @@ export class SkillIndex {
   /** Skill → agent → declared quality, in the order of declaration. */
   private readonly bySkill = new Map<string, Map<string, number>>();
   /** Cached results of `listAgentsWith`: for one skill, and for several. */
-  private readonly single = new Map<string, readonly string[]>();
-  private readonly combined = new Map<string, readonly string[]>();
-  private readonly all: readonly string[];
+  private readonly singleSkillCache = new Map<string, readonly string[]>();
+  private readonly multiSkillCache = new Map<string, readonly string[]>();
+  private readonly defaultCandidates: readonly string[];
   private readonly agents: AgentDeclarations;
   /** Maps an agent to all agents with the same job. Built on first use. */
   private jobs: ReadonlyMap<string, readonly string[]> | undefined;
@@ -41,15 +41,15 @@ export class SkillIndex {
     this.forUsers = publicAgents.length === agents.length ? this : new SkillIndex(publicAgents);
     for (const { name, capabilities } of agents) {
       for (const [skill, quality] of Object.entries(capabilities)) {
-        const known = this.bySkill.get(skill);
-        if (known === undefined) this.bySkill.set(skill, new Map([[name, quality]]));
-        else known.set(name, quality);
+        const qualityByAgent = this.bySkill.get(skill);
+        if (qualityByAgent === undefined) this.bySkill.set(skill, new Map([[name, quality]]));
+        else qualityByAgent.set(name, quality);
       }
     }
 
-    const takingTexts = publicAgents.filter(({ hasInput }) => !hasInput);
-    this.needsName = takingTexts.length === 0 && publicAgents.length > 1;
-    this.all = (takingTexts.length > 0 ? takingTexts : publicAgents).map(({ name }) => name);
+    const agentsWithTextInput = publicAgents.filter(({ hasInput }) => !hasInput);
+    this.needsName = agentsWithTextInput.length === 0 && publicAgents.length > 1;
+    this.defaultCandidates = (agentsWithTextInput.length > 0 ? agentsWithTextInput : publicAgents).map(({ name }) => name);
   }
 
   /**
@@ -58,23 +58,24 @@ export class SkillIndex {
    * as it is cached.
    */
   listAgentsWith(skills: readonly string[]): readonly string[] {
-    if (skills.length === 0) return this.all;
+    if (skills.length === 0) return this.defaultCandidates;
     const [cache, key] =
       skills.length === 1
-        ? [this.single, skills[0]!]
-        : [this.combined, skills.toSorted().join("\n")];
+        ? [this.singleSkillCache, skills[0]!]
+        : [this.multiSkillCache, skills.toSorted().join("\n")];
     const cached = cache.get(key);
     if (cached !== undefined) return cached;
-    const able = this.find(skills);
+    const capableAgents = this.find(skills);
     // Skills that nobody has are not cached, because clients choose their names.
-    if (able.length === 0) return NOBODY;
-    if (cache === this.combined && cache.size >= COMBINED_MAX) cache.clear();
-    cache.set(key, able);
-    return able;
+    if (capableAgents.length === 0) return NOBODY;
+    if (cache === this.multiSkillCache && cache.size >= COMBINED_MAX) cache.clear();
+    cache.set(key, capableAgents);
+    return capableAgents;
   }
 
   /**
-   * The agents that share this agent's routed texts, including itself. Empty if it has no skill.
+   * The agents that the router treats as interchangeable with this one, including itself. Empty if
+   * it has no skill.
    */
   listSameJob(agent: string): readonly string[] {
     this.jobs ??= new Map(
@@ -90,15 +91,15 @@ export class SkillIndex {
     const tables = skills
       .map((skill) => this.bySkill.get(skill) ?? NO_TABLE)
       .sort((a, b) => a.size - b.size);
-    const found: { readonly name: string; readonly quality: number }[] = [];
+    const matches: { readonly name: string; readonly quality: number }[] = [];
     for (const name of tables[0]!.keys()) {
       if (!tables.every((table) => table.has(name))) continue;
-      found.push({
+      matches.push({
         name,
         quality: tables.reduce((product, table) => product * table.get(name)!, 1),
       });
     }
-    return found.sort((a, b) => b.quality - a.quality).map(({ name }) => name);
+    return matches.sort((a, b) => b.quality - a.quality).map(({ name }) => name);
   }
 }
 
@@ -106,8 +107,8 @@ const NOBODY: readonly string[] = [];
 const NO_TABLE: ReadonlyMap<string, number> = new Map();
 
 /** Indexes by the team's digest. Two are kept, because one team may be about to replace another. */
-const known = new Map<string, SkillIndex>();
-const KNOWN_MAX = 2;
+const indexCache = new Map<string, SkillIndex>();
+const CACHED_INDEXES_MAX = 2;
 
 /** The index of the team in this transaction. Empty if there is no team. */
 export function getSkillIndex(tx: Pick<Transaction, "team" | "agent">): SkillIndex {
@@ -115,16 +116,16 @@ export function getSkillIndex(tx: Pick<Transaction, "team" | "agent">): SkillInd
   if (team === undefined) return EMPTY;
   // Agents of other versions may come and go under the same digest.
   const key = team.extras === undefined ? team.digest : `${team.digest} ${team.extras.join(" ")}`;
-  const before = known.get(key);
-  if (before !== undefined) return before;
+  const cachedIndex = indexCache.get(key);
+  if (cachedIndex !== undefined) return cachedIndex;
   const index = new SkillIndex(
     team.agents
       .flatMap((name) => tx.agent(name)?.manifest ?? [])
       .filter(({ routing }) => routing === undefined),
   );
-  known.set(key, index);
-  const oldest = known.keys().next();
-  if (known.size > KNOWN_MAX && !oldest.done) known.delete(oldest.value);
+  indexCache.set(key, index);
+  const oldest = indexCache.keys().next();
+  if (indexCache.size > CACHED_INDEXES_MAX && !oldest.done) indexCache.delete(oldest.value);
   return index;
 }
 

@@ -19,9 +19,9 @@ import { endTask } from "../tasks/lifecycle/task-lifecycle.ts";
 import { askToUndo } from "../tasks/undo/undo-by-hand.ts";
 
 /** Starts to check all unfinished tasks, and reads the first piece (G1). */
-export function beginGoneAgentScan(app: Application, gone: readonly string[]): void {
+export function beginGoneAgentScan(app: Application, removedAgents: readonly string[]): void {
   const meta = app.tx.meta();
-  const names = [...new Set([...(meta.goneAgents?.names ?? []), ...gone])];
+  const names = [...new Set([...(meta.goneAgents?.names ?? []), ...removedAgents])];
   app.tx.put(keys.meta, { ...meta, goneAgents: { names, after: keys.opens } });
   continueGoneAgentScan(app);
 }
@@ -55,31 +55,31 @@ export function failIfUnchecked(app: Application, id: string): boolean {
 /**
  * Checks a suspended task that this command has written, and its callers, which wake with it (G2).
  */
-export function failIfWoken(app: Application, id: string, gone: readonly string[]): void {
+export function failIfWoken(app: Application, id: string, removedAgents: readonly string[]): void {
   const task = app.tx.task(id);
   if (task?.rests === undefined) return;
-  if (!app.undoing.includes(id)) failIfGone(app, id, gone);
-  if (task.parent !== undefined) failIfWoken(app, task.parent.task, gone);
+  if (!app.undoing.includes(id)) failIfGone(app, id, removedAgents);
+  if (task.parent !== undefined) failIfWoken(app, task.parent.task, removedAgents);
 }
 
 /**
  * Fails a task whose step is reserved for an agent that the new team lacks, or that nobody in the
  * team can take. Returns whether it is such a task.
  */
-function failIfGone(app: Application, id: string, gone: readonly string[]): boolean {
+function failIfGone(app: Application, id: string, removedAgents: readonly string[]): boolean {
   const { tx } = app;
   // Read only now, because an earlier failure may have started this task.
   const task = tx.task(id);
   if (task === undefined || task.step === null) return false;
   // A rollback may have brought the agent back.
-  const lost = task.step.members.find(
-    ({ agent }) => agent !== null && gone.includes(agent) && tx.agent(agent) === undefined,
+  const orphanedMember = task.step.members.find(
+    ({ agent }) => agent !== null && removedAgents.includes(agent) && tx.agent(agent) === undefined,
   );
-  const open = task.step.members.some((member) => member.agent === null);
+  const needsRouting = task.step.members.some((member) => member.agent === null);
   const error =
-    lost !== undefined
-      ? { code: "TRIAD_AGENT_UNKNOWN", message: `agent "${lost.agent}" is no longer in the team` }
-      : open
+    orphanedMember !== undefined
+      ? { code: "TRIAD_AGENT_UNKNOWN", message: `agent "${orphanedMember.agent}" is no longer in the team` }
+      : needsRouting
         ? checkRequirements(app, task, task.step.requires)
         : undefined;
   const conversation = error === undefined ? undefined : tx.conversation(task.conversation);

@@ -50,8 +50,8 @@ export function installTeam(
     tx.put(keys.agent(agent.name), buildAgentRecord(agent, prototypes, tx.agent(agent.name)));
   }
   for (const extra of extras) {
-    const known = tx.agent(extra.manifest.name);
-    if (known === undefined)
+    const existingAgent = tx.agent(extra.manifest.name);
+    if (existingAgent === undefined)
       tx.put(
         keys.agent(extra.manifest.name),
         buildAgentRecord(extra.manifest, extra.prototypes, undefined),
@@ -85,10 +85,10 @@ export function installTeam(
     ...(manifest.userFileMib === undefined ? {} : { userFileMib: manifest.userFileMib }),
     ...(manifest.ratingWeight === undefined ? {} : { ratingWeight: manifest.ratingWeight }),
   });
-  const stays = new Set([...manifest.agents.map(({ name }) => name), ...extraNames]);
+  const remainingNames = new Set([...manifest.agents.map(({ name }) => name), ...extraNames]);
   removeAgents(
     app,
-    previousNames.filter((name) => !stays.has(name)),
+    previousNames.filter((name) => !remainingNames.has(name)),
   );
 }
 
@@ -98,9 +98,9 @@ export function dropExtras(app: Application, gone: readonly string[]): void {
   if (team === undefined || gone.length === 0) return;
   const { extras = [], ...rest } = team;
   const goneNames = new Set(gone);
-  const staying = extras.filter((name) => !goneNames.has(name));
+  const remainingExtras = extras.filter((name) => !goneNames.has(name));
   const agents = team.agents.filter((name) => !goneNames.has(name));
-  app.tx.put(keys.team, { ...rest, agents, ...(staying.length === 0 ? {} : { extras: staying }) });
+  app.tx.put(keys.team, { ...rest, agents, ...(remainingExtras.length === 0 ? {} : { extras: remainingExtras }) });
   removeAgents(app, gone);
 }
 

@@ -22,16 +22,17 @@ export function holdForModelCheck(
   const isCurrent = version === rollout.current;
   if (!isCurrent && rollout.known.includes(version)) return undefined;
   // The current version may be a canary whose workers have stopped, so any running version counts.
-  const older = listServingVersions(tx).filter((id) => !isCurrent || id === rollout.before);
-  if (older.length === 0) return undefined;
+  const olderVersions = listServingVersions(tx).filter((id) => !isCurrent || id === rollout.before);
+  if (olderVersions.length === 0) return undefined;
 
+  // The worker's test of a model has failed. `keptOut` records why this version is not rolled out.
   if (modelCheck.state === "refused") {
     tx.put(keys.rollout, { ...rollout, keptOut: { version, at, reason: modelCheck.reason } });
     return { ...ok, details: { isKeptOut: true } };
   }
 
-  const running = new Set(older.flatMap((id) => listModels(tx, id)));
-  const newModels = models.filter((label) => !running.has(label));
+  const modelsInUse = new Set(olderVersions.flatMap((id) => listModels(tx, id)));
+  const newModels = models.filter((label) => !modelsInUse.has(label));
   if (newModels.length === 0) return undefined;
   // This code is not retryable, because the worker would otherwise just resend the same command.
   return refuseCommand("TRIAD_VERSION_FAILED", "the new models are not checked yet", { newModels });

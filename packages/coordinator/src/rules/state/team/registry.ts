@@ -56,8 +56,8 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   const current = tx.team();
   if (tx.rollout() === undefined && current !== undefined)
     recordFirstVersion(app, current.digest === digest ? version : current.digest);
-  const held = holdForModelCheck(app, version, command);
-  if (held !== undefined) return held;
+  const modelCheckReply = holdForModelCheck(app, version, command);
+  if (modelCheckReply !== undefined) return modelCheckReply;
 
   // If only the code changed and the declarations did not, no manifest is needed either.
   if (tx.version(version) !== undefined) {
@@ -198,7 +198,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     reconcileVersions(app);
     return { outcome: "ok", token: before.token };
   }
-  const replaced =
+  const replacedVersion =
     before === undefined || before.state === "down" ? undefined : getWorkerVersion(tx, before);
   tx.put(keys.worker(id), {
     id,
@@ -216,7 +216,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   if (before !== undefined && before.state !== "down")
     noteHistory(app, { kind: "workerLost", of: id });
   noteHistory(app, { kind: "workerUp", of: id });
-  if (replaced !== undefined) followReplacement(app, replaced, version);
+  if (replacedVersion !== undefined) followReplacement(app, replacedVersion, version);
   followRollback(app);
   reconcileVersions(app);
   app.emit({ kind: "worker", worker: id });

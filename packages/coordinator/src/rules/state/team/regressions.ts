@@ -24,14 +24,14 @@ const getFailureRate = ({ steps, failures }: VersionFigures): number =>
   failures / Math.max(1, steps + failures);
 
 export function findRegression(tx: StateReader, agent: string): Regression | undefined {
-  const { current, known = [] } = tx.rollout() ?? {};
+  const { current, known: knownVersions = [] } = tx.rollout() ?? {};
   const figures = tx.agent(agent)?.versions ?? [];
-  const own = figures.find(({ version }) => version === current);
-  if (known.length < 2 || own === undefined || own.failures < FAILURES_MIN) return undefined;
+  const currentFigures = figures.find(({ version }) => version === current);
+  if (knownVersions.length < 2 || currentFigures === undefined || currentFigures.failures < FAILURES_MIN) return undefined;
 
-  const earlier = figures.findLast((one) => one !== own);
-  const earlierRate = earlier === undefined ? 0 : getFailureRate(earlier);
-  const rate = getFailureRate(own);
+  const earlierFigures = figures.findLast((one) => one !== currentFigures);
+  const earlierRate = earlierFigures === undefined ? 0 : getFailureRate(earlierFigures);
+  const rate = getFailureRate(currentFigures);
   const isFarWorse = rate >= Math.max(FAILURE_RATE_MIN, FACTOR_MIN * earlierRate);
   return isFarWorse ? { rate, earlierRate } : undefined;
 }

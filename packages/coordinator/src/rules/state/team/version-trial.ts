@@ -129,19 +129,20 @@ export function noteVersionFailure(
     return undefined;
 
   const isOwnError = error.code === "TRIAD_STEP_FAILED";
+  // A provisional failure counts only as long as no agent has passed (T2).
   const isProvisional = willRetry || isOwnError;
   if (isProvisional && trial.passed !== undefined) return undefined;
 
   const trialFailure = { version, agent, error, isProvisional };
-  const repeating = { ...member, trialFailure };
+  const memberToRepeat = { ...member, trialFailure };
   if (hasAgent(tx, before, agent)) {
     // The repeat decides (T3). The agent's pool may have no worker of the previous version left.
-    const { own } = selectWorkers(tx, agent, task, repeating);
-    return own.some((worker) => getWorkerVersion(tx, worker) === before) ? repeating : undefined;
+    const { own: workers } = selectWorkers(tx, agent, task, memberToRepeat);
+    return workers.some((worker) => getWorkerVersion(tx, worker) === before) ? memberToRepeat : undefined;
   }
 
   if (!willRetry) countFailure(app, task, trialFailure);
-  return isRejected(tx, version) ? repeating : undefined;
+  return isRejected(tx, version) ? memberToRepeat : undefined;
 }
 
 /** Call this if the step has failed again with an error that may be transient. */
@@ -183,11 +184,11 @@ function countFailure(
   }
 
   const agents = [...new Set(counted.map((one) => one.agent))].join(" and ");
-  const what =
+  const summary =
     trial.passed === undefined
       ? `its first ${failures} steps failed`
       : `${failures} steps failed in ${agents}`;
-  const reason = `${what}, the last one with ${cause}`;
+  const reason = `${summary}, the last one with ${cause}`;
   noteHistory(app, { kind: "rolledBack", of: version });
   setCurrentVersion(app, before, 1);
   const after = tx.rollout();

@@ -233,12 +233,12 @@ export function followRollback(app: Application): void {
 function activateVersion(app: Application, version: NewVersion, share: number): void {
   const { tx } = app;
   const rollout = tx.rollout();
-  const leaving = rollout === undefined ? undefined : tx.version(rollout.current);
+  const outgoingVersion = rollout === undefined ? undefined : tx.version(rollout.current);
   holdRetention(app);
-  if (leaving !== undefined) {
-    saveAgents(app, leaving.id, leaving.agents);
+  if (outgoingVersion !== undefined) {
+    saveAgents(app, outgoingVersion.id, outgoingVersion.agents);
     // A record of feature level 3 lacks `entry`, the agent that gets new conversations.
-    tx.put(keys.version(leaving.id), { ...leaving, entry: tx.team()?.entry ?? null });
+    tx.put(keys.version(outgoingVersion.id), { ...outgoingVersion, entry: tx.team()?.entry ?? null });
   }
   for (const name of tx.version(version.id)?.agents ?? [])
     tx.remove(keys.versionAgent(version.id, name));
@@ -247,7 +247,7 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
   for (const { id, agents } of tx.versions())
     if (id !== version.id && !running.has(id)) forgetVersion(tx, id, agents);
   // A canary, which only had a share of the tasks, does not become the next version's fallback.
-  const proven =
+  const stableVersion =
     rollout === undefined
       ? undefined
       : rollout.share === 1
@@ -255,10 +255,10 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
         : (rollout.before ?? rollout.current);
   // A full rollback to the previous version gets no fallback, so the replaced version gets no
   // tasks.
-  const isReturn = version.id === rollout?.before && share === 1;
+  const isFullRollback = version.id === rollout?.before && share === 1;
   const before =
-    proven !== undefined && !isReturn && proven !== version.id && running.has(proven)
-      ? proven
+    stableVersion !== undefined && !isFullRollback && stableVersion !== version.id && running.has(stableVersion)
+      ? stableVersion
       : undefined;
   tx.put(keys.rollout, {
     current: version.id,
@@ -277,12 +277,12 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
 
 /** The agents that only other versions have. They stay in the team for now (V2). */
 function listExtraAgents(tx: Transaction, { id, manifest }: NewVersion): readonly ExtraAgent[] {
-  const own = new Set(manifest.agents.map(({ name }) => name));
+  const declaredNames = new Set(manifest.agents.map(({ name }) => name));
   const extras = new Map<string, ExtraAgent>();
   for (const other of tx.versions()) {
     if (other.id === id) continue;
     for (const name of other.agents) {
-      const agent = own.has(name) || extras.has(name) ? undefined : tx.versionAgent(other.id, name);
+      const agent = declaredNames.has(name) || extras.has(name) ? undefined : tx.versionAgent(other.id, name);
       if (agent !== undefined && agent.manifest.scores === undefined) extras.set(name, agent);
     }
   }
@@ -350,10 +350,10 @@ function dropVersion(app: Application, { id, agents }: VersionRecord): void {
     tx.put(keys.rollout, { ...rest, share: 1 });
     if (rest.share < 1) noteRollout(app);
   }
-  const others = new Set(tx.versions().flatMap((version) => version.agents));
+  const remainingAgents = new Set(tx.versions().flatMap((version) => version.agents));
   dropExtras(
     app,
-    (tx.team()?.extras ?? []).filter((name) => !others.has(name)),
+    (tx.team()?.extras ?? []).filter((name) => !remainingAgents.has(name)),
   );
   app.emit({ kind: "team" });
 }

@@ -9,30 +9,31 @@ import type { Application } from "../../store/application.ts";
 import { findTaskChat, putChat, readChatMessage } from "./chat-store.ts";
 
 /**
- * @param begin opens the task that writes the title, and returns its id. It returns undefined if
- * too many scoring tasks are open, and the chat's next answer then tries again
+ * Starts to generate a title, if the team wants titles and the task's chat has none yet.
+ * @param openTitleTask opens the task that writes the title, and returns its id. It returns
+ * undefined if too many scoring tasks are open, and the chat's next answer then tries again
  */
 export function beginTitle(
   app: Application,
   task: TaskRecord,
-  begin: () => string | undefined,
+  openTitleTask: () => string | undefined,
 ): void {
   const { tx } = app;
   if (task.chat === undefined || task.status !== "completed" || task.refusal !== undefined) return;
   if (tx.team()?.chats?.title !== true || tx.agent(SCORING_AGENT) === undefined) return;
   const chat = findTaskChat(tx, task);
-  const titling = chat === undefined || chat.titledBy !== undefined ? undefined : begin();
+  const titling = chat === undefined || chat.titledBy !== undefined ? undefined : openTitleTask();
   if (chat === undefined || titling === undefined) return;
   tx.put(keys.chatMessage(task.id), { ...readChatMessage(tx, task.id), titling });
   putChat(app, { ...chat, titledBy: "pending" });
 }
 
 /**
- * If the model has failed, the title from the chat's first words stays. A title that a person gave
- * meanwhile stays too.
+ * Stores the output of an ended title task. If the model has failed, the title from the chat's
+ * first words stays. A title that a person gave meanwhile stays too.
  */
-export function noteTitle(app: Application, { output }: TaskRecord, about: string): void {
-  const chat = findTaskChat(app.tx, app.tx.task(about));
+export function noteTitle(app: Application, { output }: TaskRecord, answeredTaskId: string): void {
+  const chat = findTaskChat(app.tx, app.tx.task(answeredTaskId));
   if (chat?.titledBy !== "pending") return;
   putChat(app, {
     ...chat,

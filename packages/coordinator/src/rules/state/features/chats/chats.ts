@@ -134,6 +134,8 @@ export function enterChat(
         });
   if (chat === undefined) return before;
   if (place !== undefined) {
+    // `message` is the browser's id for the message, and `form` its JSON without texts and file
+    // contents. `notice` is shown before the answer. For `shape`, see shaped-history.ts.
     const { message, form, notice, shape } = place;
     app.tx.put(keys.chatMessage(task), {
       message,
@@ -237,6 +239,7 @@ export function changeChat(app: Application, command: ChangeChat): CommandResult
   );
   if (namedTasks.some((task) => findTaskChat(tx, tx.task(task))?.key !== chat.key))
     return refuseCommand("TRIAD_BAD_REQUEST", "The chat has no such message.");
+  // The browser gets the task's answer again as one message, so its typed replies are dropped.
   if (shownAgain !== undefined) {
     const { task, ...notice } = shownAgain;
     const { replies = [], notice: _notice, ...rest } = readChatMessage(tx, task);

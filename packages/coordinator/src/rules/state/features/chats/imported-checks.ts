@@ -37,21 +37,24 @@ export function applyImportVerdicts(
   { dropped, rewritten }: Pick<StepFinished, "dropped" | "rewritten">,
 ): Pick<InputRecord, "imported"> {
   if (imported === undefined) return {};
-  let position = observations.length - 1;
-  let isRefused = false;
+  let observationIndex = observations.length - 1;
+  let isAfterRefusedMessage = false;
   return {
     imported: imported.map(({ needsCheck, follows, ...message }) => {
+      // `shown` is the message as the UI displays it. `key` is a digest by which later requests
+      // recognise a message that a route has passed. Such messages may have gaps between them, and
+      // `follows` says that there is none before this one.
       const { shown, events, key } = message;
       const isOfUser = events[0]?.by === "user";
-      if (needsCheck) position++;
-      const isDropped = needsCheck === true && dropped?.includes(position) === true;
-      if (key !== undefined && (isOfUser || !follows)) isRefused = false;
-      if (needsCheck && isOfUser) isRefused = isDropped;
+      if (needsCheck) observationIndex++;
+      const isDropped = needsCheck === true && dropped?.includes(observationIndex) === true;
+      if (key !== undefined && (isOfUser || !follows)) isAfterRefusedMessage = false;
+      if (needsCheck && isOfUser) isAfterRefusedMessage = isDropped;
       if (isDropped) return { ...message, events: [] };
       // The key is dropped, because the same text may later be the reply to another message.
-      if (isRefused && events.some(({ by }) => by === "assistant"))
+      if (isAfterRefusedMessage && events.some(({ by }) => by === "assistant"))
         return { shown, events: events.filter(({ by }) => by !== "assistant") };
-      const rewrite = needsCheck && rewritten?.find(({ observation }) => observation === position);
+      const rewrite = needsCheck && rewritten?.find(({ observation }) => observation === observationIndex);
       return { ...message, events: events.map((event) => applyRewrite(event, rewrite)) };
     }),
   };

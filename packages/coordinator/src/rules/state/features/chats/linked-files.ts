@@ -6,14 +6,14 @@ import { type ConversationMessage, fileNameOf, limits } from "@triad/protocol";
 import type { StateReader } from "../../store/state-reader.ts";
 import { readChatMessage } from "./chat-store.ts";
 
-interface SentPart {
+interface UiMessagePart {
   readonly type: string;
   readonly url?: unknown;
   readonly mediaType?: unknown;
   readonly filename?: unknown;
 }
 
-export const isLinkedFile = ({ type, url, mediaType }: SentPart): boolean =>
+export const isLinkedFile = ({ type, url, mediaType }: UiMessagePart): boolean =>
   type === "file" &&
   typeof url === "string" &&
   /^(?:https?|gs|s3):\/\/[^\n]{1,3000}$/.test(url) &&
@@ -21,8 +21,8 @@ export const isLinkedFile = ({ type, url, mediaType }: SentPart): boolean =>
   mediaType.length <= limits.NAME_LENGTH_MAX;
 
 /** Encodes the linked files as the field `messages` of the event of a user's message. */
-export function encodeLinkedFiles(sent: readonly SentPart[]): { readonly messages?: string } {
-  const parts = sent.filter(isLinkedFile).map(({ url, mediaType, filename }) => ({
+export function encodeLinkedFiles(uiParts: readonly UiMessagePart[]): { readonly messages?: string } {
+  const parts = uiParts.filter(isLinkedFile).map(({ url, mediaType, filename }) => ({
     type: "file" as const,
     mediaType: String(mediaType),
     url: String(url),
@@ -36,6 +36,6 @@ export function readLinkedFiles(
   tx: StateReader,
   { id, chat }: { readonly id: string; readonly chat?: string },
 ): { readonly messages?: string } {
-  const form = chat === undefined ? undefined : readChatMessage(tx, id).form;
-  return form?.includes("://") ? encodeLinkedFiles(JSON.parse(form).parts) : {};
+  const uiMessageJson = chat === undefined ? undefined : readChatMessage(tx, id).form;
+  return uiMessageJson?.includes("://") ? encodeLinkedFiles(JSON.parse(uiMessageJson).parts) : {};
 }

@@ -33,26 +33,32 @@ export function recordChatRetention(tx: Transaction): void {
     tx.put(keys.chatRetention, { keepMs: readChatRetention(tx, "chat"), earlier: [] });
 }
 
-/** Call this after the team, its versions or the cluster's retention have changed. */
+/**
+ * Updates the stored retention, and schedules a sweep if needed. Call this after the team, its
+ * versions or the cluster's retention have changed.
+ *
+ * In the record, `reachesAllFrom` is the time from which the retention also applies to idle chats.
+ * `earlier` has the previous, longer retentions that are still in their grace period.
+ */
 export function followChatRetention(app: Application): void {
   const { tx, at } = app;
   const before = readRetentionRecord(tx);
   const keepMs = readChatRetention(tx, "chat");
-  const reachesAll =
+  const appliesToIdleChats =
     keepMs < Number.MAX_SAFE_INTEGER &&
     listServingSettings(tx).every((settings) => getDefaults(settings).removesRestingChats);
-  if (before?.keepMs === keepMs && (before.reachesAllFrom !== undefined) === reachesAll) return;
-  if (!reachesAll || before === undefined || tx.first(keys.chats, 1).size === 0) {
-    putRetention(app, { keepMs, earlier: [], ...(reachesAll && { reachesAllFrom: at }) });
+  if (before?.keepMs === keepMs && (before.reachesAllFrom !== undefined) === appliesToIdleChats) return;
+  if (!appliesToIdleChats || before === undefined || tx.first(keys.chats, 1).size === 0) {
+    putRetention(app, { keepMs, earlier: [], ...(appliesToIdleChats && { reachesAllFrom: at }) });
     return;
   }
-  const until = at + limits.EARLIER_RETENTION_MS;
+  const graceEndsAt = at + limits.EARLIER_RETENTION_MS;
   putRetention(app, {
     keepMs,
-    earlier: [...before.earlier, { keepMs: before.keepMs, until }].filter(
+    earlier: [...before.earlier, { keepMs: before.keepMs, until: graceEndsAt }].filter(
       (one) => one.keepMs > keepMs && one.until > at,
     ),
-    reachesAllFrom: before.reachesAllFrom ?? until,
+    reachesAllFrom: before.reachesAllFrom ?? graceEndsAt,
     sweep: { upTo: at, after: ALL_CHATS, dueAt: at },
   });
 }

@@ -34,6 +34,11 @@ export const isSummaryEvent = ({ type, text }: EventRecord): boolean =>
   text.startsWith('{"messages":[{"role":"triad"') &&
   findParts(decodeEvent({ type, by: "", text }), "summary").length > 0;
 
+/**
+ * Applies the plan, and then empties it. The plan covers the events up to `upTo`. `hidden` has the
+ * ranges of events to hide. Each item of `appended` is the number of an event to copy, or
+ * "imported" for the request's next imported message.
+ */
 export function applyShape(
   app: Application,
   before: ConversationRecord,
@@ -63,11 +68,11 @@ export function applyShape(
       messages: encodeMarker(hidden),
       facts: {},
     });
-  const pieces = imported.values();
+  const importedMessages = imported.values();
   for (const item of appended)
     conversation =
       item === "imported"
-        ? appendPiece(app, conversation, task, pieces.next().value)
+        ? appendImportedMessage(app, conversation, task, importedMessages.next().value)
         : appendCopy(app, conversation, item);
   return conversation;
 }
@@ -80,38 +85,38 @@ function addLateEvents(
 ): Pick<HistoryShape, "hidden" | "appended"> {
   const { upTo, hidden, appended } = shape;
   const last = Math.min(events, upTo + limits.SHAPED_EVENTS_MAX);
-  const late = Array.from(
+  const lateEvents = Array.from(
     { length: last - upTo },
     (_, n) => tx.eventRecord(id, upTo + n + 1) ?? [],
   ).flat();
   const isRemoved = ({ task, type }: EventRecord): boolean =>
     readChatMessage(tx, task).removed?.includes(type === "opened" ? "message" : "answer") === true;
-  const changes = hidden.length + appended.length > 0 || late.some(isRemoved);
-  if (late.length === 0 || !changes) return shape;
+  const changesHistory = hidden.length + appended.length > 0 || lateEvents.some(isRemoved);
+  if (lateEvents.length === 0 || !changesHistory) return shape;
 
   // Events that another plan has added are not copied, because this plan covers them too.
-  const kept = late.filter(
+  const eventsToCopy = lateEvents.filter(
     (event) =>
       (event.copyOf ?? event.importKey ?? readMarker(event)) === undefined &&
       !isSummaryEvent(event) &&
       !isRemoved(event),
   );
   const range: EventRange = [upTo + 1, last];
-  return { hidden: [...hidden, range], appended: [...appended, ...kept.map(({ seq }) => seq)] };
+  return { hidden: [...hidden, range], appended: [...appended, ...eventsToCopy.map(({ seq }) => seq)] };
 }
 
 /** A text that a guardrail has refused leaves an empty event, so that it is not checked again. */
-function appendPiece(
+function appendImportedMessage(
   app: Application,
   before: ConversationRecord,
   task: string,
-  piece: ImportedMessage | undefined,
+  message: ImportedMessage | undefined,
 ): ConversationRecord {
-  if (piece?.key === undefined) return before;
-  const [event = { by: "user", text: "" }] = piece.events;
+  if (message?.key === undefined) return before;
+  const [event = { by: "user", text: "" }] = message.events;
   const conversation = app.append(before, { type: "observed", task, step: 0, ...event, facts: {} });
   const { id, events: seq } = conversation;
-  const record: EventRecord = { ...(app.tx.event(id, seq) as EventRecord), importKey: piece.key };
+  const record: EventRecord = { ...(app.tx.event(id, seq) as EventRecord), importKey: message.key };
   app.tx.put(keys.event(id, seq), record);
   return conversation;
 }

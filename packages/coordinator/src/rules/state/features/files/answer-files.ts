@@ -53,14 +53,14 @@ export function addAnswerFiles<T extends TaskRecord>(
   files: readonly FileView[] = [],
 ): T | undefined {
   if (files.length === 0) return task;
-  const earlier = (task.outputFiles ?? []).filter(
+  const remainingFiles = (task.outputFiles ?? []).filter(
     ({ name }) => !files.some((file) => file.name === name),
   );
-  const outputFiles = [...earlier, ...(buildFilesField(files).files ?? [])];
-  const kept = (task.fileSteps ?? []).filter(([name]) =>
-    earlier.some((file) => file.name === name),
+  const outputFiles = [...remainingFiles, ...(buildFilesField(files).files ?? [])];
+  const remainingFileSteps = (task.fileSteps ?? []).filter(([name]) =>
+    remainingFiles.some((file) => file.name === name),
   );
-  const fileSteps = [...kept, ...files.map(({ name }) => [name, task.steps + 1] as const)];
+  const fileSteps = [...remainingFileSteps, ...files.map(({ name }) => [name, task.steps + 1] as const)];
   return outputFiles.length > limits.FILES_MAX ? undefined : { ...task, outputFiles, fileSteps };
 }
 

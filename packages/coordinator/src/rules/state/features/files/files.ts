@@ -131,8 +131,8 @@ export function checkBodyQuotas(
 export function beginUpload(app: Application, { object, by, space }: BeginUpload): CommandResult {
   if (app.tx.get(keys.upload(object)) !== undefined) return { outcome: "duplicate" };
   // The size is not known yet, so this only asks for room for one byte.
-  const full = checkSpaceQuota(app.tx, space, 1);
-  if (full !== undefined) return full;
+  const quotaRefusal = checkSpaceQuota(app.tx, space, 1);
+  if (quotaRefusal !== undefined) return quotaRefusal;
   // The writer gives up after half of this time.
   const until = app.at + 2 * limits.UPLOAD_MS;
   app.tx.put(keys.upload(object), { by, until });
@@ -153,6 +153,10 @@ export function expireUpload(app: Application, object: string): void {
   if (endUpload(app, object)) app.tx.put(keys.garbage(object), { at: app.at });
 }
 
+/**
+ * Turns a finished upload into a file. `made` is set if a task has created the file, and says
+ * whether to attach it to the task's answer, now or when the step is committed (`atCommit`).
+ */
 export function addFile(
   app: Application,
   { object, file, made, replaces, user }: AddFile,
@@ -251,14 +255,15 @@ export function takeFiles(
   app: Application,
   command: OpenTask,
 ): { readonly files?: readonly FileView[] } {
-  const found = (command.files ?? []).flatMap(({ id, name }) => {
+  const files = (command.files ?? []).flatMap(({ id, name }) => {
     const file = readFileRecord(app.tx, id);
     return file === undefined ? [] : [{ id, name, type: file.type, bytes: file.bytes }];
   });
-  holdFiles(app, command, found);
-  return found.length === 0 ? {} : { files: found };
+  holdFiles(app, command, files);
+  return files.length === 0 ? {} : { files: files };
 }
 
+/** Adds a reference from the conversation to each file, which then no longer expires as unused. */
 export function holdFiles(
   app: Application,
   { conversation, user }: Pick<TaskRecord, "conversation" | "user">,
@@ -289,18 +294,18 @@ export function releaseFiles(
   countMax: number,
 ): number {
   const prefix = keys.heldFiles(conversation);
-  const held = [...app.tx.first(prefix, countMax).keys()];
-  for (const key of held) {
+  const referenceKeys = [...app.tx.first(prefix, countMax).keys()];
+  for (const key of referenceKeys) {
     app.tx.remove(key);
     const id = key.slice(prefix.length);
     const file = readFileRecord(app.tx, id);
     if (file === undefined) continue;
     const { until, ...rest } = file;
-    const goesNow = isForgotten && file.uses === 1;
-    if (goesNow) cancelExpiry(app, "file", id, until);
-    storeOrRemoveFile(app, id, { ...(goesNow ? rest : file), uses: file.uses - 1 });
+    const isRemovedNow = isForgotten && file.uses === 1;
+    if (isRemovedNow) cancelExpiry(app, "file", id, until);
+    storeOrRemoveFile(app, id, { ...(isRemovedNow ? rest : file), uses: file.uses - 1 });
   }
-  return held.length;
+  return referenceKeys.length;
 }
 
 /** A file stays if a conversation has it, or if somebody else has uploaded the same bytes. */

@@ -51,12 +51,13 @@ function forgetBatch(app: Application, person: string, budget: WorkBudget): bool
   for (let user = readUser(app.tx, person); user !== undefined; user = readUser(app.tx, person)) {
     if (budget.records <= 0) return false;
     const { facts, first, next } = user;
-    const numbers = Array.from(
+    const exchangeNumbers = Array.from(
       { length: Math.min(ITEMS_AT_ONCE, next - first) },
       (_, i) => first + i,
     );
-    const items = [...Object.keys(facts).slice(0, ITEMS_AT_ONCE), ...numbers];
+    const items = [...Object.keys(facts).slice(0, ITEMS_AT_ONCE), ...exchangeNumbers];
     forgetItems(app, person, items);
+    // An estimate of the writes: a fixed cost for the user, and each item with its back reference.
     budget.records -= 4 + 2 * items.length;
   }
   return forgetReplaced(app, { person }, budget);

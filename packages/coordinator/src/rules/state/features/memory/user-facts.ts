@@ -183,11 +183,11 @@ export function setFacts(
   app: Application,
   task: TaskRecord,
   before: ConversationRecord,
-  wanted: FactsDelta,
+  requestedFacts: FactsDelta,
   origin: FactProvenance,
 ): FactsSet {
   const { tx } = app;
-  const delta = selectAllowedFacts(tx, task, wanted);
+  const delta = selectAllowedFacts(tx, task, requestedFacts);
   const userFactNames = listUserFactNames(tx, task, delta);
   if (userFactNames.length === 0) {
     const conversation = mergeFacts(app, before, delta, origin);
@@ -231,7 +231,8 @@ export function setFacts(
 
 /**
  * Finds the values that an undo must restore. Reads the task's notes, newest first, until the
- * command's budget ends. The next command passes the result as `progress`.
+ * command's budget ends. The next command passes the result as `progress`: `left` counts the unread
+ * notes, `earlier` has the facts to restore, and `lasting` names those whose change stays.
  * @param isUndone whether the step's change of this name is taken back
  */
 export function walkNotes(
@@ -241,7 +242,7 @@ export function walkNotes(
   budget: WorkBudget,
   progress: NotesWalk = { left: task.known?.count ?? 0, earlier: [], lasting: [] },
 ): NotesWalk {
-  const earlier = decodeFactsToRestore(progress);
+  const factsToRestore = decodeFactsToRestore(progress);
   const keptNames = new Set(progress.lasting);
   let { left: noteNumber } = progress;
   for (; noteNumber > 0 && budget.records > 0; noteNumber--, budget.records--) {
@@ -250,13 +251,13 @@ export function walkNotes(
       if (!isUndone(record.step, name)) keptNames.add(name);
       // The oldest undone note has the value to restore. The newest tells if the fact was removed.
       if (!keptNames.has(name))
-        earlier.set(name, {
+        factsToRestore.set(name, {
           noteNumber,
-          isRemoved: earlier.get(name)?.isRemoved ?? isRemoved === true,
+          isRemoved: factsToRestore.get(name)?.isRemoved ?? isRemoved === true,
         });
     }
   }
-  return { left: noteNumber, earlier: encodeFactsToRestore(earlier), lasting: [...keptNames] };
+  return { left: noteNumber, earlier: encodeFactsToRestore(factsToRestore), lasting: [...keptNames] };
 }
 
 /**

@@ -112,11 +112,11 @@ function putTrace(
   conversation: string,
   person: string,
   item: TraceRecord["item"],
-  isThere: boolean,
+  shouldExist: boolean,
 ): void {
   if (conversation === "") return;
   const key = keys.trace(conversation, `${person} ${encodeURIComponent(item)}`);
-  if (isThere) tx.put(key, { person, item });
+  if (shouldExist) tx.put(key, { person, item });
   else tx.remove(key);
 }
 
@@ -138,8 +138,8 @@ function touchUser(app: Application, person: string, task: TaskRecord | undefine
  * Stores the record without the exchanges that are too old or too many, or removes it if nothing is
  * left.
  */
-function putUser(app: Application, person: string, given: UserRecord): void {
-  let { dueAt, ...user } = given;
+function putUser(app: Application, person: string, record: UserRecord): void {
+  let { dueAt, ...user } = record;
   let oldest: Exchange | undefined;
   for (; user.first < user.next; user = { ...user, first: user.first + 1 }) {
     oldest = readExchange(app.tx, person, user.first);
@@ -222,22 +222,22 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
   )
     return;
   const output = task.output ?? "";
-  for (const asked of [...(task.steered ?? []).flatMap((id) => app.tx.task(id) ?? []), task])
-    addExchange(app, asked, agent, output);
+  for (const answeredTask of [...(task.steered ?? []).flatMap((id) => app.tx.task(id) ?? []), task])
+    addExchange(app, answeredTask, agent, output);
 }
 
 /** Stores the exchange in the memory of the user who sent this task's message. */
 function addExchange(app: Application, task: TaskRecord, agent: string, output: Body): void {
   const person = findTaskPerson(app.tx, task);
   if (person === undefined) return;
-  const cut = (text: string, isBeginning: boolean): string =>
+  const truncate = (text: string, isBeginning: boolean): string =>
     cutWithMark(text, limits.REMEMBERED_LENGTH_MAX, isBeginning);
   const user = touchUser(app, person, task);
   const { id, conversation } = task;
   const request = app.tx.input(id);
   const texts = {
-    input: cut(getAgentInput(request), getAgentInputBody(request) !== undefined),
-    output: typeof output === "string" ? cut(output, false) : cut(output.head, true),
+    input: truncate(getAgentInput(request), getAgentInputBody(request) !== undefined),
+    output: typeof output === "string" ? truncate(output, false) : truncate(output.head, true),
   };
   const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
   app.tx.put(keys.exchange(person, exchange.n), exchange);
@@ -291,14 +291,14 @@ export const hasTraces = (tx: StateReader, conversation: string): boolean =>
  * `countMax`, and returns their number.
  */
 export function forgetTraces(app: Application, conversation: string, countMax: number): number {
-  const items = new Map<string, TraceRecord["item"][]>();
+  const itemsByPerson = new Map<string, TraceRecord["item"][]>();
   const traces = app.tx.first(keys.traces(conversation), countMax);
   for (const record of traces.values()) {
     const { person, item } = record;
-    if (!items.has(person)) items.set(person, []);
-    items.get(person)?.push(item);
+    if (!itemsByPerson.has(person)) itemsByPerson.set(person, []);
+    itemsByPerson.get(person)?.push(item);
   }
-  for (const [person, own] of items) forgetItems(app, person, own);
+  for (const [person, personItems] of itemsByPerson) forgetItems(app, person, personItems);
   return traces.size;
 }
 

@@ -150,15 +150,15 @@ export function learnVariant(app: Application, agent: string, arm: Arm, evidence
     return;
   }
   const arms = advanceArms(tx, agent, declared, listArms(record, declared, app.seq));
-  const asWritten = arms[0]?.evidence ?? NO_EVIDENCE;
+  const baselineEvidence = arms[0]?.evidence ?? NO_EVIDENCE;
   // Harm is measured against the baseline, so a new score of the baseline rechecks every variant.
-  const mayHarm = (one: Arm): boolean => arm.name === AS_WRITTEN || one.name === arm.name;
-  const checked = arms.map((one) =>
-    mayHarm(one)
-      ? applyStopReason(app, agent, one, harmOf(one.evidence, asWritten, declared))
+  const needsRecheck = (one: Arm): boolean => arm.name === AS_WRITTEN || one.name === arm.name;
+  const checkedArms = arms.map((one) =>
+    needsRecheck(one)
+      ? applyStopReason(app, agent, one, harmOf(one.evidence, baselineEvidence, declared))
       : one,
   );
-  tx.put(keys.variants(agent), replaceArms(record, checked));
+  tx.put(keys.variants(agent), replaceArms(record, checkedArms));
   const beliefs = declared.list.flatMap(({ shared }, k) =>
     shared === undefined
       ? []

@@ -119,10 +119,10 @@ function listScoreValues(
  * Returns the number of the command that created them.
  */
 function ensureVersionScores({ tx, seq }: Application, version: string): number {
-  const known = tx.versionScores(version);
-  if (known !== undefined) return known.since;
-  const kept = new Set<string>(tx.rollout()?.known.map(keys.versionScores));
-  for (const key of tx.list(keys.versionScores("")).keys()) if (!kept.has(key)) tx.remove(key);
+  const existingScores = tx.versionScores(version);
+  if (existingScores !== undefined) return existingScores.since;
+  const keysOfKnownVersions = new Set<string>(tx.rollout()?.known.map(keys.versionScores));
+  for (const key of tx.list(keys.versionScores("")).keys()) if (!keysOfKnownVersions.has(key)) tx.remove(key);
   tx.put(keys.versionScores(version), { since: seq, scores: [] });
   return seq;
 }

@@ -102,12 +102,12 @@ function drawVariant(
   app: Application,
   agent: string,
   declared: VariantsManifest,
-  known: readonly Arm[],
+  storedArms: readonly Arm[],
   random: number,
 ): VariantDraw {
   const { tx } = app;
   // Other agents with the same variants may have learned something since this agent's last score.
-  const arms = advanceArms(tx, agent, declared, known);
+  const arms = advanceArms(tx, agent, declared, storedArms);
   const shares = sharesOf(computeBeliefs(tx, agent, declared, arms));
   let cumulativeShare = 0;
   const drawnIndex = shares.findIndex((share) => {
@@ -116,7 +116,7 @@ function drawVariant(
   });
   // By rounding, the shares may add up to less than `random`. The first arm is taken then.
   const chosen = arms[Math.max(0, drawnIndex)] as Arm;
-  const counted = arms.map((arm) =>
+  const updatedArms = arms.map((arm) =>
     arm === chosen ? { ...arm, conversations: arm.conversations + 1 } : arm,
   );
   const roundedShares = arms.map(
@@ -124,7 +124,7 @@ function drawVariant(
   );
   tx.put(
     keys.variants(agent),
-    addSharePoint(replaceArms(readVariants(tx, agent), counted), app.at, roundedShares),
+    addSharePoint(replaceArms(readVariants(tx, agent), updatedArms), app.at, roundedShares),
   );
   return { agent, variant: chosen.name, since: chosen.since, from: declared.from };
 }

@@ -32,8 +32,11 @@ import { hasFailed, putOutcome } from "./count-scores.ts";
 const truncateReason = (text: string): string =>
   text.length <= REASON_LENGTH_MAX ? text : `${text.slice(0, REASON_LENGTH_MAX).toWellFormed()}…`;
 
-/** Called after each command for the tasks that it has ended. @param sees the task's last event */
-export function handleTaskEnded(app: Application, id: string, sees: number): void {
+/**
+ * Starts to score and title an ended task, or stores the result of a scoring task. Called after
+ * each command for the tasks that it has ended.
+ */
+export function handleTaskEnded(app: Application, id: string, lastEventSeq: number): void {
   const { tx } = app;
   const task = tx.task(id);
   if (task?.phase !== "ended" || task.parent !== undefined) return;
@@ -45,13 +48,13 @@ export function handleTaskEnded(app: Application, id: string, sees: number): voi
     return;
   }
   beginTitle(app, task, () =>
-    hasRoom(app, task) ? openScoringTask(app, task, TITLE_TASK, sees).task : undefined,
+    hasScoringCapacity(app, task) ? openScoringTask(app, task, TITLE_TASK, lastEventSeq).task : undefined,
   );
   // `share` is the sampling rate. The hash is of the conversation, so all its tasks are scored or
   // none.
-  const declared =
+  const declaredScores =
     task.status === "cancelled" ? [] : (tx.agent(SCORING_AGENT)?.manifest.scores ?? []);
-  const sampled = declared.filter(
+  const sampled = declaredScores.filter(
     ({ share }) => hashToFraction(`score ${task.conversation}`) < share,
   );
   // The outcome is the record of a task's scores. A failure may count as 0 even without any.
@@ -59,30 +62,30 @@ export function handleTaskEnded(app: Application, id: string, sees: number): voi
   if (sampled.length === 0 && outcome === undefined) return;
   putOutcome(app, task, {
     ...(outcome ?? NO_OUTCOME),
-    scores: sampled.map(({ name }) => openScoringTask(app, task, name, sees)),
+    scores: sampled.map(({ name }) => openScoringTask(app, task, name, lastEventSeq)),
   });
 }
 
 /** Open scoring tasks are limited, and each tenant gets only a share of that limit. */
-const hasRoom = ({ tx }: Application, { id }: TaskRecord): boolean =>
+const hasScoringCapacity = ({ tx }: Application, { id }: TaskRecord): boolean =>
   hasShare(readShare(tx, spaceOf(id)).scorings, tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX);
 
 function openScoringTask(
   app: Application,
-  scored: TaskRecord,
+  scoredTask: TaskRecord,
   name: string,
   sees: number,
 ): ScoreResult {
-  if (!hasRoom(app, scored)) {
-    const openCount = readShare(app.tx, spaceOf(scored.id)).scorings;
-    app.emit({ kind: "scored", task: scored.id, name, score: null, hasFailed: true });
+  if (!hasScoringCapacity(app, scoredTask)) {
+    const openCount = readShare(app.tx, spaceOf(scoredTask.id)).scorings;
+    app.emit({ kind: "scored", task: scoredTask.id, name, score: null, hasFailed: true });
     return { name, score: null, error: `skipped, because ${openCount} scores were waiting` };
   }
   const task = idIn(
-    spaceOf(scored.id),
-    `${SCORING_PREFIX}${app.sha256(utf8Bytes(`${scored.id} ${name} ${app.seq}`)).slice(0, 24)}`,
+    spaceOf(scoredTask.id),
+    `${SCORING_PREFIX}${app.sha256(utf8Bytes(`${scoredTask.id} ${name} ${app.seq}`)).slice(0, 24)}`,
   );
-  const order = {
+  const request = {
     input: name,
     observations: [],
     facts: {},
@@ -90,10 +93,10 @@ function openScoringTask(
     maxTransitions: 0,
     to: SCORING_AGENT,
   } as const;
-  const scores = { task: scored.id, name, sees };
+  const scores = { task: scoredTask.id, name, sees };
   addTask(
     app,
-    { type: "OpenTask", task, conversation: task, requestDigest: "", ...order, assign: [] },
+    { type: "OpenTask", task, conversation: task, requestDigest: "", ...request, assign: [] },
     { scores },
   );
   return { name, task };
@@ -105,9 +108,9 @@ function recordScore(
   { id, quality, output, error, status }: TaskRecord,
   target: NonNullable<TaskRecord["scores"]>,
 ): void {
-  const scored = app.tx.task(target.task);
+  const scoredTask = app.tx.task(target.task);
   const outcome = app.tx.outcome(target.task);
-  if (scored === undefined || outcome === undefined) return;
+  if (scoredTask === undefined || outcome === undefined) return;
   const reason = typeof output === "string" ? output : (output?.head ?? "");
   const reasonOrError =
     status === "completed"
@@ -121,7 +124,7 @@ function recordScore(
     score: quality ?? null,
     ...reasonOrError,
   };
-  putOutcome(app, scored, {
+  putOutcome(app, scoredTask, {
     ...outcome,
     scores: outcome.scores.map((one) => (one.task === id ? result : one)),
   });

@@ -21,6 +21,7 @@ const CALLS_KEPT = 16;
 const ORIGINS = "origins";
 const ORIGINS_KEPT = 16;
 
+/** A recorded call, with its task and the address of its step's journal (`place`). */
 export interface PlacedEffect {
   readonly task: TaskRecord;
   readonly place: JournalAddress;
@@ -105,12 +106,12 @@ const readOrigins = (tx: StateReader, root: TaskRecord): readonly string[] =>
 export function noteOrigins(app: Application, root: TaskRecord, replaced: readonly string[]): void {
   if (replaced.length === 0) return;
   const { tx } = app;
-  const known = listRelatedConversations(tx, root);
-  const added = replaced
+  const linkedConversations = listRelatedConversations(tx, root);
+  const newOrigins = replaced
     .flatMap((id) => tx.task(id) ?? [])
     .flatMap((task) => [...readOrigins(tx, task), task.conversation])
-    .filter((conversation) => !known.includes(conversation));
-  if (added.length === 0) return;
-  const origins = [...new Set([...readOrigins(tx, root), ...added])].slice(-ORIGINS_KEPT);
+    .filter((conversation) => !linkedConversations.includes(conversation));
+  if (newOrigins.length === 0) return;
+  const origins = [...new Set([...readOrigins(tx, root), ...newOrigins])].slice(-ORIGINS_KEPT);
   putList(app, root, ORIGINS, { calls: [], origins });
 }

@@ -31,19 +31,19 @@ export function formatResult({
  * itself, because they must compute the same in every later release.
  */
 function resolveParts(parts: readonly Json[]): Json {
-  let left = PARTS_MAX;
+  let remainingParts = PARTS_MAX;
   const resolve = (position: Json): Json => {
     if (typeof position !== "number") return position;
-    if (--left < 0) return "…";
+    if (--remainingParts < 0) return "…";
     const part = parts[position] ?? null;
     if (typeof part !== "object" || part === null) return part;
     if (!Array.isArray(part)) {
-      const fields = Object.entries(part).slice(0, left + 1);
+      const fields = Object.entries(part).slice(0, remainingParts + 1);
       return Object.fromEntries(fields.map(([name, field]) => [name, resolve(field)]));
     }
     // Such as ["Date", "2026-12-01T09:30:00.000Z"].
     const hasType = typeof part[0] === "string";
-    const items = part.slice(Number(hasType), left + 2).map(resolve);
+    const items = part.slice(Number(hasType), remainingParts + 2).map(resolve);
     return hasType && items.length === 1 ? (items[0] as Json) : items;
   };
   return resolve(0);

@@ -98,9 +98,9 @@ export class CallSearch {
       .toReversed()
       .map((call) => {
         this.reads += call.effects.length;
-        const found = locate(call);
+        const locatedCall = locate(call);
         const parts = listUndoneParts(stepState, call).map((part) => locate(part, " inside"));
-        return [found, ...parts, ...this.findSubagentCalls(found, workState)];
+        return [locatedCall, ...parts, ...this.findSubagentCalls(locatedCall, workState)];
       });
     return newestFirst.reverse().flat();
   }
@@ -198,14 +198,14 @@ export function summarizeCalls(
     const description = `${call.name} (${describeCallState(call)}`;
     counts.set(description, (counts.get(description) ?? 0) + 1);
   }
-  const listed = [...counts]
+  const entries = [...counts]
     .slice(-entriesMax)
     .map(([description, count]) =>
       count === 1 ? `${description})` : `${description}, ${count} times)`,
     );
-  while (listed.join(", ").length > lengthMax) listed.shift();
-  const isWhole = isComplete && counts.size === listed.length;
-  return [...listed, ...(isWhole ? [] : ["perhaps others that are not listed"])].join(", ");
+  while (entries.join(", ").length > lengthMax) entries.shift();
+  const listsAllCalls = isComplete && counts.size === entries.length;
+  return [...entries, ...(listsAllCalls ? [] : ["perhaps others that are not listed"])].join(", ");
 }
 
 /**

@@ -34,9 +34,9 @@ export function getCalledState(
   callerState: WorkState,
 ): WorkState {
   if (callerState === "undoing") return "undoing";
-  const own = getOwnState(called);
+  const ownState = getOwnState(called);
   const { step } = called.parent as ParentRecord;
-  if (own !== "active" || (callerState === "active" && caller.step?.n === step)) return own;
+  if (ownState !== "active" || (callerState === "active" && caller.step?.n === step)) return ownState;
   return keepsCalledWork(caller, step) ? "stopped" : "undoing";
 }
 

@@ -100,33 +100,34 @@ export function beginEffect(
   app: Application,
   owner: OwnedStep,
   command: EffectIntended,
-  lasting: FieldsAcrossRetries,
+  carriedFields: FieldsAcrossRetries,
 ): CommandResult {
   const { task, member } = owner;
   const { question, call: subagentCall } = command;
-  const fresh = createEffectRecord(app, member, command, lasting);
+  const newRecord = createEffectRecord(app, member, command, carriedFields);
+  // The step's code no longer matches its recorded calls, so an operator is asked (stops.ts).
   if (command.stop !== undefined) {
-    const stop = { ...fresh, ...describeStop(app, owner, command) };
+    const stop = { ...newRecord, ...describeStop(app, owner, command) };
     return waitForAnswer(app, noteStopInTrial(app, owner, command), stop, command);
   }
 
   const asksOrDelegates = question !== undefined || subagentCall !== undefined;
-  const callsToolOrService = isAgentsDeed(fresh);
-  const mayActOutside = fresh.readOnly !== true && (callsToolOrService || asksOrDelegates);
+  const callsToolOrService = isAgentsDeed(newRecord);
+  const mayActOutside = newRecord.readOnly !== true && (callsToolOrService || asksOrDelegates);
   if (mayActOutside) noteActingTask(app, task);
   // Adds what earlier calls with the same tool and input mean for it, such as a warning in its
   // approval.
-  const compared = compareWithEqualCalls(app, task, command, fresh);
-  const replaced = app.tx.effect(command.task, command.step, command.member, command.n);
-  const draws = replaced?.draws ?? command.draws;
+  const compared = compareWithEqualCalls(app, task, command, newRecord);
+  const previousRecord = app.tx.effect(command.task, command.step, command.member, command.n);
+  const draws = previousRecord?.draws ?? command.draws;
   const record = {
-    ...inheritStepKey(app, command, draws ? { ...compared, draws } : compared, replaced),
+    ...inheritStepKey(app, command, draws ? { ...compared, draws } : compared, previousRecord),
     ...retainInputTexts(app, command),
   };
 
   app.retain(record.questionBody, record.argumentsBody);
-  app.release(replaced?.questionBody, replaced?.argumentsBody);
-  releaseInputTexts(app, replaced);
+  app.release(previousRecord?.questionBody, previousRecord?.argumentsBody);
+  releaseInputTexts(app, previousRecord);
 
   if (question !== undefined) return waitForAnswer(app, owner, record, command);
   if (subagentCall !== undefined) {
@@ -166,20 +167,20 @@ export function waitForAnswer(
   command: EffectIntended,
 ): CommandResult {
   const described = isFailedUndo(record) ? describeFailedUndo(app, command, record) : record;
-  const open: EffectRecord = { ...described, fence: member.fence, state: "asked" };
-  writeEffect(app, command, open);
+  const openWait: EffectRecord = { ...described, fence: member.fence, state: "asked" };
+  writeEffect(app, command, openWait);
   noteAsked(app, command, record.n);
-  if (open.signal !== undefined) awaitSignal(app, command, open);
+  if (openWait.signal !== undefined) awaitSignal(app, command, openWait);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
 
   // A question that was already announced is not announced again when another branch continues.
-  const isNewQuestion = record.state !== "asked" && open.signal === undefined;
+  const isNewQuestion = record.state !== "asked" && openWait.signal === undefined;
   const announced = isNewQuestion
     ? { ...announceQuestion(app, task, member, record), step: task.step }
     : task;
   const isParked = command.more !== true;
   if (isParked) parkStep(app, announced, member, command);
-  else app.putTask({ ...announced, status: isSleep(open) ? announced.status : "waiting" });
+  else app.putTask({ ...announced, status: isSleep(openWait) ? announced.status : "waiting" });
   return { ...ok, task: task.id, effect: { round: record.round, parked: isParked } };
 }
 
@@ -188,9 +189,9 @@ function createEffectRecord(
   app: Application,
   { fence, attempt }: Member,
   command: EffectIntended,
-  lasting: FieldsAcrossRetries,
+  carriedFields: FieldsAcrossRetries,
 ): EffectRecord {
-  const { round, doubt, undoes, key, equality } = lasting;
+  const { round, doubt, undoes, key, equality } = carriedFields;
   const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
   // A person may have to say whether this call has happened, or undo it by hand.
   const mayNeedRepair =
@@ -231,10 +232,10 @@ function createEffectRecord(
     ...(command.parent !== undefined && { parent: command.parent }),
     ...(command.key !== undefined && { key: command.key }),
     ...(command.edit && { edit: command.edit }),
-    ...readKeyHistory(lasting),
-    ...(lasting.failedTries !== undefined && { failedTries: lasting.failedTries }),
-    ...(lasting.tries && { tries: lasting.tries }),
-    ...(lasting.retryUntil !== undefined && { retryUntil: lasting.retryUntil }),
+    ...readKeyHistory(carriedFields),
+    ...(carriedFields.failedTries !== undefined && { failedTries: carriedFields.failedTries }),
+    ...(carriedFields.tries && { tries: carriedFields.tries }),
+    ...(carriedFields.retryUntil !== undefined && { retryUntil: carriedFields.retryUntil }),
     // A key that was taken over from an equal call holds only for the same tool and input.
     ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
   };

@@ -65,12 +65,13 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   }
   const isOpen = before.state === "intended" || (isAsleep && before.state === "asked");
   if (!isOpen || isKnownTry(before, command)) return { outcome: "duplicate", task: command.task };
+  // The call gets no outcome yet. Its error is kept for the person who must say what happened.
   if (command.staysOpen && outcome.kind === "threw") {
     writeEffect(app, command, { ...before, error: outcome.error });
     return { ...ok, task: command.task };
   }
 
-  // 2. Store the outcome.
+  // 2. Store the outcome. The fields about earlier tries are dropped here, and computed anew below.
   const {
     doubt: _doubt,
     isWatchDoubt: _watch,
@@ -83,7 +84,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     ...noteEndOfTry(withoutDoubt, command, app.at),
     seq: command.seq ?? computeNextSeq(app.tx, command, seqOfOwn(owner.member.start)),
     ...(at === undefined ? {} : { at }),
-    ...(isInDoubt(before, command) ? { doubt: true } : {}),
+    ...(hasUnknownOutcome(before, command) ? { doubt: true } : {}),
     ...addToKeyHistory(before, command),
     ...(command.stack !== undefined && { stack: command.stack }),
     ...(command.again && { again: true }),
@@ -108,7 +109,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
 }
 
 /** Whether some try of the call may have happened without a result. */
-function isInDoubt(before: EffectRecord, command: EffectDone): boolean {
+function hasUnknownOutcome(before: EffectRecord, command: EffectDone): boolean {
   if (command.doubt === true) return true;
   // With the same idempotency key, a result is that of all tries. `repeat` uses a new key.
   const { outcome } = command;
@@ -164,7 +165,7 @@ function updateCallStatistics(
 ): void {
   // A note is no progress: it calls no service, and a step may make a new one at each start.
   const isProgress = command.reached !== undefined || effectKind(effect).work !== "note";
-  if (isProgress) noteCallEnded(app, noteProgress(app, owner), command);
+  if (isProgress) noteCallEnded(app, clearCrashSuspicion(app, owner), command);
   addUsageOfCall(app, owner.member, effect, command);
   if (command.retry !== undefined) {
     app.emit({ kind: "callRetried", agent: owner.member.agent ?? "" });
@@ -178,7 +179,7 @@ function updateCallStatistics(
 }
 
 /** A step that makes progress is no longer suspected of crashing its workers (suspects.ts). */
-function noteProgress(app: Application, owned: OwnedStep): OwnedStep {
+function clearCrashSuspicion(app: Application, owned: OwnedStep): OwnedStep {
   if (owned.member.deaths === undefined) return owned;
   const member = clearDeaths(owned.member);
   const task = replaceMember(owned.task, member) as OwnedStep["task"];

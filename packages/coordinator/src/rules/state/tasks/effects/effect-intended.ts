@@ -42,7 +42,7 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   const reply = checkChatQuestion(app.tx, owner.task, command) ?? recordIntent(app, owner, command);
   const isAccepted = reply.effect !== undefined;
   if (!isAccepted) return reply;
-  if (isLeftToPerson(app, command)) return { ...reply, isAsked: true };
+  if (awaitsHumanDecision(app, command)) return { ...reply, isAsked: true };
 
   // The worker also learns of an earlier call with the same tool and input, and of a spent budget.
   const equalCall = checkEqualCalls(app.tx, owner.task, command, command.n);
@@ -55,7 +55,7 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
  * With `more`, a step keeps its worker while a person is asked whether a call has happened. The
  * reply must then say that the call is not to be made, also if the intent is sent again.
  */
-function isLeftToPerson({ tx }: Application, command: EffectIntended): boolean {
+function awaitsHumanDecision({ tx }: Application, command: EffectIntended): boolean {
   const { task, step, member, n, more, question, call } = command;
   if (more !== true || question !== undefined || call !== undefined) return false;
   return tx.effect(task, step, member, n)?.state !== "intended";
@@ -99,6 +99,7 @@ function handleEarlierRecord(
   before: EffectRecord,
   command: EffectIntended,
 ): CommandResult {
+  // `isKeyFreed` means that an operator has decided to give the repeat a new idempotency key.
   if (before.undone || before.isKeyFreed) return callWithNewKey(app, owner, before, command);
   switch (before.state) {
     case "done":
@@ -111,13 +112,14 @@ function handleEarlierRecord(
       );
     case "failed":
       subtractOutcome(app, command, before);
+      // The failed call may still have taken effect, so a person decides before it is repeated.
       if (before.isWatchDoubt && before.onDoubt === "ask") {
         const error = before.outcome?.kind === "threw" && { error: before.outcome.error };
         return waitForAnswer(app, owner, { ...clearFailure(before), ...error }, command);
       }
       return beginEffect(app, owner, command, before);
     case "released":
-      return handleReleased(app, owner, before, command);
+      return handleApprovedRepeat(app, owner, before, command);
     case "asked":
       return waitForAnswer(app, owner, before, command);
     case "intended":
@@ -185,7 +187,7 @@ function handleUnknownOutcome(
  * A person decided that the effect is called again. If the question was whether a call was made,
  * the call is now made without asking. If the step itself asked, the question is asked again.
  */
-function handleReleased(
+function handleApprovedRepeat(
   app: Application,
   owner: OwnedStep,
   before: EffectRecord,
@@ -256,9 +258,9 @@ function callSubagentAgain(
 }
 
 function refuseMismatch(before: EffectRecord, command: EffectIntended): CommandResult {
-  const what =
+  const recordedCall =
     before.name === command.name
       ? `"${before.name}" with another input`
       : `"${before.name}", not "${command.name}"`;
-  return refuseCommand("TRIAD_EFFECT_MISMATCH", `effect ${command.n} of this step was ${what}`);
+  return refuseCommand("TRIAD_EFFECT_MISMATCH", `effect ${command.n} of this step was ${recordedCall}`);
 }

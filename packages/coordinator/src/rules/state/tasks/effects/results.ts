@@ -73,11 +73,12 @@ export function writeResult(
   const journal = readJournal(app.tx, address);
   const outcome =
     "kind" in result ? result : storeInlineOrAsChunk(app, task, effect, result, journal);
-  const open = app.tx.task(task)?.step;
-  // A subagent may end its undo while its caller undoes another step.
-  const isOpen = open?.n === step && open.members.length - 1 === member;
+  const openStep = app.tx.task(task)?.step;
+  // The sequence number depends on the step's latest start. A subagent may end its undo while its
+  // caller undoes another step. The deferred step's start is then in its journal (`putOffStart`).
+  const isOpen = openStep?.n === step && openStep.members.length - 1 === member;
   const putOffStart = isOpen ? undefined : journal.putOffStart;
-  const start = putOffStart ?? open?.members[member]?.start ?? 0;
+  const start = putOffStart ?? openStep?.members[member]?.start ?? 0;
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
   const seq = chooseSeq(app.tx, address, journal, seqOfOthers(start));
@@ -93,18 +94,18 @@ export function writeResult(
 }
 
 /**
- * The next number in the range of SEQS_APART that begins at `from`. An index has the last
- * number, which saves reading all effects.
+ * The next number in the range of SEQS_APART that begins at `rangeStart`. The journal's index
+ * (`fanOut`) has the last number, which saves reading all effects.
  */
 function chooseSeq(
   tx: StateReader,
   address: JournalAddress,
   { fanOut }: JournalRecord,
-  from: number,
+  rangeStart: number,
 ): number {
-  const rangeEnd = from + SEQS_APART;
-  if (fanOut === undefined || fanOut.lastSeq > rangeEnd) return computeNextSeq(tx, address, from);
-  return Math.min(rangeEnd, Math.max(from, fanOut.lastSeq) + 1);
+  const rangeEnd = rangeStart + SEQS_APART;
+  if (fanOut === undefined || fanOut.lastSeq > rangeEnd) return computeNextSeq(tx, address, rangeStart);
+  return Math.min(rangeEnd, Math.max(rangeStart, fanOut.lastSeq) + 1);
 }
 
 function storeInlineOrAsChunk(

@@ -108,11 +108,11 @@ function toVote(member: Member, rank: number, answers: readonly MemberOutput[]):
   const state = member.state === "finished" || member.state === "failed" ? member.state : "open";
   // The vote weight of a member without an agent is not known yet, so assume the maximum.
   const weight = member.agent === null ? VOTE_WEIGHT_MAX : member.voteWeight;
-  const given =
+  const answerFields =
     answer === undefined
       ? { output: "" }
       : { output: getComparedText(answer), quality: answer.partial.quality ?? undefined };
-  return { member: rank, agent: member.agent ?? "", ...given, weight, state };
+  return { member: rank, agent: member.agent ?? "", ...answerFields, weight, state };
 }
 
 const getComparedText = ({ partial }: MemberOutput): string =>
@@ -130,16 +130,16 @@ interface VoteResult {
 function commitVote(
   app: Application,
   task: TaskWithStep,
-  voted: VoteResult,
+  result: VoteResult,
   picks: readonly Assignment[],
   isAtDeadline: boolean,
   verdict: Verdict,
 ): void {
-  const { winner, answers, vote, facts, missing } = voted;
+  const { winner, answers, vote, facts, missing } = result;
   const { output } = winner.partial;
   const members = task.step.members.map((member): StepMember => {
     const answer = answers.find((one) => one.member === member);
-    return toStepMember(member, answer, getMemberOutcome(member, answer, voted));
+    return toStepMember(member, answer, getMemberOutcome(member, answer, result));
   });
   const othersUsage = learnFromOtherMembers(app, task, answers, winner);
   abortOtherMembers(app, task.step, winner.member.member);
@@ -154,7 +154,7 @@ function commitVote(
   const next: NextMove = { kind: "finish" };
   // The winner lacks the share that `moreThan` demands. The answers are kept, and the task fails.
   if (!vote.enough) {
-    const error = createNoMajorityError(task, voted);
+    const error = createNoMajorityError(task, result);
     const emptyResult = { ...winner.partial, output: "", facts: {}, files: [] };
     commitStep(app, task, winner.member, emptyResult, next, {
       ...commitOptions,

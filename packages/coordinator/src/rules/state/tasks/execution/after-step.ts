@@ -60,6 +60,7 @@ export interface CommitOptions {
   readonly error?: TaskError;
   /** The messages of this round of a tool loop: the model's response, and its tools' results. */
   readonly round?: StepFinished["round"] | undefined;
+  /** Set if the same agent continues with another round of its tool loop. */
   readonly goesOn?: StepFinished["goesOn"] | undefined;
   /** Set if a guardrail has refused the input or the output. */
   readonly refusal?: StepFinished["refusal"] | undefined;
@@ -100,9 +101,9 @@ export function handOff(
     app.putTask(assignPicks(app, reuseStepRecords(app, { ...task, step }), picks));
     return;
   }
-  const picked = picks.find((pick) => pick.task === task.id)?.agent;
+  const pickedAgent = picks.find((pick) => pick.task === task.id)?.agent;
   const isRouted = step.members[0]?.alternatives !== undefined;
-  countHandOff(app, task, conversation.lastAgent, isRouted ? picked : (next.to ?? picked));
+  countHandOff(app, task, conversation.lastAgent, isRouted ? pickedAgent : (next.to ?? pickedAgent));
   app.putTask(
     assignPicks(app, reuseStepRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
   );
@@ -115,11 +116,11 @@ function createHandoffStep(
   { to, requires }: Extract<NextMove, { kind: "handoff" }>,
   joins: true | undefined,
 ): OpenStep {
-  const needed = to === undefined ? (requires ?? null) : null;
-  const step = createStep(task.steps + 1, needed, to ?? null, joins ? 1 : countMembers(task));
+  const requiredSkills = to === undefined ? (requires ?? null) : null;
+  const step = createStep(task.steps + 1, requiredSkills, to ?? null, joins ? 1 : countMembers(task));
   if (joins) return { ...step, joins };
   if (to === undefined)
-    return listJobAgents(tx, task, needed).length > 0 ? { ...step, askedBy: from } : step;
+    return listJobAgents(tx, task, requiredSkills).length > 0 ? { ...step, askedBy: from } : step;
   const alternatives = listHandoffAlternatives(tx, task, from, to);
   if (alternatives === undefined) return step;
   return { ...step, members: step.members.map((member) => ({ ...member, alternatives })) };
@@ -215,21 +216,21 @@ function yieldToSteeringTask(
   next: OpenStep,
   picks: readonly Assignment[],
 ): boolean {
-  const steering = conversation.queue
+  const steeringTask = conversation.queue
     .map((id) => app.tx.task(id))
     .find((one) => one?.steers === true && one.step === null);
-  if (steering === undefined) return false;
-  const asksForNobody = steering.to === undefined && isForAnybody(steering);
+  if (steeringTask === undefined) return false;
+  const asksForNobody = steeringTask.to === undefined && isForAnybody(steeringTask);
   const { outputFiles, steered = [] } = task;
-  for (const file of outputFiles ?? []) noteFileOwner(app, conversation.id, steering.user, file);
+  for (const file of outputFiles ?? []) noteFileOwner(app, conversation.id, steeringTask.user, file);
   app.putTask({
-    ...steering,
+    ...steeringTask,
     ...(asksForNobody && inheritReceiver(app, task, next)),
     ...(outputFiles && { outputFiles }),
     steered: [...steered, task.id].slice(-STEERED_KEPT),
   });
-  const message = `task ${steering.id} of the same conversation goes on with its work`;
-  const error = { code: "TRIAD_INTERRUPTED", message, details: { steeredBy: steering.id } };
+  const message = `task ${steeringTask.id} of the same conversation goes on with its work`;
+  const error = { code: "TRIAD_INTERRUPTED", message, details: { steeredBy: steeringTask.id } };
   endTask(app, task, conversation, "cancelled", { error, picks, keepsWork: true });
   return true;
 }

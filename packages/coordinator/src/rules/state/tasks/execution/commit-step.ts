@@ -76,9 +76,9 @@ export function commitStep(
 ): void {
   const { tx } = app;
   const team = tx.team();
-  const stored = tx.conversation(task.conversation);
+  const storedConversation = tx.conversation(task.conversation);
   const { agent, routing } = member;
-  if (team === undefined || stored === undefined || agent === null || routing === null) {
+  if (team === undefined || storedConversation === undefined || agent === null || routing === null) {
     throw new Error(
       `task ${task.id}: a step is committed without team, conversation or assignment`,
     );
@@ -90,7 +90,7 @@ export function commitStep(
   const allowedFacts = selectAllowedFacts(tx, task, partial.facts);
   const { facts, conversation: before } = mergeConcurrentFacts(
     app,
-    stored,
+    storedConversation,
     task,
     member,
     allowedFacts,
@@ -110,12 +110,12 @@ export function commitStep(
 
   // 2. Append its messages to the conversation.
   const { round, goesOn, refusal } = options;
-  const shown = toEventText(goesOn === undefined ? partial.output : (round ?? ""));
+  const eventText = toEventText(goesOn === undefined ? partial.output : (round ?? ""));
   const event = {
     task: task.id,
     step: task.step.n,
     by: agent,
-    ...shown,
+    ...eventText,
     facts: factsResult.facts,
   };
   let conversation = appendStepEvents(app, factsResult.conversation, task, event, options);
@@ -134,7 +134,7 @@ export function commitStep(
   // 4. Close the step, and store its record.
   leaveSubagents(app, task, conversation);
   const record = createStepRecord(app, finished, team, facts);
-  storeStep(app, task, conversation, record, shown.text);
+  storeStep(app, task, conversation, record, eventText.text);
 
   // 5. Tell clients, and update the task.
   const committed = advanceTask(app, factsResult.task, finished, record, measure);

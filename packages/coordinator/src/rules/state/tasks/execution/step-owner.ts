@@ -58,8 +58,8 @@ export function findJournalWriter(
   app: Application,
   command: EffectIntended | EffectDone,
 ): OwnedStep | CommandResult {
-  const found = findOwnedStep(app, command);
-  if (isOwned(found) || found.outcome !== "duplicate") return found;
+  const stepOrReply = findOwnedStep(app, command);
+  if (isOwned(stepOrReply) || stepOrReply.outcome !== "duplicate") return stepOrReply;
   return { outcome: "ended", task: command.task };
 }
 

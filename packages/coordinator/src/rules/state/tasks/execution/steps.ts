@@ -51,12 +51,14 @@ export function applyAssign(app: Application, command: Assign): CommandResult {
 }
 
 export function applyStepFinished(app: Application, command: StepFinished): CommandResult {
-  const found = findOwnedStep(app, command);
-  if (!isOwned(found)) return found;
-  const { task, member } = found;
+  const stepOrReply = findOwnedStep(app, command);
+  if (!isOwned(stepOrReply)) return stepOrReply;
+  const { task, member } = stepOrReply;
+  // The worker has named some texts only by digest, and must first send those that the state lacks.
   if (command.needsTexts?.some((digest) => lacksText(app.tx, digest)))
     return { outcome: "conflict", task: task.id, lacksTexts: true };
   if (task.undoing !== undefined) {
+    // The first pass of an undo asks nobody, and defers such steps to the second (undo-passes.ts).
     const needsPerson =
       isInFirstPass(task) && (command.hasUndoQuestions || hasSkippedSubagent(app.tx, task));
     const next = needsPerson ? putOffStep(app, task) : undefined;

@@ -43,16 +43,19 @@ export function continuesOutage({ endedBy = [] }: Member, failed: StepFailed): b
   return failed.mayBeTransient === true && failed.again?.some((n) => previous.has(n)) === true;
 }
 
-/** The attempts before this failure that still count, each with its unsettled causes. */
+/**
+ * The attempts before this failure that still count, each with its unsettled causes. `endedBy` has
+ * the causes of each counted attempt, and `forgiven` is the number of attempts that don't count.
+ */
 export function listCountedAttempts(
   tx: StateReader,
   failed: StepFailed,
   { attempt, forgiven = 0, endedBy = [] }: Member,
 ): readonly Causes[] {
-  const again = new Set(failed.again);
+  const effectsToRepeat = new Set(failed.again);
   const isUnsettled = (n: number): boolean => {
     const effect = tx.effect(failed.task, failed.step, failed.member, n);
-    return effect?.outcome == null || effect.again === true || again.has(n);
+    return effect?.outcome == null || effect.again === true || effectsToRepeat.has(n);
   };
 
   // Attempts before level 8 have no stored causes.
@@ -63,6 +66,7 @@ export function listCountedAttempts(
   });
 }
 
+/** The effects that have ended this attempt: those that the next attempt must repeat (`again`). */
 export function listCauses(
   tx: StateReader,
   { task, step, member, again = [] }: StepFailed,

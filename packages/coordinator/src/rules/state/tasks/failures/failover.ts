@@ -50,7 +50,9 @@ import { recordFailedAttempt } from "./failed-attempts.ts";
  */
 const REPLACEMENTS_MAX = 2;
 
-/** A call of a model, or a read that needs no undo. */
+/**
+ * A call of a model, or a call of a tool or a service (a "deed") that only reads and needs no undo.
+ */
 function isSafeToRepeat(effect: EffectRecord): boolean {
   const { work } = effectKind(effect);
   return work === "model" || (work === "deed" && effect.readOnly === true && effect.undo !== true);
@@ -154,7 +156,7 @@ export function rotateUnavailableAgents(
   if (findRoutingChoice(tx, task, step, waiting) === undefined) return undefined;
   const replaces = [...(routing.replaces ?? []).filter((name) => name !== agent), current];
   const { kept: _, ...member } = waiting;
-  return giveStep(tx, task, {
+  return reassignStep(tx, task, {
     ...member,
     agent,
     routing: { ...routing, replaces },
@@ -211,11 +213,11 @@ function replaceAgent(
     forgiven: failed.attempt,
     routing,
   };
-  return giveStep(tx, task, member);
+  return reassignStep(tx, task, member);
 }
 
 /** Gives the step to another agent. `member` already names that agent. */
-function giveStep(
+function reassignStep(
   tx: Application["tx"],
   task: TaskRecord & { readonly step: OpenStep },
   member: Member,

@@ -44,13 +44,15 @@ export function waitForService(
   const { kind, reason, waitMs, retryAfterMs = 0, brokenModel, suspicions, needsOperator } = outage;
   for (const service of outage.reached ?? []) rememberService(app, service);
   const reached = readReachedServices(app);
+  // A key service is one customer's API key for a model. It is awaited even if it has never
+  // answered.
   const awaitedServices = outage.services.filter(
     (service) => reached.includes(service) || isKeyService(service),
   );
   const { since = app.at, tries = 0 } = member.outage ?? {};
   const until = since + waitMs;
   // As after a lost worker, the step waits for a new assignment, and uses up no attempt.
-  const released: Member = {
+  const unassignedMember: Member = {
     ...member,
     state: "waiting",
     fence: 0,
@@ -59,20 +61,21 @@ export function waitForService(
   };
 
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
-  const replaced = kind === "model" ? failOverAtOnce(app, task, member, outage) : undefined;
-  if (replaced !== undefined) {
-    app.putTask(assignPicks(app, replaced, picks));
+  const failedOverTask = kind === "model" ? failOverAtOnce(app, task, member, outage) : undefined;
+  if (failedOverTask !== undefined) {
+    app.putTask(assignPicks(app, failedOverTask, picks));
     return;
   }
 
   let next: Member;
-  let rotated: TaskRecord | undefined;
+  let rotatedTask: TaskRecord | undefined;
   const replacement = findReplacement(app.tx, task, member, outage.isCustomersFault);
   if (awaitedServices.length === 0 || replacement !== undefined) {
-    next = endWait(released, outage, "declined");
+    next = endWait(unassignedMember, outage, "declined");
   } else if (app.at >= until) {
-    next = endWait(released, outage, "expired");
+    next = endWait(unassignedMember, outage, "expired");
   } else {
+    // A suspicion counts this request's strikes at one service (see STRIKE_BACKOFF_MS).
     const suspicion = suspicions?.find(
       ({ service, strikes }) =>
         awaitedServices.includes(service) && strikes > 0 && strikes < STRIKES_TO_BLAME,
@@ -91,16 +94,16 @@ export function waitForService(
       ...(suspicions && { suspicions }),
       ...(needsOperator && { needsOperator }),
     };
-    next = { ...released, outage: wait, retryAt: Math.min(until, app.at + pauseMs) };
+    next = { ...unassignedMember, outage: wait, retryAt: Math.min(until, app.at + pauseMs) };
     // After a strike the model is known to be available. The step then stays with its agent, to
     // find out whether this request is at fault.
     if (kind === "model" && suspicion === undefined) {
       const services = [...new Set([...(member.outage?.services ?? []), ...awaitedServices])];
-      const forAll = { ...wait, services: services.sort().slice(0, limits.SERVICES_MAX) };
-      rotated = rotateUnavailableAgents(app, task, { ...next, outage: forAll });
+      const combinedWait = { ...wait, services: services.sort().slice(0, limits.SERVICES_MAX) };
+      rotatedTask = rotateUnavailableAgents(app, task, { ...next, outage: combinedWait });
     }
   }
-  app.putTask(assignPicks(app, rotated ?? replaceMember(task, next), picks));
+  app.putTask(assignPicks(app, rotatedTask ?? replaceMember(task, next), picks));
   if (member.outage === undefined || next.outage === undefined) announceOutage(app, task);
 }
 

@@ -59,9 +59,9 @@ import { recordFailedAttempt } from "./failed-attempts.ts";
 import { failOverTask, routeAgain } from "./failover.ts";
 
 export function applyStepFailed(app: Application, command: StepFailed): CommandResult {
-  const found = findOwnedStep(app, command);
-  if (!isOwned(found)) return found;
-  const { task, member } = found;
+  const stepOrReply = findOwnedStep(app, command);
+  if (!isOwned(stepOrReply)) return stepOrReply;
+  const { task, member } = stepOrReply;
   const agentName = member.agent ?? "";
 
   // 1. Record the failure.
@@ -74,18 +74,18 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
     noteRegression(app, agentName);
   }
   const address = { task: task.id, step: task.step.n, member: member.member };
-  noteFailure(app, address, member, command);
+  recordFailure(app, address, member, command);
 
   // An undo retries each of its calls itself. It also replays the step to find them, and code that
   // reads `turn.attempt` could take another path in a new attempt.
   const mayRetry = !command.terminal && task.undoing === undefined;
-  const earlier = listCountedAttempts(app.tx, command, member);
+  const earlierAttempts = listCountedAttempts(app.tx, command, member);
   const { attempts } = getRetryPolicy(app.tx, member, command);
-  const willRetry = mayRetry && earlier.length + 1 < attempts && isInTime(app.tx, command);
+  const willRetry = mayRetry && earlierAttempts.length + 1 < attempts && isInTime(app.tx, command);
 
   // 2. The failure may be blamed on a new version of the team.
-  const repeating = noteVersionFailure(app, task, member, command.error, willRetry);
-  const isVersionAtFault = repeating !== undefined;
+  const memberForOldVersion = noteVersionFailure(app, task, member, command.error, willRetry);
+  const isVersionAtFault = memberForOldVersion !== undefined;
   // Only the rejected version has this agent, so no other can repeat the step.
   const isStranded =
     isVersionAtFault &&
@@ -102,8 +102,8 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   // 3. Retry. A version's fault costs the step no attempt (`forgiven`).
   const retriesOnOldVersion = isVersionAtFault && !isStranded;
   if (retriesOnOldVersion || willRetry) {
-    const counted = retriesOnOldVersion ? earlier : [...earlier, listCauses(app.tx, command)];
-    const retried = repeating ?? (command.mayBeTransient ? excuseTrialFailure(member) : member);
+    const counted = retriesOnOldVersion ? earlierAttempts : [...earlierAttempts, listCauses(app.tx, command)];
+    const retried = memberForOldVersion ?? (command.mayBeTransient ? excuseTrialFailure(member) : member);
     const waiting: Member = {
       ...keepCountedAttempts(clearOutage(retried), counted),
       state: "waiting",
@@ -131,7 +131,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
 }
 
 /** Records the failure for display, and marks the calls that the next attempt must repeat. */
-function noteFailure(
+function recordFailure(
   app: Application,
   address: JournalAddress,
   member: Member,
@@ -189,9 +189,9 @@ function failMember(
     settleEnsemble(app, replaceMember(task, failed), picks, false);
     return;
   }
-  const replaced = failOverTask(app, task, failed, error);
-  if (replaced !== undefined) {
-    app.putTask(assignPicks(app, replaced, picks));
+  const failedOverTask = failOverTask(app, task, failed, error);
+  if (failedOverTask !== undefined) {
+    app.putTask(assignPicks(app, failedOverTask, picks));
     return;
   }
   const conversation = app.tx.conversation(task.conversation);
@@ -210,22 +210,23 @@ function failMember(
 }
 
 export function applyStepLost(app: Application, command: StepLost): CommandResult {
-  const found = findOwnedStep(app, command);
-  if (!isOwned(found)) return found;
+  const owner = findOwnedStep(app, command);
+  if (!isOwned(owner)) return owner;
 
+  // Nothing has crashed: the step's code was edited, and must replay its records once more.
   if (command.isReplay) {
     const waiting: Member = {
-      ...found.member,
+      ...owner.member,
       state: "waiting",
       fence: 0,
       workerToken: 0,
       because: "lost",
     };
-    app.putTask(assignPicks(app, replaceMember(found.task, waiting), command.assign));
+    app.putTask(assignPicks(app, replaceMember(owner.task, waiting), command.assign));
   } else {
-    loseAssignment(app, found.task, found.member, command.alone, command.assign);
+    loseAssignment(app, owner.task, owner.member, command.alone, command.assign);
   }
-  return { ...ok, task: found.task.id };
+  return { ...ok, task: owner.task.id };
 }
 
 /**
@@ -236,13 +237,13 @@ export function loseAssignment(
   app: Application,
   task: TaskRecord,
   member: Member,
-  alone: boolean,
+  needsOwnThread: boolean,
   picks: StepLost["assign"],
 ): void {
   // A step also starts anew without a crash, for example to ask a person first.
-  if (hasLostWorker(app.tx, member)) noteCrash(app, task, member, "worker");
-  else if (alone) noteCrash(app, task, member, "thread");
-  const released = releaseLost(app, member, alone);
+  if (hasLostWorker(app.tx, member)) recordCrash(app, task, member, "worker");
+  else if (needsOwnThread) recordCrash(app, task, member, "thread");
+  const released = releaseLost(app, member, needsOwnThread);
   if ("unstable" in released) {
     failMember(
       app,
@@ -256,7 +257,7 @@ export function loseAssignment(
   app.putTask(assignPicks(app, replaceMember(task, released.member), picks));
 }
 
-function noteCrash(
+function recordCrash(
   app: Application,
   { id, step }: TaskRecord,
   { member, worker, fence }: Member,

@@ -1,6 +1,6 @@
 /**
- * Finds the step that kills its worker's process, for example at a container's memory limit. All
- * steps of that worker die with it, and would move on together.
+ * Detects a poison pill: a step that kills its worker's process, for example at a container's
+ * memory limit. All steps of that worker die with it, and would move to the next worker together.
  *
  * A step that was running at two deaths is a suspect. A worker runs one suspect at a time, so the
  * others get through. A suspect fails after two more deaths. Any progress clears it.

@@ -165,6 +165,7 @@ export function checkAdmission(
     caller === undefined
       ? getRequestDefaults(app.tx, command.conversation)
       : getTaskDefaults(app.tx, app.tx.task(caller));
+  // An operator's trial run (`staffTry`) may reach internal agents, as an agent may.
   const refusal =
     validateTaskOrder(app, command, command.staffTry ? "agent" : asker, defaults) ??
     checkRequestFiles(app.tx, command);
@@ -227,12 +228,12 @@ function checkJoiner(
   }
   if (by === undefined) return undefined;
   if ("to" in by) {
-    const missing = checkReachable(app.tx, by.to, "user");
-    return missing === undefined ? undefined : refuseCommand("TRIAD_AGENT_UNKNOWN", missing);
+    const whyUnreachable = checkReachable(app.tx, by.to, "user");
+    return whyUnreachable === undefined ? undefined : refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable);
   }
-  const unknown = findUnknownSkills(by.requires, skills);
-  if (unknown !== undefined)
-    return refuseCommand("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
+  const skillError = findUnknownSkills(by.requires, skills);
+  if (skillError !== undefined)
+    return refuseCommand("TRIAD_SKILL_UNKNOWN", skillError.message, skillError.details);
   if (isOnlyForInternal(app, by.requires))
     return refuseCommand("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
   return countCandidates(app, by.requires, "user") > 0

@@ -26,16 +26,16 @@ import type { Transaction } from "../../store/transaction.ts";
 export function updateIdleState(tx: Transaction, id: string): void {
   const task = tx.task(id);
   if (task === undefined || task.scores !== undefined) return;
-  const rests = computeRest(tx, task);
+  const rests = computeIdleState(tx, task);
   if (rests === undefined && task.rests === undefined) return;
-  const { rests: before, ...plain } = task;
+  const { rests: before, ...activeTask } = task;
   const { openedAt, parent } = task;
   if (rests === undefined) {
-    tx.put(keys.task(id), plain);
+    tx.put(keys.task(id), activeTask);
     tx.remove(keys.rest(id));
     if (task.phase !== "ended") tx.put(keys.open(id), { openedAt });
   } else {
-    tx.put(keys.task(id), { ...plain, rests });
+    tx.put(keys.task(id), { ...activeTask, rests });
     tx.remove(keys.open(id));
     tx.put(keys.rest(id), { ...rests, openedAt });
   }
@@ -67,7 +67,7 @@ export function updateIdleState(tx: Transaction, id: string): void {
  * What the task waits for, and when it must be woken (`dueAt`). Undefined if the task is not
  * suspended.
  */
-function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
+function computeIdleState(tx: StateReader, task: TaskRecord): Rest | undefined {
   const { id, phase, step, startAt, deadlineAt } = task;
   if (phase === "queued" && startAt !== undefined)
     return { isForPerson: false, dueAt: pickEarlierTime(deadlineAt, startAt), questions: [] };
@@ -87,9 +87,9 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
     dueAt = pickEarlierTime(dueAt, wakeAt);
     const address = { task: id, step: step.n, member };
     for (const called of readOpenCalls(tx, address, "newestFirst")) {
-      const subagentRest = tx.task(called)?.rests;
-      if (subagentRest === undefined) return undefined;
-      isForPerson ||= subagentRest.isForPerson;
+      const subagentIdleState = tx.task(called)?.rests;
+      if (subagentIdleState === undefined) return undefined;
+      isForPerson ||= subagentIdleState.isForPerson;
     }
     for (const effect of readAskedEffects(tx, address)) {
       isForPerson ||= !isSleep(effect);
@@ -113,10 +113,10 @@ export function listInboxQuestions(
   { id, step, openedAt, deadlineAt }: TaskRecord,
 ): readonly ListedQuestion[] {
   if (step === null) return [];
-  const listed = listStepQuestions(tx, id, step).filter(
+  const questions = listStepQuestions(tx, id, step).filter(
     ({ effect }) => effect.answer?.answeredBy !== "user",
   );
-  return listed.map(
+  return questions.map(
     ({ member: { member, agent }, effect: { n, until, stop, startedAt: askedAt = openedAt } }) => {
       return {
         step: step.n,

@@ -36,12 +36,12 @@ export function finishCheck(
 ): void {
   // After this command, calls.ts cancels any subagents that the check has left running.
   app.over.push({ task: task.id, step: CHECK_STEP });
-  const charged: TaskRecord = {
+  const chargedTask: TaskRecord = {
     ...chargeTask(task, sumStepUsage(app.tx, task.id, task.step) ?? command.usage),
     step: null,
   };
   if (command.refusal !== undefined) {
-    refuseMessage(app, charged, member, command);
+    refuseMessage(app, chargedTask, member, command);
     return;
   }
   const input = app.tx.input(task.id);
@@ -58,7 +58,7 @@ export function finishCheck(
     app,
     task,
     {
-      ...(addAnswerFiles(charged, listStepFiles(app.tx, command)) ?? charged),
+      ...(addAnswerFiles(chargedTask, listStepFiles(app.tx, command)) ?? chargedTask),
       check: {
         ...task.check,
         state: "passed",
@@ -148,14 +148,14 @@ function refuseMessage(
   addUsageOfStep(app, member, command);
   app.emit({ kind: "attempt", agent, outcome: "committed", serviceMs });
   app.emit({ kind: "refused", agent, refusal: "input" });
-  const about = { step: record.n, agent, worker, attempt, fence };
-  const { outputFiles: _, ...told } = app.announce(
-    app.announce(task, { event: "routed", ...about }),
+  const eventFields = { step: record.n, agent, worker, attempt, fence };
+  const { outputFiles: _, ...announcedTask } = app.announce(
+    app.announce(task, { event: "routed", ...eventFields }),
     {
       event: "step",
-      ...about,
+      ...eventFields,
     },
   );
-  const refused: TaskRecord = { ...told, steps: record.n, firstAgent: agent, refusal: "input" };
+  const refused: TaskRecord = { ...announcedTask, steps: record.n, firstAgent: agent, refusal: "input" };
   endTask(app, refused, getConversation(app, task), "completed", { output, picks: command.assign });
 }

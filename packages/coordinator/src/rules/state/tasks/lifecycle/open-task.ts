@@ -96,9 +96,9 @@ export function addTask(
   denyApprovals(app, command.chatRequest?.denied ?? []);
 
   // 2. Find or create its conversation.
-  const found =
+  const baseConversation =
     tx.conversation(command.conversation) ?? inherit(createConversation(command.conversation));
-  const before = enterChat(app, found, command);
+  const before = enterChat(app, baseConversation, command);
 
   // 3. Store the task, and the records by which it is found.
   const task = createTaskRecord(app, command, origin, before, needsGuardrails);
@@ -114,6 +114,8 @@ export function addTask(
   }
   tx.put(keys.conversationTask(before.id, task.place), { task: task.id });
   countTask(app, task, 1);
+  // The sender's `place` is its position in a stored chat. Other chats get a new conversation with
+  // each edit, which is linked to the earlier ones so that repeated calls are detected.
   const { place, regenerates = [], otherVersions } = command.sender ?? {};
   if (place === undefined)
     noteOrigins(app, task, [otherVersions?.reported.toReversed() ?? [], regenerates].flat());

@@ -15,9 +15,10 @@ export function resumePostponed(app: Application): void {
   const { tx } = app;
   const { hasPostponed, ...meta } = tx.meta();
   if (hasPostponed !== true) return;
-  const listed = [...tx.first(keys.allPostponed, 2)];
-  if (listed.length < 2) tx.put(keys.meta, meta);
-  for (const [key, record] of listed.slice(0, 1)) {
+  // The second entry is read only to know whether the flag `hasPostponed` can be cleared.
+  const firstEntries = [...tx.first(keys.allPostponed, 2)];
+  if (firstEntries.length < 2) tx.put(keys.meta, meta);
+  for (const [key, record] of firstEntries.slice(0, 1)) {
     tx.remove(key);
     const task = tx.task(key.slice(keys.allPostponed.length));
     const { undo } = record as PostponedRecord;
@@ -29,11 +30,11 @@ export function resumePostponed(app: Application): void {
 
 function resumeEnding(
   app: Application,
-  { undoing, ...held }: TaskRecord,
+  { undoing, ...postponedTask }: TaskRecord,
   undo: NonNullable<PostponedRecord["undo"]>,
 ): void {
-  if (undoing === undefined) throw new Error(`task ${held.id} undoes nothing`);
-  const task = { ...held, step: undo.step, deadlineAt: undo.deadlineAt };
+  if (undoing === undefined) throw new Error(`task ${postponedTask.id} undoes nothing`);
+  const task = { ...postponedTask, step: undo.step, deadlineAt: undo.deadlineAt };
   const conversation = getConversation(app, task);
   if (beginUndo(app, task, conversation, undoing, undo)) return;
   const { status, error, step } = undoing;

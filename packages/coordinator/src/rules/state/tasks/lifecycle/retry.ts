@@ -107,8 +107,8 @@ export function reopenTask(
     deadlineAt: task.deadlineAt !== null && task.deadlineAt <= app.at ? null : task.deadlineAt,
   };
   // The task's end has added the failed step's usage. The step's next end adds it again.
-  const unpaid = refundTask(open, sumStepUsage(app.tx, task.id, failedStep) ?? NO_USAGE);
-  return resumeTask(app, app.announce(unpaid, { event: "retried", step: open.steps + 1 }), picks);
+  const refundedTask = refundTask(open, sumStepUsage(app.tx, task.id, failedStep) ?? NO_USAGE);
+  return resumeTask(app, app.announce(refundedTask, { event: "retried", step: open.steps + 1 }), picks);
 }
 
 /**

@@ -111,8 +111,8 @@ function occupyConversation(
 ): ConversationRecord {
   const waiting =
     before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
-  const known = waiting?.phase === "open" ? reportOpenStep(app, before, waiting, "waits") : before;
-  return { ...known, busy: task };
+  const conversation = waiting?.phase === "open" ? reportOpenStep(app, before, waiting, "waits") : before;
+  return { ...conversation, busy: task };
 }
 
 /**
@@ -193,7 +193,7 @@ export interface EndOptions {
 export function endTask(
   app: Application,
   before: TaskRecord,
-  earlier: ConversationRecord,
+  conversationBefore: ConversationRecord,
   status: EndStatus,
   ending: EndOptions,
 ): void {
@@ -203,8 +203,8 @@ export function endTask(
   const step = ending.failedStep ?? before.step;
   const conversation =
     ending.isUndone === true || isHeldByGuardrail(before)
-      ? earlier
-      : reportOpenStep(app, earlier, before, status === "completed" ? "committed" : "stopped");
+      ? conversationBefore
+      : reportOpenStep(app, conversationBefore, before, status === "completed" ? "committed" : "stopped");
   const undoes = status !== "completed" && ending.keepsWork !== true;
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
     return;
@@ -273,14 +273,14 @@ export function continueUndo(
   before: TaskRecord,
   picks: readonly Assignment[],
 ): void {
-  applyStepUndone(app, before, (task, { status, error, step, from: first = step }) => {
-    const from = first === null ? null : chooseRetryStep(app, task, first);
+  applyStepUndone(app, before, (task, { status, error, step, from: earliestUndoneStep = step }) => {
+    const retryStep = earliestUndoneStep === null ? null : chooseRetryStep(app, task, earliestUndoneStep);
     const ending = {
       picks,
       isUndone: true as const,
       stoppedStep: step,
       ...(error === null ? {} : { error }),
-      ...(from === null ? {} : { failedStep: from }),
+      ...(retryStep === null ? {} : { failedStep: retryStep }),
     };
     endTask(app, task, getConversation(app, task), status, ending);
   });
@@ -322,9 +322,9 @@ function leaveConversation(
   const text = describeEnd(task, ending.error);
   // After a completed task, a note about calls would come between the answer and the `ended` event.
   // So the next step to start reports any remaining changes.
-  const told = task.status === "completed" ? before : reportEarlyEnd(app, before, task, ending);
+  const withCallReport = task.status === "completed" ? before : reportEarlyEnd(app, before, task, ending);
   const conversation = app.append(
-    { ...told, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
+    { ...withCallReport, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },
   );
   app.ended.push({ task: task.id, sees: conversation.events });

@@ -52,30 +52,30 @@ function findToolList(effect: EffectRecord): string | undefined {
   return equality?.mayNeedApproval && getToolList(calledName(effect));
 }
 
-export function indexCallOfTool(app: Application, begun: PlacedEffect): void {
-  const list = findToolList(begun.effect);
+export function indexCallOfTool(app: Application, newCall: PlacedEffect): void {
+  const list = findToolList(newCall.effect);
   if (list === undefined) return;
-  const root = findRootTask(app.tx, begun.task);
-  const others = readList(app.tx, root, list).filter((one) => !isSameToolCall(one, begun));
-  writeList(app, root, list, [...others, begun]);
+  const root = findRootTask(app.tx, newCall.task);
+  const others = readList(app.tx, root, list).filter((one) => !isSameToolCall(one, newCall));
+  writeList(app, root, list, [...others, newCall]);
 }
 
 /** Lists a new approval, and returns it with its warnings. */
-export function indexApproval(app: Application, asked: PlacedEffect, digest: string): EffectRecord {
+export function indexApproval(app: Application, newApproval: PlacedEffect, digest: string): EffectRecord {
   const { tx } = app;
-  const root = findRootTask(tx, asked.task);
+  const root = findRootTask(tx, newApproval.task);
   const addTo = (list: string): readonly PlacedEffect[] => {
-    const open = readOpenApprovals(tx, root, list).filter((one) => !isSameEffect(one, asked));
-    writeList(app, root, getApprovalList(list), [...open, asked]);
+    const open = readOpenApprovals(tx, root, list).filter((one) => !isSameEffect(one, newApproval));
+    writeList(app, root, getApprovalList(list), [...open, newApproval]);
     return open;
   };
-  addTo(getToolList(approvedCall(asked.effect)?.name ?? ""));
-  const isAskedTwice = addTo(digest).some(({ task }) => task.id !== asked.task.id);
-  const holder = findKeyHolder(tx, asked, readEqualCallsOfChat(tx, root, digest));
+  addTo(getToolList(approvedCall(newApproval.effect)?.name ?? ""));
+  const isAskedTwice = addTo(digest).some(({ task }) => task.id !== newApproval.task.id);
+  const holder = findKeyHolder(tx, newApproval, readEqualCallsOfChat(tx, root, digest));
   // The approval of another try of the same call has no `toolCall`, and its arguments are fixed.
-  const isNewCall = asked.effect.toolCall !== undefined;
-  const effect = isNewCall ? proposeEdit(asked.effect, holder?.effect.edit) : asked.effect;
-  return { ...addWarnings(app, root, { ...asked, effect }), ...(isAskedTwice && { isAskedTwice }) };
+  const isNewCall = newApproval.effect.toolCall !== undefined;
+  const effect = isNewCall ? proposeEdit(newApproval.effect, holder?.effect.edit) : newApproval.effect;
+  return { ...addWarnings(app, root, { ...newApproval, effect }), ...(isAskedTwice && { isAskedTwice }) };
 }
 
 /**
@@ -134,41 +134,46 @@ export function updateOpenApprovals(
       putEffect(app, { ...open, effect: addWarnings(app, findRootTask(tx, open.task), open) });
 }
 
-function addWarnings(app: Application, root: TaskRecord, asked: PlacedEffect): EffectRecord {
+/**
+ * Recomputes an approval's warnings. `earlierCalls` are the calls with the same tool and input that
+ * stand, and `recent` the latest calls of the tool. `promisedKeys` are the idempotency keys that
+ * the approval has said the new call will reuse.
+ */
+function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEffect): EffectRecord {
   const { tx } = app;
-  const { earlierCalls: _earlier, recent: _recent, promisedKeys, ...approval } = asked.effect;
-  const equal = readEqualCallsOfChat(tx, root, (approval.edit ?? approval.equality)?.digest ?? "");
+  const { earlierCalls: _earlier, recent: _recent, promisedKeys, ...approval } = openApproval.effect;
+  const equalCalls = readEqualCallsOfChat(tx, root, (approval.edit ?? approval.equality)?.digest ?? "");
   const usesPromisedKey = (call: ListedCall): boolean =>
     usesKey(call) && listKeys(app, call).some((key) => promisedKeys?.includes(key));
-  const holder =
-    findKeyHolder(tx, asked, equal) ??
-    findKeyBorrower(tx, asked, equal) ??
-    (promisedKeys && equal.findLast(usesPromisedKey));
-  const standing = equal.filter(({ state }) => isStanding(state)).slice(-CALLS_SHOWN);
+  const callWithSameKey =
+    findKeyHolder(tx, openApproval, equalCalls) ??
+    findKeyBorrower(tx, openApproval, equalCalls) ??
+    (promisedKeys && equalCalls.findLast(usesPromisedKey));
+  const callsInEffect = equalCalls.filter(({ state }) => isStanding(state)).slice(-CALLS_SHOWN);
 
   const toolList = getToolList(approvedCall(approval)?.name ?? "");
-  const others = listRelatedConversations(tx, root)
+  const otherCallsOfTool = listRelatedConversations(tx, root)
     .flatMap((conversation) => readList(tx, root, toolList, conversation))
-    .filter((one) => !equal.some((call) => isSameToolCall(call, one)))
+    .filter((one) => !equalCalls.some((call) => isSameToolCall(call, one)))
     .flatMap((one) => readListedCall(tx, one, "tool") ?? []);
-  const calls = [...equal, ...others]
+  const calls = [...equalCalls, ...otherCallsOfTool]
     .sort(compareStarts)
-    .filter((call, i, all) => call === holder || i >= all.length - CALLS_SHOWN);
+    .filter((call, i, all) => call === callWithSameKey || i >= all.length - CALLS_SHOWN);
   // A repeat of a tool with `effect: false` takes over one key after the other.
-  const keys = [...(promisedKeys ?? []), ...(holder ? listKeys(app, holder) : [])];
+  const keys = [...(promisedKeys ?? []), ...(callWithSameKey ? listKeys(app, callWithSameKey) : [])];
   if (calls.length === 0) return approval;
 
   // With older `defaults`, the question keeps its wording and lists no recent calls, unless
   // something could otherwise be paid twice unnoticed.
-  const { listsRecentCalls } = getTaskDefaults(tx, asked.task);
+  const { listsRecentCalls } = getTaskDefaults(tx, openApproval.task);
   const isRisky = ({ state, effect }: ListedCall): boolean =>
     state === "unknown" || (state === "failed" && effect.writes !== undefined);
   return {
     ...approval,
     ...(keys.length > 0 && { promisedKeys: [...new Set(keys)] }),
-    ...(standing.length > 0 && { earlierCalls: standing.map(toEarlierCall) }),
+    ...(callsInEffect.length > 0 && { earlierCalls: callsInEffect.map(toEarlierCall) }),
     recent: {
-      calls: calls.map((call) => toRecentCall(call, call === holder, standing.includes(call))),
+      calls: calls.map((call) => toRecentCall(call, call === callWithSameKey, callsInEffect.includes(call))),
       isInQuestion: listsRecentCalls || approval.edit !== undefined || calls.some(isRisky),
     },
   };

@@ -113,47 +113,47 @@ export function compareWithEqualCalls(
   effect: EffectRecord,
 ): EffectRecord {
   const { equality } = effect;
-  const begun = { task, place, effect };
+  const newCall = { task, place, effect };
   if (equality !== undefined && kindOf(effect) === "approval")
-    return indexApproval(app, begun, equality.digest);
-  if (equality !== undefined && isLookup(effect)) noteLookup(app, begun, equality.digest);
+    return indexApproval(app, newCall, equality.digest);
+  if (equality !== undefined && isLookup(effect)) noteLookup(app, newCall, equality.digest);
   // Only calls of a tool or a service are listed.
   if (!isAgentsDeed(effect)) return effect;
 
   // Without a rule, the call is only listed, so that approvals can show it (Q1).
-  const record = equality?.rule === undefined ? effect : applyRule(app, begun, equality.digest);
-  for (const digest of listDigests(record)) indexCall(app, begun, digest);
-  indexCallOfTool(app, begun);
+  const record = equality?.rule === undefined ? effect : applyRule(app, newCall, equality.digest);
+  for (const digest of listDigests(record)) indexCall(app, newCall, digest);
+  indexCallOfTool(app, newCall);
   return record;
 }
 
 /** Marks the call as a duplicate (Q3), or else chooses its idempotency key (Q2). */
-function applyRule(app: Application, begun: PlacedEffect, digest: string): EffectRecord {
+function applyRule(app: Application, newCall: PlacedEffect, digest: string): EffectRecord {
   const { tx } = app;
-  const others = readEqualCallsOfChat(tx, findRootTask(tx, begun.task), digest).filter(
-    (call) => !isSameEffect(call, begun),
+  const others = readEqualCallsOfChat(tx, findRootTask(tx, newCall.task), digest).filter(
+    (call) => !isSameEffect(call, newCall),
   );
   const isUnderWay = (call: ListedCall): boolean =>
     isStanding(call.state) &&
-    hasSameRoot(tx, call, begun) &&
-    !isKnownToStep(tx, call, begun.place) &&
+    hasSameRoot(tx, call, newCall) &&
+    !isKnownToStep(tx, call, newCall.place) &&
     !hasUnknownOutcome(call);
-  const isDuplicate = begun.effect.equality?.rule === "once" && others.some(isUnderWay);
-  return isDuplicate ? supersede(begun.effect) : chooseKey(app, begun, others);
+  const isDuplicate = newCall.effect.equality?.rule === "once" && others.some(isUnderWay);
+  return isDuplicate ? supersede(newCall.effect) : chooseKey(app, newCall, others);
 }
 
 /** Adds the call to the list of this digest, and drops the calls that no longer matter. */
-function indexCall(app: Application, begun: PlacedEffect, digest: string): void {
-  const root = findRootTask(app.tx, begun.task);
-  const isSame = begun.effect.equality?.digest === digest ? isSameEffect : isSameToolCall;
+function indexCall(app: Application, newCall: PlacedEffect, digest: string): void {
+  const root = findRootTask(app.tx, newCall.task);
+  const isSame = newCall.effect.equality?.digest === digest ? isSameEffect : isSameToolCall;
   // A call with an inherited key stays listed, because a retry of the key's first owner must learn
   // what has become of that key.
   const matters = ({ state, holdsKey, effect }: ListedCall): boolean =>
     isStanding(state) || holdsKey || effect.key !== undefined;
   const others = readEqualCalls(app.tx, root, digest).filter(
-    (call) => matters(call) && !isSame(call, begun),
+    (call) => matters(call) && !isSame(call, newCall),
   );
-  writeList(app, root, digest, [...others, begun]);
+  writeList(app, root, digest, [...others, newCall]);
 }
 
 /**

@@ -31,16 +31,23 @@ const INHERITANCE_MS = 24 * 3_600_000;
 const PROMISED_KEYS_MAX = 64;
 const KEY_ORIGINS_MAX = 16;
 
-/** @param others the equal calls in all versions of the chat, the oldest first */
+/**
+ * Returns the call's record with the key that it must use. In a record, `doubt` marks an unknown
+ * outcome, and `round` counts the repeats with a new key. `keyUse` says what earlier tries did with
+ * the key: nothing was sent, the service rejected it ("refused"), or something may have happened
+ * ("used"). `writes` lists their successful write requests.
+ * @param others the calls with the same tool and input in all versions of the chat, the oldest
+ * first
+ */
 export function chooseKey(
   app: Application,
-  begun: PlacedEffect,
+  newCall: PlacedEffect,
   others: readonly ListedCall[],
 ): EffectRecord {
-  const { place, effect } = begun;
+  const { place, effect } = newCall;
   const isRefused = effect.keyUse === "refused" && !effect.doubt;
   const wasTriedBefore = effect.doubt || effect.round > 0 || effect.keyUse !== undefined;
-  if (wasTriedBefore && !isRefused) return keepOwnKey(app, begun, others);
+  if (wasTriedBefore && !isRefused) return keepOwnKey(app, newCall, others);
 
   // After a question, a tool goes on with its first key.
   const runThatAsked = others.find(
@@ -50,11 +57,11 @@ export function chooseKey(
       call.effect.toolCall === effect.toolCall,
   );
   if (runThatAsked !== undefined) {
-    const { doubt, ...asked } = runThatAsked.effect;
-    if (doubt) putEffect(app, { ...runThatAsked, effect: asked });
+    const { doubt, ...askingEffect } = runThatAsked.effect;
+    if (doubt) putEffect(app, { ...runThatAsked, effect: askingEffect });
     return {
       ...effect,
-      ...readKeyHistory(asked),
+      ...readKeyHistory(askingEffect),
       ...(doubt && { doubt }),
       key: getKey(app, runThatAsked),
     };
@@ -62,27 +69,27 @@ export function chooseKey(
 
   const fitsEdit = (other: ListedCall): boolean =>
     effect.edit === undefined || other.effect.equality?.digest === effect.equality?.digest; // K3
-  const fitting = effect.round > 0 ? [] : others.filter(fitsEdit);
-  if (fitting.length === 0) return effect;
-  const holder = findKeyHolder(app.tx, begun, fitting);
-  if (holder !== undefined) return takeOverKey(app, begun, holder);
+  const candidates = effect.round > 0 ? [] : others.filter(fitsEdit);
+  if (candidates.length === 0) return effect;
+  const holder = findKeyHolder(app.tx, newCall, candidates);
+  if (holder !== undefined) return takeOverKey(app, newCall, holder);
 
-  const user = findKeyBorrower(app.tx, begun, fitting) ?? findPromisedCall(app, begun, fitting);
-  if (user === undefined) return effect;
-  const sharing: EffectRecord = { ...effect, key: getKey(app, user), sharesKey: true };
-  return shareKey(app, { ...begun, effect: sharing }, user);
+  const callUsingKey = findKeyBorrower(app.tx, newCall, candidates) ?? findPromisedCall(app, newCall, candidates);
+  if (callUsingKey === undefined) return effect;
+  const sharing: EffectRecord = { ...effect, key: getKey(app, callUsingKey), sharesKey: true };
+  return shareKey(app, { ...newCall, effect: sharing }, callUsingKey);
 }
 
 /** Finds the earlier call whose key this call's approval has promised to use (K4). */
 function findPromisedCall(
   app: Application,
-  begun: PlacedEffect,
+  newCall: PlacedEffect,
   others: readonly ListedCall[],
 ): ListedCall | undefined {
-  const { equality, inTool } = begun.effect;
+  const { equality, inTool } = newCall.effect;
   // Only a tool that may need an approval is worth the search.
   if (!equality?.mayNeedApproval && inTool?.digest === undefined) return undefined;
-  const promised = listRecordsOfCall(app.tx, begun).flatMap((one) => one.promisedKeys ?? []);
+  const promised = listRecordsOfCall(app.tx, newCall).flatMap((one) => one.promisedKeys ?? []);
   return others.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
 }
 
@@ -167,25 +174,25 @@ function listRecordsOfCall(tx: StateReader, { place, effect }: PlacedEffect): Ef
  */
 function keepOwnKey(
   app: Application,
-  begun: PlacedEffect,
+  newCall: PlacedEffect,
   others: readonly ListedCall[],
 ): EffectRecord {
-  const { effect } = begun;
+  const { effect } = newCall;
   // Inside a tool, earlier calls may have had this key too, so their outcomes must not change it.
   if (effect.parent !== undefined) return effect;
   const repeat = others.findLast(
-    (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, begun),
+    (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, newCall),
   );
   if (repeat === undefined) return effect;
-  if (repeat.holdsKey) return takeOverKey(app, begun, repeat);
-  if (usesKey(repeat)) return shareKey(app, begun, repeat);
+  if (repeat.holdsKey) return takeOverKey(app, newCall, repeat);
+  if (usesKey(repeat)) return shareKey(app, newCall, repeat);
   const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = effect;
   return { ...fresh, round: effect.round + 1 };
 }
 
-function shareKey(app: Application, begun: PlacedEffect, repeat: ListedCall): EffectRecord {
-  const { effect } = begun;
-  if (hasSameRoot(app.tx, repeat, begun)) return supersede(effect);
+function shareKey(app: Application, newCall: PlacedEffect, repeat: ListedCall): EffectRecord {
+  const { effect } = newCall;
+  if (hasSameRoot(app.tx, repeat, newCall)) return supersede(effect);
   // `once` shares no result between outermost tasks. So this call is made, the provider replays the
   // result for the shared key, and the repeat keeps the duty to undo.
   const { undo: _undo, ...withoutUndo } = effect;

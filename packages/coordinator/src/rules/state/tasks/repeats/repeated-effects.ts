@@ -10,7 +10,12 @@ import type { Application } from "../../store/application.ts";
 import { writeEffect } from "../../store/journal.ts";
 import { getKey, readKeyHistory, supersede } from "./idempotency-keys.ts";
 
-/** @param replaced the effect's own record of an earlier attempt, whose key may have been passed on */
+/**
+ * Returns the effect with the key that it inherits, if any. In a record, `doubt` marks an unknown
+ * outcome, `keyHeir` is the number of the effect that took over its key, and a higher `round` gives
+ * a new key.
+ * @param replaced the effect's own record of an earlier attempt, whose key may have been passed on
+ */
 export function inheritStepKey(
   app: Application,
   command: EffectIntended,
@@ -21,6 +26,7 @@ export function inheritStepKey(
   if (holder === undefined || holder.n === effect.n) return effect;
 
   const hadThisKey = replaced?.keyHeir !== undefined;
+  // The key must not be reused if its call was undone, or if an operator has asked for a new key.
   if (holder.undone || holder.isKeyFreed) {
     const { doubt: _doubt, isWatchDoubt: _watch, writes: _writes, ...fresh } = effect;
     return hadThisKey ? { ...fresh, round: effect.round + 1 } : effect;

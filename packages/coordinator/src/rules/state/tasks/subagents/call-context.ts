@@ -45,30 +45,32 @@ export function collectCallContext(
   const { tx } = app;
   const view = getPinnedView(tx, caller, address.member);
   const earlierCalls = findEarlierCalls(tx, caller, address, view, order);
-  const recalled = recallFacts(tx, earlierCalls);
+  const factsOfEarlierCalls = recallFacts(tx, earlierCalls);
+  // With older `defaults`, the subagent gets truncated copies. Otherwise it shares the caller's
+  // records.
   if (!getTaskDefaults(tx, caller).sharesCallerContext) {
     const { facts, notes } = fitFacts(
       order.facts,
-      readCallerFacts(tx, caller, view, recalled),
+      readCallerFacts(tx, caller, view, factsOfEarlierCalls),
       limits.CALL_FACT_BYTES_MAX,
     );
-    const room =
+    const remainingBytes =
       limits.INLINE_BODY_BYTES_MAX - utf8Length(order.input) - countDeltaBytes(facts) - NOTE_BYTES;
     return {
       facts,
-      observations: [...collectCallerMessages(app, caller, view, room), ...notes],
+      observations: [...collectCallerMessages(app, caller, view, remainingBytes), ...notes],
       inherit: (empty) => recallEvents(app, empty, earlierCalls),
     };
   }
 
   const { factBytes, factChanges = 0 } = view.conversation;
   const sharesFacts = factBytes > COPIED_FACT_BYTES_MAX;
-  const copied = sharesFacts
-    ? omitSeen(tx, caller, view, recalled)
-    : readCallerFacts(tx, caller, view, recalled);
-  const room =
+  const copiedFacts = sharesFacts
+    ? omitCallerFacts(tx, caller, view, factsOfEarlierCalls)
+    : readCallerFacts(tx, caller, view, factsOfEarlierCalls);
+  const remainingFactBytes =
     limits.FACTS_BYTES_MAX - countDeltaBytes(order.facts) - (sharesFacts ? factBytes : 0);
-  const { facts, notes } = fitFacts(order.facts, copied, room);
+  const { facts, notes } = fitFacts(order.facts, copiedFacts, remainingFactBytes);
   const onlyFiles = order.withoutMessages === true;
   const answers = onlyFiles
     ? []
@@ -89,6 +91,8 @@ export function collectCallContext(
         ...message,
       });
     if (!sharesFacts) return conversation;
+    // The id names this snapshot of the facts, so subagents that are called with it share one
+    // record.
     const id = `${caller.id} ${address.step} ${address.member} ${view.sees} ${factChanges}`;
     return inheritFacts(app, conversation, id, () =>
       toSharedFacts(readCallerFacts(tx, caller, view)),
@@ -104,24 +108,24 @@ function readCallerFacts(
   view: PinnedView,
   recalled: FactsDelta = {},
 ): FactsDelta {
-  const seen = Object.fromEntries(
+  const callerFacts = Object.fromEntries(
     Object.entries(view.facts()).map(([name, { value }]) => [name, value]),
   );
-  return { ...omitUserFacts(tx, caller, seen), ...omitSeen(tx, caller, view, recalled) };
+  return { ...omitUserFacts(tx, caller, callerFacts), ...omitCallerFacts(tx, caller, view, recalled) };
 }
 
-function omitSeen(
+function omitCallerFacts(
   tx: StateReader,
   caller: TaskRecord,
   view: PinnedView,
   recalled: FactsDelta,
 ): FactsDelta {
   if (Object.keys(recalled).length === 0) return recalled;
-  const seen = view.facts();
+  const callerFacts = view.facts();
   return omitUserFacts(
     tx,
     caller,
-    Object.fromEntries(Object.entries(recalled).filter(([name]) => !Object.hasOwn(seen, name))),
+    Object.fromEntries(Object.entries(recalled).filter(([name]) => !Object.hasOwn(callerFacts, name))),
   );
 }
 
@@ -130,8 +134,8 @@ function omitSeen(
  * had memory, and passing it on would write it to the user's memory.
  */
 function omitUserFacts(tx: StateReader, caller: TaskRecord, facts: FactsDelta): FactsDelta {
-  const ofUser = listUserFactNames(tx, caller, facts);
-  return Object.fromEntries(Object.entries(facts).filter(([name]) => !ofUser.includes(name)));
+  const userFactNames = listUserFactNames(tx, caller, facts);
+  return Object.fromEntries(Object.entries(facts).filter(([name]) => !userFactNames.includes(name)));
 }
 
 function toSharedFacts(values: FactsDelta): SharedFactsRecord {
@@ -144,15 +148,15 @@ function toSharedFacts(values: FactsDelta): SharedFactsRecord {
 
 /** The given facts, the others as far as they fit, and a note that names the rest. */
 function fitFacts(
-  given: FactsDelta,
-  others: FactsDelta,
+  explicitFacts: FactsDelta,
+  inheritedFacts: FactsDelta,
   bytesMax: number,
 ): { readonly facts: FactsDelta; readonly notes: readonly Heard[] } {
-  const facts = { ...given };
+  const facts = { ...explicitFacts };
   const leftOut: string[] = [];
   let bytesLeft = bytesMax;
-  for (const [name, value] of Object.entries(others)) {
-    if (Object.hasOwn(given, name)) continue;
+  for (const [name, value] of Object.entries(inheritedFacts)) {
+    if (Object.hasOwn(explicitFacts, name)) continue;
     bytesLeft -= countFactBytes(name, value);
     if (bytesLeft >= 0) facts[name] = value;
     else leftOut.push(name);

@@ -253,7 +253,7 @@ function createCallResult(app: Application, called: TaskRecord): EffectResult | 
   const facts = readCalledTaskFacts(app.tx, called);
   const agent = app.tx.step(id, called.steps)?.agent ?? "";
   const callReport = reportsAllCalls(app.tx, called) ? reportToCaller(app.tx, called) : "";
-  const about = {
+  const metadata = {
     task: id,
     agent,
     facts,
@@ -261,14 +261,14 @@ function createCallResult(app: Application, called: TaskRecord): EffectResult | 
     costUsd: usage?.costUsd ?? 0,
     ...(callReport !== "" && { callReport }),
   };
-  const value = JSON.stringify(about);
+  const value = JSON.stringify(metadata);
   // The result is private if the subagent could read its user's memory, because a subagent's answer
   // is not shown in the conversation.
   const person = findTaskPerson(app.tx, called);
   const isPrivate = person !== undefined && readUser(app.tx, person) !== undefined;
   const marks = { ...buildFilesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
   if (typeof output === "string")
-    return { whole: JSON.stringify({ ...about, output }), value, apart: output, marks };
+    return { whole: JSON.stringify({ ...metadata, output }), value, apart: output, marks };
   return { ...createStoredResult(output, value), ...marks };
 }
 

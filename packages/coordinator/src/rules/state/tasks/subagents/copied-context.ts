@@ -30,16 +30,17 @@ export function collectCallerMessages(
   view: PinnedView,
   bytesMax: number,
 ): readonly Heard[] {
-  const found: Heard[] = [];
+  const copiedMessages: Heard[] = [];
   let bytesLeft = Math.min(bytesMax, limits.CALL_TEXT_BYTES_MAX);
-  const note = {
+  const omissionNote = {
     by: "triad",
     text: `Earlier messages of the conversation ${view.conversation.id} are left out.`,
   };
   const { events, isWhole } = readNewestEvents(app, view);
+  // `spoken` keeps the visible messages, without rounds and without refused or hidden messages.
   for (const event of spoken(events)) {
     // A caller that is a subagent itself does not pass on what it remembers of earlier calls.
-    if (caller.parent !== undefined && event.task !== caller.id) return found;
+    if (caller.parent !== undefined && event.task !== caller.id) return copiedMessages;
     const { type, by, body, files, messages } = event;
     const text =
       body === undefined
@@ -47,8 +48,8 @@ export function collectCallerMessages(
         : `${event.text}… [only the beginning of ${body.bytes} bytes is shown]`;
     if ((text === "" && files === undefined) || type === "ended") continue;
     bytesLeft -= utf8Length(text) + utf8Length(messages ?? "");
-    if (bytesLeft < 0 || found.length >= limits.OBSERVATIONS_MAX - 1) return [note, ...found];
-    found.unshift({
+    if (bytesLeft < 0 || copiedMessages.length >= limits.OBSERVATIONS_MAX - 1) return [omissionNote, ...copiedMessages];
+    copiedMessages.unshift({
       by,
       text,
       ...labelsOf(event),
@@ -56,7 +57,7 @@ export function collectCallerMessages(
       ...(messages === undefined ? {} : { messages }),
     });
   }
-  return isWhole ? found : [note, ...found];
+  return isWhole ? copiedMessages : [omissionNote, ...copiedMessages];
 }
 
 function readNewestEvents(

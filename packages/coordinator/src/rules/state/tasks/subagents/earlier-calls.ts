@@ -126,11 +126,11 @@ export function recallEvents(
   if (newest === undefined || app.isDryRun) return empty;
   const events: TranscriptEvent[] = [];
   let bytes = 0;
-  let isCut = false;
+  let isTruncated = false;
   for (const event of listOwnEvents(app.tx, calls)) {
     bytes += countEventBytes(event);
-    isCut = bytes > limits.RECALLED_BYTES_MAX || events.length >= limits.RECALLED_EVENTS_MAX;
-    if (isCut) break; // The copy is limited, so the oldest work is left out (E3).
+    isTruncated = bytes > limits.RECALLED_BYTES_MAX || events.length >= limits.RECALLED_EVENTS_MAX;
+    if (isTruncated) break; // The copy is limited, so the oldest work is left out (E3).
     events.unshift(event);
   }
   const createNote = (text: string): CopiedEvent => ({
@@ -141,7 +141,7 @@ export function recallEvents(
     text,
   });
   return appendCopies(app, empty, [
-    createNote(isCut ? BEGINNING + OMISSION : BEGINNING),
+    createNote(isTruncated ? BEGINNING + OMISSION : BEGINNING),
     ...events.flatMap(detachEvent),
     createNote(empty.inherits?.history === undefined ? END + CONVERSATION_FOLLOWS : END),
   ]);
@@ -169,12 +169,12 @@ function* listOwnEvents(tx: StateReader, calls: readonly TaskRecord[]): Generato
 function detachEvent(event: TranscriptEvent): readonly CopiedEvent[] {
   if (event.type !== "round") return [event];
   const messages = decodeEvent(event);
-  const kept = messages.filter(({ parts }) =>
+  const portableMessages = messages.filter(({ parts }) =>
     parts.every(({ type }) => type !== "summary" && type !== "left-out"),
   );
   // A round that is stored in chunks can't be changed here.
-  if (event.body !== undefined) return kept.length === messages.length ? [event] : [];
-  return kept.length === 0
+  if (event.body !== undefined) return portableMessages.length === messages.length ? [event] : [];
+  return portableMessages.length === 0
     ? []
-    : [{ ...event, text: encodeRound(kept.map(({ model: _, ...message }) => message)) }];
+    : [{ ...event, text: encodeRound(portableMessages.map(({ model: _, ...message }) => message)) }];
 }

@@ -49,5 +49,6 @@ export function releaseFailedUndo(
     .findLast((one) => one.undoes === "call" && one.input === input);
   if (undo?.state !== "failed" || undo.call !== undefined) return;
   subtractOutcome(app, address, undo);
+  // "released" means that a person has allowed the call to be made again.
   writeEffect(app, address, { ...clearFailure(undo), state: "released" });
 }

@@ -47,6 +47,7 @@ export function askIfAgentIsGone(app: Application, id: string): void {
  */
 export function askToUndo(app: Application, task: TaskRecord, why: TaskError): void {
   const { step } = task;
+  // A step that is opened for an undo has the member to undo as its last.
   const member = step?.members.at(-1);
   if (step === null || member === undefined) throw new Error(`task ${task.id} undoes nothing`);
   // The undo has not found its first step yet.
@@ -59,6 +60,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   )
     return;
 
+  // The first pass of an undo asks nobody, and defers this step to the second (undo-passes.ts).
   const next = isInFirstPass(task) ? putOffStep(app, task) : undefined;
   if (next !== undefined) {
     const isSameStep = next.step.n === step.n && next.step.members.length === step.members.length;

@@ -127,10 +127,12 @@ export function applyStepUndone(
   const { undoing: _, ...rest } = task;
   const taskAsStopped = { ...task, step: undoing.step };
   const address = { task: id, step: step.n, member: memberIndex };
+  // `putOffStart` marks a member whose undo was deferred to the second pass (undo-passes.ts). The
+  // step is undone only if that pass (`mayAsk`) would find nothing left in it either.
   const { putOffStart, ...journal } = readJournal(app.tx, address);
   if (putOffStart !== undefined) putJournal(app, address, journal);
-  const withPutOff = { ...taskAsStopped, undoing: { ...undoing, mayAsk: true as const } };
-  const isStepUndone = findStepToUndo(app.tx, withPutOff, step.n)?.n !== step.n;
+  const taskInSecondPass = { ...taskAsStopped, undoing: { ...undoing, mayAsk: true as const } };
+  const isStepUndone = findStepToUndo(app.tx, taskInSecondPass, step.n)?.n !== step.n;
   if (isStepUndone) unmarkUndoable(app.tx, id, step.n, true);
   const { from: retryStepBefore = undoing.step } = undoing;
   // A retry begins at the earliest undone step, but does not repeat the input guardrails
@@ -189,7 +191,7 @@ export function chooseRetryStep(app: Application, task: TaskRecord, first: OpenS
   const address = { task: task.id, step: n, member: 0 };
   resetView(app, task, address, true);
   const { attempt, start } = task.step?.members[0] ?? member;
-  const later = {
+  const latestCounters = {
     attempt: Math.max(attempt, member.attempt),
     start: Math.max(start, member.start),
   };
@@ -197,7 +199,7 @@ export function chooseRetryStep(app: Application, task: TaskRecord, first: OpenS
     n,
     requires: null,
     named: member.agent,
-    members: [{ ...createMember(0, member.agent), ...later, state: "failed" }],
+    members: [{ ...createMember(0, member.agent), ...latestCounters, state: "failed" }],
   };
 }
 

@@ -132,12 +132,12 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
   });
   if (toUndo.length === 0 && allEffects.some(isExternalCall)) return undefined;
   const revertedNames = new Set(toUndo.flatMap(({ effect }) => listFactNames(effect)));
-  const standing = allEffects.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
+  const remainingEffects = allEffects.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
   return {
     n,
     sees: toUndo[0]?.sees,
     keptFacts: allEffects.flatMap(listFactNames).filter((name) => !revertedNames.has(name)),
-    mixedFacts: standing.flatMap(listFactNames).filter((name) => revertedNames.has(name)),
+    mixedFacts: remainingEffects.flatMap(listFactNames).filter((name) => revertedNames.has(name)),
   };
 }
 
@@ -165,7 +165,7 @@ function walkFacts(
   progress: FactsWalk = { from: factChanges, left: factChanges, earlier: [], touched: [] },
 ): FactsWalk {
   const currentFacts = new Map(Object.entries(readFacts(tx, id)));
-  const earlier = new Map(progress.earlier);
+  const valuesToRestore = new Map(progress.earlier);
   const changedLater = new Set(progress.touched);
   let { left: changeNumber } = progress;
   for (; changeNumber > 0 && budget.records > 0; changeNumber--, budget.records--) {
@@ -177,18 +177,18 @@ function walkFacts(
       change.after < sees ||
       (change.task === task && change.step === NO_STEP)
     )
-      return { ...progress, left: 0, earlier: [...earlier] };
+      return { ...progress, left: 0, earlier: [...valuesToRestore] };
     for (const [name, before] of change.before) {
-      const fact = earlier.has(name) ? earlier.get(name) : currentFacts.get(name);
+      const fact = valuesToRestore.has(name) ? valuesToRestore.get(name) : currentFacts.get(name);
       // A deleted fact does not name its writer, so the later changes must tell.
       const isLatestChange =
         fact == null ? !changedLater.has(name) : fact.task === task && fact.step === change.step;
       if (isLatestChange && change.task === task && isUndone(change.step, name))
-        earlier.set(name, before);
+        valuesToRestore.set(name, before);
       else changedLater.add(name);
     }
   }
-  return { ...progress, left: changeNumber, earlier: [...earlier], touched: [...changedLater] };
+  return { ...progress, left: changeNumber, earlier: [...valuesToRestore], touched: [...changedLater] };
 }
 
 /** The values to restore. Null deletes a fact: it had no value, or that value was undone too. */
@@ -198,12 +198,12 @@ function collectEarlierFacts(
   task: string,
   walk: FactsWalk,
 ): ReadonlyMap<string, Fact | null> {
-  const earlier = new Map(walk.earlier);
+  const valuesToRestore = new Map(walk.earlier);
   // Another task may have changed facts since the walk began. Those stay as they are.
   for (let changeNumber = factChanges; changeNumber > walk.from; changeNumber--)
-    for (const [name] of readFactChange(tx, id, changeNumber)?.before ?? []) earlier.delete(name);
+    for (const [name] of readFactChange(tx, id, changeNumber)?.before ?? []) valuesToRestore.delete(name);
   return new Map(
-    [...earlier].map(([name, fact]) => [
+    [...valuesToRestore].map(([name, fact]) => [
       name,
       fact !== null && fact.task !== task && wasUndone(tx, fact) ? null : fact,
     ]),

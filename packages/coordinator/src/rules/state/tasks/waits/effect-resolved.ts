@@ -106,8 +106,9 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
  * idempotency key.
  */
 function markAsFailed(effect: EffectRecord): EffectRecord {
-  const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...known } = effect;
-  return { ...known, isSpent: true, errorKind: "final" };
+  const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...withoutKeyHistory } = effect;
+  // `isSpent` means that the call has no retries left.
+  return { ...withoutKeyHistory, isSpent: true, errorKind: "final" };
 }
 
 /** For a call that was cut off by a crash, and so has no error of its own. */

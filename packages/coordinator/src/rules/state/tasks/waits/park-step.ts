@@ -7,8 +7,8 @@
  * has, because it may need only the first answer. If a worker keeps the step in memory
  * (kept-steps.ts), it needs no replay, and resumes at each answer.
  *
- * A member is one agent's part in the step, and `place` is the address of its journal. Picks are
- * the agents and workers that the leader has chosen for steps that start now.
+ * A member is one agent's part in the step. Picks are the agents and workers that the leader has
+ * chosen for steps that start now.
  */
 
 import {
@@ -38,21 +38,21 @@ import { isKept, keepStep } from "./kept-steps.ts";
 import { awaitSignal } from "./signal-waits.ts";
 
 /**
- * The delay between the first answer and the step's replay, for each DELAYED_EFFECTS effects. Each
- * start replays all effects, so a step with more of them is replayed less often.
+ * The delay between the first answer and the step's replay, for each EFFECTS_PER_DELAY effects.
+ * Each start replays all effects, so a step with more of them is replayed less often.
  */
 const REPLAY_DELAY_MS = 1_000;
-const DELAYED_EFFECTS = 256;
+const EFFECTS_PER_DELAY = 256;
 /**
  * The step has nothing to do until a called task ends, a person answers, a time or a signal comes,
  * or a service is back.
  */
 export function applyStepWaits(app: Application, command: StepWaits): CommandResult {
-  const found = findOwnedStep(app, command);
-  if (!isOwned(found)) return found;
-  if (command.outage === undefined) parkStep(app, found.task, found.member, command);
-  else waitForService(app, found, command.outage, command.assign);
-  return { ...ok, task: found.task.id };
+  const owner = findOwnedStep(app, command);
+  if (!isOwned(owner)) return owner;
+  if (command.outage === undefined) parkStep(app, owner.task, owner.member, command);
+  else waitForService(app, owner, command.outage, command.assign);
+  return { ...ok, task: owner.task.id };
 }
 
 /** Suspends the step: frees its worker, and revokes its fence (fencing token). */
@@ -90,9 +90,9 @@ export function parkStep(
   // A task that waits for a person does not block its conversation.
   freeConversation(app, waiting);
   // A result, or the decision to repeat a call, may have arrived while the step still ran.
-  const isReleased = (n: number): boolean =>
+  const isApprovedForRepeat = (n: number): boolean =>
     app.tx.effect(task.id, address.step, address.member, n)?.state === "released";
-  resumeStep(app, address, wait.assign ?? [], wait.asks?.some(isReleased));
+  resumeStep(app, address, wait.assign ?? [], wait.asks?.some(isApprovedForRepeat));
 }
 
 /** Whether the member is suspended, and the backoff of one of its calls has ended. */
@@ -151,13 +151,14 @@ function keepReachedQuestions(
 
 /**
  * Starts the waiting step again if there is a result that it has not got.
- * @param isReleased a call is to be made again, because a person has said so or its backoff is over
+ * @param mustRepeatCall a call is to be made again, because a person has said so or its backoff is
+ * over
  */
 export function resumeStep(
   app: Application,
   { task: id, step, member: memberIndex }: JournalAddress,
   picks: readonly Assignment[],
-  isReleased = false,
+  mustRepeatCall = false,
 ): void {
   const task = app.tx.task(id);
   const member = task?.step?.n === step ? task.step.members[memberIndex] : undefined;
@@ -171,17 +172,17 @@ export function resumeStep(
   const address = { task: id, step, member: memberIndex };
   const newResults = readUndeliveredResults(app.tx, address, member);
   if (isKept(member)) {
-    if (newResults.length > 0 || isReleased) resumeTask(app, replaceMember(task, ready), picks);
+    if (newResults.length > 0 || mustRepeatCall) resumeTask(app, replaceMember(task, ready), picks);
     return;
   }
   const awaitsSubagents = hasOpenCalls(app.tx, address);
   const hasOpenWaits = awaitsSubagents || readAskedEffects(app.tx, address).length > 0;
-  if (newResults.length === 0 && !isReleased && hasOpenWaits) return;
+  if (newResults.length === 0 && !mustRepeatCall && hasOpenWaits) return;
   // A result that is not a subagent's, or the last subagent's answer, resumes the step without
   // delay.
   const resumesAtOnce =
-    isReleased || newResults.some(({ call }) => call === undefined) || !awaitsSubagents;
-  const delayMs = REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, address).count / DELAYED_EFFECTS);
+    mustRepeatCall || newResults.some(({ call }) => call === undefined) || !awaitsSubagents;
+  const delayMs = REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, address).count / EFFECTS_PER_DELAY);
   const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
   const next: Member = resumesAtOnce ? ready : { ...ready, awaits: true, retryAt: replayAt };
   resumeTask(app, replaceMember(task, next), picks);

@@ -1,7 +1,7 @@
 /**
- * A step stops if its code was changed and no longer matches its recorded calls. It then asks an
- * operator what to do. Only the state has the input of the recorded call, so both the recorded and
- * the new call are added to the question here.
+ * Handles non-determinism in a replay. A step stops if its code was changed and no longer matches
+ * its recorded calls. It then asks an operator what to do. Only the state has the input of the
+ * recorded call, so both the recorded and the new call are added to the question here.
  */
 
 import { type EffectIntended, encodeCanonical, isAgentsDeed } from "@triad/protocol";
@@ -26,17 +26,18 @@ export function describeStop(
 ): Pick<EffectRecord, "question" | "stop"> {
   const { recorded: n = 0, call } = command.stop ?? {};
   const recorded = app.tx.effect(command.task, command.step, command.member, n);
-  const before =
+  const recordedInput =
     readWholeInput(app.tx, recorded ?? {}) ?? recorded?.question ?? "(its input is not stored)";
-  const now = call?.arguments ?? "";
+  const newInput = call?.arguments ?? "";
 
-  const from = Math.max(0, countEqualStart(before, now) - LEAD_LENGTH);
+  const excerptStart = Math.max(0, countCommonPrefix(recordedInput, newInput) - LEAD_LENGTH);
   const paragraphs = [command.question ?? ""];
   if (recorded)
-    paragraphs.push(`Recorded (effect ${n}): ${recorded.name} ${excerpt(before, from)}`);
-  if (call) paragraphs.push(`Now: ${call.name} ${excerpt(now, from)}`);
+    paragraphs.push(`Recorded (effect ${n}): ${recorded.name} ${excerpt(recordedInput, excerptStart)}`);
+  if (call) paragraphs.push(`Now: ${call.name} ${excerpt(newInput, excerptStart)}`);
 
-  // Stops are equal if the same edit has caused them, whatever the data of their tasks.
+  // `group` is a fingerprint of the cause. Stops get the same one if the same edit has caused them,
+  // whatever the data of their tasks.
   const version = findVersionByWorkerId(app.tx, member.worker) ?? "";
   // A different name is enough to tell two effects apart. But model calls, subagent calls and
   // questions each share one name, so their inputs are compared too.
@@ -47,7 +48,7 @@ export function describeStop(
     member.agent,
     listWords(paragraphs[0]!),
     call?.name ?? "",
-    comparesInputs ? listAddedWords(before, now) : [],
+    comparesInputs ? listAddedWords(recordedInput, newInput) : [],
   ];
   const group = app.sha256(encodeCanonical(cause)).slice(0, GROUP_LENGTH);
   const { error: _, ...change } = command.stop ?? {};
@@ -70,7 +71,7 @@ export function noteStopInTrial(
   return { ...owner, member, task: replaceMember(owner.task, member) as OwnedStep["task"] };
 }
 
-function countEqualStart(a: string, b: string): number {
+function countCommonPrefix(a: string, b: string): number {
   let count = 0;
   while (count < a.length && a[count] === b[count]) count++;
   return count;
