@@ -23,19 +23,19 @@ interface TrackedPosition {
   readonly onStill: (isStill: boolean) => void;
 }
 
-const stands = new Map<Element, TrackedPosition>();
+const trackedElements = new Map<Element, TrackedPosition>();
 const pointer = { x: Number.NaN, y: Number.NaN, aimedAt: Number.NEGATIVE_INFINITY };
 
 /**
  * Notes that the pointer has moved. A browser also sends events for a resting pointer when the page
  * moves below it, and those are ignored.
  */
-function aim({ clientX, clientY, timeStamp }: MouseEvent): void {
+function recordPointerMove({ clientX, clientY, timeStamp }: MouseEvent): void {
   if (clientX === pointer.x && clientY === pointer.y) return;
   Object.assign(pointer, { x: clientX, y: clientY, aimedAt: timeStamp });
 }
 for (const kind of ["pointermove", "pointerdown"] as const)
-  addEventListener(kind, aim, { capture: true, passive: true });
+  addEventListener(kind, recordPointerMove, { capture: true, passive: true });
 /** Scrolling counts as aiming, because the user sees what moves under the pointer. */
 addEventListener("wheel", ({ timeStamp }) => Object.assign(pointer, { aimedAt: timeStamp }), {
   capture: true,
@@ -48,50 +48,51 @@ function getPosition(element: Element): Pick<TrackedPosition, "left" | "top"> {
   return { left: left + scrollX, top: top + scrollY };
 }
 
-function moved(stand: TrackedPosition, position: Pick<TrackedPosition, "left" | "top">): void {
-  clearTimeout(stand.timer);
+function recordElementMove(tracked: TrackedPosition, position: Pick<TrackedPosition, "left" | "top">): void {
+  clearTimeout(tracked.timer);
   const timer = setTimeout(() => {
-    stand.timer = undefined;
-    stand.onStill(true);
+    tracked.timer = undefined;
+    tracked.onStill(true);
   }, STILL_MS);
-  Object.assign(stand, { ...position, movedAt: performance.now(), timer });
-  stand.onStill(false);
+  Object.assign(tracked, { ...position, movedAt: performance.now(), timer });
+  tracked.onStill(false);
 }
 
-function look(): void {
-  for (const [element, stand] of stands) {
+function checkPositions(): void {
+  for (const [element, tracked] of trackedElements) {
     const position = getPosition(element);
-    if (Math.abs(position.left - stand.left) >= 1 || Math.abs(position.top - stand.top) >= 1)
-      moved(stand, position);
+    if (Math.abs(position.left - tracked.left) >= 1 || Math.abs(position.top - tracked.top) >= 1)
+      recordElementMove(tracked, position);
   }
 }
-const changes = new MutationObserver(look);
+const observer = new MutationObserver(checkPositions);
 
 function watch(element: Element, onStill: TrackedPosition["onStill"]): () => void {
-  if (stands.size === 0) {
-    changes.observe(document.body, {
+  if (trackedElements.size === 0) {
+    observer.observe(document.body, {
       subtree: true,
       childList: true,
       characterData: true,
       attributes: true,
     });
-    addEventListener("resize", look);
+    addEventListener("resize", checkPositions);
   }
-  const stand: TrackedPosition = { left: 0, top: 0, movedAt: 0, timer: undefined, onStill };
-  stands.set(element, stand);
-  moved(stand, getPosition(element));
+  const tracked: TrackedPosition = { left: 0, top: 0, movedAt: 0, timer: undefined, onStill };
+  trackedElements.set(element, tracked);
+  recordElementMove(tracked, getPosition(element));
   return () => {
-    clearTimeout(stand.timer);
-    stands.delete(element);
-    if (stands.size > 0) return;
-    changes.disconnect();
-    removeEventListener("resize", look);
+    clearTimeout(tracked.timer);
+    trackedElements.delete(element);
+    if (trackedElements.size > 0) return;
+    observer.disconnect();
+    removeEventListener("resize", checkPositions);
   };
 }
 
 export interface Aim {
   /** False for a moment after the element has moved. */
   readonly isStill: boolean;
+  /** Whether the click counts under the rules A1 to A3. */
   readonly isMeant: (click: MouseEvent) => boolean;
 }
 
@@ -99,10 +100,11 @@ export function useAim(ref: RefObject<Element | null>): Aim {
   const [isStill, setIsStill] = useState(false);
   useLayoutEffect(() => (ref.current === null ? undefined : watch(ref.current, setIsStill)), []);
   const isMeant = ({ detail, timeStamp }: MouseEvent): boolean => {
+    // `detail` is the click count: 0 for a keyboard, and 2 for the second click of a double click.
     if (detail === 0) return true; // A3
-    const stand = ref.current === null ? undefined : stands.get(ref.current);
+    const tracked = ref.current === null ? undefined : trackedElements.get(ref.current);
     const stoodStill =
-      stand !== undefined && stand.timer === undefined && pointer.aimedAt > stand.movedAt;
+      tracked !== undefined && tracked.timer === undefined && pointer.aimedAt > tracked.movedAt;
     // This click counts as aiming for the next one: a user who is told that a click was ignored
     // looks before clicking again.
     pointer.aimedAt = timeStamp;

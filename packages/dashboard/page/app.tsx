@@ -67,7 +67,7 @@ const SECTIONS: readonly Section[] = [
   TRY,
 ];
 
-function OpenCount() {
+function OpenQuestionCount() {
   const total = useStore(urgent, (list) => list.total);
   return total === 0 ? null : <span class="count">{whole(total)}</span>;
 }
@@ -83,7 +83,7 @@ function LoadError({ route }: { readonly route: Route }) {
   );
 }
 
-function Closed() {
+function NoAccess() {
   return (
     <section class="empty">
       <h1>No access</h1>
@@ -107,7 +107,7 @@ function useRoute(): Route {
   return route;
 }
 
-function titleOf(route: Route): string {
+function getTitle(route: Route): string {
   if (route.view === "conversation") return route.id;
   if (route.view === "agent") return route.name;
   if (route.view === "user") return route.user;
@@ -141,7 +141,7 @@ function Connection() {
   );
 }
 
-function viewOf(route: Route): ComponentChildren {
+function renderView(route: Route): ComponentChildren {
   switch (route.view) {
     case "overview":
       return <OverviewView />;
@@ -216,28 +216,28 @@ function viewOf(route: Route): ComponentChildren {
 
 export function App() {
   const route = useRoute();
-  const wanted = useStore(tokenWanted);
+  const signInReason = useStore(tokenWanted);
   const cluster = useStore(overview, (view) => view?.cluster.team ?? view?.cluster.cluster);
-  const isKnown = useStore(reader, (one) => one !== undefined);
-  const closed = [
+  const isUserLoaded = useStore(reader, (one) => one !== undefined);
+  const forbiddenSections = [
     ...(useSeesAll() ? [] : [AGENTS, CLUSTER, HISTORY]),
     ...(useMay("submit") ? [] : [TRY]),
   ];
   const chat = useStore(lastChat);
-  const sections = SECTIONS.filter((section) => !closed.includes(section)).map((section) =>
+  const sections = SECTIONS.filter((section) => !forbiddenSections.includes(section)).map((section) =>
     section === TRY ? { ...TRY, href: hrefs.try(chat) } : section,
   );
-  const isOpen = !closed.some(({ views }) => views.includes(route.view));
+  const isAllowed = !forbiddenSections.some(({ views }) => views.includes(route.view));
   const main = useRef<HTMLElement>(null);
   const identity =
     route.view === "conversation" ? route.id : route.view === "agent" ? route.name : "";
-  const first = useRef(true);
+  const isFirstRender = useRef(true);
   useLayoutEffect(() => {
     // Treat another view like a new page: scroll to the top and move the keyboard focus there,
     // unless the view has placed it.
-    if (!first.current && !main.current?.contains(document.activeElement))
+    if (!isFirstRender.current && !main.current?.contains(document.activeElement))
       main.current?.focus({ preventScroll: true });
-    first.current = false;
+    isFirstRender.current = false;
     scrollTo(0, 0);
   }, [route.view, identity]);
   const skip = (event: Event): void => {
@@ -246,7 +246,7 @@ export function App() {
   };
   return (
     <>
-      <TabTitle title={titleOf(route)} />
+      <TabTitle title={getTitle(route)} />
       <header class="top">
         <a class="skip" href={location.hash || "#/"} onClick={skip}>
           Skip to the content
@@ -267,7 +267,7 @@ export function App() {
                 aria-current={isHere ? "page" : undefined}
               >
                 {name}
-                {name === INBOX.name ? <OpenCount /> : null}
+                {name === INBOX.name ? <OpenQuestionCount /> : null}
               </a>
             );
           })}
@@ -278,11 +278,11 @@ export function App() {
       </header>
       <main ref={main} tabIndex={-1}>
         <LoadError route={route} />
-        {wanted !== undefined ? (
-          <TokenForm why={wanted} />
-        ) : isKnown || route.view === "experiments" ? (
+        {signInReason !== undefined ? (
+          <TokenForm why={signInReason} />
+        ) : isUserLoaded || route.view === "experiments" ? (
           <Boundary key={`${route.view} ${identity}`}>
-            {isOpen ? viewOf(route) : <Closed />}
+            {isAllowed ? renderView(route) : <NoAccess />}
           </Boundary>
         ) : (
           <Loading what="the cluster" />

@@ -8,14 +8,14 @@ import { hasSignedIn, renewed, token } from "./session.ts";
 import { Store } from "./store.ts";
 
 /** The timeout for a coordinator's response to begin. After it, the next coordinator is asked. */
-const ANSWER_MS = 10_000;
+const HEADERS_TIMEOUT_MS = 10_000;
 /** Enough for a body of some megabytes over a slow connection. */
-const BODY_MS = 30_000;
+const BODY_TIMEOUT_MS = 30_000;
 /** An upload may be as slow as 100 KB a second. */
 const UPLOAD_BYTES_PER_MS = 100;
 /** How often all coordinators are tried before a request fails. */
 const ROUNDS = 3;
-const PAUSE_MS = 400;
+const BACKOFF_MS = 400;
 
 /** A failed request, described for people. */
 export class RequestError extends Error {
@@ -31,8 +31,8 @@ export class RequestError extends Error {
 }
 
 /** The page's own address, including the path that a proxy may add. */
-const home = new URL(".", location.href).href.replace(/\/$/, "");
-export const coordinators: Coordinators = new Coordinators(home);
+const baseUrl = new URL(".", location.href).href.replace(/\/$/, "");
+export const coordinators: Coordinators = new Coordinators(baseUrl);
 /**
  * Set if the user must sign in or enter a token: what was wrong with the last token, or an empty
  * text if there was none yet. Otherwise undefined.
@@ -44,10 +44,10 @@ export function keepOut(why: string): void {
   if (tokenWanted.value === undefined) tokenWanted.set(why);
 }
 
-async function refusal(answer: Response): Promise<RequestError> {
-  const body = (await answer.json().catch(() => undefined)) as { error?: ErrorBody } | undefined;
-  const { code = "TRIAD_INTERNAL", message = `answered ${answer.status}` } = body?.error ?? {};
-  return new RequestError(answer.status, code, message);
+async function parseErrorResponse(response: Response): Promise<RequestError> {
+  const body = (await response.json().catch(() => undefined)) as { error?: ErrorBody } | undefined;
+  const { code = "TRIAD_INTERNAL", message = `answered ${response.status}` } = body?.error ?? {};
+  return new RequestError(response.status, code, message);
 }
 
 /** Another coordinator may answer better, because this one is stopping or lags behind. */
@@ -66,7 +66,7 @@ export interface Ask {
  * @throws RequestError; an AbortError if `signal` fires
  */
 export function request(path: string, options: Ask = {}): Promise<Response> {
-  return firstAnswer(path, options, async (answer) => answer);
+  return fetchWithFailover(path, options, async (answer) => answer);
 }
 
 /**
@@ -74,25 +74,25 @@ export function request(path: string, options: Ask = {}): Promise<Response> {
  * @throws like `request`, and a SyntaxError if the answer is not JSON
  */
 export function ask<T>(path: string, options: Ask = {}): Promise<T> {
-  return firstAnswer(path, options, async (answer) => (await answer.json()) as T);
+  return fetchWithFailover(path, options, async (answer) => (await answer.json()) as T);
 }
 
-async function firstAnswer<T>(
+async function fetchWithFailover<T>(
   path: string,
   options: Ask,
-  take: (answer: Response) => Promise<T>,
+  readBody: (answer: Response) => Promise<T>,
 ): Promise<T> {
   const { method = "GET", body, signal, headers = {} } = options;
-  let last = new RequestError(0, "TRIAD_CLUSTER_UNREACHABLE", "No coordinator answers.");
+  let lastError = new RequestError(0, "TRIAD_CLUSTER_UNREACHABLE", "No coordinator answers.");
   for (let attempt = 0; attempt < ROUNDS * coordinators.all.length; attempt++) {
     if (attempt > 0 && attempt % coordinators.all.length === 0)
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      await new Promise((resolve) => setTimeout(resolve, BACKOFF_MS));
     const url = coordinators.current;
-    const sent = token();
+    const sentToken = token();
     const init = {
       method,
       headers: {
-        ...(sent === undefined ? {} : { authorization: `Bearer ${sent}` }),
+        ...(sentToken === undefined ? {} : { authorization: `Bearer ${sentToken}` }),
         ...(body === undefined || body instanceof Blob
           ? {}
           : { "content-type": "application/json" }),
@@ -100,55 +100,55 @@ async function firstAnswer<T>(
       },
       ...(body === undefined ? {} : { body: body instanceof Blob ? body : JSON.stringify(body) }),
     };
-    const answer = await attemptAt(`${url}${path}`, init, signal, take);
-    if (answer !== undefined && "taken" in answer) return answer.taken;
-    if (answer !== undefined) {
-      last = answer.refused;
-      if (last.status === 401) {
-        if (await renewed(sent)) continue;
+    const result = await fetchOnce(`${url}${path}`, init, signal, readBody);
+    if (result !== undefined && "taken" in result) return result.taken;
+    if (result !== undefined) {
+      lastError = result.refused;
+      if (lastError.status === 401) {
+        if (await renewed(sentToken)) continue;
         keepOut(
-          sent === undefined
+          sentToken === undefined
             ? ""
             : hasSignedIn()
-              ? last.message
+              ? lastError.message
               : "The cluster rejected this token.",
         );
       }
-      if (!shouldTryNextCoordinator(last.status)) throw last;
+      if (!shouldTryNextCoordinator(lastError.status)) throw lastError;
     }
     coordinators.moveOn(url);
   }
-  throw last;
+  throw lastError;
 }
 
 type Attempt<T> = { readonly taken: T } | { readonly refused: RequestError };
 
 /**
- * Asks one coordinator. The response's headers and the work of `take` each have their own timeout.
- * Returns undefined if the coordinator does not respond or the response breaks off. A stream that
- * `take` returns unread has no timeout.
+ * Sends the request to one coordinator. The response's headers and `readBody` each have their own
+ * timeout. Returns undefined if the coordinator does not respond or the response breaks off. A
+ * stream that `readBody` returns unread has no timeout.
  */
-async function attemptAt<T>(
+async function fetchOnce<T>(
   url: string,
   init: RequestInit,
-  given: AbortSignal | undefined,
-  take: (answer: Response) => Promise<T>,
+  callerSignal: AbortSignal | undefined,
+  readBody: (answer: Response) => Promise<T>,
 ): Promise<Attempt<T> | undefined> {
-  const late = new AbortController();
-  const giveUp = (): void => late.abort();
+  const timeout = new AbortController();
+  const giveUp = (): void => timeout.abort();
   let timer = setTimeout(
     giveUp,
-    ANSWER_MS + (init.body instanceof Blob ? init.body.size / UPLOAD_BYTES_PER_MS : 0),
+    HEADERS_TIMEOUT_MS + (init.body instanceof Blob ? init.body.size / UPLOAD_BYTES_PER_MS : 0),
   );
-  const signal = given === undefined ? late.signal : AbortSignal.any([given, late.signal]);
+  const signal = callerSignal === undefined ? timeout.signal : AbortSignal.any([callerSignal, timeout.signal]);
   try {
-    const answer = await fetch(url, { ...init, signal, cache: "no-store" });
+    const response = await fetch(url, { ...init, signal, cache: "no-store" });
     clearTimeout(timer);
-    timer = setTimeout(giveUp, BODY_MS);
-    return answer.ok ? { taken: await take(answer) } : { refused: await refusal(answer) };
+    timer = setTimeout(giveUp, BODY_TIMEOUT_MS);
+    return response.ok ? { taken: await readBody(response) } : { refused: await parseErrorResponse(response) };
   } catch (error) {
     // The caller aborted, or the answer is not JSON. Another coordinator would not help.
-    if (given?.aborted || error instanceof SyntaxError) throw error;
+    if (callerSignal?.aborted || error instanceof SyntaxError) throw error;
     return undefined;
   } finally {
     clearTimeout(timer);

@@ -11,24 +11,26 @@ export interface FormField {
   readonly kind: "text" | "number" | "choice" | "json";
   readonly choices: readonly Json[];
   readonly isRequired: boolean;
+  /** The field's description in the schema. */
   readonly about: string;
-  /** Its value at first, and that value as the field shows it. */
+  /** The initial value. */
   readonly given: Json | undefined;
+  /** The initial value as the form shows it. */
   readonly text: string;
 }
 
-const objectOf = (value: Json | undefined): Fields =>
+const toObject = (value: Json | undefined): Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {};
 
 /** Empty if neither the schema nor the value names a field. */
 export function formFields(schema: Json | undefined, value?: Json): readonly FormField[] {
-  const { properties, required } = objectOf(schema);
-  const values = new Map(Object.entries(objectOf(value)));
-  return [...new Set([...Object.keys(objectOf(properties)), ...values.keys()])].map((name) => {
+  const { properties, required } = toObject(schema);
+  const values = new Map(Object.entries(toObject(value)));
+  return [...new Set([...Object.keys(toObject(properties)), ...values.keys()])].map((name) => {
     const given = values.get(name);
-    const { type = typeof given, enum: listed, description } = objectOf(objectOf(properties)[name]);
-    const choices = Array.isArray(listed)
-      ? (listed as readonly Json[])
+    const { type = typeof given, enum: enumValues, description } = toObject(toObject(properties)[name]);
+    const choices = Array.isArray(enumValues)
+      ? (enumValues as readonly Json[])
       : type === "boolean"
         ? [true, false]
         : [];
@@ -64,7 +66,7 @@ export function typedValue(text: string): Json {
   return value === undefined || longNumberIn(text) !== undefined ? text : value;
 }
 
-function valueIn(field: FormField, text: string): Json | undefined {
+function parseFieldValue(field: FormField, text: string): Json | undefined {
   if (text === field.text && field.given !== undefined) return field.given;
   if (text === "") return field.kind === "text" && field.isRequired ? "" : undefined;
   if (field.kind === "choice") return field.choices.find((choice) => textOf(choice) === text);
@@ -75,10 +77,10 @@ function valueIn(field: FormField, text: string): Json | undefined {
 }
 
 /** Empty fields are left out, and untouched ones keep their value. */
-export function formValue(fields: readonly FormField[], typed: ReadonlyMap<string, string>): Json {
+export function formValue(fields: readonly FormField[], textByField: ReadonlyMap<string, string>): Json {
   const values = fields.map((field) => [
     field.name,
-    valueIn(field, typed.get(field.name) ?? field.text),
+    parseFieldValue(field, textByField.get(field.name) ?? field.text),
   ]);
   return Object.fromEntries(values.filter(([, value]) => value !== undefined));
 }

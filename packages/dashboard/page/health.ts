@@ -22,6 +22,7 @@ export interface Health {
   readonly sentence: string;
 }
 
+/** A problem that is listed under "Needs attention". */
 export interface Need {
   readonly key: string;
   readonly state: "warn" | "bad";
@@ -30,6 +31,7 @@ export interface Need {
   /** The next step. Commands and files are in backticks. */
   readonly next?: string;
   readonly href?: string;
+  /** The ids of the processes whose logs are linked. */
   readonly logs?: readonly string[];
 }
 
@@ -45,7 +47,7 @@ interface StateHash {
 }
 
 /** The coordinators whose hash differs from another's at the same log entry. */
-function unequal(hashes: readonly StateHash[]): readonly string[] {
+function findMismatches(hashes: readonly StateHash[]): readonly string[] {
   const known = hashes.filter(({ index, hash }) => index > 0 && hash !== "");
   return known
     .filter((one) => known.some((other) => one.index === other.index && one.hash !== other.hash))
@@ -68,26 +70,26 @@ export function differing({ cluster, health }: OverviewView): ReadonlySet<string
     const check = health.checks[id];
     return check === undefined ? [] : [{ id, ...check }];
   });
-  return new Set([...unequal(states), ...unequal(checkpoints)]);
+  return new Set([...findMismatches(states), ...findMismatches(checkpoints)]);
 }
 
 /** Whether the coordinator's state was compared with another's and is equal. */
 export function isCompared({ cluster, health }: OverviewView, id: string): boolean {
-  const own = cluster.coordinators.find((one) => one.id === id);
+  const coordinator = cluster.coordinators.find((one) => one.id === id);
   const check = health.checks[id];
   return cluster.coordinators.some((other) => {
-    if (other.id === id || own === undefined || !isUp(other.role)) return false;
-    const same =
-      own.appliedIndex === other.appliedIndex &&
-      own.stateHash !== "" &&
-      own.stateHash === other.stateHash;
-    const theirs = health.checks[other.id];
+    if (other.id === id || coordinator === undefined || !isUp(other.role)) return false;
+    const hasSameState =
+      coordinator.appliedIndex === other.appliedIndex &&
+      coordinator.stateHash !== "" &&
+      coordinator.stateHash === other.stateHash;
+    const otherCheck = health.checks[other.id];
     return (
-      same ||
+      hasSameState ||
       (check !== undefined &&
         check.index > 0 &&
-        check.index === theirs?.index &&
-        check.hash === theirs.hash)
+        check.index === otherCheck?.index &&
+        check.hash === otherCheck.hash)
     );
   });
 }
@@ -97,10 +99,10 @@ export function isCompared({ cluster, health }: OverviewView, id: string): boole
  * @param at time of its data, in milliseconds since the epoch
  */
 export function unreachable(at: number, isOld: boolean): Health {
-  const shown = `This page shows the cluster as it was at ${clockTime(at)}, and keeps trying.`;
+  const staleDataHint = `This page shows the cluster as it was at ${clockTime(at)}, and keeps trying.`;
   return isOld
-    ? { state: "bad", word: "Not reachable", sentence: `No coordinator answers. ${shown}` }
-    : { state: "warn", word: "Reconnecting", sentence: shown };
+    ? { state: "bad", word: "Not reachable", sentence: `No coordinator answers. ${staleDataHint}` }
+    : { state: "warn", word: "Reconnecting", sentence: staleDataHint };
 }
 
 export function healthOf(view: OverviewView, samples: readonly Sample[] = []): Health {
@@ -141,26 +143,26 @@ export function healthOf(view: OverviewView, samples: readonly Sample[] = []): H
 }
 
 /** "c1's", or "c1's and c2's". */
-const plainList = (names: readonly string[]): string =>
+const joinPossessives = (names: readonly string[]): string =>
   names.map((name) => `${name}'s`).join(" and ");
 
 /** What is wrong with the cluster itself, the worst first. */
 export function faultsOf(view: OverviewView): readonly Need[] {
   const { unreadTexts } = view.cluster;
-  const differ = [...differing(view)];
+  const divergedIds = [...differing(view)];
   const diverged: Need = {
     key: "diverged",
     state: "bad",
     title: "Data differs",
-    what: `${plainList(differ)} data differs from the other coordinators'.`,
-    logs: differ,
+    what: `${joinPossessives(divergedIds)} data differs from the other coordinators'.`,
+    logs: divergedIds,
     next: "A coordinator in the minority stops by itself. Keep its folder, and replace it: `triad coordinators replace ID`.",
   };
   return [
     ...clusterFaults(view.cluster, view.sample.at),
     ...describeVersionFaults(view.cluster),
     ...listStorageWarnings(view.cluster),
-    ...(differ.length === 0 ? [] : [diverged]),
+    ...(divergedIds.length === 0 ? [] : [diverged]),
     ...(unreadTexts === undefined
       ? []
       : [{ key: "language", ...describeUnreadTexts(unreadTexts) }]),
@@ -230,14 +232,15 @@ export function tasksInNeed(
   { sample, cluster }: OverviewView,
   samples: readonly Sample[],
 ): readonly Need[] {
-  const lately = (key: "failed" | "expired"): Need[] => {
+  const reportRecent = (key: "failed" | "expired"): Need[] => {
     const count = sumSamples(samples, (one) => one[key] ?? 0);
     const title = `${plural(count, "task")} ${key} in the last ten minutes`;
     return count === 0
       ? []
       : [{ key, state: "warn", title, what: "", href: hrefs.tasks({ status: [key] }) }];
   };
-  const placed = samples.findLast(({ unplaced }) => unplaced === 0);
+  // `unplaced` counts the tasks that wait for a worker.
+  const lastWithoutBacklog = samples.findLast(({ unplaced }) => unplaced === 0);
   const fenced = sumSamples(samples, (one) => one.fenced);
   const pool = cluster.pools?.find(({ waiting }) => waiting > 0)?.pool;
   const poolFlag = pool === undefined ? "" : ` --pool ${pool}`;
@@ -247,11 +250,11 @@ export function tasksInNeed(
       href: hrefs.tasks({ status: ["running"] }),
       state: "warn",
       title: `${plural(sample.unplaced, "task")} without a worker`,
-      what: `Every worker that could run their next step is full or down${placed === undefined ? "" : `, since ${clockTime(placed.at)}`}.`,
+      what: `Every worker that could run their next step is full or down${lastWithoutBacklog === undefined ? "" : `, since ${clockTime(lastWithoutBacklog.at)}`}.`,
       next: `If this lasts, add workers with \`triad scale workers N${poolFlag}\`, or raise the \`concurrency\` of the agent.`,
     },
-    ...lately("failed"),
-    ...lately("expired"),
+    ...reportRecent("failed"),
+    ...reportRecent("expired"),
     fenced > 0 && {
       key: "fenced",
       state: "warn",

@@ -4,6 +4,7 @@ import { parsedJson } from "@triad/protocol/words";
 /** A longer text is shown as it is. */
 const LENGTH_MAX = 1_000_000;
 const DEPTH_MAX = 32;
+/** Matches a string, an empty object or list, a punctuation mark, or white space. */
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\],:]|\s+/g;
 
 /**

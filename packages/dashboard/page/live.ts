@@ -24,6 +24,7 @@ const SILENCE_MS = 5_000;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 4_000;
 
+/** The state of the connection to the cluster. */
 export type Link =
   | { readonly state: "connecting" }
   | { readonly state: "live"; readonly coordinator: string }
@@ -48,7 +49,7 @@ export const samples: Store<readonly Sample[]> = new Store<readonly Sample[]>([]
 export const now: Store<number> = new Store(Date.now());
 
 /** An overview comes every second. After this time without one, nobody answers. */
-const OLD_MS = 3_000;
+const STALE_AFTER_MS = 3_000;
 
 /**
  * Whether the overview is the cluster's current state. `late`: the connection broke a moment ago.
@@ -57,16 +58,16 @@ const OLD_MS = 3_000;
 export type Freshness = "current" | "late" | "old";
 export const freshness: Store<Freshness> = new Store<Freshness>("late");
 /** When the last overview arrived, by the browser's clock. */
-let heardAt = Date.now();
+let lastOverviewAt = Date.now();
 
-function lose(error: RequestError | undefined): void {
+function markDisconnected(error: RequestError | undefined): void {
   link.set({ state: "lost", dataAt: overview.value?.sample.at ?? ownSpace.value?.at, error });
   if (freshness.value === "current") freshness.set("late");
 }
 
 function tick(): void {
   now.set(Date.now());
-  if (now.value - heardAt >= OLD_MS) freshness.set("old");
+  if (now.value - lastOverviewAt >= STALE_AFTER_MS) freshness.set("old");
 }
 
 type TaskListener = (rows: readonly TaskRow[], more: boolean) => void;
@@ -83,7 +84,7 @@ export function onTasks(listener: TaskListener): () => void {
 
 type LiveEvent = LiveEventView | SpaceEventView;
 
-function take(event: LiveEvent): void {
+function applyEvent(event: LiveEvent): void {
   if (event.event === "hello") {
     coordinators.learn(event.data.http);
     samples.set(joined(samples.value, event.data.samples));
@@ -92,7 +93,7 @@ function take(event: LiveEvent): void {
     for (const listener of taskListeners) listener([], true);
   } else if (event.event === "overview") {
     overview.set(event.data);
-    heardAt = Date.now();
+    lastOverviewAt = Date.now();
     freshness.set("current");
     // The first overview repeats the last sample of the `hello` event.
     if (samples.value.at(-1)?.at !== event.data.sample.at)
@@ -100,7 +101,7 @@ function take(event: LiveEvent): void {
     coordinators.learn(event.data.cluster.coordinators.map(({ http }) => http));
   } else if (event.event === "space") {
     ownSpace.set(event.data);
-    heardAt = Date.now();
+    lastOverviewAt = Date.now();
     freshness.set("current");
   } else {
     for (const listener of taskListeners) listener(event.data.tasks, event.data.more);
@@ -113,7 +114,7 @@ function take(event: LiveEvent): void {
  */
 function dispatchEvent(event: LiveEvent): void {
   try {
-    take(event);
+    applyEvent(event);
   } catch (error) {
     reportError(error);
   }
@@ -122,11 +123,11 @@ function dispatchEvent(event: LiveEvent): void {
 /** Follows the cluster while the page is open, or until the user must sign in, which reloads it. */
 export async function followCluster(): Promise<void> {
   setInterval(tick, 1_000);
-  let pauseMs = RETRY_MS;
+  let backoffMs = RETRY_MS;
   for (;;) {
     // The coordinator that was asked, until one answers. A request itself moves on from
     // coordinators that don't answer.
-    let heard = coordinators.current;
+    let streamSource = coordinators.current;
     let error: RequestError | undefined;
     void learnReader();
     try {
@@ -135,18 +136,18 @@ export async function followCluster(): Promise<void> {
         signal,
         silenceMs: SILENCE_MS,
       })) {
-        if ((event as LiveEvent).event === "hello") heard = coordinators.current;
+        if ((event as LiveEvent).event === "hello") streamSource = coordinators.current;
         dispatchEvent(event as LiveEvent);
-        pauseMs = RETRY_MS;
+        backoffMs = RETRY_MS;
       }
     } catch (reason) {
       // Any other error means that the connection broke or was silent for too long.
       if (reason instanceof RequestError) error = reason;
     }
-    lose(error);
+    markDisconnected(error);
     if (tokenWanted.value !== undefined) return;
-    coordinators.moveOn(heard);
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
-    pauseMs = Math.min(RETRY_MS_MAX, pauseMs * 2);
+    coordinators.moveOn(streamSource);
+    await new Promise((resolve) => setTimeout(resolve, backoffMs));
+    backoffMs = Math.min(RETRY_MS_MAX, backoffMs * 2);
   }
 }

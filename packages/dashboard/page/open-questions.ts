@@ -19,7 +19,7 @@ export const urgent: Store<QuestionList & { readonly error?: unknown }> = new St
 export const questionChanges: Store<number> = new Store(0);
 
 export function followQuestions(): void {
-  let waiting = 0;
+  let waitingTasks = 0;
   let isStale = false;
   const reread = new Reread(() =>
     ask<QuestionList>(`/v1/questions?limit=${URGENT_SHOWN}`).then(
@@ -30,22 +30,23 @@ export function followQuestions(): void {
       },
     ),
   );
+  // `more` means that tasks have changed that are not among the rows.
   onTasks((rows, more) => {
     const isShown = (id: string): boolean => urgent.value.questions.some(({ task }) => task === id);
     isStale ||=
-      (more && waiting + urgent.value.total > 0) ||
+      (more && waitingTasks + urgent.value.total > 0) ||
       rows.some(({ task, waitingFor }) => waitingFor !== undefined || isShown(task));
   });
   // The event stream drives this instead of a timer, because browsers slow down the timers of a
   // background tab.
-  const look = (): void => {
-    const before = waiting;
-    waiting = overview.value?.sample.waiting ?? ownSpace.value?.waiting ?? 0;
-    if (!isStale && waiting === before) return;
+  const refetchIfChanged = (): void => {
+    const before = waitingTasks;
+    waitingTasks = overview.value?.sample.waiting ?? ownSpace.value?.waiting ?? 0;
+    if (!isStale && waitingTasks === before) return;
     isStale = false;
     questionChanges.set(questionChanges.value + 1);
     reread.want();
   };
-  overview.follow(look);
-  ownSpace.follow(look);
+  overview.follow(refetchIfChanged);
+  ownSpace.follow(refetchIfChanged);
 }

@@ -59,12 +59,12 @@ export interface UsageChoice {
   readonly model: string;
 }
 
-/** Decodes a word of a path. An invalid encoding leaves the word unchanged. */
-function decoded(word: string): string {
+/** Decodes a segment of a path. An invalid encoding leaves it unchanged. */
+function decodeSegment(segment: string): string {
   try {
-    return decodeURIComponent(word);
+    return decodeURIComponent(segment);
   } catch {
-    return word;
+    return segment;
   }
 }
 
@@ -72,55 +72,55 @@ export function parseRoute(hash: string): Route {
   const [path = "", query = ""] = hash.replace(/^#/, "").split("?", 2);
   const [first = "", second = ""] = path.split("/").filter((word) => word !== "");
   const params = new URLSearchParams(query);
-  const word = (name: string): string => params.get(name) ?? "";
-  const step = Number.parseInt(word("step"), 10) || 0;
+  const getParam = (name: string): string => params.get(name) ?? "";
+  const step = Number.parseInt(getParam("step"), 10) || 0;
   switch (first) {
     case "":
       return { view: "overview" };
     case "tasks":
       return {
         view: "tasks",
-        status: word("status").split(",").filter(Boolean),
-        agent: word("agent"),
-        q: word("q"),
-        since: word("since"),
-        order: parseOrder(word("order")),
-        ...(word("refused") === "true" ? { refused: true } : {}),
-        ...(word("failedCall") === "" ? {} : { failedCall: word("failedCall") }),
-        ...(word("subagents") === "true" ? { subagents: true } : {}),
-        ...(word("low") === "" ? {} : { low: word("low") }),
+        status: getParam("status").split(",").filter(Boolean),
+        agent: getParam("agent"),
+        q: getParam("q"),
+        since: getParam("since"),
+        order: parseOrder(getParam("order")),
+        ...(getParam("refused") === "true" ? { refused: true } : {}),
+        ...(getParam("failedCall") === "" ? {} : { failedCall: getParam("failedCall") }),
+        ...(getParam("subagents") === "true" ? { subagents: true } : {}),
+        ...(getParam("low") === "" ? {} : { low: getParam("low") }),
       };
     case "conversations":
       if (second === "") break;
       return {
         view: "conversation",
-        id: decoded(second),
-        task: word("task"),
+        id: decodeSegment(second),
+        task: getParam("task"),
         step,
-        ...(word("call") === "" ? {} : { call: word("call") }),
-        ...(word("run") === "" ? {} : { run: word("run") }),
+        ...(getParam("call") === "" ? {} : { call: getParam("call") }),
+        ...(getParam("run") === "" ? {} : { run: getParam("run") }),
       };
     case "user":
-      if (word("name") === "") break;
-      return { view: "user", user: word("name"), space: word("space") };
+      if (getParam("name") === "") break;
+      return { view: "user", user: getParam("name"), space: getParam("space") };
     case "agents":
-      return second === "" ? { view: "agents" } : { view: "agent", name: decoded(second) };
+      return second === "" ? { view: "agents" } : { view: "agent", name: decodeSegment(second) };
     case "try":
-      return { view: "try", conversation: word("conversation"), task: word("task"), step };
+      return { view: "try", conversation: getParam("conversation"), task: getParam("task"), step };
     case "compare":
-      if (word("task") === "") break;
-      return { view: "compare", task: word("task"), step, tried: word("tried") };
+      if (getParam("task") === "") break;
+      return { view: "compare", task: getParam("task"), step, tried: getParam("tried") };
     case "inbox":
-      return { view: "inbox", agent: word("agent") };
+      return { view: "inbox", agent: getParam("agent") };
     case "usage":
-      return { view: "usage", days: word("days"), agent: word("agent"), model: word("model") };
+      return { view: "usage", days: getParam("days"), agent: getParam("agent"), model: getParam("model") };
     case "cluster":
       return { view: "cluster" };
     case "history":
       return { view: "history" };
     case "logs":
       if (second === "") break;
-      return { view: "log", id: decoded(second) };
+      return { view: "log", id: decodeSegment(second) };
     case "experiments":
       return { view: "experiments" };
     default:
@@ -138,6 +138,7 @@ export function withQuery(path: string, values: Readonly<Record<string, string |
   return query.size === 0 ? path : `${path}?${query}`;
 }
 
+/** `Filter` in task-rows.ts explains these fields. */
 interface TaskFilter {
   readonly status?: readonly string[];
   readonly agent?: string;

@@ -27,7 +27,7 @@ interface Attempt {
   readonly hash: string;
 }
 
-function kept<T>(key: string): T | undefined {
+function readStored<T>(key: string): T | undefined {
   const text = sessionStorage.getItem(key);
   return text === null ? undefined : (JSON.parse(text) as T);
 }
@@ -43,104 +43,104 @@ export function enter(typed: string): void {
 }
 
 /** The redirect URI that the provider knows. It has no hash, so one URI serves all views. */
-const home = (): string => new URL(".", location.href).href;
+const getRedirectUri = (): string => new URL(".", location.href).href;
 
-const encoded = (bytes: Uint8Array): string =>
+const toBase64Url = (bytes: Uint8Array): string =>
   btoa(String.fromCharCode(...bytes))
     .replaceAll("+", "-")
     .replaceAll("/", "_")
     .replaceAll("=", "");
-const secret = (): string => encoded(crypto.getRandomValues(new Uint8Array(32)));
+const createSecret = (): string => toBase64Url(crypto.getRandomValues(new Uint8Array(32)));
 
 /** Leaves the page for the provider's, which leads back to where the reader was. */
 export async function signIn(provider: SignInProvider): Promise<void> {
   // Browsers offer `crypto.subtle` only in a secure context.
   if (!isSecureContext) throw new Error("Signing in needs an https:// address of this page.");
-  const attempt: Attempt = { state: secret(), verifier: secret(), provider, hash: location.hash };
-  const challenge = encoded(
+  const attempt: Attempt = { state: createSecret(), verifier: createSecret(), provider, hash: location.hash };
+  const challenge = toBase64Url(
     new Uint8Array(
       await crypto.subtle.digest("SHA-256", new TextEncoder().encode(attempt.verifier)),
     ),
   );
   sessionStorage.setItem(ATTEMPT_KEY, JSON.stringify(attempt));
-  leaveFor(provider.authorizationUrl, {
+  redirectTo(provider.authorizationUrl, {
     response_type: "code",
     client_id: provider.clientId,
     scope: provider.scope,
-    redirect_uri: home(),
+    redirect_uri: getRedirectUri(),
     state: attempt.state,
     code_challenge: challenge,
     code_challenge_method: "S256",
   });
 }
 
-function leaveFor(url: string, parameters: Readonly<Record<string, string>>): void {
+function redirectTo(url: string, parameters: Readonly<Record<string, string>>): void {
   const target = new URL(url);
   for (const [name, value] of Object.entries(parameters)) target.searchParams.set(name, value);
   location.assign(target);
 }
 
 /**
- * Takes the answer of the provider, if the reader has just come back from it.
- * @throws Error that says why the reader is not signed in
+ * Handles the OAuth callback, if this page load is one. The check of `state` prevents login CSRF.
+ * @throws Error that says why the user is not signed in
  */
 export async function comeBack(): Promise<void> {
-  const answer = new URLSearchParams(location.search);
-  const state = answer.get("state");
+  const callbackParams = new URLSearchParams(location.search);
+  const state = callbackParams.get("state");
   if (state === null) return;
-  const attempt = kept<Attempt>(ATTEMPT_KEY);
+  const attempt = readStored<Attempt>(ATTEMPT_KEY);
   sessionStorage.removeItem(ATTEMPT_KEY);
   history.replaceState(null, "", `${location.pathname}${attempt?.hash ?? ""}`); // Follows S1.
   if (attempt?.state !== state) throw new Error("This tab did not ask to sign in. Try again.");
-  const code = answer.get("code");
+  const code = callbackParams.get("code");
   if (code === null)
     throw new Error(
-      `The provider refused: ${answer.get("error_description") ?? answer.get("error") ?? "no reason given"}`,
+      `The provider refused: ${callbackParams.get("error_description") ?? callbackParams.get("error") ?? "no reason given"}`,
     );
-  await exchange(attempt.provider, {
+  await requestTokens(attempt.provider, {
     grant_type: "authorization_code",
     code,
-    redirect_uri: home(),
+    redirect_uri: getRedirectUri(),
     code_verifier: attempt.verifier,
   });
 }
 
-async function exchange(
+async function requestTokens(
   provider: SignInProvider,
   grant: Readonly<Record<string, string>>,
 ): Promise<void> {
   const body = new URLSearchParams({ ...grant, client_id: provider.clientId });
-  const answer = await fetch(provider.tokenUrl, { method: "POST", body }).catch(() => undefined);
-  if (answer === undefined)
+  const response = await fetch(provider.tokenUrl, { method: "POST", body }).catch(() => undefined);
+  if (response === undefined)
     throw new Error(
       `${provider.tokenUrl} does not answer this page. The provider must allow its origin.`,
     );
-  const given = (await answer.json()) as {
+  const tokens = (await response.json()) as {
     id_token?: string;
     refresh_token?: string;
     error?: string;
     error_description?: string;
   };
-  if (given.id_token === undefined)
+  if (tokens.id_token === undefined)
     throw new Error(
-      `The provider gave no ID token: ${given.error_description ?? given.error ?? answer.status}`,
+      `The provider gave no ID token: ${tokens.error_description ?? tokens.error ?? response.status}`,
     );
-  const session: Session = { provider, refresh: given.refresh_token ?? grant["refresh_token"] };
-  sessionStorage.setItem(TOKEN_KEY, given.id_token);
+  const session: Session = { provider, refresh: tokens.refresh_token ?? grant["refresh_token"] };
+  sessionStorage.setItem(TOKEN_KEY, tokens.id_token);
   sessionStorage.setItem(SESSION_KEY, JSON.stringify(session));
 }
 
 let renewing: Promise<boolean> | undefined;
 
 /**
- * Whether there is a newer token than the rejected one. Requests that are rejected together wait
- * for the same new token.
+ * Refreshes the token after a 401, and returns whether there is now a newer one. Concurrent callers
+ * share one refresh.
  */
-export async function renewed(refused: string | undefined): Promise<boolean> {
-  if (refused !== token()) return true;
-  const session = kept<Session>(SESSION_KEY);
+export async function renewed(rejectedToken: string | undefined): Promise<boolean> {
+  if (rejectedToken !== token()) return true;
+  const session = readStored<Session>(SESSION_KEY);
   if (session?.refresh === undefined) return false;
-  renewing ??= exchange(session.provider, {
+  renewing ??= requestTokens(session.provider, {
     grant_type: "refresh_token",
     refresh_token: session.refresh,
   })
@@ -156,9 +156,9 @@ export async function renewed(refused: string | undefined): Promise<boolean> {
 
 /** Forgets the token, and ends the session at the provider, if there is one. */
 export function signOut(): void {
-  const signOutUrl = kept<Session>(SESSION_KEY)?.provider.signOutUrl;
+  const signOutUrl = readStored<Session>(SESSION_KEY)?.provider.signOutUrl;
   const hint = token() ?? "";
   sessionStorage.clear();
   if (signOutUrl === undefined) location.reload();
-  else leaveFor(signOutUrl, { id_token_hint: hint, post_logout_redirect_uri: home() });
+  else redirectTo(signOutUrl, { id_token_hint: hint, post_logout_redirect_uri: getRedirectUri() });
 }

@@ -1,11 +1,11 @@
 /**
- * Keeps the rows of the task list up to date while tasks are opened and change. *News* are the
- * changed rows that the event stream reports.
+ * Keeps the rows of the task list up to date with the changed rows (updates) that the event stream
+ * reports.
  *
  * - T1: Rows never move under the mouse. A visible row is updated in place, and new tasks wait
  *   above the list until the user chooses to show them.
- * - T2: No change is lost silently. News that arrive while a page is being read are applied to that
- *   page. If more has changed than can be kept, `isBehind` is set.
+ * - T2: No change is lost silently. Updates that arrive while a page is being read are applied to
+ *   that page. If more has changed than can be kept, `isBehind` is set.
  */
 import { findFailedCall, type TaskRow, textSearch } from "@triad/protocol/words";
 import { type Order, rankRows } from "./tasks/ranking.ts";
@@ -36,7 +36,7 @@ export const LOW_SCORE = 0.5;
 
 export interface Rows {
   readonly shown: readonly TaskRow[];
-  /** Newest first. */
+  /** New tasks that are not shown yet (T1), the newest first. */
   readonly waiting: readonly TaskRow[];
   /** More has changed than these rows hold; the list must be read again. */
   readonly isBehind: boolean;
@@ -81,7 +81,7 @@ export function fits(row: TaskRow, filter: Filter): boolean {
 
 const isOpen = ({ status }: TaskRow): boolean =>
   status === "queued" || status === "running" || status === "waiting";
-const orderAt = ({ openedAt, endedAt = openedAt }: TaskRow): number => Date.parse(endedAt);
+const getSortTime = ({ openedAt, endedAt = openedAt }: TaskRow): number => Date.parse(endedAt);
 
 /**
  * Whether the task belongs below the last visible row. Open tasks come first, then the most recent.
@@ -90,15 +90,14 @@ const orderAt = ({ openedAt, endedAt = openedAt }: TaskRow): number => Date.pars
 function isBelow(row: TaskRow, { shown, isWhole }: Rows): boolean {
   const last = shown.at(-1);
   if (isWhole || last === undefined) return false;
-  return isOpen(row) === isOpen(last) ? orderAt(row) < orderAt(last) : isOpen(last);
+  return isOpen(row) === isOpen(last) ? getSortTime(row) < getSortTime(last) : isOpen(last);
 }
 
 /**
- * Adds news to the rows. A row that no longer fits the filter stays visible until the list is read
- * again.
+ * Applies updates. A row that no longer fits the filter stays visible until the list is read again.
  */
-export function withUpdates(rows: Rows, news: readonly TaskRow[], filter: Filter): Rows {
-  const byId = new Map(news.map((row) => [row.task, row]));
+export function withUpdates(rows: Rows, updates: readonly TaskRow[], filter: Filter): Rows {
+  const byId = new Map(updates.map((row) => [row.task, row]));
   const shown = rows.shown.map((row) => {
     const newer = byId.get(row.task);
     byId.delete(row.task);
@@ -127,34 +126,34 @@ export function letIn(rows: Rows): Rows {
 }
 
 /**
- * Adds the next page below, without tasks that are already in the list. `heard` are the news that
- * arrived while the page was read; they may be newer than the page.
+ * Appends the next page, without tasks that are already in the list. `bufferedUpdates` arrived
+ * while the page was read, and may be newer than the page.
  */
 export function withPage(
   rows: Rows,
   page: readonly TaskRow[],
   isWhole: boolean,
-  heard: readonly TaskRow[],
+  bufferedUpdates: readonly TaskRow[],
   filter: Filter,
 ): Rows {
-  const known = new Set([...rows.shown, ...rows.waiting].map(({ task }) => task));
-  const shown = [...rows.shown, ...page.filter(({ task }) => !known.has(task))];
+  const listedIds = new Set([...rows.shown, ...rows.waiting].map(({ task }) => task));
+  const shown = [...rows.shown, ...page.filter(({ task }) => !listedIds.has(task))];
   return withUpdates(
     {
       ...rows,
       shown: filter.order ? rankRows(shown, filter.order) : shown,
       isWhole,
-      isBehind: rows.isBehind || heard.length >= WAITING_MAX,
+      isBehind: rows.isBehind || bufferedUpdates.length >= WAITING_MAX,
     },
-    heard,
+    bufferedUpdates,
     filter,
   );
 }
 
-/** Adds news to those heard so far, keeping the latest of each task and at most WAITING_MAX. */
+/** Adds updates to the buffer, keeping the latest of each task and at most WAITING_MAX. */
 export function heardMore(
-  heard: ReadonlyMap<string, TaskRow>,
-  news: readonly TaskRow[],
+  bufferedUpdates: ReadonlyMap<string, TaskRow>,
+  updates: readonly TaskRow[],
 ): ReadonlyMap<string, TaskRow> {
-  return new Map([...heard, ...news.map((row) => [row.task, row] as const)].slice(-WAITING_MAX));
+  return new Map([...bufferedUpdates, ...updates.map((row) => [row.task, row] as const)].slice(-WAITING_MAX));
 }

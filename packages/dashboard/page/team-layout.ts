@@ -27,7 +27,7 @@ export interface TeamLayout {
   readonly arrows: readonly (TeamEdge & { readonly path: string; readonly middle: Point })[];
 }
 
-type Linked = Pick<AgentView, "id" | "entry" | "handoffs" | "calls" | "handedTo" | "called"> & {
+type AgentLinks = Pick<AgentView, "id" | "entry" | "handoffs" | "calls" | "handedTo" | "called"> & {
   readonly triple?: { readonly capabilities: object };
 };
 
@@ -38,7 +38,7 @@ const ARROWS_MAX = 64;
 const LABEL = { width: 84, height: 16, labelpos: "c" } as const;
 
 /** The most frequent first. */
-export function edgesOf(agents: readonly Linked[]): readonly TeamEdge[] {
+export function edgesOf(agents: readonly AgentLinks[]): readonly TeamEdge[] {
   // A declared name may be a skill. It then stands for the other agents that have it.
   const resolve = (from: string, names: readonly string[] = []): readonly string[] =>
     names.flatMap((name) => {
@@ -64,30 +64,30 @@ function listEdges(
   return [...counts].map(([to, count]) => ({ from, to, kind, count }));
 }
 
-export function teamLayout(agents: readonly Linked[]): TeamLayout {
-  const listed = new Map(agents.map((agent) => [agent.id, agent]));
+export function teamLayout(agents: readonly AgentLinks[]): TeamLayout {
+  const agentsById = new Map(agents.map((agent) => [agent.id, agent]));
   const busiest = edgesOf(agents)
-    .filter(({ to }) => listed.has(to))
+    .filter(({ to }) => agentsById.has(to))
     .slice(0, ARROWS_MAX);
-  const chosen = new Set(
+  const visibleIds = new Set(
     [...new Set(busiest.flatMap(({ from, to }) => [from, to]))].slice(0, NODES_MAX),
   );
   // The order must not depend on the counts, or the picture would jump as they change.
-  const shown = agents
-    .filter(({ id }) => chosen.has(id))
+  const visibleAgents = agents
+    .filter(({ id }) => visibleIds.has(id))
     .toSorted((a, b) => Number(b.entry === true) - Number(a.entry === true));
   const edges = busiest
-    .filter(({ from, to }) => chosen.has(from) && chosen.has(to))
+    .filter(({ from, to }) => visibleIds.has(from) && visibleIds.has(to))
     .toSorted((a, b) => nameEdge(a).localeCompare(nameEdge(b)));
   if (edges.length === 0) return { width: 0, height: 0, nodes: [], arrows: [] };
 
   const graph = new Graph({ multigraph: true });
   graph.setGraph({ rankdir: "LR", nodesep: 20, ranksep: 56, marginx: 12, marginy: 12 });
-  for (const { id } of shown) graph.setNode(toNodeId(id), { ...NODE });
+  for (const { id } of visibleAgents) graph.setNode(toNodeId(id), { ...NODE });
   for (const edge of edges) graph.setEdge(toEdgeId(edge), { ...LABEL });
   layout(graph);
 
-  const nodes = shown.map(({ id, entry }): TeamNode => {
+  const nodes = visibleAgents.map(({ id, entry }): TeamNode => {
     const { x, y } = graph.node(toNodeId(id));
     return { name: id, isEntry: entry === true, x, y };
   });

@@ -33,11 +33,11 @@ function addTo(sums: Sums, { costUsd, tokens, tasks }: Sums): Sums {
 
 /** By the largest share that an agent has in any measure, so that each chart shows its leaders. */
 function rankAgents(rows: readonly AgentDay[]): readonly string[] {
-  const all = rows.reduce(addTo, createSums());
-  const shares = [...Map.groupBy(rows, ({ agent }) => agent)].map(([agent, own]) => {
-    const { costUsd, tokens, tasks } = own.reduce(addTo, createSums());
-    const spent = all.costUsd > 0 ? costUsd / all.costUsd : tokens / (all.tokens || 1);
-    return { agent, share: Math.max(spent, tasks / (all.tasks || 1)) };
+  const total = rows.reduce(addTo, createSums());
+  const shares = [...Map.groupBy(rows, ({ agent }) => agent)].map(([agent, agentRows]) => {
+    const { costUsd, tokens, tasks } = agentRows.reduce(addTo, createSums());
+    const spent = total.costUsd > 0 ? costUsd / total.costUsd : tokens / (total.tokens || 1);
+    return { agent, share: Math.max(spent, tasks / (total.tasks || 1)) };
   });
   return shares
     .sort((a, b) => b.share - a.share || a.agent.localeCompare(b.agent))
@@ -51,9 +51,9 @@ export function arrangeUsage(rows: readonly AgentDay[], days: number, now: numbe
   const createParts = (): Sums[] =>
     Array.from({ length: agents.length + Math.min(1, otherAgents) }, createSums);
   // The browser's clock may differ from the cluster's, so the chart reaches to every row.
-  const numbers = rows.map(({ day }) => Date.parse(day) / DAY_MS);
-  const last = numbers.reduce((a, b) => Math.max(a, b), Math.floor(now / DAY_MS));
-  const earliest = numbers.reduce((a, b) => Math.min(a, b), last - days + 1);
+  const dayNumbers = rows.map(({ day }) => Date.parse(day) / DAY_MS);
+  const last = dayNumbers.reduce((a, b) => Math.max(a, b), Math.floor(now / DAY_MS));
+  const earliest = dayNumbers.reduce((a, b) => Math.min(a, b), last - days + 1);
   const daysPerBar = days > DAILY_BARS_MAX ? 7 : 1;
   const length = Math.ceil((last - earliest + 1) / daysPerBar);
   // The last week ends today. A shorter one would look like a drop.
@@ -65,15 +65,15 @@ export function arrangeUsage(rows: readonly AgentDay[], days: number, now: numbe
   const totals = createParts();
   for (const row of rows) {
     const bar = bars[Math.floor((Date.parse(row.day) / DAY_MS - first) / daysPerBar)];
-    const part = agents.includes(row.agent) ? agents.indexOf(row.agent) : agents.length;
-    for (const sums of [totals[part], bar?.parts[part]]) if (sums) addTo(sums, row);
+    const seriesIndex = agents.includes(row.agent) ? agents.indexOf(row.agent) : agents.length;
+    for (const sums of [totals[seriesIndex], bar?.parts[seriesIndex]]) if (sums) addTo(sums, row);
   }
   return { agents, otherAgents, totals, daysPerBar, bars };
 }
 
 /** The top of an axis: a round number whose half is round too. */
-export function findAxisTop(largest: number, isWhole: boolean): number {
-  const least = isWhole ? Math.max(2, largest) : largest || 1;
+export function findAxisTop(largest: number, isInteger: boolean): number {
+  const least = isInteger ? Math.max(2, largest) : largest || 1;
   const power = 10 ** Math.floor(Math.log10(least));
   return ([1, 2, 4, 6, 8].find((factor) => factor * power >= least) ?? 10) * power;
 }

@@ -149,7 +149,7 @@ export class TestCluster implements AsyncDisposable {
    */
   async up(env: Readonly<Record<string, string>> = {}): Promise<ClusterInfo> {
     const { team, coordinators = 3, workers = 2, threads = 1, nats, args = [] } = this.#options;
-    const given: readonly (readonly [string, string | number | undefined])[] = [
+    const flagValues: readonly (readonly [string, string | number | undefined])[] = [
       ["--coordinators", coordinators],
       ["--workers", workers],
       ["--http", this.#httpBase],
@@ -159,7 +159,7 @@ export class TestCluster implements AsyncDisposable {
       ["--nats", nats],
     ];
     this.#isDown = false;
-    const flags = given.flatMap(([flag, value]) =>
+    const flags = flagValues.flatMap(([flag, value]) =>
       value === undefined ? [] : [flag, String(value)],
     );
     const result = await this.cli(["up", "--detach", "--json", ...flags, ...args], UP_MS, env);
@@ -315,7 +315,7 @@ export class TestCluster implements AsyncDisposable {
    * reported leader is a running process.
    */
   killLeader(): Promise<number> {
-    return this.#strike(
+    return this.#signalProcess(
       "the leader",
       "SIGKILL",
       (view) => view.coordinators.find(({ id }) => id === view.leader)?.pid,
@@ -324,7 +324,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Kills the busiest worker, or the given one, with SIGKILL. Returns its pid. */
   killWorker(id?: string): Promise<number> {
-    return this.#strike("a worker", "SIGKILL", (view) => {
+    return this.#signalProcess("a worker", "SIGKILL", (view) => {
       const up = view.workers.filter(
         (worker) => worker.state === "up" && (id === undefined || worker.id === id),
       );
@@ -361,7 +361,7 @@ export class TestCluster implements AsyncDisposable {
     await this.steady();
   }
 
-  #strike(
+  #signalProcess(
     what: string,
     signal: NodeJS.Signals,
     pick: (view: ClusterView) => number | undefined,

@@ -41,8 +41,8 @@ export class ModelServer implements AsyncDisposable {
   unavailableStatus = 502;
   /** The highest number of concurrent answers so far. */
   busiest = 0;
-  #busy = 0;
-  #allowed = Number.POSITIVE_INFINITY;
+  #inFlight = 0;
+  #allowedWords = Number.POSITIVE_INFINITY;
   #waiting: (() => void)[] = [];
 
   private constructor(
@@ -55,23 +55,23 @@ export class ModelServer implements AsyncDisposable {
     this.#server = createServer(async (request, response) => {
       let body = "";
       for await (const chunk of request) body += String(chunk);
-      const asked = JSON.parse(body) as ModelQuestion;
-      this.requests.push(asked);
+      const modelRequest = JSON.parse(body) as ModelQuestion;
+      this.requests.push(modelRequest);
       if (this.isUnavailable) return response.writeHead(this.unavailableStatus).end();
-      const refusal = refusalOf(asked);
+      const refusal = refusalOf(modelRequest);
       if (refusal !== undefined) return refuse(response, refusal);
       if (request.url?.endsWith("/responses") === true)
-        return responded(response, reply(asked), asked.stream === true);
-      if (asked.stream === true) await this.#stream(response, reply(asked));
+        return sendResponsesApiReply(response, reply(modelRequest), modelRequest.stream === true);
+      if (modelRequest.stream === true) await this.#stream(response, reply(modelRequest));
       else {
-        if (this.#busy >= this.takesAtOnce) {
+        if (this.#inFlight >= this.takesAtOnce) {
           response.writeHead(429, { "content-type": "application/json", "retry-after": "1" });
           return response.end(JSON.stringify({ error: { message: "too many at a time" } }));
         }
-        this.busiest = Math.max(this.busiest, ++this.#busy);
+        this.busiest = Math.max(this.busiest, ++this.#inFlight);
         await new Promise((resolve) => setTimeout(resolve, this.answerMs));
-        this.#busy--;
-        json(response, reply(asked));
+        this.#inFlight--;
+        sendChatCompletion(response, reply(modelRequest));
       }
     });
   }
@@ -98,7 +98,7 @@ export class ModelServer implements AsyncDisposable {
 
   /** Lets streamed answers continue up to this number of words. */
   allow(words: number): void {
-    this.#allowed = words;
+    this.#allowedWords = words;
     for (const wake of this.#waiting.splice(0)) wake();
   }
 
@@ -111,7 +111,7 @@ export class ModelServer implements AsyncDisposable {
     };
     const words = text.match(/\s*\S+\s*$|\s*\S+/g) ?? [];
     for (const [i, content] of words.entries()) {
-      while (i >= this.#allowed) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+      while (i >= this.#allowedWords) await new Promise<void>((resolve) => this.#waiting.push(resolve));
       send({ choices: [{ index: 0, delta: { role: "assistant", content }, finish_reason: null }] });
     }
     if (calls.length > 0)
@@ -119,7 +119,7 @@ export class ModelServer implements AsyncDisposable {
         choices: [
           {
             index: 0,
-            delta: { role: "assistant", tool_calls: calls.map(callOf) },
+            delta: { role: "assistant", tool_calls: calls.map(toToolCall) },
             finish_reason: null,
           },
         ],
@@ -143,11 +143,11 @@ export class ModelServer implements AsyncDisposable {
   }
 }
 
-function json(response: ServerResponse, { text, calls = [] }: ModelReply): void {
+function sendChatCompletion(response: ServerResponse, { text, calls = [] }: ModelReply): void {
   const message = {
     role: "assistant",
     content: text ?? null,
-    ...(calls.length === 0 ? {} : { tool_calls: calls.map(callOf) }),
+    ...(calls.length === 0 ? {} : { tool_calls: calls.map(toToolCall) }),
   };
   const choices = [
     { index: 0, message, finish_reason: calls.length === 0 ? "stop" : "tool_calls" },
@@ -171,13 +171,13 @@ function refuse(response: ServerResponse, { status, message }: Refusal): void {
 }
 
 /** The model thinks before it calls tools, and expects its thoughts back. */
-function responded(
+function sendResponsesApiReply(
   response: ServerResponse,
   { text = "", calls = [] }: ModelReply,
   isStream: boolean,
 ): void {
   const thought = { type: "reasoning", id: "rs_1", summary: [], encrypted_content: "sealed" };
-  const asked = calls.map(({ name, input }, i) => ({
+  const functionCalls = calls.map(({ name, input }, i) => ({
     type: "function_call",
     id: `fc_${i + 1}`,
     call_id: `call-${i + 1}`,
@@ -186,10 +186,10 @@ function responded(
     arguments: JSON.stringify(input),
   }));
   const content = [{ type: "output_text", text, annotations: [] }];
-  const said = { type: "message", id: "msg_1", role: "assistant", status: "completed", content };
-  const output = calls.length === 0 ? [said] : [thought, ...asked];
+  const message = { type: "message", id: "msg_1", role: "assistant", status: "completed", content };
+  const output = calls.length === 0 ? [message] : [thought, ...functionCalls];
   const usage = { input_tokens: INPUT_TOKENS, output_tokens: 3, total_tokens: INPUT_TOKENS + 3 };
-  const whole = {
+  const responseBody = {
     id: "r",
     object: "response",
     created_at: 0,
@@ -201,22 +201,22 @@ function responded(
   const events = [
     ...output.flatMap((item, i) => [
       { type: "response.output_item.added", output_index: i, item },
-      ...(item === said
-        ? [{ type: "response.output_text.delta", output_index: i, item_id: said.id, delta: text }]
+      ...(item === message
+        ? [{ type: "response.output_text.delta", output_index: i, item_id: message.id, delta: text }]
         : []),
       { type: "response.output_item.done", output_index: i, item },
     ]),
-    { type: "response.completed", response: whole },
+    { type: "response.completed", response: responseBody },
   ];
   response.writeHead(200, { "content-type": isStream ? "text/event-stream" : "application/json" });
   response.end(
     isStream
       ? events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join("")
-      : JSON.stringify(whole),
+      : JSON.stringify(responseBody),
   );
 }
 
-function callOf({ name, input }: NonNullable<ModelReply["calls"]>[number], index: number): object {
+function toToolCall({ name, input }: NonNullable<ModelReply["calls"]>[number], index: number): object {
   return {
     index,
     id: `call-${index + 1}`,

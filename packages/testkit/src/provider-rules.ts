@@ -23,11 +23,11 @@ const invalid = (message: string): Refusal => ({ status: 400, message });
 
 /** @param body a request to `/chat/completions` or `/responses` */
 export function refusalOf(body: unknown): Refusal | undefined {
-  const asked = fieldsOf(body);
-  const format = fieldsOf(
-    fieldsOf(asked["response_format"])["json_schema"] ?? fieldsOf(asked["text"])["format"],
+  const request = toObject(body);
+  const format = toObject(
+    toObject(request["response_format"])["json_schema"] ?? toObject(request["text"])["format"],
   );
-  const tools = listOf(asked["tools"]).map((tool) => fieldsOf(tool["function"] ?? tool));
+  const tools = toObjects(request["tools"]).map((tool) => toObject(tool["function"] ?? tool));
   const schemas = [
     { name: "response_format", strict: format["strict"], schema: format["schema"] },
     ...tools.map(({ name, strict, parameters }) => ({
@@ -37,30 +37,30 @@ export function refusalOf(body: unknown): Refusal | undefined {
     })),
   ];
   for (const { name, strict, schema } of schemas) {
-    const problem = strict === true ? rootProblem(fieldsOf(schema)) : undefined;
+    const problem = strict === true ? rootProblem(toObject(schema)) : undefined;
     if (problem !== undefined) return invalid(`Invalid schema for '${name}': ${problem}`);
   }
-  const shapeless = tools.find(
-    ({ parameters }) => parameters !== undefined && !isPlainObject(fieldsOf(parameters)),
+  const nonObjectTool = tools.find(
+    ({ parameters }) => parameters !== undefined && !isPlainObject(toObject(parameters)),
   );
-  if (shapeless !== undefined)
+  if (nonObjectTool !== undefined)
     return invalid(
-      `Invalid schema for function '${String(shapeless["name"])}': schema must have type 'object' and not have 'oneOf'/'anyOf'/'allOf'`,
+      `Invalid schema for function '${String(nonObjectTool["name"])}': schema must have type 'object' and not have 'oneOf'/'anyOf'/'allOf'`,
     );
   const misnamed = tools.find(
     ({ name }) => typeof name === "string" && !/^[\w-]{1,64}$/.test(name),
   );
   if (misnamed !== undefined) return invalid(`Invalid tool name '${String(misnamed["name"])}'`);
-  return Array.isArray(asked["input"])
-    ? itemProblem(listOf(asked["input"]))
-    : messageProblem(listOf(asked["messages"]));
+  return Array.isArray(request["input"])
+    ? itemProblem(toObjects(request["input"]))
+    : messageProblem(toObjects(request["messages"]));
 }
 
 const isPlainObject = (schema: Fields): boolean =>
   schema["type"] === "object" &&
   ["oneOf", "anyOf", "allOf", "enum", "not"].every((keyword) => schema[keyword] === undefined);
 
-const REFUSED = [
+const UNSUPPORTED_KEYWORDS = [
   "allOf",
   "oneOf",
   "not",
@@ -81,9 +81,9 @@ function rootProblem(schema: Fields): string | undefined {
 }
 
 function schemaProblem(schema: Fields, path: string): string | undefined {
-  const refused = REFUSED.find((keyword) => schema[keyword] !== undefined);
+  const refused = UNSUPPORTED_KEYWORDS.find((keyword) => schema[keyword] !== undefined);
   if (refused !== undefined) return `In context=${path}, '${refused}' is not permitted`;
-  const properties = Object.entries(fieldsOf(schema["properties"]));
+  const properties = Object.entries(toObject(schema["properties"]));
   if (schema["type"] === "object" && schema["additionalProperties"] !== false)
     return `In context=${path}, 'additionalProperties' is required to be supplied and to be false`;
   const required = Array.isArray(schema["required"]) ? schema["required"] : [];
@@ -91,13 +91,13 @@ function schemaProblem(schema: Fields, path: string): string | undefined {
   if (missing !== undefined)
     return `In context=${path}, 'required' must include every key in properties. Missing '${missing[0]}'`;
   const items = schema["items"] === undefined ? [] : [["items", schema["items"]] as const];
-  const parts = [...properties, ...Object.entries(fieldsOf(schema["$defs"])), ...items];
-  const within = [
+  const parts = [...properties, ...Object.entries(toObject(schema["$defs"])), ...items];
+  const subschemas = [
     ...parts,
-    ...listOf(schema["anyOf"]).map((part, i) => [`anyOf ${i}`, part] as const),
+    ...toObjects(schema["anyOf"]).map((part, i) => [`anyOf ${i}`, part] as const),
   ];
-  for (const [name, part] of within) {
-    const problem = schemaProblem(fieldsOf(part), `${path} ${name}`);
+  for (const [name, part] of subschemas) {
+    const problem = schemaProblem(toObject(part), `${path} ${name}`);
     if (problem !== undefined) return problem;
   }
   return undefined;
@@ -105,20 +105,20 @@ function schemaProblem(schema: Fields, path: string): string | undefined {
 
 /** P2, for chat completions. */
 function messageProblem(messages: readonly Fields[]): Refusal | undefined {
-  let open = new Set<unknown>();
+  let pendingCallIds = new Set<unknown>();
   for (const message of messages) {
     if (message["role"] === "tool") {
-      if (!open.delete(message["tool_call_id"]))
+      if (!pendingCallIds.delete(message["tool_call_id"]))
         return invalid(
           "messages with role 'tool' must be a response to a preceding message with 'tool_calls'",
         );
       continue;
     }
-    if (open.size > 0) break;
-    open = new Set(listOf(message["tool_calls"]).map(({ id }) => id));
+    if (pendingCallIds.size > 0) break;
+    pendingCallIds = new Set(toObjects(message["tool_calls"]).map(({ id }) => id));
   }
-  const ids = [...open].join(", ");
-  return open.size === 0
+  const ids = [...pendingCallIds].join(", ");
+  return pendingCallIds.size === 0
     ? undefined
     : invalid(
         `An assistant message with 'tool_calls' must be followed by tool messages. Missing: ${ids}`,
@@ -145,11 +145,11 @@ function itemProblem(items: readonly Fields[]): Refusal | undefined {
     : invalid(`No tool call found for function call output with call_id ${String(unasked)}.`);
 }
 
-function fieldsOf(value: unknown): Fields {
+function toObject(value: unknown): Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value)
     ? (value as Fields)
     : {};
 }
 
-const listOf = (value: unknown): readonly Fields[] =>
-  Array.isArray(value) ? value.map(fieldsOf) : [];
+const toObjects = (value: unknown): readonly Fields[] =>
+  Array.isArray(value) ? value.map(toObject) : [];

@@ -132,10 +132,10 @@ const textOf = (parts: readonly AnswerPart[]): string =>
   parts.map((part) => (part.type === "text" ? part.text : "")).join("");
 
 function answerPart(part: LanguageModelV4Content): readonly AnswerPart[] {
-  const signed =
+  const providerData =
     part.providerMetadata === undefined ? {} : { providerOptions: part.providerMetadata };
   if (part.type === "text" || part.type === "reasoning")
-    return [{ type: part.type, text: part.text, ...signed }];
+    return [{ type: part.type, text: part.text, ...providerData }];
   if (part.type !== "tool-call") return [];
   return [
     {
@@ -143,7 +143,7 @@ function answerPart(part: LanguageModelV4Content): readonly AnswerPart[] {
       toolCallId: part.toolCallId,
       toolName: part.toolName,
       input: JSON.parse(part.input || "{}"),
-      ...signed,
+      ...providerData,
     },
   ];
 }
@@ -151,7 +151,7 @@ function answerPart(part: LanguageModelV4Content): readonly AnswerPart[] {
 function promptMessage(message: BaseMessage, all: readonly BaseMessage[]): LanguageModelV4Message {
   const { text, content } = message;
   if (Array.isArray(content) && content.some(({ type }) => type !== "text")) throw onlyTexts();
-  if (AIMessage.isInstance(message)) return { role: "assistant", content: partsOf(message) };
+  if (AIMessage.isInstance(message)) return { role: "assistant", content: restoreParts(message) };
   if (message.type === "system") return { role: "system", content: text };
   if (!ToolMessage.isInstance(message))
     return { role: "user", content: text === "" ? [] : [{ type: "text", text }] };
@@ -168,32 +168,32 @@ function promptMessage(message: BaseMessage, all: readonly BaseMessage[]): Langu
  * A node may have changed the text or the calls. Then those of the message count, and the thoughts
  * stay.
  */
-function partsOf({
+function restoreParts({
   text,
   tool_calls: calls = [],
   additional_kwargs: extras,
 }: AIMessage): AnswerPart[] {
-  const kept = (extras[PARTS] ?? []) as readonly AnswerPart[];
-  const asParts = calls.map(({ id = "", name, args }) => ({
+  const originalParts = (extras[PARTS] ?? []) as readonly AnswerPart[];
+  const callParts = calls.map(({ id = "", name, args }) => ({
     type: "tool-call" as const,
     toolCallId: id,
     toolName: name,
     input: args,
   }));
-  const isSameText = textOf(kept) === text;
-  const known = kept.flatMap((part): readonly AnswerPart[] => {
+  const isSameText = textOf(originalParts) === text;
+  const updatedParts = originalParts.flatMap((part): readonly AnswerPart[] => {
     if (part.type === "text")
       return isSameText && (part.text !== "" || part.providerOptions !== undefined) ? [part] : [];
     if (part.type !== "tool-call") return [part];
-    return asParts
+    return callParts
       .filter(({ toolCallId }) => toolCallId === part.toolCallId)
       .map((call) => ({ ...part, ...call }));
   });
-  const added = asParts.filter(
+  const addedCalls = callParts.filter(
     (call) =>
-      !kept.some((part) => part.type === "tool-call" && part.toolCallId === call.toolCallId),
+      !originalParts.some((part) => part.type === "tool-call" && part.toolCallId === call.toolCallId),
   );
-  const parts = [...known, ...added];
+  const parts = [...updatedParts, ...addedCalls];
   const firstCall = parts.findIndex(({ type }) => type === "tool-call");
   return isSameText || text === ""
     ? parts

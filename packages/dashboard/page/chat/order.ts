@@ -12,6 +12,7 @@ interface FromStep {
 }
 
 export interface Order {
+  /** The name of the agent that gets the message. May be empty. */
   readonly to: string;
   readonly user: string;
   readonly files: readonly File[];
@@ -39,7 +40,7 @@ interface OrderFields {
   readonly fromStep?: FromStep;
 }
 
-function pairsOf(
+function parsePairs(
   text: string,
   separator: string,
 ): readonly (readonly [name: string, value: string | undefined])[] {
@@ -50,14 +51,15 @@ function pairsOf(
   });
 }
 
+/** Parses the form into the fields of a request. If it is invalid, `problem` says why. */
 export function readOrder({ to, user, skills, facts, fromStep }: Order): {
   readonly fields: OrderFields;
   readonly problem?: string;
 } {
-  const weights = pairsOf(skills, ",").map(
+  const weights = parsePairs(skills, ",").map(
     ([name, weight = "1"]) => [name, Number(weight)] as const,
   );
-  const values = pairsOf(facts, "\n");
+  const values = parsePairs(facts, "\n");
   const [skill] = weights.find(([, weight]) => !Number.isFinite(weight)) ?? [];
   if (skill !== undefined)
     return { fields: {}, problem: `The weight of the skill “${skill}” must be a number.` };
@@ -88,11 +90,11 @@ export function orderBefore(
   step: number,
   agent: string,
 ): Order {
-  const last = events.findLastIndex(
+  const lastIndex = events.findLastIndex(
     (one) => one.task === task && one.type !== "ended" && one.step < step,
   );
-  const before = events.slice(0, last < 0 ? undefined : last + 1);
-  const facts = new Map<string, Json>(before.flatMap((one) => Object.entries(one.facts)));
+  const earlierEvents = events.slice(0, lastIndex < 0 ? undefined : lastIndex + 1);
+  const facts = new Map<string, Json>(earlierEvents.flatMap((one) => Object.entries(one.facts)));
   const { user = "" } = events.find((one) => one.task === task && one.type === "opened") ?? {};
   return {
     ...NO_ORDER,

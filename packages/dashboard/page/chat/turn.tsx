@@ -37,7 +37,7 @@ const READ_EVERY_MS = 500;
 /** Only the latest steps are shown here. The conversation's view has the earlier ones. */
 const STEPS_SHOWN = 12;
 
-function Said({
+function StepOutput({
   step: { n, agent, output, facts, outcome },
   view,
 }: {
@@ -61,7 +61,7 @@ function Said({
  * What a model thought, said and called in one round. The text of a round without calls is the
  * answer, which follows.
  */
-function Called({ event }: { readonly event: TranscriptEvent }) {
+function RoundDetails({ event }: { readonly event: TranscriptEvent }) {
   const { by, text, seq } = event;
   const round = useMemo(() => describeRound(getRoundMessages(event)), [text]);
   if (round.calls.length === 0 && (round.thoughts ?? round.sources ?? round.remarks) === undefined)
@@ -128,7 +128,7 @@ function Rating({ path }: { readonly path: string }) {
 }
 
 /** Shows the task's current state or its outcome, and the actions that are possible. */
-function Standing({ view, path }: { readonly view: TaskView; readonly path: string }) {
+function TaskFooter({ view, path }: { readonly view: TaskView; readonly path: string }) {
   const {
     task,
     conversation,
@@ -212,10 +212,11 @@ export function Turn({
     READ_EVERY_MS,
     task,
   );
+  // The task is fetched again whenever this value changes.
   const version = endedAt ?? `${live.version} ${changes}`;
   const { value: view, error = live.error } = useAnswer<TaskView>(path, version);
   const steps = view?.steps ?? [];
-  const last = steps.at(-1)?.n ?? 0;
+  const lastStep = steps.at(-1)?.n ?? 0;
   const isOver = isEnd(view?.status ?? status);
   const item = useRef<HTMLLIElement>(null);
   // Questions and buttons disappear when the task ends. If one of them had the focus, this turn
@@ -225,7 +226,8 @@ export function Turn({
     if (hadFocus === true && document.activeElement === document.body)
       item.current?.focus({ preventScroll: true });
   });
-  const answersIn = (n: number, from = n) => {
+  // One entry of `steps` may stand for several steps, from `joined.from` to `n`.
+  const renderAnsweredQuestions = (n: number, from = n) => {
     const answers = asked.filter(
       (one) => one.step >= from && one.step <= n && one.endedAt !== undefined,
     );
@@ -242,10 +244,10 @@ export function Turn({
       </ul>
     );
   };
-  const callsIn = (n: number, from = n) =>
+  const renderRounds = (n: number, from = n) =>
     rounds
       .filter(({ step }) => step >= from && step <= n)
-      .map((event) => <Called key={`round ${event.seq}`} event={event} />);
+      .map((event) => <RoundDetails key={`round ${event.seq}`} event={event} />);
   return (
     <li ref={item} class="turn" tabIndex={-1}>
       <div class="said is-own">
@@ -262,13 +264,13 @@ export function Turn({
           steps
             .slice(-STEPS_SHOWN)
             .flatMap((step) => [
-              answersIn(step.n, step.joined?.from),
-              ...callsIn(step.n, step.joined?.from),
-              <Said key={step.n} step={step} view={view} />,
+              renderAnsweredQuestions(step.n, step.joined?.from),
+              ...renderRounds(step.n, step.joined?.from),
+              <StepOutput key={step.n} step={step} view={view} />,
             ])}
       </div>
       <Files of={view?.outputFiles} />
-      {isOver || live.step <= last || live.text === "" ? null : (
+      {isOver || live.step <= lastStep || live.text === "" ? null : (
         <div class="said">
           <p class="quiet">
             <strong>{live.agent}</strong> · step {live.step}
@@ -276,8 +278,8 @@ export function Turn({
           <Markdown text={live.text} label="Answer so far" />
         </div>
       )}
-      {isOver ? answersIn(last + 1) : <OpenQuestions task={task} version={version} />}
-      {view === undefined ? null : <Standing view={view} path={path} />}
+      {isOver ? renderAnsweredQuestions(lastStep + 1) : <OpenQuestions task={task} version={version} />}
+      {view === undefined ? null : <TaskFooter view={view} path={path} />}
       {error === undefined ? null : <Failed error={error} />}
     </li>
   );

@@ -42,18 +42,18 @@ function withEvent(
 async function follow(
   task: string,
   signal: AbortSignal,
-  take: (event: StreamEvent) => void,
+  onEvent: (event: StreamEvent) => void,
 ): Promise<void> {
-  let last: string | undefined;
+  let lastEventId: string | undefined;
   let resumes = 0;
   for (;;) {
-    let why: unknown = new RequestError(
+    let failure: unknown = new RequestError(
       0,
       "TRIAD_CLUSTER_UNREACHABLE",
       "The stream ended before the task did.",
     );
     try {
-      const headers = last === undefined ? {} : { "last-event-id": last };
+      const headers = lastEventId === undefined ? {} : { "last-event-id": lastEventId };
       let isOver = false;
       for await (const event of eventsOf(`/v1/tasks/${encodeURIComponent(task)}/events`, {
         signal,
@@ -62,20 +62,20 @@ async function follow(
       })) {
         // Only an event with a new id counts as progress. A stream that always breaks at the same
         // place would repeat events without an id forever.
-        if (event.id !== undefined && event.id !== last) resumes = 0;
-        last = event.id ?? last;
-        take(event);
+        if (event.id !== undefined && event.id !== lastEventId) resumes = 0;
+        lastEventId = event.id ?? lastEventId;
+        onEvent(event);
         // A task that was retried has more events after `failed`.
         isOver = isEnd(event.event);
       }
       if (isOver) return;
     } catch (error) {
-      why = error;
+      failure = error;
     }
     if (signal.aborted) return;
-    const isFinal =
-      why instanceof RequestError && why.status >= 400 && why.status < 500 && why.status !== 429;
-    if (isFinal || ++resumes > RESUMES_MAX) throw why;
+    const isPermanent =
+      failure instanceof RequestError && failure.status >= 400 && failure.status < 500 && failure.status !== 429;
+    if (isPermanent || ++resumes > RESUMES_MAX) throw failure;
     await new Promise((resolve) => setTimeout(resolve, RESUME_MS));
   }
 }

@@ -45,21 +45,22 @@ const LABELS = {
 } as const;
 
 /** Fires when the dialog is closed. */
-function useClosed(): AbortSignal {
+function useUnmountSignal(): AbortSignal {
   const [controller] = useState(() => new AbortController());
   useEffect(() => () => controller.abort(), []);
   return controller.signal;
 }
 
-interface Found {
+interface SearchResult {
   readonly rows: readonly TaskRow[];
+  /** All pages have been read. */
   readonly isWhole: boolean;
   readonly error?: unknown;
 }
 
-function useFound(filter: Filter, action: Action): Found {
-  const signal = useClosed();
-  const [found, setFound] = useState<Found>({ rows: [], isWhole: false });
+function useMatchingTasks(filter: Filter, action: Action): SearchResult {
+  const signal = useUnmountSignal();
+  const [result, setResult] = useState<SearchResult>({ rows: [], isWhole: false });
   useEffect(() => {
     const rows: TaskRow[] = [];
     const read = async (after: string | undefined): Promise<void> => {
@@ -67,22 +68,22 @@ function useFound(filter: Filter, action: Action): Found {
       const path = pathOf(filter, after, PAGE) + (action === "export" ? "" : "&oldChats=false");
       const { tasks, next } = await ask<TaskListView>(path, { signal });
       rows.push(...tasks);
-      setFound({ rows, isWhole: next === undefined });
+      setResult({ rows, isWhole: next === undefined });
       if (next !== undefined) await read(next);
     };
-    read(undefined).catch((error: unknown) => setFound({ rows, isWhole: false, error }));
+    read(undefined).catch((error: unknown) => setResult({ rows, isWhole: false, error }));
   }, []);
-  return found;
+  return result;
 }
 
-function Changing({
+function BulkChange({
   change,
   rows,
 }: {
   readonly change: TaskChange;
   readonly rows: readonly TaskRow[];
 }) {
-  const signal = useClosed();
+  const signal = useUnmountSignal();
   const [{ ids, key }] = useState(() => ({ ids: withoutCalled(rows), key: idempotencyKey() }));
   const [changed, setChanged] = useState<readonly ChangedTask[]>();
   const [error, setError] = useState<unknown>();
@@ -100,7 +101,7 @@ function Changing({
     }
   };
   const start = (): void => void run().catch(setError);
-  const left = ids.length - (changed?.length ?? 0);
+  const remainingCount = ids.length - (changed?.length ?? 0);
   const refused = (changed ?? []).filter((one) => one.error !== undefined);
   return (
     <>
@@ -120,7 +121,7 @@ function Changing({
       <p role="status">
         {changed === undefined
           ? ""
-          : `${changeWords(change, changed)}.${left === 0 ? "" : ` ${whole(left)} to go. Close this to stop.`}`}
+          : `${changeWords(change, changed)}.${remainingCount === 0 ? "" : ` ${whole(remainingCount)} to go. Close this to stop.`}`}
       </p>
       {refused.slice(0, EXAMPLES).map((one) => (
         <p key={one.task} class="tone-bad">
@@ -153,10 +154,10 @@ function Download({ rows }: { readonly rows: readonly TaskRow[] }) {
   );
 }
 
-function Matching({ action, filter }: { readonly action: Action; readonly filter: Filter }) {
+function MatchingTasks({ action, filter }: { readonly action: Action; readonly filter: Filter }) {
   const { agent, q, since = "" } = filter;
   const status = action === "export" ? filter.status : changeableAmong(action, filter.status);
-  const { rows, isWhole, error } = useFound({ ...filter, status }, action);
+  const { rows, isWhole, error } = useMatchingTasks({ ...filter, status }, action);
   const summary = [
     status.join(", ") || "any status",
     ...(filter.refused === true ? ["only refused"] : []),
@@ -186,7 +187,7 @@ function Matching({ action, filter }: { readonly action: Action; readonly filter
       {!isWhole || rows.length === 0 ? null : action === "export" ? (
         <Download rows={rows} />
       ) : (
-        <Changing change={action} rows={rows} />
+        <BulkChange change={action} rows={rows} />
       )}
     </>
   );
@@ -222,7 +223,7 @@ export function AllMatching({
       </button>
       {action === undefined ? null : (
         <Dialog title={LABELS[action].title} onClose={close}>
-          <Matching key={JSON.stringify(filter)} action={action} filter={filter} />
+          <MatchingTasks key={JSON.stringify(filter)} action={action} filter={filter} />
         </Dialog>
       )}
     </>

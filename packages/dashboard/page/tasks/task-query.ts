@@ -14,7 +14,8 @@ export function pathOf(filter: Filter, after: string | undefined, limit: number)
   const { status, agent, q, since = "", refused, low, failedCall } = filter;
   const query = new URLSearchParams({ limit: String(limit) });
   if (status.length > 0) query.set("status", status.join(","));
-  // `statusOf` makes a difference only if the filter has exactly one of these two statuses.
+  // With `statusOf=run`, a task also counts as waiting if its subagent waits for a person. That
+  // matters only if the filter has exactly one of these two statuses.
   if (status.includes("waiting") !== status.includes("running")) query.set("statusOf", "run");
   if (agent !== "") query.set("agent", agent);
   if (refused === true) query.set("refusal", "any");

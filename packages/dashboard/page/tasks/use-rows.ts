@@ -23,12 +23,12 @@ interface Paging {
   readonly examined: number;
 }
 
-/**
- * A page that is being read, and the news that arrived meanwhile, which may be newer than the page.
- */
-interface Reading {
+/** A page that is being fetched. */
+interface PageRequest {
   readonly controller: AbortController;
+  /** The updates that have arrived meanwhile, by task. They may be newer than the page. */
   heard: ReadonlyMap<string, TaskRow>;
+  /** The event stream has reported changes without sending their rows. */
   more: boolean;
 }
 
@@ -45,29 +45,29 @@ interface List {
   readonly position: Position;
 }
 
-/** The list that the reader has left for one of its tasks. */
-let left: List | undefined;
-onTasks((news, more) => {
-  if (left === undefined) return;
+/** The list is saved here, and kept up to date, while the user looks at one of its tasks. */
+let savedList: List | undefined;
+onTasks((updates, more) => {
+  if (savedList === undefined) return;
   const rows = {
-    ...withUpdates(left.rows, news, left.filter),
+    ...withUpdates(savedList.rows, updates, savedList.filter),
     ...(more ? { isBehind: true } : {}),
   };
-  left = parseRoute(location.hash).view === "conversation" ? { ...left, rows } : undefined;
+  savedList = parseRoute(location.hash).view === "conversation" ? { ...savedList, rows } : undefined;
 });
 
 function useList(filter: Filter) {
-  const [kept] = useState(() =>
-    left !== undefined && hrefs.tasks(left.filter) === hrefs.tasks(filter) ? left : undefined,
+  const [restoredList] = useState(() =>
+    savedList !== undefined && hrefs.tasks(savedList.filter) === hrefs.tasks(filter) ? savedList : undefined,
   );
-  const [rows, setRows] = useState(kept?.rows ?? NO_ROWS);
+  const [rows, setRows] = useState(restoredList?.rows ?? NO_ROWS);
   const [paging, setPaging] = useState<Paging>(
-    kept?.paging ?? { state: "loading", next: undefined, examined: 0 },
+    restoredList?.paging ?? { state: "loading", next: undefined, examined: 0 },
   );
-  const [position] = useState<Position>(kept?.position ?? { scrolled: 0, task: "" });
+  const [position] = useState<Position>(restoredList?.position ?? { scrolled: 0, task: "" });
   const latest = useRef<List | undefined>(undefined);
-  const isFirst = paging.state === "loading" && paging.next === undefined;
-  latest.current = isFirst
+  const isLoadingFirstPage = paging.state === "loading" && paging.next === undefined;
+  latest.current = isLoadingFirstPage
     ? undefined
     : {
         filter,
@@ -76,44 +76,44 @@ function useList(filter: Filter) {
         paging: paging.state === "loading" ? { ...paging, state: "more" } : paging,
       };
   useLayoutEffect(() => {
-    left = undefined;
+    savedList = undefined;
     return () => {
-      if (parseRoute(location.hash).view === "conversation") left = latest.current;
+      if (parseRoute(location.hash).view === "conversation") savedList = latest.current;
     };
   }, []);
-  return { rows, setRows, paging, setPaging, position, isKept: useRef(kept !== undefined) };
+  return { rows, setRows, paging, setPaging, position, isKept: useRef(restoredList !== undefined) };
 }
 
 export function useRows(filter: Filter) {
-  const { rows, setRows, paging, setPaging, position, isKept } = useList(filter);
+  const { rows, setRows, paging, setPaging, position, isKept: isRestored } = useList(filter);
   const [version, setVersion] = useState(0);
   const key = `${hrefs.tasks(filter)} ${version}`;
-  const reading = useRef<Reading | undefined>(undefined);
+  const pendingRequest = useRef<PageRequest | undefined>(undefined);
   const begunAt = useRef(0);
-  const read = (after: string | undefined): void => {
-    reading.current?.controller.abort();
-    const own: Reading = { controller: new AbortController(), heard: new Map(), more: false };
-    const { signal } = own.controller;
-    reading.current = own;
+  const fetchPage = (after: string | undefined): void => {
+    pendingRequest.current?.controller.abort();
+    const request: PageRequest = { controller: new AbortController(), heard: new Map(), more: false };
+    const { signal } = request.controller;
+    pendingRequest.current = request;
     if (after === undefined) begunAt.current = performance.now();
     const examined = after === undefined ? 0 : paging.examined;
     setPaging({ state: "loading", next: after, examined });
     const ranked = after === undefined ? [] : rows.shown;
     const minimum = filter.order === undefined ? "" : formatMinimum(ranked, filter.order);
     ask<TaskListView>(pathOf(filter, after, PAGE) + minimum, { signal }).then(
-      ({ tasks, next, examined: more = 0 }) => {
+      ({ tasks, next, examined: newlyExamined = 0 }) => {
         if (signal.aborted) return;
-        reading.current = undefined;
+        pendingRequest.current = undefined;
         setRows((before) => {
           const base = after === undefined ? NO_ROWS : before;
-          const known = { ...base, isBehind: base.isBehind || own.more };
-          return withPage(known, tasks, next === undefined, [...own.heard.values()], filter);
+          const currentRows = { ...base, isBehind: base.isBehind || request.more };
+          return withPage(currentRows, tasks, next === undefined, [...request.heard.values()], filter);
         });
-        setPaging({ state: next === undefined ? "end" : "more", next, examined: examined + more });
+        setPaging({ state: next === undefined ? "end" : "more", next, examined: examined + newlyExamined });
       },
       (error: unknown) => {
         if (signal.aborted) return;
-        reading.current = undefined;
+        pendingRequest.current = undefined;
         // Rows of the previous filter must not be shown as this one's.
         if (after === undefined) setRows(NO_ROWS);
         setPaging({ state: "failed", next: after, error, examined });
@@ -122,25 +122,25 @@ export function useRows(filter: Filter) {
   };
   const reload = (): void => setVersion((before) => before + 1);
   useLayoutEffect(() => {
-    if (!isKept.current) read(undefined);
-    isKept.current = false;
-    return () => reading.current?.controller.abort();
+    if (!isRestored.current) fetchPage(undefined);
+    isRestored.current = false;
+    return () => pendingRequest.current?.controller.abort();
   }, [key]);
   useEffect(
     () =>
-      onTasks((news, more) => {
-        const own = reading.current;
-        if (own !== undefined) own.heard = heardMore(own.heard, news);
-        if (news.length > 0) setRows((before) => withUpdates(before, news, filter));
+      onTasks((updates, more) => {
+        const request = pendingRequest.current;
+        if (request !== undefined) request.heard = heardMore(request.heard, updates);
+        if (updates.length > 0) setRows((before) => withUpdates(before, updates, filter));
         if (!more) return;
         // The stream and the list have both just begun, so nobody has the mouse on a row yet.
-        if (news.length === 0 && performance.now() - begunAt.current < FRESH_MS) return reload();
-        if (own !== undefined) own.more = true;
+        if (updates.length === 0 && performance.now() - begunAt.current < FRESH_MS) return reload();
+        if (request !== undefined) request.more = true;
         setRows((before) => ({ ...before, isBehind: true }));
       }),
     [key],
   );
   // While a page is read, `paging` may still be that of the previous filter.
-  const readOn = (): void => (reading.current === undefined ? read(paging.next) : undefined);
+  const readOn = (): void => (pendingRequest.current === undefined ? fetchPage(paging.next) : undefined);
   return { rows, setRows, paging, position, readOn, reload };
 }

@@ -36,13 +36,14 @@ function listFigures(
 
 function Call({ step, effect }: { readonly step: ShownStep; readonly effect: EffectView }) {
   const { task } = step;
-  const asks = isCommitted(step) ? [] : (step.waitingFor ?? []);
+  const openQuestions = isCommitted(step) ? [] : (step.waitingFor ?? []);
+  // A call with side effects ("deed") that did not succeed may still hold its idempotency key.
   const mayHoldKey =
     effectKind(effect).work === "deed" &&
     (effect.state === "failed" || effect.callState === "unknown");
   return (
     <>
-      <Questions of={asks.map((waiting) => ({ task, waiting }))} />
+      <Questions of={openQuestions.map((waiting) => ({ task, waiting }))} />
       <FigureList of={listFigures(step, effect)} />
       <TryAgain step={step} />
       <section class="call-texts">
@@ -72,6 +73,7 @@ export function CallPanel({
   onClose,
   linkStep,
 }: StepPanelProps & { readonly call: string }) {
+  // `call` ends with the effect's number, as in "0.3". Only the effects of that number are fetched.
   const after = Math.max(0, Number.parseInt(call.replace(/^.*\./, ""), 10) - 1 || 0);
   const answer = useAnswer<ShownStep>(
     `/v1/tasks/${encodeURIComponent(task)}/steps/${step}?after=${after}&limit=1`,

@@ -29,12 +29,16 @@ export interface Runs extends Trees {
   readonly load: (task: string) => void;
 }
 
+/**
+ * Fetches the trees of the page of tasks that has the selected one. A run is a task with all its
+ * subagents.
+ */
 export function useRuns({ tasks }: TimelineView, { task, run }: Selection): Runs {
   const [subagents, setSubagents] = useState<readonly string[]>(run === undefined ? [] : [task]);
-  const chosen = run ?? task;
-  const at = chosen === "" ? tasks.length - 1 : tasks.findIndex((one) => one.task === chosen);
+  const selectedTask = run ?? task;
+  const selectedIndex = selectedTask === "" ? tasks.length - 1 : tasks.findIndex((one) => one.task === selectedTask);
   const end =
-    at < 0 ? 0 : tasks.length - PAGE_TASKS * Math.floor((tasks.length - 1 - at) / PAGE_TASKS);
+    selectedIndex < 0 ? 0 : tasks.length - PAGE_TASKS * Math.floor((tasks.length - 1 - selectedIndex) / PAGE_TASKS);
   const first = Math.max(0, end - PAGE_TASKS);
   const versions = new Map(
     tasks
@@ -42,7 +46,7 @@ export function useRuns({ tasks }: TimelineView, { task, run }: Selection): Runs
       .map((one) => [one.task, `${one.status} ${one.endedAt} ${one.asked?.length}`]),
   );
   // A timeline has only the latest tasks.
-  if (at < 0 && chosen !== "") versions.set(chosen, "");
+  if (selectedIndex < 0 && selectedTask !== "") versions.set(selectedTask, "");
   return {
     ...useTrees(new Map([...subagents.map((id) => [id, ""] as const), ...versions])),
     tasks: [...versions.keys()],
@@ -52,6 +56,7 @@ export function useRuns({ tasks }: TimelineView, { task, run }: Selection): Runs
   };
 }
 
+/** `retries` includes those of the children, so a surplus belongs to the branch itself. */
 const isRetry = ({ retries, children }: Branch): boolean =>
   retries > children.reduce((sum, child) => sum + child.retries, 0);
 const isInRetry = (branch: Branch | undefined): boolean =>
@@ -68,7 +73,7 @@ interface JumpProps {
 }
 
 /** Each click opens the next of these rows. */
-function Jump({ to, words, tone, selected, open }: JumpProps) {
+function JumpButton({ to, words, tone, selected, open }: JumpProps) {
   const at = selected === undefined ? -1 : to.indexOf(selected);
   const next = to[(at + 1) % to.length];
   if (next === undefined) return null;
@@ -92,23 +97,23 @@ function useLines({ conversation, runs, selection }: RunTreeProps, branches: rea
   const [toggled, setToggled] = useState<ReadonlyMap<string, boolean>>(new Map());
   const [cursor, setCursor] = useState<string>();
   const byKey = useMemo(() => new Map(branches.map((branch) => [branch.key, branch])), [branches]);
-  const named = useMemo(() => findSelected(branches, selection), [branches, task, step, call]);
+  const branchInUrl = useMemo(() => findSelected(branches, selection), [branches, task, step, call]);
   // Several rows open the same step, such as an agent and its crash.
-  const pointed = byKey.get(cursor ?? "");
-  const isPointed =
-    pointed?.row.task === task && pointed.row.step === step && getCall(pointed.row) === call;
-  const selected = step === 0 ? undefined : isPointed ? pointed : named;
-  const start = named ?? branches.findLast(({ parent }) => parent === undefined);
+  const branchAtCursor = byKey.get(cursor ?? "");
+  const cursorMatchesUrl =
+    branchAtCursor?.row.task === task && branchAtCursor.row.step === step && getCall(branchAtCursor.row) === call;
+  const selected = step === 0 ? undefined : cursorMatchesUrl ? branchAtCursor : branchInUrl;
+  const start = branchInUrl ?? branches.findLast(({ parent }) => parent === undefined);
   useLayoutEffect(
-    () => setCursor(selected?.key ?? pointed?.key ?? start?.key),
+    () => setCursor(selected?.key ?? branchAtCursor?.key ?? start?.key),
     [selected?.key, start?.key],
   );
-  const shown = selected ?? pointed;
-  const lines = useMemo(() => listLines(branches, toggled, shown), [branches, toggled, shown]);
+  const revealedBranch = selected ?? branchAtCursor;
+  const lines = useMemo(() => listLines(branches, toggled, revealedBranch), [branches, toggled, revealedBranch]);
 
   const open = (branch: Branch): void => {
     const opened = new Map(toggled);
-    for (let above = branch.parent; above; above = above.parent) opened.set(above.key, true);
+    for (let ancestor = branch.parent; ancestor; ancestor = ancestor.parent) opened.set(ancestor.key, true);
     setToggled(opened);
     setCursor(branch.key);
     // The browser's "Back" closes the panel, however many rows it has shown.
@@ -143,7 +148,7 @@ export function RunTree(props: RunTreeProps) {
     <section class="card run-tree" aria-labelledby="run">
       <header class="tree-tools">
         <h2 id="run">{tasks.length > 1 ? "Runs" : "Run"}</h2>
-        <Jump
+        <JumpButton
           to={branches.filter(isFailure)}
           words={["failure", "failures"]}
           tone={
@@ -152,14 +157,14 @@ export function RunTree(props: RunTreeProps) {
           selected={selected}
           open={open}
         />
-        <Jump
+        <JumpButton
           to={branches.filter(isRetry)}
           words={["retry", "retries"]}
           tone="off"
           selected={selected}
           open={open}
         />
-        <Jump
+        <JumpButton
           to={branches.filter(isCrash)}
           words={["crashed step", "crashed steps"]}
           tone="warn"

@@ -13,6 +13,9 @@ export interface Selection {
   readonly run?: string | undefined;
 }
 
+/**
+ * Identifies a call within its step by the ensemble member and the effect's number, as in "0.3".
+ */
 export const nameCall = (
   { member, inCheck }: { readonly member: number; readonly inCheck?: boolean },
   n: number,
@@ -36,16 +39,16 @@ export function findSelected(
   branches: readonly Branch[],
   { task, step, call }: Selection,
 ): Branch | undefined {
-  const own = branches.filter(({ row }) => row.task === task);
-  const called =
+  const taskBranches = branches.filter(({ row }) => row.task === task);
+  const callBranch =
     call === undefined
       ? undefined
-      : own.find(({ row }) => row.step === step && getCall(row) === call);
+      : taskBranches.find(({ row }) => row.step === step && getCall(row) === call);
   return (
-    called ??
-    own.findLast(
+    callBranch ??
+    taskBranches.findLast(
       ({ row }) => row.kind === "agent" && row.effect === undefined && row.step <= step,
     ) ??
-    own[0]
+    taskBranches[0]
   );
 }

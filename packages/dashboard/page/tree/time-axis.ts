@@ -32,7 +32,7 @@ const TICK_STEPS_MS = [
 const sumLengths = (spans: readonly Span[]): number =>
   spans.reduce((sum, [from, to]) => sum + to - from, 0);
 
-/** The parts of `whole` that no span covers. */
+/** The parts between `begin` and `end` that no span covers. */
 function findGaps([begin, end]: Span, spans: readonly Span[]): readonly Span[] {
   const gaps: Span[] = [];
   let reached = begin;
@@ -43,18 +43,18 @@ function findGaps([begin, end]: Span, spans: readonly Span[]): readonly Span[] {
   return gaps;
 }
 
-function findLongWaits(rows: readonly TreeRow[], whole: Span): readonly Span[] {
-  const toSpan = ({ startMs, endMs = whole[1] }: TreeRow): Span => [startMs, endMs];
+function findLongWaits(rows: readonly TreeRow[], fullSpan: Span): readonly Span[] {
+  const toSpan = ({ startMs, endMs = fullSpan[1] }: TreeRow): Span => [startMs, endMs];
   const isWait = ({ kind, state }: TreeRow): boolean =>
     kind === "question" || kind === "wait" || state === "waiting";
   const leaves = rows.filter((row, i) => (rows[i + 1]?.depth ?? 0) <= row.depth);
-  const betweenTasks = findGaps(whole, rows.filter(({ depth }) => depth === 0).map(toSpan));
-  const withoutWaits = findGaps(whole, [...leaves.filter(isWait).map(toSpan), ...betweenTasks]);
-  const idle = findGaps(whole, [
+  const betweenTasks = findGaps(fullSpan, rows.filter(({ depth }) => depth === 0).map(toSpan));
+  const withoutWaits = findGaps(fullSpan, [...leaves.filter(isWait).map(toSpan), ...betweenTasks]);
+  const idle = findGaps(fullSpan, [
     ...withoutWaits,
     ...leaves.filter((row) => !isWait(row)).map(toSpan),
   ]);
-  const longMs = Math.max(LONG_MS, LONG_SHARE * (sumLengths([whole]) - sumLengths(idle)));
+  const longMs = Math.max(LONG_MS, LONG_SHARE * (sumLengths([fullSpan]) - sumLengths(idle)));
   return idle.filter(([from, to]) => to - from >= longMs);
 }
 
@@ -69,24 +69,24 @@ export function createAxis(rows: readonly TreeRow[], nowMs: number): TimeAxis {
     begin + 1,
   );
   const waits = findLongWaits(rows, [begin, end]);
-  const width = Math.min(WAIT_WIDTH, WAITS_WIDTH / waits.length);
-  const widthOfMs = (1 - width * waits.length) / Math.max(1, end - begin - sumLengths(waits));
+  const waitWidth = Math.min(WAIT_WIDTH, WAITS_WIDTH / waits.length);
+  const widthPerMs = (1 - waitWidth * waits.length) / Math.max(1, end - begin - sumLengths(waits));
   const locate = (ms: number): number => {
-    let [waited, shrunk] = [0, 0];
+    let [waitedMs, waitedWidth] = [0, 0];
     for (const [from, to] of waits) {
       if (ms <= from) break;
       const passed = Math.min(ms, to) - from;
-      waited += passed;
-      shrunk += (width * passed) / (to - from);
+      waitedMs += passed;
+      waitedWidth += (waitWidth * passed) / (to - from);
     }
-    return Math.min(1, (ms - begin - waited) * widthOfMs + shrunk);
+    return Math.min(1, (ms - begin - waitedMs) * widthPerMs + waitedWidth);
   };
 
   // After a wait, the ticks count anew.
-  const stepMs = TICK_STEPS_MS.find((ms) => ms * widthOfMs >= 1 / TICKS_MAX) ?? end - begin;
+  const stepMs = TICK_STEPS_MS.find((ms) => ms * widthPerMs >= 1 / TICKS_MAX) ?? end - begin;
   const ticks = findGaps([begin, end], waits).flatMap(([from, to]) =>
     Array.from({ length: TICKS_MAX }, (_, i) => i * stepMs)
-      .filter((ms) => (to - from - ms) * widthOfMs >= LABEL_WIDTH && (ms > 0 || from === begin))
+      .filter((ms) => (to - from - ms) * widthPerMs >= LABEL_WIDTH && (ms > 0 || from === begin))
       .map((ms) => ({
         left: locate(from + ms),
         label: `${from === begin ? "" : "+"}${formatTick(ms)}`,
@@ -95,8 +95,9 @@ export function createAxis(rows: readonly TreeRow[], nowMs: number): TimeAxis {
   return {
     locate,
     ticks,
-    waits: waits.map(([from, to]) => ({ left: locate(from), width, ms: to - from })),
+    waits: waits.map(([from, to]) => ({ left: locate(from), width: waitWidth, ms: to - from })),
   };
 }
 
+/** Drops a last unit that is 0, such as the seconds of a whole minute. */
 const formatTick = (ms: number): string => (ms === 0 ? "0" : duration(ms).replace(/ 0 \w+$/, ""));

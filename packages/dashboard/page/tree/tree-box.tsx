@@ -106,25 +106,25 @@ export function TreeBox(props: TreeBoxProps) {
   const { lines, axis, nowMs, selected, cursor, onOpen, onToggle } = props;
   const box = useRef<HTMLDivElement>(null);
   const [scrolled, setScrolled] = useState(0);
-  const found = lines.findIndex(({ key }) => key === cursor);
-  const at = Math.max(0, found);
+  const cursorIndex = lines.findIndex(({ key }) => key === cursor);
+  const activeIndex = Math.max(0, cursorIndex);
   useLayoutEffect(() => {
     const element = box.current;
-    if (element === null || found < 0) return;
-    const top = at * LINE_HEIGHT - element.scrollTop;
+    if (element === null || cursorIndex < 0) return;
+    const top = activeIndex * LINE_HEIGHT - element.scrollTop;
     if (top < 0 || top > element.clientHeight - 3 * LINE_HEIGHT)
       element.scrollTop += top - element.clientHeight / 3;
     setScrolled(element.scrollTop);
-  }, [cursor, found < 0]);
+  }, [cursor, cursorIndex < 0]);
 
-  const press = (event: KeyboardEvent): void => {
+  const onKeyDown = (event: KeyboardEvent): void => {
     const action =
-      event.altKey || event.ctrlKey || event.metaKey ? undefined : findAction(event.key, at, props);
+      event.altKey || event.ctrlKey || event.metaKey ? undefined : findAction(event.key, activeIndex, props);
     if (action === undefined) return;
     event.preventDefault();
     action();
   };
-  const click = (event: MouseEvent): void => {
+  const onClick = (event: MouseEvent): void => {
     const target = event.target as Element;
     const clicked = target.closest<HTMLElement>(".tree-line")?.dataset["key"];
     const line = lines.find(({ key }) => key === clicked);
@@ -142,12 +142,12 @@ export function TreeBox(props: TreeBoxProps) {
       class="tree-box"
       role="tree"
       aria-label="The run"
-      aria-activedescendant={at >= first && at < end ? `tree-line-${at}` : undefined}
+      aria-activedescendant={activeIndex >= first && activeIndex < end ? `tree-line-${activeIndex}` : undefined}
       tabIndex={0}
       style={{ "--line-height": `${LINE_HEIGHT}px` }}
       onScroll={({ currentTarget }) => setScrolled(currentTarget.scrollTop)}
-      onKeyDown={press}
-      onClick={click}
+      onKeyDown={onKeyDown}
+      onClick={onClick}
     >
       <Head axis={axis} />
       <div class="tree-lines" style={{ padding: `${roomAbove}px 0 ${roomBelow}px` }}>
@@ -160,7 +160,7 @@ export function TreeBox(props: TreeBoxProps) {
             axis={axis}
             nowMs={nowMs}
             isSelected={line.key === selected}
-            hasCursor={first + i === at}
+            hasCursor={first + i === activeIndex}
           />
         ))}
       </div>

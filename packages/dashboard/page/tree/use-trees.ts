@@ -28,26 +28,27 @@ export function useTrees(wanted: ReadonlyMap<string, string>): Trees {
 
   useEffect(() => {
     const controller = new AbortController();
-    const known = new Map<string, { readonly version: string; readonly tree: RunTree }>();
+    const cache = new Map<string, { readonly version: string; readonly tree: RunTree }>();
     let timer: ReturnType<typeof setTimeout> | undefined;
     const readTree = async ([task, version]: readonly [string, string]): Promise<void> => {
-      const before = known.get(task);
-      if (before?.version === version && !isOpen(before.tree)) return;
+      const cached = cache.get(task);
+      if (cached?.version === version && !isOpen(cached.tree)) return;
       const path = `/v1/tasks/${encodeURIComponent(task)}/tree`;
-      known.set(task, { version, tree: await ask<RunTree>(path, { signal: controller.signal }) });
+      cache.set(task, { version, tree: await ask<RunTree>(path, { signal: controller.signal }) });
     };
     const schedule = (pauseMs: number): void => {
-      timer = setTimeout(() => (document.hidden ? schedule(RUNNING_MS) : own.want()), pauseMs);
+      timer = setTimeout(() => (document.hidden ? schedule(RUNNING_MS) : poller.want()), pauseMs);
     };
-    const own = new Reread(async () => {
+    // `want()` asks for a run of this function. Runs never overlap.
+    const poller = new Reread(async () => {
       clearTimeout(timer);
       const begunAt = performance.now();
       const results = await Promise.allSettled([...latest.current].map(readTree));
       if (controller.signal.aborted) return;
-      for (const task of known.keys()) if (!latest.current.has(task)) known.delete(task);
-      const trees = [...known.values()].map(({ tree }) => tree);
+      for (const task of cache.keys()) if (!latest.current.has(task)) cache.delete(task);
+      const trees = [...cache.values()].map(({ tree }) => tree);
       const error: unknown = results.find((result) => result.status === "rejected")?.reason;
-      setState({ byTask: new Map([...known].map(([task, { tree }]) => [task, tree])), error });
+      setState({ byTask: new Map([...cache].map(([task, { tree }]) => [task, tree])), error });
       if (error === undefined && !trees.some(isOpen)) return;
       const pauseMs = trees.some(isRunning) ? RUNNING_MS : WAITING_MS;
       schedule(
@@ -56,9 +57,9 @@ export function useTrees(wanted: ReadonlyMap<string, string>): Trees {
           : WAITING_MS,
       );
     });
-    reread.current = own;
+    reread.current = poller;
     return () => {
-      own.stop();
+      poller.stop();
       controller.abort();
       clearTimeout(timer);
     };
@@ -76,16 +77,16 @@ export function joinTrees(tasks: readonly string[], byTask: Trees["byTask"]): re
     const { rows = [], openedAt = "" } = byTask.get(task) ?? {};
     const origin = Date.parse(openedAt);
     return rows.flatMap((row) => {
-      const moved = {
+      const shiftedRow = {
         ...row,
         depth: depth + row.depth,
         startMs: origin + row.startMs,
         ...(row.endMs !== undefined && { endMs: origin + row.endMs }),
       };
-      if (!row.hasMore || !byTask.has(row.task)) return moved;
-      const { hasMore: _, ...own } = moved;
-      const [head, ...calls] = listRows(row.task, moved.depth);
-      return [{ ...head, ...own }, ...calls];
+      if (!row.hasMore || !byTask.has(row.task)) return shiftedRow;
+      const { hasMore: _, ...subagentRow } = shiftedRow;
+      const [head, ...calls] = listRows(row.task, shiftedRow.depth);
+      return [{ ...head, ...subagentRow }, ...calls];
     });
   };
   return tasks.flatMap((task) => listRows(task, 0));

@@ -28,9 +28,9 @@ const mean = (recent: readonly Sample[], of: (sample: Sample) => number): number
   recent.length === 0 ? 0 : recent.reduce((sum, sample) => sum + of(sample), 0) / recent.length;
 
 /** The newest known value. A second without steps has none. */
-function latest(known: readonly Sample[], of: (sample: Sample) => number | null): number | null {
-  for (let i = known.length - 1; i >= 0; i--) {
-    const sample = known[i];
+function latest(samples: readonly Sample[], of: (sample: Sample) => number | null): number | null {
+  for (let i = samples.length - 1; i >= 0; i--) {
+    const sample = samples[i];
     const value = sample === undefined ? null : of(sample);
     if (value !== null) return value;
   }
@@ -47,14 +47,14 @@ const TIMES: readonly Series[] = [
 ];
 const OPEN: readonly Series[] = [{ name: "open", of: counted(({ open }) => open) }];
 
-function Figures({ view, known }: { readonly view: Overview; readonly known: readonly Sample[] }) {
-  const recent = known.slice(-RATE_SECONDS);
-  const p50 = latest(known, ({ p50Ms }) => p50Ms);
-  const p99 = latest(known, ({ p99Ms }) => p99Ms);
-  const isRestored = known.some(({ restored }) => restored === true);
+function Figures({ view, known: samples }: { readonly view: Overview; readonly known: readonly Sample[] }) {
+  const recent = samples.slice(-RATE_SECONDS);
+  const p50 = latest(samples, ({ p50Ms }) => p50Ms);
+  const p99 = latest(samples, ({ p99Ms }) => p99Ms);
+  const isRestored = samples.some(({ restored }) => restored === true);
   const { sample } = view;
   const overSeconds = `mean of ${RATE_SECONDS} s`;
-  const pairs = {
+  const rates = {
     steps: perSecond(mean(recent, ({ steps }) => steps)),
     handoffs: perSecond(mean(recent, ({ handoffs }) => handoffs)),
   };
@@ -65,8 +65,8 @@ function Figures({ view, known }: { readonly view: Overview; readonly known: rea
       <div class="figures">
         <Figure
           name="Steps per second"
-          value={pairs.steps}
-          note={`${overSeconds}; hand-offs ${pairs.handoffs}`}
+          value={rates.steps}
+          note={`${overSeconds}; hand-offs ${rates.handoffs}`}
           series={STEPS}
           unit={perSecond}
         />
@@ -96,7 +96,7 @@ function Figures({ view, known }: { readonly view: Overview; readonly known: rea
   );
 }
 
-function Fact({
+function Detail({
   name,
   children,
 }: {
@@ -113,116 +113,116 @@ function Fact({
 
 function CoordinatorCard({
   view,
-  one,
+  one: coordinator,
 }: {
   readonly view: Overview;
   readonly one: ClusterView["coordinators"][number];
 }) {
   const newest = Math.max(...view.cluster.coordinators.map(({ commitIndex }) => commitIndex));
-  const isDown = one.role === "down";
-  const behind = Math.max(0, newest - one.appliedIndex);
-  const differs = differing(view).has(one.id);
+  const isDown = coordinator.role === "down";
+  const behind = Math.max(0, newest - coordinator.appliedIndex);
+  const differs = differing(view).has(coordinator.id);
   return (
     <article class={`card node ${isDown ? "is-down" : ""}`}>
       <header>
-        <h3>{one.id}</h3>
+        <h3>{coordinator.id}</h3>
         <Badge
           tone={
             isDown
               ? "bad"
-              : one.role === "leader"
+              : coordinator.role === "leader"
                 ? "ok"
-                : one.role === "candidate"
+                : coordinator.role === "candidate"
                   ? "warn"
                   : "run"
           }
         >
-          {one.learner === true && !isDown ? "learner" : one.role}
+          {coordinator.learner === true && !isDown ? "learner" : coordinator.role}
         </Badge>
       </header>
       <dl class="facts">
-        <Fact name="busy">{describeBusyRatio(one.busyRatio)}</Fact>
-        <Fact name="Raft term">{whole(one.term)}</Fact>
-        <Fact name="log entries applied">{whole(one.appliedIndex)}</Fact>
-        <Fact name="behind by">{isDown ? "unknown" : plural(behind, "entry", "entries")}</Fact>
-        {one.diskFullInDays === undefined ? null : (
-          <Fact name="disk full in">{plural(one.diskFullInDays, "day")}</Fact>
+        <Detail name="busy">{describeBusyRatio(coordinator.busyRatio)}</Detail>
+        <Detail name="Raft term">{whole(coordinator.term)}</Detail>
+        <Detail name="log entries applied">{whole(coordinator.appliedIndex)}</Detail>
+        <Detail name="behind by">{isDown ? "unknown" : plural(behind, "entry", "entries")}</Detail>
+        {coordinator.diskFullInDays === undefined ? null : (
+          <Detail name="disk full in">{plural(coordinator.diskFullInDays, "day")}</Detail>
         )}
-        <Fact name="data">
+        <Detail name="data">
           {isDown ? (
             "unknown"
           ) : differs ? (
             <span class="tone-bad">differs</span>
-          ) : isCompared(view, one.id) ? (
+          ) : isCompared(view, coordinator.id) ? (
             "equal to the others"
           ) : (
             "not compared yet"
           )}
-        </Fact>
-        <Fact name="pid">{one.pid === null ? "not known yet" : one.pid}</Fact>
-        {one.startedAt === undefined || isDown ? null : (
-          <Fact name="started">
-            <Ago at={one.startedAt} />
-          </Fact>
+        </Detail>
+        <Detail name="pid">{coordinator.pid === null ? "not known yet" : coordinator.pid}</Detail>
+        {coordinator.startedAt === undefined || isDown ? null : (
+          <Detail name="started">
+            <Ago at={coordinator.startedAt} />
+          </Detail>
         )}
-        <Fact name="address">
-          <a href={one.http}>{one.http.replace(/^https?:\/\//, "")}</a>
-        </Fact>
-        <Fact name="data checksum">
-          {one.stateHash === "" ? (
+        <Detail name="address">
+          <a href={coordinator.http}>{coordinator.http.replace(/^https?:\/\//, "")}</a>
+        </Detail>
+        <Detail name="data checksum">
+          {coordinator.stateHash === "" ? (
             "none yet"
           ) : (
             <span class="id">
-              <code title={one.stateHash}>{one.stateHash.slice(0, 8)}</code>
-              <CopyButton text={one.stateHash} what="data checksum" />
+              <code title={coordinator.stateHash}>{coordinator.stateHash.slice(0, 8)}</code>
+              <CopyButton text={coordinator.stateHash} what="data checksum" />
             </span>
           )}
-        </Fact>
+        </Detail>
       </dl>
       <p class="field-line">
-        <LogLinks of={[one.id]} />
+        <LogLinks of={[coordinator.id]} />
       </p>
     </article>
   );
 }
 
 function WorkerCard({
-  one,
+  one: worker,
   lagMs,
 }: {
   readonly one: ClusterView["workers"][number];
   readonly lagMs: number | undefined;
 }) {
-  const tone = one.state === "up" ? "ok" : one.state === "draining" ? "warn" : "bad";
+  const tone = worker.state === "up" ? "ok" : worker.state === "draining" ? "warn" : "bad";
   return (
-    <article class={`card node ${one.state === "down" ? "is-down" : ""}`}>
+    <article class={`card node ${worker.state === "down" ? "is-down" : ""}`}>
       <header>
-        <h3>{one.id}</h3>
-        <Badge tone={tone}>{one.state}</Badge>
+        <h3>{worker.id}</h3>
+        <Badge tone={tone}>{worker.state}</Badge>
       </header>
       <dl class="facts">
-        <Fact name="running">{plural(one.inFlight, "step")}</Fact>
-        <Fact name="busy">{describeBusyRatio(one.busyRatio)}</Fact>
-        <Fact name="threads">{whole(one.threads)}</Fact>
-        <Fact name="agents">{whole(one.agents)}</Fact>
-        <Fact name="event loop delay">{lagMs === undefined ? "unknown" : duration(lagMs)}</Fact>
-        <Fact name="pid">{one.pid}</Fact>
-        {one.version === undefined ? null : <Fact name="version">{one.version.slice(0, 12)}</Fact>}
-        {one.downSince === undefined ? null : (
-          <Fact name={one.lost === true ? "lost" : "stopped"}>
-            <Ago at={one.downSince} />
-          </Fact>
+        <Detail name="running">{plural(worker.inFlight, "step")}</Detail>
+        <Detail name="busy">{describeBusyRatio(worker.busyRatio)}</Detail>
+        <Detail name="threads">{whole(worker.threads)}</Detail>
+        <Detail name="agents">{whole(worker.agents)}</Detail>
+        <Detail name="event loop delay">{lagMs === undefined ? "unknown" : duration(lagMs)}</Detail>
+        <Detail name="pid">{worker.pid}</Detail>
+        {worker.version === undefined ? null : <Detail name="version">{worker.version.slice(0, 12)}</Detail>}
+        {worker.downSince === undefined ? null : (
+          <Detail name={worker.lost === true ? "lost" : "stopped"}>
+            <Ago at={worker.downSince} />
+          </Detail>
         )}
       </dl>
       <div class="field-line">
-        <LogLinks of={[one.id]} />
+        <LogLinks of={[worker.id]} />
         <Operation
           name="Drain"
-          title={`Drain worker ${one.id}`}
+          title={`Drain worker ${worker.id}`}
           means="It gets no new steps, and stops when its running steps have ended."
-          path={`/v1/workers/${encodeURIComponent(one.id)}/drain`}
+          path={`/v1/workers/${encodeURIComponent(worker.id)}/drain`}
           body={{}}
-          isOffered={one.state === "up"}
+          isOffered={worker.state === "up"}
         />
       </div>
     </article>
@@ -232,13 +232,13 @@ function WorkerCard({
 export function ClusterPage() {
   return (
     <HealthPage>
-      {(view, known) => (
+      {(view, samples) => (
         <>
           <section class="needs" aria-labelledby="needs">
             <h2 id="needs">Needs attention</h2>
             <Needs of={faultsOf(view)} />
           </section>
-          <Figures view={view} known={known} />
+          <Figures view={view} known={samples} />
           <Versions />
           <section aria-labelledby="coordinators">
             <h2 id="coordinators">Coordinators</h2>

@@ -17,15 +17,15 @@ import { useStore } from "../store.ts";
 
 /** The event stream does not have these entries, so they are polled. */
 const READ_EVERY_MS = 5_000;
-const SHOWN = 25;
+const PAGE_SIZE = 25;
 
-const ON_TASKS: Readonly<Record<string, string>> = {
+const TASK_ACTIONS: Readonly<Record<string, string>> = {
   EndTask: "cancelled",
   FreeKey: "freed an idempotency key of",
   RetryTask: "retried",
   EffectResolved: "answered a question of",
 };
-const ON_OTHERS: Readonly<Record<string, string>> = {
+const OTHER_ACTIONS: Readonly<Record<string, string>> = {
   RegisterTeam: "registered version",
   ShareVersion: "changed the share of version",
   DrainWorker: "drained worker",
@@ -43,17 +43,21 @@ const ON_OTHERS: Readonly<Record<string, string>> = {
   SetVariant: "stopped or started a variant of",
 };
 
-function Deed({ who, did, on }: DeedView) {
+/**
+ * Shows who ran which command (`did`) on which target (`on`). A hash, such as a version, is
+ * shortened.
+ */
+function AuditEntry({ who, did, on }: DeedView) {
   const target = on !== "" && <code>{/^[0-9a-f]{64}$/.test(on) ? on.slice(0, 12) : on}</code>;
   return (
     <>
-      <bdi>{who === "unchecked" ? "Somebody" : who}</bdi> {ON_TASKS[did] ?? ON_OTHERS[did] ?? did}{" "}
-      {did in ON_TASKS ? <a href={hrefs.tasks({ q: on })}>{target}</a> : target}
+      <bdi>{who === "unchecked" ? "Somebody" : who}</bdi> {TASK_ACTIONS[did] ?? OTHER_ACTIONS[did] ?? did}{" "}
+      {did in TASK_ACTIONS ? <a href={hrefs.tasks({ q: on })}>{target}</a> : target}
     </>
   );
 }
 
-function Happening(entry: HistoryEntry) {
+function ClusterEvent(entry: HistoryEntry) {
   const { state, text } = historyWords(entry);
   return (
     <>
@@ -71,15 +75,15 @@ interface EntriesProps<T> {
 }
 
 function Entries<T extends DeedView | HistoryEntry>({ name, title, children }: EntriesProps<T>) {
-  const [pages, setPages] = useState<readonly number[]>([]);
-  const before = pages.at(-1) ?? 0;
+  const [cursors, setCursors] = useState<readonly number[]>([]);
+  const before = cursors.at(-1) ?? 0;
   const version = useStore(now, (at) => Math.floor(at / READ_EVERY_MS));
   const answer = useAnswer<Record<typeof name, readonly T[]>>(
     withQuery(`/v1/${name}`, { before }),
     before || version,
   );
   const entries = answer.value?.[name] ?? [];
-  const next = entries.length > SHOWN ? entries[SHOWN - 1]?.n : undefined;
+  const next = entries.length > PAGE_SIZE ? entries[PAGE_SIZE - 1]?.n : undefined;
   return (
     <section aria-label={title}>
       <div class="filters lead">
@@ -87,14 +91,14 @@ function Entries<T extends DeedView | HistoryEntry>({ name, title, children }: E
         <button
           type="button"
           aria-disabled={before === 0}
-          onClick={() => setPages(pages.slice(0, -1))}
+          onClick={() => setCursors(cursors.slice(0, -1))}
         >
           Newer
         </button>
         <button
           type="button"
           aria-disabled={next === undefined}
-          onClick={() => setPages(next === undefined ? pages : [...pages, next])}
+          onClick={() => setCursors(next === undefined ? cursors : [...cursors, next])}
         >
           Older
         </button>
@@ -106,7 +110,7 @@ function Entries<T extends DeedView | HistoryEntry>({ name, title, children }: E
           ) : (
             <ol class="card entries">
               {entries
-                .slice(0, SHOWN)
+                .slice(0, PAGE_SIZE)
                 .toSorted((a, b) => b.at.localeCompare(a.at))
                 .map((entry) => (
                   <li key={entry.n}>
@@ -130,11 +134,11 @@ export function HistoryView() {
       <h1>History</h1>
       <div class="halves">
         <Entries name="history" title="The cluster">
-          {(entry: HistoryEntry) => <Happening {...entry} />}
+          {(entry: HistoryEntry) => <ClusterEvent {...entry} />}
         </Entries>
         {useMay("operate") ? (
           <Entries name="deeds" title="Who changed what">
-            {(deed: DeedView) => <Deed {...deed} />}
+            {(deed: DeedView) => <AuditEntry {...deed} />}
           </Entries>
         ) : null}
       </div>

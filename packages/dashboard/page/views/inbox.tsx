@@ -153,32 +153,32 @@ function useFocus(
   };
 }
 
-function Desk({
+function Inbox({
   list,
   readMore,
 }: {
   readonly list: QuestionList;
   readonly readMore: (() => void) | undefined;
 }) {
-  const { open, shown, at, choose, receipts, note, previous, next } = useChoice(list.questions);
+  const { open, shown: current, at: index, choose, receipts, note: addReceipt, previous, next } = useChoice(list.questions);
   const card = useRef<HTMLElement>(null);
-  const leaveAnswer = useFocus(card, shown && nameOf(shown));
+  const handleEscape = useFocus(card, current && nameOf(current));
   const mayAnswer = useMay("answer");
-  const later = list.total - list.questions.length;
+  const unloadedCount = list.total - list.questions.length;
   useKeys((key) =>
     key === "j"
-      ? () => choose(next ?? shown)
+      ? () => choose(next ?? current)
       : key === "k"
-        ? () => choose(previous ?? shown)
+        ? () => choose(previous ?? current)
         : undefined,
   );
   useEffect(() => {
-    if (later > 0 && at >= open.length - AHEAD) readMore?.();
-  }, [at]);
+    if (unloadedCount > 0 && index >= open.length - AHEAD) readMore?.();
+  }, [index]);
   return (
     <div class="inbox">
-      <section ref={card} aria-label="The chosen question" onKeyDown={leaveAnswer}>
-        {shown === undefined ? (
+      <section ref={card} aria-label="The chosen question" onKeyDown={handleEscape}>
+        {current === undefined ? (
           <Empty title="No open questions" />
         ) : (
           <>
@@ -194,17 +194,17 @@ function Desk({
                 Next
               </button>
               <span class="quiet">
-                {at < 0
-                  ? plural(open.length + later, "open question")
-                  : `${whole(at + 1)} of ${whole(open.length + later)}`}
+                {index < 0
+                  ? plural(open.length + unloadedCount, "open question")
+                  : `${whole(index + 1)} of ${whole(open.length + unloadedCount)}`}
               </span>
             </p>
             <Question
-              key={nameOf(shown)}
-              {...askedOf(shown)}
-              name={nameOf(shown)}
-              isListed={at >= 0}
-              onSent={(sent) => note({ asked: shown, sent })}
+              key={nameOf(current)}
+              {...askedOf(current)}
+              name={nameOf(current)}
+              isListed={index >= 0}
+              onSent={(sent) => addReceipt({ asked: current, sent })}
             />
             {mayAnswer ? (
               <p class="quiet only-wide keys-line">
@@ -216,18 +216,18 @@ function Desk({
         )}
         <Receipts of={receipts} />
       </section>
-      {shown === undefined ? null : (
+      {current === undefined ? null : (
         <section aria-labelledby="context">
           <h2 id="context">Conversation and facts</h2>
-          <QuestionContext conversation={shown.conversation} />
+          <QuestionContext conversation={current.conversation} />
         </section>
       )}
       {open.length === 0 ? null : (
         <div>
-          <List open={open} at={at} choose={choose} />
-          {later <= 0 ? null : (
+          <List open={open} at={index} choose={choose} />
+          {unloadedCount <= 0 ? null : (
             <p class="quiet field-line">
-              {plural(later, "less urgent question")}{" "}
+              {plural(unloadedCount, "less urgent question")}{" "}
               {readMore === undefined ? (
                 "will move up as these are answered."
               ) : (
@@ -243,21 +243,21 @@ function Desk({
   );
 }
 
-function QuestionsOf({ agent }: { readonly agent: string }) {
+function InboxLoader({ agent }: { readonly agent: string }) {
   const [limit, setLimit] = useState(PAGE);
   const answer = useAnswer<QuestionList>(
     withQuery("/v1/questions", { agent, limit }),
     useStore(questionChanges),
   );
   // The shorter list stays while the longer one is read.
-  const known = useRef<QuestionList | undefined>(undefined);
-  known.current = answer.value ?? known.current;
-  const most = limits.QUESTIONS_LISTED_MAX;
+  const lastList = useRef<QuestionList | undefined>(undefined);
+  lastList.current = answer.value ?? lastList.current;
+  const limitMax = limits.QUESTIONS_LISTED_MAX;
   const readMore = (): void =>
-    setLimit(Math.max(limit, Math.min(most, 2 * (known.current?.questions.length ?? 0))));
+    setLimit(Math.max(limit, Math.min(limitMax, 2 * (lastList.current?.questions.length ?? 0))));
   return (
-    <Answered answer={{ ...answer, value: known.current }} what="questions">
-      {(list) => <Desk list={list} readMore={limit < most ? readMore : undefined} />}
+    <Answered answer={{ ...answer, value: lastList.current }} what="questions">
+      {(list) => <Inbox list={list} readMore={limit < limitMax ? readMore : undefined} />}
     </Answered>
   );
 }
@@ -284,7 +284,7 @@ export function InboxView({ agent }: { readonly agent: string }) {
         {useMay("answer") ? <Name /> : null}
         <NoticeSwitch />
       </div>
-      <QuestionsOf key={agent} agent={agent} />
+      <InboxLoader key={agent} agent={agent} />
     </div>
   );
 }

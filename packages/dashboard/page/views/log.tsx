@@ -14,6 +14,7 @@ interface Line {
   readonly fields: string;
 }
 
+/** By log level, as pino's number or as a name. */
 const TONES: Readonly<Record<string, Line["tone"]>> = {
   40: "warn",
   warn: "warn",
@@ -24,7 +25,7 @@ const TONES: Readonly<Record<string, Line["tone"]>> = {
 };
 
 /** Parses a line. One that the logger did not write is usually the output of a crash. */
-function lineOf(text: string): Line {
+function parseLine(text: string): Line {
   const {
     msg,
     time,
@@ -43,16 +44,16 @@ function lineOf(text: string): Line {
 
 export function LogView({ id }: { readonly id: string }) {
   const answer = useAnswer<Log>(`/v1/logs/${encodeURIComponent(id)}`);
-  const [isNarrowed, narrow] = useState(false);
+  const [onlyProblems, setOnlyProblems] = useState(false);
   const lines = (answer.value?.lines ?? [])
-    .map(lineOf)
-    .filter(({ tone }) => !isNarrowed || tone !== "off");
+    .map(parseLine)
+    .filter(({ tone }) => !onlyProblems || tone !== "off");
   return (
     <div class="stack is-tight">
       <div class="filters">
         <h1>Log of {id}</h1>
         <label class="switch">
-          <input type="checkbox" checked={isNarrowed} onChange={() => narrow(!isNarrowed)} /> Only
+          <input type="checkbox" checked={onlyProblems} onChange={() => setOnlyProblems(!onlyProblems)} /> Only
           warnings and errors
         </label>
         <button type="button" onClick={answer.again}>

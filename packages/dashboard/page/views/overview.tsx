@@ -40,11 +40,12 @@ const FAILED: readonly Series[] = [
  */
 function Attention({
   view,
-  known,
+  known: samples,
 }: {
   readonly view: Overview;
   readonly known: readonly Sample[];
 }) {
+  // The history is fetched again whenever this text changes.
   const processes = view.cluster.workers
     .map(({ id, pid, state }) => `${id} ${pid} ${state}`)
     .join();
@@ -58,7 +59,7 @@ function Attention({
       <h2 id="needs">Needs attention</h2>
       <Needs of={faultsOf(view)} />
       <UrgentQuestions />
-      <Needs of={[...listFailingCalls(view), ...crashes, ...tasksInNeed(view, known)]} />
+      <Needs of={[...listFailingCalls(view), ...crashes, ...tasksInNeed(view, samples)]} />
       {error === undefined ? null : (
         <Failed error={error} note="Crashes of workers may be missing here." onRetry={again} />
       )}
@@ -66,9 +67,9 @@ function Attention({
   );
 }
 
-function Work({
+function TaskMetrics({
   view: { sample, cluster },
-  known,
+  known: samples,
 }: {
   readonly view: Overview;
   readonly known: readonly Sample[];
@@ -94,7 +95,7 @@ function Work({
         <div class="figures is-four">
           <Figure
             name="Completed"
-            value={whole(sumSamples(known, ({ completed }) => completed))}
+            value={whole(sumSamples(samples, ({ completed }) => completed))}
             note={`in ten minutes; ${whole(cluster.tasks.completed)} in all`}
             href={hrefs.tasks({ status: ["completed"] })}
             series={DONE}
@@ -102,7 +103,7 @@ function Work({
           />
           <Figure
             name="Failed"
-            value={whole(sumSamples(known, ({ failed }) => failed))}
+            value={whole(sumSamples(samples, ({ failed }) => failed))}
             note={`in ten minutes; ${whole(cluster.tasks.failed)} in all, ${whole(cluster.tasks.expired ?? 0)} expired`}
             href={hrefs.tasks({ status: ["failed", "expired"] })}
             series={FAILED}
@@ -125,14 +126,14 @@ function Work({
 }
 
 export function OverviewView() {
-  const own = useStore(ownSpace);
-  if (own !== undefined) return <SpaceSheet view={own} />;
+  const tenantOverview = useStore(ownSpace);
+  if (tenantOverview !== undefined) return <SpaceSheet view={tenantOverview} />;
   return (
     <HealthPage>
-      {(view, known) => (
+      {(view, samples) => (
         <>
-          <Attention view={view} known={known} />
-          <Work view={view} known={known} />
+          <Attention view={view} known={samples} />
+          <TaskMetrics view={view} known={samples} />
         </>
       )}
     </HealthPage>

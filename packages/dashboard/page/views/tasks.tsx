@@ -46,24 +46,24 @@ const ROW_HEIGHT = { wide: 45, narrow: 82 } as const;
  * The filter's text while it is typed. The address is updated when typing pauses, and other changes
  * of the address are taken over.
  */
-function useTyped(filter: Filter, go: (change: Partial<Filter>) => void) {
+function useDebouncedSearch(filter: Filter, updateFilter: (change: Partial<Filter>) => void) {
   const [text, setText] = useState(filter.q);
-  const typing = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
-  const latest = useRef(go);
-  latest.current = go;
+  const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
+  const latest = useRef(updateFilter);
+  latest.current = updateFilter;
   useEffect(() => {
     // Does not replace the text while someone types, or only because the address drops a trailing
     // space.
-    if (typing.current === undefined)
+    if (timer.current === undefined)
       setText((before) => (before.trim() === filter.q ? before : filter.q));
   }, [filter.q]);
-  useEffect(() => () => clearTimeout(typing.current), []);
+  useEffect(() => () => clearTimeout(timer.current), []);
   const type = (event: Event): void => {
     const { value } = event.currentTarget as HTMLInputElement;
     setText(value);
-    clearTimeout(typing.current);
-    typing.current = setTimeout(() => {
-      typing.current = undefined;
+    clearTimeout(timer.current);
+    timer.current = setTimeout(() => {
+      timer.current = undefined;
       // The reader may have left the list meanwhile and must not be brought back. The address
       // already shows that.
       if (parseRoute(location.hash).view === "tasks") latest.current({ q: value.trim() });
@@ -78,7 +78,7 @@ const AGENTS_MAX = 200;
 /**
  * The filter for a low rating. A link from the table of scores may select another score instead.
  */
-function LowChip({
+function LowScoreFilter({
   low,
   choose,
 }: {
@@ -104,19 +104,19 @@ function Filters({ filter }: { readonly filter: Filter }) {
     readonly agents: readonly AgentView[];
     readonly total: number;
   }>(seesAll ? `/v1/agents?limit=${AGENTS_MAX}` : undefined);
-  const go = (change: Partial<Filter>): void => {
+  const updateFilter = (change: Partial<Filter>): void => {
     location.replace(hrefs.tasks({ ...filter, ...change }));
   };
   const toggle = (status: string): void => {
     const has = filter.status.includes(status);
-    go({
+    updateFilter({
       status: has ? filter.status.filter((one) => one !== status) : [...filter.status, status],
     });
   };
-  const { text, type } = useTyped(filter, go);
+  const { text, type } = useDebouncedSearch(filter, updateFilter);
   const { failedCall } = filter;
   const names = (value?.agents ?? []).map(({ id }) => id);
-  const known =
+  const agentOptions =
     filter.agent === "" || names.includes(filter.agent) ? names : [...names, filter.agent];
   return (
     <search>
@@ -138,7 +138,7 @@ function Filters({ filter }: { readonly filter: Filter }) {
           <input
             type="checkbox"
             checked={filter.refused === true}
-            onChange={() => go({ refused: filter.refused !== true })}
+            onChange={() => updateFilter({ refused: filter.refused !== true })}
           />
           <Shape tone={toneOf("refused")} /> only refused
         </label>
@@ -146,18 +146,18 @@ function Filters({ filter }: { readonly filter: Filter }) {
           <input
             type="checkbox"
             checked={failedCall !== undefined}
-            onChange={() => go({ failedCall: failedCall === undefined ? "any" : undefined })}
+            onChange={() => updateFilter({ failedCall: failedCall === undefined ? "any" : undefined })}
           />
           <Shape tone="bad" /> errors of{" "}
           {failedCall === undefined || failedCall === "any" ? "calls" : failedCall}
         </label>
-        <LowChip low={filter.low} choose={(low) => go({ low })} />
+        <LowScoreFilter low={filter.low} choose={(low) => updateFilter({ low })} />
         <label class={`chip ${listsSubagents(filter) ? "is-on" : ""}`}>
           <input
             type="checkbox"
             checked={listsSubagents(filter)}
             disabled={listsSubagents({ ...filter, subagents: false })}
-            onChange={() => go({ subagents: filter.subagents !== true })}
+            onChange={() => updateFilter({ subagents: filter.subagents !== true })}
           />
           with subagents
         </label>
@@ -166,10 +166,10 @@ function Filters({ filter }: { readonly filter: Filter }) {
             <span class="only-read">Agent</span>
             <select
               value={filter.agent}
-              onChange={(event) => go({ agent: event.currentTarget.value })}
+              onChange={(event) => updateFilter({ agent: event.currentTarget.value })}
             >
               <option value="">every agent</option>
-              {known.map((name) => (
+              {agentOptions.map((name) => (
                 <option key={name} value={name}>
                   {name}
                 </option>
@@ -187,7 +187,7 @@ function Filters({ filter }: { readonly filter: Filter }) {
           <span class="only-read">Time</span>
           <select
             value={filter.since ?? ""}
-            onChange={(event) => go({ since: event.currentTarget.value })}
+            onChange={(event) => updateFilter({ since: event.currentTarget.value })}
           >
             <option value="">any time</option>
             {Object.entries(SPANS).map(([word, { name }]) => (
@@ -201,7 +201,7 @@ function Filters({ filter }: { readonly filter: Filter }) {
           <span class="only-read">Order</span>
           <select
             value={filter.order ?? ""}
-            onChange={(event) => go({ order: parseOrder(event.currentTarget.value) })}
+            onChange={(event) => updateFilter({ order: parseOrder(event.currentTarget.value) })}
           >
             <option value="">newest first</option>
             {Object.entries(ORDERS).map(([order, { label }]) => (
@@ -231,8 +231,8 @@ function Filters({ filter }: { readonly filter: Filter }) {
  * selected.
  */
 function openRow(event: MouseEvent, href: string): void {
-  const isOwn = (event.target as Element).closest("a, button") !== null;
-  if (!isOwn && getSelection()?.isCollapsed !== false) location.hash = href;
+  const isOnControl = (event.target as Element).closest("a, button") !== null;
+  if (!isOnControl && getSelection()?.isCollapsed !== false) location.hash = href;
 }
 
 /** The second line of a row. It has room for only one of these. */
@@ -353,13 +353,13 @@ const taskOf = (element: Element | null): string | undefined =>
 
 function Table({ filter, rows, isWhole, position, onNearEnd }: TableProps) {
   const box = useRef<HTMLDivElement>(null);
-  const [sight, setSight] = useState({ scrolled: position.scrolled, height: 600 });
+  const [viewport, setViewport] = useState({ scrolled: position.scrolled, height: 600 });
   const rowHeight = ROW_HEIGHT[useNarrow() ? "narrow" : "wide"];
-  const look = (): void => {
+  const measureViewport = (): void => {
     const element = box.current;
     if (element === null) return;
     position.scrolled = element.scrollTop;
-    setSight({ scrolled: element.scrollTop, height: element.clientHeight });
+    setViewport({ scrolled: element.scrollTop, height: element.clientHeight });
   };
   const links = (): HTMLElement[] => [
     ...(box.current?.querySelectorAll<HTMLElement>(".col-input a") ?? []),
@@ -370,22 +370,22 @@ function Table({ filter, rows, isWhole, position, onNearEnd }: TableProps) {
       .find((link) => taskOf(link) === position.task)
       ?.focus({ preventScroll: true });
     position.task = "";
-    look();
+    measureViewport();
   }, []);
   const move = (by: number): void => {
     const at = links().findIndex((link) => taskOf(link) === taskOf(document.activeElement));
-    links()[at < 0 ? Math.ceil(sight.scrolled / rowHeight) - first : at + by]?.focus();
+    links()[at < 0 ? Math.ceil(viewport.scrolled / rowHeight) - first : at + by]?.focus();
   };
   useKeys((key) => (key === "j" ? () => move(1) : key === "k" ? () => move(-1) : undefined));
   useEffect(() => {
-    addEventListener("resize", look);
-    return () => removeEventListener("resize", look);
+    addEventListener("resize", measureViewport);
+    return () => removeEventListener("resize", measureViewport);
   }, []);
   const { first, end, roomAbove, roomBelow } = windowOf(
     rows.length,
     rowHeight,
-    sight.scrolled,
-    sight.height,
+    viewport.scrolled,
+    viewport.height,
   );
   useEffect(() => {
     if (end >= rows.length - ROWS_AHEAD) onNearEnd();
@@ -394,7 +394,7 @@ function Table({ filter, rows, isWhole, position, onNearEnd }: TableProps) {
     <section
       class="table-box"
       ref={box}
-      onScroll={look}
+      onScroll={measureViewport}
       onClickCapture={({ target }) =>
         Object.assign(position, { task: taskOf(target as Element) ?? "" })
       }
@@ -445,13 +445,13 @@ function NamedTask({ id }: { readonly id: string }) {
 }
 
 export function TasksView(filter: Filter) {
-  const { rows, setRows, paging, position, readOn, reload } = useRows(filter);
+  const { rows, setRows, paging, position, readOn: loadNextPage, reload } = useRows(filter);
   const { shown, waiting, isBehind } = rows;
   const maySubmit = useMay("submit");
-  const isFirst = (paging.state === "loading" || paging.state === "more") && shown.length === 0;
+  const awaitsFirstRows = (paging.state === "loading" || paging.state === "more") && shown.length === 0;
   const searched = `${whole(paging.examined)} searched so far`;
   useEffect(() => {
-    if ((isFirst || filter.order !== undefined) && paging.state === "more") readOn();
+    if ((awaitsFirstRows || filter.order !== undefined) && paging.state === "more") loadNextPage();
   });
   const isFiltered = hrefs.tasks(filter) !== hrefs.tasks();
   return (
@@ -476,7 +476,7 @@ export function TasksView(filter: Filter) {
       {paging.state === "failed" && shown.length === 0 ? (
         <Failed error={paging.error} onRetry={reload} />
       ) : null}
-      {isFirst ? <Loading what={paging.examined === 0 ? "tasks" : `tasks, ${searched}`} /> : null}
+      {awaitsFirstRows ? <Loading what={paging.examined === 0 ? "tasks" : `tasks, ${searched}`} /> : null}
       {shown.length === 0 && paging.state === "end" ? (
         <Empty title={isFiltered ? "No tasks found" : "No tasks yet"}>
           {isFiltered ? (
@@ -492,7 +492,7 @@ export function TasksView(filter: Filter) {
           rows={shown}
           isWhole={paging.state === "end"}
           position={position}
-          onNearEnd={() => paging.state === "more" && readOn()}
+          onNearEnd={() => paging.state === "more" && loadNextPage()}
         />
       ) : null}
       {shown.length > 0 ? (
@@ -506,7 +506,7 @@ export function TasksView(filter: Filter) {
                 ? `, ${searched}`
                 : ", more below"}{" "}
           {paging.state === "failed" || paging.state === "more" ? (
-            <button type="button" onClick={readOn}>
+            <button type="button" onClick={loadNextPage}>
               {paging.state === "failed" ? "Ask again" : "Load more"}
             </button>
           ) : null}

@@ -36,14 +36,14 @@ const READ_EVERY_MS = 300;
 const NEAR_PIXELS = 40;
 
 /** A message that the cluster has accepted. The conversation may not show it yet. */
-interface Accepted {
+interface AcceptedMessage {
   readonly task: string;
   readonly conversation: string;
   readonly input: string;
   readonly status: "running";
 }
 
-function useEnd(messages: number) {
+function useAutoScroll(messages: number) {
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     const element = box.current;
@@ -65,7 +65,7 @@ function Turns({
   accepted,
 }: {
   readonly conversation: string;
-  readonly accepted: readonly Accepted[];
+  readonly accepted: readonly AcceptedMessage[];
 }) {
   const [count, setCount] = useState(TURNS_SHOWN);
   const version = useChanges(
@@ -77,24 +77,24 @@ function Turns({
     `/v1/conversations/${encodeURIComponent(conversation)}/timeline`,
     version,
   );
-  const last = Math.min(EVENTS_MAX, EVENTS_OF_TURN * (count + accepted.length));
-  const said = useAnswer<ConversationView>(
-    `/v1/conversations/${encodeURIComponent(conversation)}?last=${last}`,
+  const eventLimit = Math.min(EVENTS_MAX, EVENTS_OF_TURN * (count + accepted.length));
+  const transcript = useAnswer<ConversationView>(
+    `/v1/conversations/${encodeURIComponent(conversation)}?last=${eventLimit}`,
     version,
   );
   // The earlier page stays while a longer one is read.
   const events = useRef<readonly TranscriptEvent[]>([]);
-  events.current = said.value?.events ?? events.current;
+  events.current = transcript.value?.events ?? events.current;
   const rounds = Map.groupBy(
     events.current.filter(({ type }) => type === "round"),
     ({ task }) => task,
   );
-  const known = value?.tasks ?? [];
+  const loadedTasks = value?.tasks ?? [];
   // The timeline has only the last tasks, so only messages after those can be new.
   const turns = [
-    ...known,
+    ...loadedTasks,
     ...accepted.slice(
-      accepted.findLastIndex(({ task }) => known.some((one) => one.task === task)) + 1,
+      accepted.findLastIndex(({ task }) => loadedTasks.some((one) => one.task === task)) + 1,
     ),
   ];
   const followed =
@@ -102,7 +102,7 @@ function Turns({
     turns.findLast(({ status }) => status === "waiting");
   const hidden = turns.length - count - accepted.length;
   return (
-    <section ref={useEnd(accepted.length)} class="turns" tabIndex={0} aria-label="Chat">
+    <section ref={useAutoScroll(accepted.length)} class="turns" tabIndex={0} aria-label="Chat">
       <div>
         {hidden > 0 ? (
           <button type="button" onClick={() => setCount(count + TURNS_SHOWN)}>
@@ -144,19 +144,19 @@ function useOriginal(
   { conversation, task, step }: TryProps,
   take: (input: string, order: Order) => void,
 ) {
-  const { value: shown, error } = useAnswer<ShownStep>(
+  const { value: originalStep, error } = useAnswer<ShownStep>(
     task === "" ? undefined : `/v1/tasks/${encodeURIComponent(task)}/steps/${step}`,
   );
-  const whole = useAnswer<ConversationView>(
-    shown === undefined || conversation !== ""
+  const originalConversation = useAnswer<ConversationView>(
+    originalStep === undefined || conversation !== ""
       ? undefined
-      : `/v1/conversations/${encodeURIComponent(shown.conversation)}`,
+      : `/v1/conversations/${encodeURIComponent(originalStep.conversation)}`,
   );
   useEffect(() => {
-    if (shown !== undefined && whole.value !== undefined)
-      take(shown.input, orderBefore(whole.value.events, task, step, shown.agent ?? ""));
-  }, [whole.value]);
-  return { original: shown, unread: error ?? whole.error };
+    if (originalStep !== undefined && originalConversation.value !== undefined)
+      take(originalStep.input, orderBefore(originalConversation.value.events, task, step, originalStep.agent ?? ""));
+  }, [originalConversation.value]);
+  return { original: originalStep, unread: error ?? originalConversation.error };
 }
 
 /** Shows the past step's answer, for comparison. */
@@ -179,7 +179,7 @@ function Original({ step }: { readonly step: ShownStep }) {
 function useMessage({ conversation, task, step }: TryProps) {
   const [input, setInput] = useState("");
   const [order, setOrder] = useState(NO_ORDER);
-  const [accepted, setAccepted] = useState<readonly Accepted[]>([]);
+  const [accepted, setAccepted] = useState<readonly AcceptedMessage[]>([]);
   const [{ isSending = false, error }, setState] = useState<{
     readonly isSending?: boolean;
     readonly error?: unknown;
@@ -197,23 +197,23 @@ function useMessage({ conversation, task, step }: TryProps) {
         method: "POST",
         body: file,
       });
-    const whole =
+    const requestWithFiles =
       order.files.length === 0
         ? request
         : { ...request, files: await Promise.all(order.files.map(upload)) };
-    const key = keys.current.get(JSON.stringify(whole)) ?? idempotencyKey();
-    keys.current.set(JSON.stringify(whole), key);
-    const made = await ask<AcceptedTask>("/v1/tasks?follow=true", {
+    const key = keys.current.get(JSON.stringify(requestWithFiles)) ?? idempotencyKey();
+    keys.current.set(JSON.stringify(requestWithFiles), key);
+    const newTask = await ask<AcceptedTask>("/v1/tasks?follow=true", {
       method: "POST",
-      body: { ...whole, idempotencyKey: key },
+      body: { ...requestWithFiles, idempotencyKey: key },
     });
     keys.current.clear();
-    setAccepted((before) => [...before, { ...made, input, status: "running" }]);
+    setAccepted((before) => [...before, { ...newTask, input, status: "running" }]);
     setInput((typed) => (typed.startsWith(input) ? typed.slice(input.length) : typed));
     // Clear the facts and files, because the conversation has them now. If they were sent again,
     // they would undo what the agents have changed.
     setOrder((before) => ({ ...before, facts: "", files: [], fromStep: undefined }));
-    if (location.hash === hash) location.replace(hrefs.try(made.conversation, task, step));
+    if (location.hash === hash) location.replace(hrefs.try(newTask.conversation, task, step));
   };
   const submit = (event: Event): void => {
     event.preventDefault();
@@ -231,19 +231,19 @@ export function TryView(props: TryProps) {
   const { conversation, task } = props;
   const { request, setInput, order, setOrder, accepted, isSending, error, submit } =
     useMessage(props);
-  const { original, unread } = useOriginal(props, (input, before) => {
+  const { original, unread: loadError } = useOriginal(props, (input, before) => {
     setInput(input);
     setOrder(before);
   });
   useEffect(() => lastChat.set(conversation), [conversation]);
   const field = useRef<HTMLTextAreaElement>(null);
   // A phone's keyboard would cover the chat, and has no Shift+Enter.
-  const hasKeys = !matchMedia("(pointer: coarse)").matches;
-  useLayoutEffect(() => (hasKeys ? field.current?.focus() : undefined), [conversation]);
-  const keys = (event: KeyboardEvent): void => {
+  const hasKeyboard = !matchMedia("(pointer: coarse)").matches;
+  useLayoutEffect(() => (hasKeyboard ? field.current?.focus() : undefined), [conversation]);
+  const onKeyDown = (event: KeyboardEvent): void => {
     if (
       event.key === "Enter" &&
-      (hasKeys || event.ctrlKey) &&
+      (hasKeyboard || event.ctrlKey) &&
       !event.shiftKey &&
       !event.isComposing
     )
@@ -281,8 +281,8 @@ export function TryView(props: TryProps) {
             accepted={accepted.filter((one) => one.conversation === conversation)}
           />
         )}
-        {unread === undefined ? null : (
-          <Failed error={unread} note="The original step can't be read." />
+        {loadError === undefined ? null : (
+          <Failed error={loadError} note="The original step can't be read." />
         )}
         {error === undefined ? null : <Failed error={error} note="The message was not accepted." />}
         <form class="composer" onSubmit={submit}>
@@ -294,7 +294,7 @@ export function TryView(props: TryProps) {
             value={request.input}
             placeholder="Write a message"
             onInput={(event) => setInput(event.currentTarget.value)}
-            onKeyDown={keys}
+            onKeyDown={onKeyDown}
           />
           <button type="submit" class="primary" disabled={request.input.trim() === ""}>
             {isSending ? "Sending …" : "Ask the team"}

@@ -26,8 +26,8 @@ const SPANS = {
   365: "last 365 days",
 };
 
-type Sum = Exclude<keyof UsageSums, "lacksPrices">;
-const TITLES: Readonly<Record<Sum, string>> = {
+type Metric = Exclude<keyof UsageSums, "lacksPrices">;
+const TITLES: Readonly<Record<Metric, string>> = {
   costUsd: "Cost",
   failedAttempts: "Failed attempts",
   steps: "Steps",
@@ -36,17 +36,17 @@ const TITLES: Readonly<Record<Sum, string>> = {
   tokensIn: "Tokens in",
   tokensOut: "Tokens out",
 };
-const ALL_SUMS = Object.keys(TITLES) as readonly Sum[];
+const ALL_SUMS = Object.keys(TITLES) as readonly Metric[];
 const MODEL_SUMS = ALL_SUMS.filter((sum) => sum !== "steps" && sum !== "failedAttempts");
 
 interface SumsProps {
   readonly of: "Agent" | "Model" | "Day";
   readonly rows: readonly UsageRow[];
-  readonly sums: readonly Sum[];
+  readonly sums: readonly Metric[];
   readonly hrefOf?: (name: string) => string;
 }
 
-function linkFailures(of: "Agent" | "Model", name: string, sum: Sum): string {
+function linkFailures(of: "Agent" | "Model", name: string, sum: Metric): string {
   if (of === "Model") return hrefs.tasks({ failedCall: name === "" ? "model" : `model:${name}` });
   if (sum === "failedCalls") return hrefs.tasks({ failedCall: "model", agent: name });
   return hrefs.tasks({ status: ["failed"], agent: name });
@@ -72,7 +72,7 @@ function MoreRows({
   );
 }
 
-function ToolSums({ rows }: { readonly rows: readonly ToolUsageRow[] }) {
+function ToolUsageTable({ rows }: { readonly rows: readonly ToolUsageRow[] }) {
   const [count, setCount] = useState(ROWS_SHOWN);
   return (
     <section class="sums">
@@ -101,20 +101,20 @@ function ToolSums({ rows }: { readonly rows: readonly ToolUsageRow[] }) {
   );
 }
 
-function Sums({ of, rows, sums, hrefOf }: SumsProps) {
-  const [sortedBy, sort] = useState<Sum>();
+function UsageTable({ of, rows, sums, hrefOf }: SumsProps) {
+  const [sortedBy, sort] = useState<Metric>();
   const [count, setCount] = useState(ROWS_SHOWN);
   if (rows.length === 0) return null;
   const title = `By ${of.toLowerCase()}`;
   const sorted = sortedBy === undefined ? rows : rows.toSorted((a, b) => b[sortedBy] - a[sortedBy]);
-  const most = Math.max(Number.MIN_VALUE, ...rows.map(({ costUsd }) => costUsd));
-  const cell = (row: UsageRow, sum: Sum) => {
+  const highestCost = Math.max(Number.MIN_VALUE, ...rows.map(({ costUsd }) => costUsd));
+  const cell = (row: UsageRow, sum: Metric) => {
     if (sum === "costUsd")
       return (
         <>
           {costWords(row)}
           <span class="share only-wide">
-            <span style={{ width: `${(100 * row.costUsd) / most}%` }} />
+            <span style={{ width: `${(100 * row.costUsd) / highestCost}%` }} />
           </span>
         </>
       );
@@ -188,19 +188,19 @@ function Report({
   const { total, agents, models, tools, days, incompleteUntil } = report;
   if (days.length === 0) return <Empty title="No agent has worked in this time" />;
   const sums = choice.model === "" ? ALL_SUMS : MODEL_SUMS;
-  const shareOf = (part: number, all: number, what: string): string =>
+  const formatShare = (part: number, all: number, what: string): string =>
     `${percent(part / Math.max(1, all))} of ${plural(all, what)}`;
-  const figures: readonly (readonly [Sum, string, string])[] = [
+  const figures: readonly (readonly [Metric, string, string])[] = [
     ["costUsd", costWords(total), plural(total.tokensIn + total.tokensOut, "token")],
     [
       "failedAttempts",
       whole(total.failedAttempts),
-      shareOf(total.failedAttempts, total.steps + total.failedAttempts, "attempt"),
+      formatShare(total.failedAttempts, total.steps + total.failedAttempts, "attempt"),
     ],
     [
       "failedCalls",
       whole(total.failedCalls),
-      shareOf(total.failedCalls, total.calls, "model call"),
+      formatShare(total.failedCalls, total.calls, "model call"),
     ],
   ];
   return (
@@ -224,20 +224,20 @@ function Report({
         days={Number(choice.days || DEFAULT_DAYS)}
         isOfOneModel={choice.model !== ""}
       />
-      <Sums
+      <UsageTable
         of="Agent"
         rows={agents}
         sums={sums}
         hrefOf={(agent) => hrefs.usage({ ...choice, agent })}
       />
-      <Sums
+      <UsageTable
         of="Model"
         rows={models}
         sums={MODEL_SUMS}
         hrefOf={(model) => hrefs.usage({ ...choice, model })}
       />
-      {tools && <ToolSums rows={tools} />}
-      <Sums of="Day" rows={days} sums={sums} />
+      {tools && <ToolUsageTable rows={tools} />}
+      <UsageTable of="Day" rows={days} sums={sums} />
       <p class="quiet">Costs follow the prices that agents declare. Days are in UTC.</p>
     </>
   );

@@ -34,7 +34,7 @@ function Origin({ fact: { by, at, conversation } }: { readonly fact: UserFactVie
 }
 
 /** A text that would be read as another kind of value gets quotes. */
-const typed = (value: Json): string =>
+const toInputText = (value: Json): string =>
   typeof value === "string" && typedValue(value) === value ? value : JSON.stringify(value);
 
 function Facts({
@@ -87,7 +87,7 @@ function Facts({
                     <td>
                       <button
                         type="button"
-                        onClick={() => setDraft({ name, value: typed(fact.value) })}
+                        onClick={() => setDraft({ name, value: toInputText(fact.value) })}
                       >
                         Change
                       </button>{" "}
@@ -117,7 +117,7 @@ function Facts({
 
 function Exchanges({
   exchanges,
-  turn,
+  turn: showPage,
 }: {
   readonly exchanges: User["exchanges"];
   readonly turn: (before: number) => void;
@@ -142,7 +142,7 @@ function Exchanges({
         ))}
       </ol>
       {oldest <= 1 ? null : (
-        <button type="button" onClick={() => turn(oldest)}>
+        <button type="button" onClick={() => showPage(oldest)}>
           Earlier
         </button>
       )}

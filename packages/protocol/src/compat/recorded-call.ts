@@ -27,7 +27,7 @@ export function decodeModelCall({
   output,
   request,
 }: Pick<EffectView, "input" | "output" | "request">): DecodedModelCall | undefined {
-  const whole =
+  const fullRequest =
     request === undefined
       ? parsedJson(input)
       : {
@@ -44,19 +44,19 @@ export function decodeModelCall({
     messages = prompt,
     rounds,
     ...settings
-  } = toFields(whole ?? jsonBeginning(input));
+  } = toFields(fullRequest ?? jsonBeginning(input));
   if (messages === undefined) return undefined;
-  const sent = [
+  const sentMessages = [
     createMessage("system", system),
     ...(Array.isArray(messages) ? messages.map(decodeMessage) : [createMessage("user", messages)]),
     ...toList(rounds).flatMap(decodeToolRound),
-    createMessage("", whole === undefined ? "[… the rest was not recorded …]" : ""),
+    createMessage("", fullRequest === undefined ? "[… the rest was not recorded …]" : ""),
   ];
   // A view has only the beginning of a long record, as a text.
   const record =
     typeof output === "string" ? { text: output, ...toFields(jsonBeginning(output)) } : output;
   return {
-    messages: sent.filter(({ parts }) => parts.length > 0),
+    messages: sentMessages.filter(({ parts }) => parts.length > 0),
     settings,
     response: record === undefined ? undefined : decodeModelResponse(record),
   };

@@ -26,6 +26,7 @@ interface ReleasedCall {
   readonly sent?: Json;
 }
 
+/** "Released" in these names means the format that earlier releases store and read. */
 export interface ReleasedRound {
   readonly model: string;
   readonly text: string;
@@ -58,11 +59,11 @@ export function messagesOfRound(
   const resultParts = calls
     .slice(0, Math.max(results.length, outputs.length))
     .map(({ id, name }, i): ResultPart => {
-      const own = outputs[i] as ToolOutput | null | undefined;
+      const convertedOutput = outputs[i] as ToolOutput | null | undefined;
       const output =
-        own == null
+        convertedOutput == null
           ? { output: createToolOutput(results[i] ?? null, failed.includes(i)) }
-          : { output: own, isConverted: true as const };
+          : { output: convertedOutput, isConverted: true as const };
       return { type: "tool-result", toolCallId: id, toolName: name, ...output };
     });
   const messages: ConversationMessage[] = [
@@ -78,13 +79,16 @@ export function messagesOfRound(
   return messages.filter(({ parts }) => parts.length > 0);
 }
 
-/** The parts of what the model wrote. */
+/**
+ * Rebuilds the parts of a model's response. A tool call's `input` is what the model sent. If the
+ * tool's schema has parsed that into another value, `used` has that value.
+ */
 export function restoreParts({
   text = "",
   calls = [],
   parts,
 }: Partial<ReleasedRound>): readonly MessagePart[] {
-  const plain = (): readonly MessagePart[] => [
+  const buildPlainParts = (): readonly MessagePart[] => [
     ...(text === "" ? [] : [{ type: "text", text } as const]),
     ...calls.map(
       ({ id, name, input = {}, sent = input }): CallPart => ({
@@ -95,7 +99,7 @@ export function restoreParts({
       }),
     ),
   ];
-  return ((parts as readonly MessagePart[] | undefined) ?? plain()).map((part) => {
+  return ((parts as readonly MessagePart[] | undefined) ?? buildPlainParts()).map((part) => {
     const call =
       part.type === "tool-call" ? calls.find(({ id }) => id === part.toolCallId) : undefined;
     const isSame =
@@ -135,7 +139,7 @@ export function releasedRound(messages: readonly ConversationMessage[]): Release
   const failed = resultParts.flatMap(({ output, isConverted }, i) =>
     isConverted !== true && output.type.startsWith("error") ? [i] : [],
   );
-  const [again] = findParts(messages, "again");
+  const [retryPrompt] = findParts(messages, "again");
   return {
     model: messages[0]?.model ?? "",
     text: joinTextParts(responses),
@@ -158,6 +162,6 @@ export function releasedRound(messages: readonly ConversationMessage[]): Release
     ...(parts.every(isPlainPart)
       ? {}
       : { parts: parts.map((part) => ({ ...part, used: undefined })) as unknown as Json }),
-    ...(again === undefined ? {} : { reply: again.text }),
+    ...(retryPrompt === undefined ? {} : { reply: retryPrompt.text }),
   };
 }

@@ -20,11 +20,17 @@ export const REFUSED = "refused";
 export const MESSAGES_IN_BODY = "in body";
 
 export interface StoredEvent {
+  /**
+   * `opened` is a task's input, `step` a step's output, and `ended` the task's final status.
+   * `round` is a model response with its tool results. `observed` is any other message, such as
+   * imported history.
+   */
   readonly type: "observed" | "opened" | "step" | "ended" | "round";
   readonly by: string;
   readonly text: string;
   readonly files?: readonly FileView[] | undefined;
   readonly user?: string | undefined;
+  /** Messages as JSON text, or MESSAGES_IN_BODY. */
   readonly messages?: string | undefined;
 }
 
@@ -40,20 +46,20 @@ export interface DecodedEvent extends Pick<StoredEvent, "type" | "by"> {
 export function decodeEvent(event: StoredEvent): readonly ConversationMessage[] {
   const { type, by, text, files = [], user } = event;
   if (type === "round") return decodeRound(by, text);
-  const stored = readMessages(event);
+  const storedMessages = readMessages(event);
   if (type === "ended")
     return [
-      ...(stored ?? []),
+      ...(storedMessages ?? []),
       { role: "triad", by, parts: [{ type, how: classifyEnd(text), text }] },
     ];
   // For a user's message, `messages` has only the files that are given by a URL.
-  const linked = stored?.[0]?.role === "user" ? stored[0].parts : [];
-  if (stored !== undefined && linked.length === 0) return stored;
+  const linkedFiles = storedMessages?.[0]?.role === "user" ? storedMessages[0].parts : [];
+  if (storedMessages !== undefined && linkedFiles.length === 0) return storedMessages;
   if (by === CLUSTER_VOICE) return [{ role: "triad", by, parts: [{ type: "note", text }] }];
   const parts: MessagePart[] = [
     ...(text === "" ? [] : [{ type: "text", text } as const]),
     ...files.map((file) => ({ type: "file", mediaType: file.type, file }) as const),
-    ...linked,
+    ...linkedFiles,
   ];
   const isOfUser = by === "user" && type !== "step";
   return parts.length === 0

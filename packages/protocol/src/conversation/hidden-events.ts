@@ -59,18 +59,19 @@ export class HiddenEvents {
   /** All events up to this number are hidden, except those of the reading task. */
   allUpTo = 0;
   hasMarker = false;
-  /** Sorted by their ends. */
+  /** The hidden ranges that the backward scan has not reached yet, sorted by their ends. */
   private ranges: EventRange[] = [];
+  /** The lowest start of the ranges that the scan has reached. */
   private hiddenFrom = Number.POSITIVE_INFINITY;
-  private readonly ownSteps = new Set<string>();
-  private readonly reader: string | undefined;
+  private readonly seenReaderEvents = new Set<string>();
+  private readonly readingTask: string | undefined;
 
   /**
    * @param reader the task that reads. Even if its own message and rounds were hidden while it
    * waited, it gets each of them once.
    */
   constructor(reader?: string) {
-    this.reader = reader;
+    this.readingTask = reader;
   }
 
   shows(event: Event, marker: readonly EventRange[] | undefined = readMarker(event)): boolean {
@@ -84,9 +85,11 @@ export class HiddenEvents {
     while ((this.ranges.at(-1)?.[1] ?? -1) >= seq)
       this.hiddenFrom = Math.min(this.hiddenFrom, (this.ranges.pop() as EventRange)[0]);
     const isShown = seq < this.hiddenFrom;
-    if (task !== this.reader || type === "observed") return isShown;
-    const known = this.ownSteps.size;
-    return this.ownSteps.add(`${type} ${step}`).size > known || isShown;
+    if (task !== this.readingTask || type === "observed") return isShown;
+    // Of the reading task's own events, the newest of each type and step is shown even if it is
+    // hidden.
+    const sizeBefore = this.seenReaderEvents.size;
+    return this.seenReaderEvents.add(`${type} ${step}`).size > sizeBefore || isShown;
   }
 }
 
@@ -98,6 +101,6 @@ export function omitHiddenEvents<E extends Event>(
   if (!events.some(({ messages }) => messages?.startsWith(MARKER_START))) return events;
   const hidden = new HiddenEvents(reader);
   const newestFirst = events.toSorted((a, b) => (b.seq ?? 0) - (a.seq ?? 0));
-  const shown = new Set(newestFirst.filter((event) => hidden.shows(event)));
-  return events.filter((event) => shown.has(event));
+  const visibleEvents = new Set(newestFirst.filter((event) => hidden.shows(event)));
+  return events.filter((event) => visibleEvents.has(event));
 }

@@ -25,6 +25,7 @@ export interface LeftOutReader {
   readonly task?: string | undefined;
   /** What this request leaves out, besides what the conversation has marked. */
   readonly leftOut?: readonly LeftOut[] | undefined;
+  /** The events up to this number are sent without their reasoning. */
   readonly thoughtsUpTo?: number | undefined;
   readonly omittedCalls?: OmittedCalls | undefined;
 }
@@ -62,6 +63,7 @@ export function findOmissions(
   ];
 }
 
+/** How much of an event is left out, from nothing to everything. */
 const LEVELS = [undefined, "files", "contents", "all"] as const;
 /** The placeholder that release 0.7.0 has sent, which did not know the states of calls. */
 const NO_RESULT = "[This call was made, so don't repeat it. Its result could not be sent to you.]";
@@ -86,6 +88,7 @@ const reducedEntries = new WeakMap<
   { readonly level: number; readonly calls: OmittedCalls | undefined; readonly entry: DecodedEvent }
 >();
 
+/** Applies the strictest mark to each event. Consecutive hidden events share one placeholder. */
 export function applyOmissions(
   entries: readonly DecodedEvent[],
   marks: readonly Mark[],
@@ -94,27 +97,27 @@ export function applyOmissions(
   if (marks.length === 0) return entries;
   let isHiding = false;
   return entries.flatMap((entry) => {
-    const level = marks.reduce((most, mark) => Math.max(most, levelOf(entry, mark, task)), 0);
-    let known = reducedEntries.get(entry);
-    if (known?.level !== level || known.calls !== calls) {
-      known = { level, calls, entry: level === 0 ? entry : less(entry, LEVELS[level], calls) };
-      reducedEntries.set(entry, known);
+    const level = marks.reduce((most, mark) => Math.max(most, getOmissionLevel(entry, mark, task)), 0);
+    let cached = reducedEntries.get(entry);
+    if (cached?.level !== level || cached.calls !== calls) {
+      cached = { level, calls, entry: level === 0 ? entry : reduceEvent(entry, LEVELS[level], calls) };
+      reducedEntries.set(entry, cached);
     }
     const wasHiding = isHiding;
-    isHiding = known.entry.messages === NO_MESSAGES;
-    return wasHiding && isHiding ? [] : [known.entry];
+    isHiding = cached.entry.messages === NO_MESSAGES;
+    return wasHiding && isHiding ? [] : [cached.entry];
   });
 }
 
 /** Returns how much a mark leaves out of an event, as an index of `LEVELS`. Applies L1 and L2. */
-function levelOf(
+function getOmissionLevel(
   { seq, type, task }: DecodedEvent,
   mark: Mark,
-  running: string | undefined,
+  runningTask: string | undefined,
 ): number {
   if (seq < mark.from || seq > mark.to) return 0;
   const level = LEVELS.indexOf(mark.what);
-  if (task !== running && task !== mark.task) return level;
+  if (task !== runningTask && task !== mark.task) return level;
   return type === "opened" ? 0 : Math.min(level, LEVELS.indexOf("contents"));
 }
 
@@ -123,7 +126,7 @@ function levelOf(
  * is sent like a message of another model: without reasoning, whose signature is valid only for the
  * unchanged message.
  */
-function less(
+function reduceEvent(
   entry: DecodedEvent,
   what: LeftOut["what"] | undefined,
   calls: OmittedCalls | undefined,
@@ -131,15 +134,15 @@ function less(
   const isHidden =
     what === "all" || (what === "contents" && findParts(entry.messages, "tool-call").length === 0);
   if (isHidden) return { ...entry, type: "observed", by: CLUSTER_VOICE, messages: NO_MESSAGES };
-  const change = (part: MessagePart): readonly MessagePart[] =>
+  const reducePart = (part: MessagePart): readonly MessagePart[] =>
     what === "files" ? withoutFile(part) : withoutContent(part, entry.seq, calls);
-  if (entry.messages.every(({ parts }) => parts.every((part) => change(part)[0] === part)))
+  if (entry.messages.every(({ parts }) => parts.every((part) => reducePart(part)[0] === part)))
     return entry;
   return {
     ...entry,
     messages: entry.messages.map(({ model: _, parts, ...message }) => ({
       ...message,
-      parts: parts.flatMap(change),
+      parts: parts.flatMap(reducePart),
     })),
   };
 }

@@ -44,7 +44,7 @@ export const hasPrivateCalls = (entries: readonly DecodedEvent[]): boolean =>
   );
 
 /** The redacted entries. All other users get the same object, so its rendering stays cached. */
-const forOthers = new WeakMap<DecodedEvent, DecodedEvent>();
+const redactedEntries = new WeakMap<DecodedEvent, DecodedEvent>();
 
 /** The events as a task of this user gets them. */
 export function redactForUser<E extends DecodedEvent>(
@@ -53,9 +53,9 @@ export function redactForUser<E extends DecodedEvent>(
 ): readonly E[] {
   return entries.map((entry) => {
     if (entry.messages.every(({ memoryOf = user }) => memoryOf === user)) return entry;
-    if (!forOthers.has(entry))
-      forOthers.set(entry, { ...entry, messages: redactMessages(entry.messages) });
-    return forOthers.get(entry) as E;
+    if (!redactedEntries.has(entry))
+      redactedEntries.set(entry, { ...entry, messages: redactMessages(entry.messages) });
+    return redactedEntries.get(entry) as E;
   });
 }
 
@@ -85,7 +85,9 @@ function redactMessages(messages: readonly ConversationMessage[]): readonly Conv
     ];
   };
   return messages.map(({ memoryOf: _, hookData: _hookData, model, parts, ...message }) => {
-    const isLimit = parts.some(({ type }) => type === "left-out") && model !== undefined;
-    return { ...message, ...(isLimit && { model }), parts: parts.flatMap(redactPart) };
+    // A `left-out` part applies to one model (left-out.ts), so its message must still name that
+    // model.
+    const keepsModel = parts.some(({ type }) => type === "left-out") && model !== undefined;
+    return { ...message, ...(keepsModel && { model }), parts: parts.flatMap(redactPart) };
   });
 }

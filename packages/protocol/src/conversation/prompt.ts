@@ -39,39 +39,40 @@ export interface Piece {
   readonly isChanged?: boolean;
 }
 
-const GOES_ON = createNote("The work on an earlier message goes on.");
+const RESUME_NOTE = createNote("The work on an earlier message goes on.");
 
-/** @param entries oldest first, from the first one that the newest summary does not cover */
-export function renderEvents(all: readonly DecodedEvent[], reader: Reader): readonly Piece[] {
-  const refused = new Set(
-    all.flatMap((entry) => (getEnding(entry) === "refused" ? [entry.task] : [])),
+/** @param events oldest first, from the first one that the newest summary does not cover */
+export function renderEvents(events: readonly DecodedEvent[], reader: Reader): readonly Piece[] {
+  const refusedTasks = new Set(
+    events.flatMap((entry) => (getEnding(entry) === "refused" ? [entry.task] : [])),
   );
   // Tools may have run before an agent's own guardrails refused the message.
-  const accepted = all.filter(
+  const accepted = events.filter(
     (entry) =>
-      (!refused.has(entry.task) || entry.type === "round") && getSummary(entry) === undefined,
+      (!refusedTasks.has(entry.task) || entry.type === "round") && getSummary(entry) === undefined,
   );
   const entries = applyOmissions(
-    omitRefusedThoughts(applyRewrites(accepted, reader), all, reader),
-    findOmissions(all, reader),
+    omitRefusedThoughts(applyRewrites(accepted, reader), events, reader),
+    findOmissions(events, reader),
     reader,
   );
-  const stored = entries === accepted ? undefined : new Set(accepted);
-  const whole = {
-    isShared: isShared(all),
+  const originalEvents = entries === accepted ? undefined : new Set(accepted);
+  const historyTraits = {
+    isShared: isShared(events),
+    // The provider requires a reasoning field in every assistant message.
     reasons:
-      /deepseek/i.test(reader.model ?? "") || entries.some((entry) => reasonsInText(entry, reader)),
+      /deepseek/i.test(reader.model ?? "") || entries.some((entry) => hasPlainTextReasoning(entry, reader)),
   };
   const pieces = entries.flatMap((entry, i) => {
-    const messages = renderEvent(entry, entries[i - 1], entries[i + 1], reader, whole);
+    const messages = renderEvent(entry, entries[i - 1], entries[i + 1], reader, historyTraits);
     return messages.length === 0
       ? []
-      : [{ seq: entry.seq, messages, isChanged: stored?.has(entry) === false }];
+      : [{ seq: entry.seq, messages, isChanged: originalEvents?.has(entry) === false }];
   });
   // A retried task comes after the answer to a later message. Providers reject a history that ends
   // with an answer, or continue it.
   const last = entries.at(-1);
-  return last?.type === "ended" ? [...pieces, { seq: last.seq + 1, messages: [GOES_ON] }] : pieces;
+  return last?.type === "ended" ? [...pieces, { seq: last.seq + 1, messages: [RESUME_NOTE] }] : pieces;
 }
 
 /**
@@ -130,7 +131,7 @@ export function isShared(entries: readonly DecodedEvent[]): boolean {
  * DeepSeek and others send their reasoning as a plain text, and then want that field in every
  * earlier answer.
  */
-function reasonsInText({ messages }: DecodedEvent, { model }: Reader): boolean {
+function hasPlainTextReasoning({ messages }: DecodedEvent, { model }: Reader): boolean {
   const promptMessage = messages.find(({ role }) => role === "assistant");
   return (
     promptMessage?.model !== undefined &&
@@ -141,7 +142,7 @@ function reasonsInText({ messages }: DecodedEvent, { model }: Reader): boolean {
   );
 }
 
-const isOwn = ({ type, by, messages }: DecodedEvent, { agent, model }: Reader): boolean =>
+const isReadersRound = ({ type, by, messages }: DecodedEvent, { agent, model }: Reader): boolean =>
   type === "round" && by === agent && model !== undefined && messages[0]?.model === model;
 
 const isSameStep = (round: DecodedEvent | undefined, output: DecodedEvent | undefined): boolean =>
@@ -151,34 +152,35 @@ const isSameStep = (round: DecodedEvent | undefined, output: DecodedEvent | unde
   round.step === output.step;
 
 /** Caches the rendering of each event (M1), so that its digest and its size can be cached too. */
-const forms = new WeakMap<
+const renderCache = new WeakMap<
   DecodedEvent,
   { readonly key: string; readonly messages: readonly PromptMessage[] }
 >();
 
 function renderEvent(
   entry: DecodedEvent,
-  before: DecodedEvent | undefined,
+  previous: DecodedEvent | undefined,
   next: DecodedEvent | undefined,
   reader: Reader,
-  whole: { readonly isShared: boolean; readonly reasons: boolean },
+  historyTraits: { readonly isShared: boolean; readonly reasons: boolean },
 ): readonly PromptMessage[] {
   const lengthMax = reader.cuts?.[entry.seq];
-  const key = `${reader.agent} ${reader.model} ${reader.called} ${lengthMax} ${whole.isShared} ${whole.reasons} ${before?.seq} ${before && isOwn(before, reader)} ${isSameStep(entry, next)} ${getEnding(next)}`;
-  const known = forms.get(entry);
-  if (known?.key === key) return known.messages;
+  // The cache key covers the reader, and what the rendering uses of the neighbouring events.
+  const key = `${reader.agent} ${reader.model} ${reader.called} ${lengthMax} ${historyTraits.isShared} ${historyTraits.reasons} ${previous?.seq} ${previous && isReadersRound(previous, reader)} ${isSameStep(entry, next)} ${getEnding(next)}`;
+  const cached = renderCache.get(entry);
+  if (cached?.key === key) return cached.messages;
   const cut = (text: string): string => truncateText(text, lengthMax);
   let messages =
     entry.type === "round"
-      ? renderRound(entry, before, next, reader, cut)
-      : renderPlainEvent(entry, before, next, reader, whole.isShared, cut);
+      ? renderRound(entry, previous, next, reader, cut)
+      : renderPlainEvent(entry, previous, next, reader, historyTraits.isShared, cut);
   // An answer without a round is a plain text of its agent's only model.
   const isPlain =
     entry.type === "step" &&
     entry.by === reader.agent &&
-    before !== undefined &&
-    !isSameStep(before, entry);
-  if (whole.reasons && !isOwn(entry, reader) && !isPlain)
+    previous !== undefined &&
+    !isSameStep(previous, entry);
+  if (historyTraits.reasons && !isReadersRound(entry, reader) && !isPlain)
     messages = messages.map(withEmptyReasoning);
   const notes = [
     ...findParts(entry.messages, "repeated"),
@@ -190,12 +192,12 @@ function renderEvent(
   ];
   if (
     messages.length > 0 &&
-    before?.type === "ended" &&
+    previous?.type === "ended" &&
     entry.step > 0 &&
     entry.by !== CLUSTER_VOICE
   )
-    messages = [GOES_ON, ...messages];
-  forms.set(entry, { key, messages });
+    messages = [RESUME_NOTE, ...messages];
+  renderCache.set(entry, { key, messages });
   return messages;
 }
 
@@ -210,45 +212,45 @@ const withEmptyReasoning = (message: PromptMessage): PromptMessage =>
     ? { ...message, providerOptions: { openaiCompatible: { reasoning_content: "" } } }
     : message;
 
-type Cut = (text: string) => string;
+type Truncate = (text: string) => string;
 
 /**
  * Renders a round unchanged for the reader that made it, and in a portable form for others (M2).
  */
 function renderRound(
   entry: DecodedEvent,
-  before: DecodedEvent | undefined,
+  previous: DecodedEvent | undefined,
   next: DecodedEvent | undefined,
   reader: Reader,
-  cut: Cut,
+  cut: Truncate,
 ): readonly PromptMessage[] {
   const { seq, messages } = entry;
-  if (isOwn(entry, reader)) return renderOwnRound(messages);
-  const last = getLastPart(entry);
-  const isAnswer = isSameStep(entry, next) && last?.type !== "handoff";
-  const open = findParts(before?.messages ?? [], "tool-call").filter(
+  if (isReadersRound(entry, reader)) return renderOwnRound(messages);
+  const lastPart = getLastPart(entry);
+  const isAnswer = isSameStep(entry, next) && lastPart?.type !== "handoff";
+  const open = findParts(previous?.messages ?? [], "tool-call").filter(
     ({ providerExecuted }) => providerExecuted === true,
   );
-  const shown = renderForeignRound(messages, {
+  const rendered = renderForeignRound(messages, {
     seq,
-    hasWords: last?.type !== "again" && !isAnswer,
+    hasWords: lastPart?.type !== "again" && !isAnswer,
     open,
     cut,
   });
   // A model does not know its agent's name.
-  if (last?.type === "handoff" && (last.agents ?? [last.to]).includes(reader.agent))
-    return [...shown, createNote(`You are ${last.to}. Go on with the user's message above.`)];
+  if (lastPart?.type === "handoff" && (lastPart.agents ?? [lastPart.to]).includes(reader.agent))
+    return [...rendered, createNote(`You are ${lastPart.to}. Go on with the user's message above.`)];
   // Another model's turn was paused. A history must not end with an answer.
-  return shown.at(-1)?.role === "assistant" && !isAnswer ? [...shown, createNote("Go on.")] : shown;
+  return rendered.at(-1)?.role === "assistant" && !isAnswer ? [...rendered, createNote("Go on.")] : rendered;
 }
 
 function renderPlainEvent(
   entry: DecodedEvent,
-  before: DecodedEvent | undefined,
+  previous: DecodedEvent | undefined,
   next: DecodedEvent | undefined,
   reader: Reader,
   hasSpeakers: boolean,
-  cut: Cut,
+  cut: Truncate,
 ): readonly PromptMessage[] {
   const { seq, type, by, step, task, messages } = entry;
   if (type === "ended" || by === CLUSTER_VOICE) {
@@ -288,10 +290,10 @@ function renderPlainEvent(
   }
   const isAnswer = type === "step" && getEnding(next) === "completed";
   const isInRound =
-    before !== undefined &&
-    isSameStep(before, entry) &&
-    isOwn(before, reader) &&
-    before.messages.at(-1)?.role !== "tool";
+    previous !== undefined &&
+    isSameStep(previous, entry) &&
+    isReadersRound(previous, reader) &&
+    previous.messages.at(-1)?.role !== "tool";
   if (isAnswer && isInRound) return [];
   // An answer to the user, a question in the chat, or an answer in the history that a chat client
   // has sent.

@@ -27,7 +27,7 @@ import {
 /**
  * The part types that a model gets. Sources are only for people, and unknown types are not sent.
  */
-const SENT: ReadonlySet<string> = new Set([
+const SENT_PART_TYPES: ReadonlySet<string> = new Set([
   "text",
   "reasoning",
   "file",
@@ -47,7 +47,7 @@ export function renderOwnRound(messages: readonly ConversationMessage[]): readon
         content: escapeNoteTags(text),
       }));
     const content = parts
-      .filter(({ type }) => SENT.has(type))
+      .filter(({ type }) => SENT_PART_TYPES.has(type))
       .map((part) => renderOwnPart(part, role === "tool" ? calls : []));
     return content.length === 0 ? [] : [{ role: role === "tool" ? role : "assistant", content }];
   });
@@ -70,6 +70,7 @@ function renderOwnPart(part: MessagePart, calls: readonly CallPart[]): PromptPar
   } as PromptPart;
 }
 
+/** The options of `renderForeignRound`. */
 export interface Foreign {
   /** The number of the round's event. */
   readonly seq: number;
@@ -77,6 +78,7 @@ export interface Foreign {
   readonly hasWords: boolean;
   /** The calls of a provider's tools whose results begin this round. */
   readonly open: readonly CallPart[];
+  /** Truncates a text that is too long for the prompt. */
   cut(text: string): string;
 }
 
@@ -88,26 +90,26 @@ export function renderForeignRound(
   { seq, hasWords, open, cut }: Foreign,
 ): readonly PromptMessage[] {
   const calls = [...findParts(messages, "tool-call"), ...open];
-  const shown: PromptMessage[] = [];
+  const rendered: PromptMessage[] = [];
   let assistantParts: PromptPart[] = [];
-  let count = 0;
+  let createdIds = 0;
   const flushResults = (results: readonly ResultPart[], isOfProvider: boolean): void => {
     const resultParts = results.flatMap(({ toolCallId: id, output }) => {
       const call = calls.find(({ toolCallId }) => toolCallId === id);
       if (call === undefined) return [];
-      const about = {
-        toolCallId: isCreatedCallId(id) ? id : createPortableId(seq, count++),
+      const callIdentity = {
+        toolCallId: isCreatedCallId(id) ? id : createPortableId(seq, createdIds++),
         toolName: call.toolName.replace(/[^\w.-]/g, "_").slice(0, 64) || "tool",
       };
       assistantParts.push({
         type: "tool-call",
-        ...about,
+        ...callIdentity,
         input: truncateInput(escapeNoteTagsInJson(call.input), cut),
       } as PromptPart);
       return [
         {
           type: "tool-result",
-          ...about,
+          ...callIdentity,
           output: truncateOutput(
             escapeNoteTagsInJson(isOfProvider ? omitEncryptedFields(output) : output),
             cut,
@@ -115,8 +117,8 @@ export function renderForeignRound(
         },
       ];
     });
-    if (assistantParts.length > 0) shown.push({ role: "assistant", content: assistantParts });
-    if (resultParts.length > 0) shown.push({ role: "tool", content: resultParts });
+    if (assistantParts.length > 0) rendered.push({ role: "assistant", content: assistantParts });
+    if (resultParts.length > 0) rendered.push({ role: "tool", content: resultParts });
     assistantParts = [];
   };
   for (const { role, parts } of messages) {
@@ -136,14 +138,14 @@ export function renderForeignRound(
   // Most providers take files only from a user.
   const files = findParts(messages, "file").flatMap(({ file }) => file ?? []);
   if (files.length > 0)
-    shown.push({
+    rendered.push({
       role: "user",
       content: withFileLines(
         createNote("The assistant has made these files.").content as string,
         files,
       ),
     });
-  return shown;
+  return rendered;
 }
 
 /** Claude's own summary of a history is a text, but no part of its answer. */
@@ -157,9 +159,9 @@ const createPortableId = (seq: number, n: number): string =>
 
 /** Arguments must be an object. */
 function truncateInput(input: Json, cut: Foreign["cut"]): Json {
-  const whole = JSON.stringify(input);
-  const text = cut(whole);
-  if (text !== whole) return { beginning: text };
+  const fullText = JSON.stringify(input);
+  const text = cut(fullText);
+  if (text !== fullText) return { beginning: text };
   return typeof input === "object" && input !== null && !Array.isArray(input) ? input : { input };
 }
 
@@ -175,9 +177,9 @@ function truncateOutput({ type, value = null }: ToolOutput, cut: Foreign["cut"])
       ),
     };
   }
-  const whole = typeof value === "string" ? value : JSON.stringify(value);
-  const text = cut(whole);
-  return text === whole && /^(error-)?(text|json)$/.test(type)
+  const fullText = typeof value === "string" ? value : JSON.stringify(value);
+  const text = cut(fullText);
+  return text === fullText && /^(error-)?(text|json)$/.test(type)
     ? { type, value }
     : { type: type.startsWith("error") ? "error-text" : "text", value: text };
 }

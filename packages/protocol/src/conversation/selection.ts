@@ -45,25 +45,28 @@ export function findNewestSummary(
 
 /**
  * Returns the messages that come before the events, such as the summary.
- * @param known what is remembered about the user, as text
+ * @param userMemory what is remembered about the user, as text
  */
 export function renderOpening(
-  known: string | undefined,
+  userMemory: string | undefined,
   entries: readonly DecodedEvent[],
   selection: Selection,
 ): readonly PromptMessage[] {
   const summary = findNewestSummary(entries);
+  // In an omission (left-out.ts), event 0 stands for the summary and the user's memory.
   const isLeftOut = findOmissions(entries, selection).some(
     ({ from, seq }) => from === 0 && seq > (summary?.seq ?? 0),
   );
   const lengthMax = summary && selection.cuts?.[summary.seq];
   const notes = isLeftOut
     ? []
-    : [known, summary && truncateText(summary.text, lengthMax), selection.isCut && NOT_SHOWN];
+    : [userMemory, summary && truncateText(summary.text, lengthMax), selection.isCut && NOT_SHOWN];
   const opening = notes.filter((text) => text !== undefined).map(createNote);
   const calls = selection.omittedCalls?.summary
     ? [createNote(`${OMITTED_CALLS}: ${selection.omittedCalls.summary}.`)]
     : [];
+  // A summary carries its task's message (`request`). That message is repeated here, unless the
+  // events still have it, or it belongs to another task and the summary was omitted or truncated.
   if (
     summary?.request === undefined ||
     entries.some(({ type, task }) => type === "opened" && task === summary.task) ||
@@ -86,22 +89,22 @@ export function buildPrompt(
   pieces: readonly Piece[],
   { summaryUpTo, isShort }: Pick<Selection, "summaryUpTo" | "isShort">,
 ): PromptMessage[] {
-  const order = { messages: [createNote(isShort === true ? SUM_UP + SHORTER : SUM_UP)] };
-  const shown =
-    summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), order];
+  const summaryRequest = { messages: [createNote(isShort === true ? SUM_UP + SHORTER : SUM_UP)] };
+  const includedPieces =
+    summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), summaryRequest];
   return mergeUserMessages(
-    dropUnmatchedCalls([...opening, ...shown.flatMap(({ messages }) => messages)]),
+    dropUnmatchedCalls([...opening, ...includedPieces.flatMap(({ messages }) => messages)]),
   );
 }
 
 /** Some providers reject two user messages in a row, or a history that the user does not begin. */
 function mergeUserMessages(messages: readonly PromptMessage[]): PromptMessage[] {
-  const all: PromptMessage[] = [];
+  const merged: PromptMessage[] = [];
   for (const message of messages) {
-    const last = all.at(-1);
-    if (last === undefined && message.role !== "user") all.push(createNote(NOT_SHOWN));
+    const last = merged.at(-1);
+    if (last === undefined && message.role !== "user") merged.push(createNote(NOT_SHOWN));
     if (last?.role === "user" && message.role === "user")
-      all[all.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
+      merged[merged.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
     // A route's text and the call after it are events of their own.
     else if (
       last?.role === "assistant" &&
@@ -109,13 +112,13 @@ function mergeUserMessages(messages: readonly PromptMessage[]): PromptMessage[] 
       typeof message.content !== "string" &&
       message.content[0]?.type === "tool-call"
     )
-      all[all.length - 1] = {
+      merged[merged.length - 1] = {
         ...message,
         content: [{ type: "text", text: last.content }, ...message.content],
       } as PromptMessage;
-    else all.push(message);
+    else merged.push(message);
   }
-  return all;
+  return merged;
 }
 
 /**
@@ -124,20 +127,20 @@ function mergeUserMessages(messages: readonly PromptMessage[]): PromptMessage[] 
  * cancellation or a summary can separate the two.
  */
 function dropUnmatchedCalls(messages: readonly PromptMessage[]): readonly PromptMessage[] {
-  const open = new Map<string | undefined, object>();
+  const pendingCalls = new Map<string | undefined, object>();
   const answered = new Set<string | undefined>();
   const unmatched = new Set<object>();
   for (const { role, content } of messages) {
     const parts = typeof content === "string" || role === "tool" ? [] : content;
     // Only the results of the agent's own tools, and the model's own next answer, keep a turn open.
     if (typeof content === "string") {
-      for (const call of open.values()) unmatched.add(call);
-      open.clear();
+      for (const call of pendingCalls.values()) unmatched.add(call);
+      pendingCalls.clear();
     }
     for (const part of parts) {
       if (part.type === "tool-call" && part.providerExecuted === true)
-        open.set(part.toolCallId, part);
-      else if (part.type === "tool-result" && open.delete(part.toolCallId))
+        pendingCalls.set(part.toolCallId, part);
+      else if (part.type === "tool-result" && pendingCalls.delete(part.toolCallId))
         answered.add(part.toolCallId);
       // A call may have several results, such as a partial picture and the whole one.
       else if (part.type === "tool-result" && !answered.has(part.toolCallId)) unmatched.add(part);

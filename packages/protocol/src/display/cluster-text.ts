@@ -36,25 +36,25 @@ export const votersOf = ({ coordinators }: ClusterView): readonly CoordinatorVie
 const isDown = ({ role }: CoordinatorView): boolean => role === "down";
 const idsOf = (processes: readonly { readonly id: string }[]): readonly string[] =>
   processes.map(({ id }) => id);
-const names = (processes: readonly { readonly id: string }[]): string =>
+const joinIds = (processes: readonly { readonly id: string }[]): string =>
   idsOf(processes).join(", ");
 
-/** The time of day in the reader's time zone, with the date if it is another day. */
-function moment(at: number, now: number): string {
+/** The time of day in the reader's time zone, with the date if it is 24 hours ago or more. */
+function formatTime(at: number, now: number): string {
   const time = new Date(at).toLocaleTimeString("en-GB");
   return now - at < DAY_MS
     ? time
     : `${new Date(at).toLocaleDateString("en-GB", { dateStyle: "medium" })}, ${time}`;
 }
 
-function since(down: readonly { readonly downSince?: string | undefined }[], now: number): string {
+function formatSince(down: readonly { readonly downSince?: string | undefined }[], now: number): string {
   const times = down.flatMap(({ downSince }) =>
     downSince === undefined ? [] : [Date.parse(downSince)],
   );
-  return times.length === 0 ? "" : ` since ${moment(Math.min(...times), now)}`;
+  return times.length === 0 ? "" : ` since ${formatTime(Math.min(...times), now)}`;
 }
 
-function logsOf(coordinators: readonly CoordinatorView[]): string {
+function formatLogHint(coordinators: readonly CoordinatorView[]): string {
   const logs = coordinators.flatMap(({ log }) => (log === undefined ? [] : [`\`${log}\``]));
   return logs.length === 0
     ? "`triad doctor` names its log. Look there for the reason."
@@ -65,7 +65,7 @@ function logsOf(coordinators: readonly CoordinatorView[]): string {
  * Formats a `triad` command that works from any folder, by adding `--data-dir`. `triad up` keeps
  * the logs in the data directory, so that directory can be read from their paths.
  */
-function command({ coordinators }: ClusterView, commandLine: string): string {
+function formatCommand({ coordinators }: ClusterView, commandLine: string): string {
   const [dataDir] = coordinators.flatMap(({ id, log = "" }) =>
     log.endsWith(`/logs/${id}.log`) ? [log.slice(0, log.lastIndexOf("/logs/"))] : [],
   );
@@ -76,48 +76,48 @@ function downFault(view: ClusterView, now: number): ClusterFault | undefined {
   const voters = votersOf(view);
   const down = voters.filter(isDown);
   if (down.length === 0) return undefined;
-  const spare = voters.length - down.length - Math.floor(voters.length / 2) - 1;
-  const title = `${plural(down.length, "coordinator")} down: ${names(down)}`;
-  const when = `Not heard from${since(down, now)}.`;
-  if (spare < 0) {
+  const tolerableLosses = voters.length - down.length - Math.floor(voters.length / 2) - 1;
+  const title = `${plural(down.length, "coordinator")} down: ${joinIds(down)}`;
+  const when = `Not heard from${formatSince(down, now)}.`;
+  if (tolerableLosses < 0) {
     return {
       key: "majority",
       state: "bad",
       title,
       logs: idsOf(down),
       what: `${when} Without a majority, nothing is committed. Accepted tasks are kept.`,
-      next: `${logsOf(down)} ${command(view, "up")} starts them again. If their data is lost, save what is left with \`triad backup FILE --from DIR\`.`,
+      next: `${formatLogHint(down)} ${formatCommand(view, "up")} starts them again. If their data is lost, save what is left with \`triad backup FILE --from DIR\`.`,
     };
   }
-  const left = spare === 0 ? "no further loss" : `the loss of ${spare} more`;
+  const tolerance = tolerableLosses === 0 ? "no further loss" : `the loss of ${tolerableLosses} more`;
   return {
     key: "down",
     state: "warn",
     title,
     logs: idsOf(down),
-    what: `${when} The cluster works, and tolerates ${left}.`,
-    next: `${logsOf(down)} If it does not start again, replace it: ${command(view, `coordinators replace ${down[0]?.id}`)}.`,
+    what: `${when} The cluster works, and tolerates ${tolerance}.`,
+    next: `${formatLogHint(down)} If it does not start again, replace it: ${formatCommand(view, `coordinators replace ${down[0]?.id}`)}.`,
   };
 }
 
 function crashFault({ coordinators }: ClusterView, now: number): ClusterFault | undefined {
-  const back = coordinators.filter(
+  const restarted = coordinators.filter(
     (one) =>
       !isDown(one) &&
       one.crashed === true &&
       now - Date.parse(one.startedAt ?? "") < CRASH_SHOWN_MS,
   );
-  if (back.length === 0) return undefined;
-  const times = back.map(
-    ({ id, startedAt = "" }) => `${id} is up again since ${moment(Date.parse(startedAt), now)}`,
+  if (restarted.length === 0) return undefined;
+  const times = restarted.map(
+    ({ id, startedAt = "" }) => `${id} is up again since ${formatTime(Date.parse(startedAt), now)}`,
   );
   return {
     key: "crashed",
     state: "warn",
-    title: `${plural(back.length, "coordinator")} crashed: ${names(back)}`,
+    title: `${plural(restarted.length, "coordinator")} crashed: ${joinIds(restarted)}`,
     what: `${times.join(", ")}.`,
-    next: logsOf(back),
-    logs: idsOf(back),
+    next: formatLogHint(restarted),
+    logs: idsOf(restarted),
   };
 }
 
@@ -126,15 +126,15 @@ function crashFault({ coordinators }: ClusterView, now: number): ClusterFault | 
  * state. Reports a coordinator that can't make that snapshot.
  */
 function copyFault({ coordinators }: ClusterView): ClusterFault | undefined {
-  const one = coordinators.find(({ copyProblem }) => copyProblem !== undefined);
-  if (one === undefined) return undefined;
+  const coordinator = coordinators.find(({ copyProblem }) => copyProblem !== undefined);
+  if (coordinator === undefined) return undefined;
   return {
     key: "copy",
     state: "warn",
-    title: `${one.id} can't copy its state for another coordinator`,
-    logs: [one.id],
-    what: `${one.copyProblem}. The other one was away, and stays behind until it gets a copy.`,
-    next: `Free space on the disk of ${one.id}, as much as its data folder uses. The next try is within a minute.`,
+    title: `${coordinator.id} can't copy its state for another coordinator`,
+    logs: [coordinator.id],
+    what: `${coordinator.copyProblem}. The other one was away, and stays behind until it gets a copy.`,
+    next: `Free space on the disk of ${coordinator.id}, as much as its data folder uses. The next try is within a minute.`,
   };
 }
 
@@ -155,7 +155,7 @@ function diskFault(view: ClusterView): ClusterFault | undefined {
   return {
     key: "copy",
     state,
-    title: `The disk is nearly full: ${names(full)}`,
+    title: `The disk is nearly full: ${joinIds(full)}`,
     what:
       state === "bad"
         ? "New tasks and uploads are refused. Running tasks and deletions go on."
@@ -177,16 +177,16 @@ function findLoadFault({ loadError }: ClusterView): ClusterFault | undefined {
 
 function noWorkerFault(view: ClusterView, now: number): ClusterFault | undefined {
   if (view.workers.some(({ state }) => state === "up")) return undefined;
-  const last = view.workers
+  const lastStopped = view.workers
     .toSorted((a, b) => (a.downSince ?? "").localeCompare(b.downSince ?? ""))
     .slice(-1);
   return {
     key: "workers",
     state: "bad",
     title: "No worker is up",
-    logs: idsOf(last),
-    what: `Tasks are accepted, but wait for a worker${since(last, now)}.`,
-    next: `Start workers with ${command(view, "scale workers 2")}, or on another machine with \`triad worker\`.`,
+    logs: idsOf(lastStopped),
+    what: `Tasks are accepted, but wait for a worker${formatSince(lastStopped, now)}.`,
+    next: `Start workers with ${formatCommand(view, "scale workers 2")}, or on another machine with \`triad worker\`.`,
   };
 }
 
@@ -205,7 +205,7 @@ function findEmptyPools(view: ClusterView): ClusterFault | undefined {
     state: "bad",
     title: `${plural(empty.length, "pool")} without a worker: ${empty.map(({ pool }) => pool).join(", ")}`,
     what: `${plural(tasks, "task")} will wait until one is up.`,
-    next: `Start one with ${command(view, `scale workers 1 ${flag}`)}, or on another machine with \`triad worker ${flag}\`.`,
+    next: `Start one with ${formatCommand(view, `scale workers 1 ${flag}`)}, or on another machine with \`triad worker ${flag}\`.`,
   };
 }
 
@@ -221,10 +221,10 @@ function lostWorkerFault(view: ClusterView, now: number): ClusterFault | undefin
   return {
     key: "lost",
     state: "warn",
-    title: `${plural(lost.length, "worker")} lost: ${names(lost)}`,
+    title: `${plural(lost.length, "worker")} lost: ${joinIds(lost)}`,
     logs: idsOf(lost),
-    what: `Not heard from${since(lost, now)}. Other workers have taken over the steps.`,
-    next: `Look for the reason in its log. If it does not start again by itself, run ${command(view, `restart ${idsOf(lost).join(" ")}`)}.`,
+    what: `Not heard from${formatSince(lost, now)}. Other workers have taken over the steps.`,
+    next: `Look for the reason in its log. If it does not start again by itself, run ${formatCommand(view, `restart ${idsOf(lost).join(" ")}`)}.`,
   };
 }
 
@@ -253,10 +253,10 @@ export function clusterFaults(view: ClusterView, now: number): readonly ClusterF
       : {
           key: "leader",
           state: "bad",
-          title: `No leader${since([{ downSince: view.noLeaderSince }], now)}`,
+          title: `No leader${formatSince([{ downSince: view.noLeaderSince }], now)}`,
           logs: idsOf(view.coordinators),
           what: "Nothing is committed until the coordinators have elected one. That takes less than a second.",
-          next: `If it takes longer, they can't reach each other over NATS: run ${command(view, "doctor")}.`,
+          next: `If it takes longer, they can't reach each other over NATS: run ${formatCommand(view, "doctor")}.`,
         },
     noWorker,
     disk?.state === "bad" ? disk : undefined,

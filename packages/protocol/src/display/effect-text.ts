@@ -21,7 +21,10 @@ export function effectWords(effect: EffectView): EffectWords {
   };
 }
 
-/** Who answered a question: the name that came with the answer, and the checked sender. */
+/**
+ * Says who answered a question. `answeredBy` is the name that came with the answer. `sentBy` is the
+ * authenticated sender, or "unchecked" if there was no authentication.
+ */
 export function answererOf({
   answeredBy,
   sentBy,

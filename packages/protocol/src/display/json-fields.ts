@@ -21,18 +21,20 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*(?:"|\\?$)|-?\d[\d.eE+-]*/gs;
  */
 export function parseObject(text: string): Json | undefined {
   if (text.length > LENGTH_MAX || !/^\s*\{\s*"/.test(text)) return undefined;
-  const exact = text
+  const losslessJson = text
     .replace(/…$/, "")
     .replace(STRING_OR_NUMBER, (token) =>
       token.startsWith('"') || String(Number(token)) === token ? token : `"${token}"`,
     );
-  if (!text.endsWith("…")) return parsedJson(exact);
+  if (!text.endsWith("…")) return parsedJson(losslessJson);
   // The object must still be open at the cut. Otherwise the text after it would be lost.
-  const signs = exact.replace(STRING_OR_NUMBER, "");
+  const skeleton = losslessJson.replace(STRING_OR_NUMBER, "");
+  // Without strings and numbers, only punctuation and literals may remain. The last token may be
+  // cut off.
   const isOpen =
-    /^(?:[\s{}[\],:]|true|false|null)*(?:[a-z]{1,4}|-)?$/.test(signs) &&
-    signs.split("{").length > signs.split("}").length;
-  return isOpen ? jsonBeginning(exact) : undefined;
+    /^(?:[\s{}[\],:]|true|false|null)*(?:[a-z]{1,4}|-)?$/.test(skeleton) &&
+    skeleton.split("{").length > skeleton.split("}").length;
+  return isOpen ? jsonBeginning(losslessJson) : undefined;
 }
 
 export function listFields(value: Json, path: Field["path"] = []): readonly Field[] {

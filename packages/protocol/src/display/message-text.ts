@@ -5,6 +5,7 @@ import type { MessagePart, ToolOutput } from "../conversation/message.ts";
 import type { CallMessage, ModelResponse } from "../conversation/model-response.ts";
 import type { Json } from "../text/json.ts";
 
+/** One part of a message, prepared for display. */
 export interface PartWords {
   /**
    * `call`: a tool's arguments. `result`: what it returned. `file`: its type, without the content.
@@ -27,6 +28,7 @@ export function describeParts({ parts }: CallMessage): readonly PartWords[] {
 
 /** A part of a shortened record may lack any field. */
 function describePart(part: MessagePart): PartWords {
+  // `used` is the input after the tool's schema has parsed it, if that differs.
   if (part.type === "tool-call")
     return { kind: "call", tool: toText(part.toolName), text: toText(part.used ?? part.input) };
   if (part.type === "tool-result")

@@ -36,7 +36,7 @@ export interface RoundWords {
 export function describeRound(messages: readonly ConversationMessage[]): RoundWords {
   const results = findParts(messages, "tool-result");
   const calls = findParts(messages, "tool-call").map(
-    ({ toolCallId, toolName = "", input = {}, used = input }): CallWords => {
+    ({ toolCallId, toolName = "", input = {}, used: parsedInput = input }): CallWords => {
       const { type = "", value } =
         results.find((result) => result.toolCallId === toolCallId)?.output ?? {};
       const hasFailed = type.startsWith("error");
@@ -45,7 +45,7 @@ export function describeRound(messages: readonly ConversationMessage[]): RoundWo
         : value;
       return {
         tool: toolName,
-        input: used,
+        input: parsedInput,
         result: result === undefined ? "" : textOf(result),
         hasFailed,
       };
@@ -53,7 +53,7 @@ export function describeRound(messages: readonly ConversationMessage[]): RoundWo
   );
   const [summary] = findParts(messages, "summary");
   const parts = messages.flatMap((message) => message.parts);
-  const remarks = parts.flatMap(remarkOn);
+  const remarks = parts.flatMap(describeIntervention);
   const { all: thoughts } = extractThoughts(parts);
   const sources = parts.filter(({ type }) => type === "source") as NonNullable<
     RoundWords["sources"]
@@ -78,16 +78,16 @@ export function leftOutWords({
   tokens,
   why = "",
 }: Partial<Extract<MessagePart, { type: "left-out" }>>): string {
-  const lists = events.map(
+  const omissions = events.map(
     ({ from, to, what }) =>
       LEFT_OUT[what] + (from === to ? `event ${to}` : `events ${from} to ${to}`),
   );
-  if (thoughtsUpTo !== undefined) lists.push(`the thoughts up to event ${thoughtsUpTo}`);
+  if (thoughtsUpTo !== undefined) omissions.push(`the thoughts up to event ${thoughtsUpTo}`);
   const limit = tokens === undefined ? "" : `Requests now have at most ${tokens} tokens. `;
-  return `${lists.length === 0 ? "" : `Left out: ${lists.join("; ")}. `}${limit}The reason: ${why}`;
+  return `${omissions.length === 0 ? "" : `Left out: ${omissions.join("; ")}. `}${limit}The reason: ${why}`;
 }
 
-function remarkOn(part: MessagePart): readonly string[] {
+function describeIntervention(part: MessagePart): readonly string[] {
   if (part.type === "left-out") return part.why === undefined ? [] : [leftOutWords(part)];
   if (part.type === "checked")
     return part.text === undefined ? [] : [`A guardrail rewrote the message: ${part.text}`];
@@ -98,13 +98,13 @@ function remarkOn(part: MessagePart): readonly string[] {
 
 /** Such as `One moment. find({"id":7}) → LH 400`. */
 export function roundLine({ text, calls, reply, remarks = [] }: RoundWords): string {
-  const called = calls.map(
+  const callTexts = calls.map(
     ({ tool, input, result, hasFailed }) =>
       `${tool}(${JSON.stringify(input)}) ${hasFailed ? "failed:" : "→"} ${result}`,
   );
   return [
     text,
-    called.join("; "),
+    callTexts.join("; "),
     reply === undefined ? "" : `(was told: ${reply})`,
     ...remarks.map((one) => `(${one})`),
   ]

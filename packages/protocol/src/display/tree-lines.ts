@@ -38,6 +38,7 @@ export interface TreeLine {
   readonly row: TreeRow;
   /** Undefined if nothing is below it. */
   readonly isOpen: boolean | undefined;
+  /** The line stands for several collapsed siblings, as in "480 more". */
   readonly isFold: boolean;
   readonly marks: readonly RowMark[];
 }
@@ -61,7 +62,7 @@ const isRemarkable = ({ kind, state, failures, afterCrash }: TreeRow): boolean =
   kind === "question" ||
   kind === "undo";
 
-/** Returns a branch for each row, in their order. */
+/** Builds the tree from rows in depth-first order. Returns a branch for each row, in that order. */
 export function linkRows(rows: readonly TreeRow[]): readonly Branch[] {
   const path: Branch[] = [];
   const branches = rows.map((row) => {
@@ -80,10 +81,10 @@ export function linkRows(rows: readonly TreeRow[]): readonly Branch[] {
       waitsForPerson: row.kind === "question" && row.state === "waiting",
     };
     parent?.children.push(branch);
-    for (const above of path) {
-      above.size++;
-      above.isRemarkable ||= branch.isRemarkable;
-      above.waitsForPerson ||= branch.waitsForPerson;
+    for (const ancestor of path) {
+      ancestor.size++;
+      ancestor.isRemarkable ||= branch.isRemarkable;
+      ancestor.waitsForPerson ||= branch.waitsForPerson;
     }
     path.push(branch);
     return branch;
@@ -133,18 +134,18 @@ export function listLines(
       addFolded(group, `fold ${group[0]?.key}`, isSmallRun);
   };
   const addFolded = (group: readonly Branch[], key: string, isSmallRun: boolean): void => {
-    const at = group.findIndex((child) => chosenPath.has(child));
+    const chosenIndex = group.findIndex((child) => chosenPath.has(child));
     // The chosen row splits its fold, and either half opens both.
     if (group.length < FOLD_MIN || toggled.get(key) || toggled.get(`${key} rest`))
       for (const child of group) addBranch(child, isSmallRun);
-    else if (at < 0) {
+    else if (chosenIndex < 0) {
       const row = sumRows(group);
       const marks = listMarks({ row, retries: 0, failures: 0, waitsForPerson: false });
       lines.push({ key, row, isOpen: false, isFold: true, marks });
     } else {
-      addFolded(group.slice(0, at), key, isSmallRun);
-      addBranch(group[at] as Branch, isSmallRun);
-      addFolded(group.slice(at + 1), `${key} rest`, isSmallRun);
+      addFolded(group.slice(0, chosenIndex), key, isSmallRun);
+      addBranch(group[chosenIndex] as Branch, isSmallRun);
+      addFolded(group.slice(chosenIndex + 1), `${key} rest`, isSmallRun);
     }
   };
   for (const root of branches)
@@ -155,17 +156,17 @@ export function listLines(
 /** A sibling that must stay in sight has a group of its own. */
 function groupSiblings(siblings: readonly Branch[]): readonly Branch[][] {
   const groups: Branch[][] = [];
-  let open: Branch[] | undefined;
+  let currentGroup: Branch[] | undefined;
   for (const [i, branch] of siblings.entries()) {
     const isAlone =
       siblings.length <= SIBLINGS_MAX ||
       i < FIRST_SHOWN ||
       i === siblings.length - 1 ||
       branch.isRemarkable;
-    if (isAlone || open === undefined) {
+    if (isAlone || currentGroup === undefined) {
       groups.push([branch]);
-      open = isAlone ? undefined : groups.at(-1);
-    } else open.push(branch);
+      currentGroup = isAlone ? undefined : groups.at(-1);
+    } else currentGroup.push(branch);
   }
   return groups;
 }
@@ -233,14 +234,14 @@ export function listMarks({
 }: Pick<Branch, "row" | "retries" | "failures" | "waitsForPerson">): readonly RowMark[] {
   const isOpen = state === "running" || state === "waiting";
   const hasFailed = state === "failed";
-  const hasSum = (kind === "task" || kind === "agent") && failures > (hasFailed ? 1 : 0);
+  const showsFailureCount = (kind === "task" || kind === "agent") && failures > (hasFailed ? 1 : 0);
   const marks: readonly (RowMark | false | undefined)[] = [
     hasFailed && isRetried
       ? RETRIED
       : isOpen && waitsForPerson && kind !== "question"
         ? WAITS_FOR_PERSON
         : STATE_MARKS[state],
-    hasSum && { tone: hasFailed ? "bad" : "warn", words: plural(failures, "failure") },
+    showsFailureCount && { tone: hasFailed ? "bad" : "warn", words: plural(failures, "failure") },
     !isRetried && retries > 0 && { tone: "off", words: plural(retries, "retry", "retries") },
     afterCrash && CRASH_MARKS[afterCrash],
   ];

@@ -6,6 +6,7 @@
  */
 import { addTo, dot } from "./vectors.ts";
 
+/** The embedding of a reference text, such as one of the agent's examples. */
 export interface Known {
   /** Of length 1. */
   readonly vector: Float32Array;
@@ -14,15 +15,17 @@ export interface Known {
 }
 
 /** A cosine that is higher by this much counts e times as much. */
-const SOFTNESS = 0.18;
-/** `covered` approximates a text by this many of the nearest vectors, in this many passes. */
-const PARTS = 8;
+const TEMPERATURE = 0.18;
+/**
+ * `measureCoverage` approximates a text by this many of the nearest vectors, in this many passes.
+ */
+const BASIS_SIZE = 8;
 const PASSES = 2;
-/** Prefers several small parts to one large part. */
+/** The L2 penalty, which prefers several small coefficients to a large one. */
 const RIDGE = 0.3;
 
 /** From this cosine on, two texts count as the same. */
-const SAME_FROM = 0.99;
+const SAME_TEXT_COSINE = 0.99;
 /**
  * The smallest `misfitLead` of a text that was itself marked as wrong for the agent. It applies
  * even if the text is one of the agent's examples.
@@ -43,6 +46,7 @@ export interface Rated extends Known {
 
 /** All that is known about the texts of one agent. */
 export interface Evidence {
+  /** Texts that are right for the agent: the positive examples. */
   readonly fits: readonly Known[];
   /** Texts that were wrong for the agent. One counts if it is nearer than every right text. */
   readonly misfits: readonly Known[];
@@ -71,12 +75,12 @@ export function computeAffinity(text: Float32Array, evidence: Evidence): number 
   );
   const nearestRight = Math.max(nearestFit, good[0]?.cosine ?? 0);
   // No rating overrules an example or a correction of this very text.
-  const heard = nearestFit >= SAME_FROM ? [] : bad;
-  const complaints = sumOverRaters(heard, (cosine) => (cosine - COMPLAINT_FROM * nearestRight) / 2);
+  const countedBadRatings = nearestFit >= SAME_TEXT_COSINE ? [] : bad;
+  const ratingPenalty = sumOverRaters(countedBadRatings, (cosine) => (cosine - COMPLAINT_FROM * nearestRight) / 2);
   const nearestMisfit = rank(evidence.misfits)[0]?.cosine ?? nearestFit;
-  const isCorrected = evidence.misfits.length > 0 && nearestMisfit >= SAME_FROM;
+  const isCorrected = evidence.misfits.length > 0 && nearestMisfit >= SAME_TEXT_COSINE;
   const misfitLead = Math.max(isCorrected ? CORRECTED_LEAD : 0, nearestMisfit - nearestFit);
-  return fit - complaints - 2 * misfitLead;
+  return fit - ratingPenalty - 2 * misfitLead;
 }
 
 /**
@@ -110,33 +114,36 @@ function sumOverRaters(
   return Math.min(RATINGS_EFFECT_MAX, sum);
 }
 
-/** @param neighbours nearest first */
+/**
+ * A soft maximum (log-mean-exp) of the cosines, plus the coverage.
+ * @param neighbours nearest first
+ */
 function measureFit(text: Float32Array, neighbours: readonly Neighbour[], distant: number): number {
   // A distant text counts with a cosine of 0.
   let sum = distant;
   let weights = distant;
   for (const { known, cosine } of neighbours) {
-    sum += known.weight * Math.exp(cosine / SOFTNESS);
+    sum += known.weight * Math.exp(cosine / TEMPERATURE);
     weights += known.weight;
   }
-  const nearness = weights === 0 ? 0 : SOFTNESS * Math.log(sum / weights);
-  const parts = neighbours.slice(0, PARTS).map(({ known }) => known);
-  return nearness + covered(text, parts);
+  const nearness = weights === 0 ? 0 : TEMPERATURE * Math.log(sum / weights);
+  const basis = neighbours.slice(0, BASIS_SIZE).map(({ known }) => known);
+  return nearness + measureCoverage(text, basis);
 }
 
 /**
  * The share of the text that a sum of these vectors can express, by non-negative least squares. A
  * new sentence often joins parts of several known ones.
  */
-function covered(text: Float32Array, parts: readonly Known[]): number {
-  const rest = text.slice();
-  const amounts = parts.map(() => 0);
+function measureCoverage(text: Float32Array, basis: readonly Known[]): number {
+  const residual = text.slice();
+  const coefficients = basis.map(() => 0);
   for (let pass = 0; pass < PASSES; pass++) {
-    for (const [i, { vector }] of parts.entries()) {
-      const amount = Math.max(0, (amounts[i]! + dot(rest, vector)) / (1 + RIDGE));
-      if (amount !== amounts[i]) addTo(rest, vector, amounts[i]! - amount);
-      amounts[i] = amount;
+    for (const [i, { vector }] of basis.entries()) {
+      const coefficient = Math.max(0, (coefficients[i]! + dot(residual, vector)) / (1 + RIDGE));
+      if (coefficient !== coefficients[i]) addTo(residual, vector, coefficients[i]! - coefficient);
+      coefficients[i] = coefficient;
     }
   }
-  return dot(text, text) - dot(text, rest);
+  return dot(text, text) - dot(text, residual);
 }

@@ -27,6 +27,10 @@ export interface TeamJobs {
   readonly spares: ReadonlySet<string>;
 }
 
+/**
+ * Finds the agents that share a job. With `jobsAreSkills`, they must declare the same skills and
+ * texts. Otherwise the jobs are guessed.
+ */
 export function findSharedJobs(
   agents: readonly Described[],
   defaults?: ReleasedDefaults,
@@ -53,12 +57,12 @@ export function describeJobs(agents: readonly Described[], defaults: ReleasedDef
  */
 function findPurposesOfJobs(agents: readonly Described[]): Purposes {
   const purposes = new Map(purposesOf(agents));
-  for (const [description, alike] of Map.groupBy(agents, (agent) => agent.description)) {
-    if (description === undefined || alike.length < 2) continue;
+  for (const [description, group] of Map.groupBy(agents, (agent) => agent.description)) {
+    if (description === undefined || group.length < 2) continue;
     // Even if most agents have this description, it tells their texts from those of the rest.
-    const described = listDescriptionPhrases(alike[0]!);
-    for (const [name, own] of listOwnPhrases(alike, agents.length))
-      purposes.set(name, [...new Set([...purposes.get(name)!, ...described, ...own])]);
+    const descriptionPhrases = listDescriptionPhrases(group[0]!);
+    for (const [name, distinctPhrases] of listOwnPhrases(group, agents.length))
+      purposes.set(name, [...new Set([...purposes.get(name)!, ...descriptionPhrases, ...distinctPhrases])]);
   }
   return purposes;
 }

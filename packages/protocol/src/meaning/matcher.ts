@@ -36,10 +36,10 @@ function listRightTexts({ fits, ratings }: Evidence): readonly Known[] {
  * The summaries of a team are made from this many vectors and characters, so that a large team does
  * not hold up the process.
  */
-const SUMMED_MAX = 4_096;
-const SUMMED_LENGTH_MAX = 1_000_000;
+const SUMMARY_VECTORS_MAX = 4_096;
+const SUMMARY_CHARACTERS_MAX = 1_000_000;
 /** The vectors of declared texts that stay in memory. */
-const KEPT_MAX = 16_384;
+const CACHE_SIZE_MAX = 16_384;
 /**
  * Agents that tie with the last of the nearest agents are copies of it and share its work, so they
  * are returned too. This is the most agents that are returned.
@@ -62,11 +62,14 @@ export class Matcher {
   private readonly vectorOf: (text: string) => Float32Array;
   /** The number of declared texts, without those of copies. */
   private readonly distinctTexts: number = 0;
-  private readonly common: Float32Array;
+  private readonly teamMean: Float32Array;
   private readonly profiles = new Map<string, Profile>();
+  /**
+   * For each long list of agents, their summaries as a matrix for a fast, approximate first pass.
+   */
   private readonly columns = new Map<readonly string[], Columns>();
-  private readonly kept = new Map<string, Known>();
-  private readonly lessons = new WeakMap<Uint8Array, Known>();
+  private readonly textCache = new Map<string, Known>();
+  private readonly feedbackCache = new WeakMap<Uint8Array, Known>();
 
   /**
    * @param vectorOf returns `dim` values for each of `textsFor(purposes)`. A vector that is shorter
@@ -80,27 +83,27 @@ export class Matcher {
     spares: ReadonlySet<string> = new Set(),
   ) {
     this.vectorOf = vectorOf;
-    this.common = new Float32Array(dim);
+    this.teamMean = new Float32Array(dim);
     const means = [...purposes].map(([agent, texts]) => {
-      const summed = summedOf(texts, purposes.size);
+      const summaryTexts = listSummaryTexts(texts, purposes.size);
       const mean = new Float32Array(dim);
-      for (const vector of summed.map((text) => vectorOf(text)))
-        addTo(mean, vector, 1 / summed.length / (lengthOf(vector) || 1));
+      for (const vector of summaryTexts.map((text) => vectorOf(text)))
+        addTo(mean, vector, 1 / summaryTexts.length / (lengthOf(vector) || 1));
       if (!spares.has(agent)) {
-        addTo(this.common, mean, texts.length);
+        addTo(this.teamMean, mean, texts.length);
         this.counts.declared += texts.length;
       }
       return { agent, texts, mean };
     });
     // Less than the mean, because the mean of a few texts is mostly these texts.
-    resize(this.common, lengthOf(this.common) / (this.counts.declared + 4));
+    resize(this.teamMean, lengthOf(this.teamMean) / (this.counts.declared + 4));
     const originals = new Map<string, string>();
     for (const { agent, texts, mean } of means) {
       const purpose = texts.join("\n");
       const original = originals.get(purpose) ?? agent;
       originals.set(purpose, original);
       if (original === agent) this.distinctTexts += texts.length;
-      const declared = texts.length === 0 ? mean : resize(addTo(mean, this.common, -1));
+      const declared = texts.length === 0 ? mean : resize(addTo(mean, this.teamMean, -1));
       this.profiles.set(agent, {
         texts,
         declared,
@@ -115,7 +118,7 @@ export class Matcher {
   static textsFor(purposes: Purposes): readonly string[] {
     return [
       ...new Set(
-        [...purposes.values()].flatMap((texts) => [...texts, ...summedOf(texts, purposes.size)]),
+        [...purposes.values()].flatMap((texts) => [...texts, ...listSummaryTexts(texts, purposes.size)]),
       ),
     ];
   }
@@ -125,11 +128,11 @@ export class Matcher {
     const profile = this.profiles.get(agent);
     if (profile === undefined) return;
     const learned = this.readFeedback(lessons);
-    const right = listRightTexts(learned);
-    this.counts.taught += right.length - listRightTexts(profile.learned).length;
+    const positives = listRightTexts(learned);
+    this.counts.taught += positives.length - listRightTexts(profile.learned).length;
     profile.learned = learned;
     const declared = resize(profile.declared.slice(), Math.sqrt(profile.texts.length));
-    profile.summary = resize(right.reduce((sum, { vector }) => addTo(sum, vector, 1), declared));
+    profile.summary = resize(positives.reduce((sum, { vector }) => addTo(sum, vector, 1), declared));
     for (const [agents, columns] of this.columns)
       if (agents.includes(agent)) columns.set(agents.indexOf(agent), profile.summary);
   }
@@ -140,14 +143,14 @@ export class Matcher {
    */
   nearest(text: Float32Array, agents: readonly string[], most: number): readonly string[] {
     if (agents.length <= most) return agents;
-    const own = this.own(text);
-    const few =
+    const centred = this.own(text);
+    const shortlist =
       agents.length <= 2 * TIED_MAX
         ? agents
-        : highest(agents, this.columnsOf(agents).roughCosines(own), TIED_MAX);
-    return highest(
-      few,
-      few.map((agent) => dot(own, this.profiles.get(agent)!.summary)),
+        : selectTop(agents, this.columnsOf(agents).roughCosines(centred), TIED_MAX);
+    return selectTop(
+      shortlist,
+      shortlist.map((agent) => dot(centred, this.profiles.get(agent)!.summary)),
       most,
     );
   }
@@ -155,7 +158,7 @@ export class Matcher {
   private columnsOf(agents: readonly string[]): Columns {
     let columns = this.columns.get(agents);
     if (columns === undefined) {
-      columns = new Columns(agents.length, this.common.length);
+      columns = new Columns(agents.length, this.teamMean.length);
       for (const [row, agent] of agents.entries())
         columns.set(row, this.profiles.get(agent)!.summary);
       this.columns.set(agents, columns);
@@ -172,13 +175,13 @@ export class Matcher {
     agents: readonly string[],
     lessons?: ReadonlyMap<string, Lessons>,
   ): readonly number[] {
-    const own = this.own(text);
+    const centred = this.own(text);
     return agents.map((agent) => {
       const { texts = [], learned = NO_EVIDENCE } = this.profiles.get(agent) ?? {};
-      const given = lessons?.get(agent);
-      const evidence = given === undefined ? learned : this.readFeedback(given);
-      const fits = [...texts.map((one) => this.known(one)), ...evidence.fits];
-      return computeAffinity(own, { ...evidence, fits });
+      const feedback = lessons?.get(agent);
+      const evidence = feedback === undefined ? learned : this.readFeedback(feedback);
+      const fits = [...texts.map((one) => this.embedCached(one)), ...evidence.fits];
+      return computeAffinity(centred, { ...evidence, fits });
     });
   }
 
@@ -204,17 +207,17 @@ export class Matcher {
    * subtracted common part is left to compare, which favours an agent with fewer texts than others.
    */
   private measureUnrelated(agent: string): number {
-    const length = lengthOf(this.common);
-    const unrelated = resize(this.common.slice(), -length / Math.hypot(1, length));
-    const fits = this.profiles.get(agent)?.texts.map((text) => this.known(text)) ?? [];
+    const length = lengthOf(this.teamMean);
+    const unrelated = resize(this.teamMean.slice(), -length / Math.hypot(1, length));
+    const fits = this.profiles.get(agent)?.texts.map((text) => this.embedCached(text)) ?? [];
     return computeAffinity(unrelated, { ...NO_EVIDENCE, fits });
   }
 
   private readFeedback({ fits, misfits, ratings = [], distant = 0 }: Lessons): Evidence {
     const read = (stored: Uint8Array): Known => {
-      if (!this.lessons.has(stored))
-        this.lessons.set(stored, { vector: this.own(fromStored(stored)), weight: 1 });
-      return this.lessons.get(stored)!;
+      if (!this.feedbackCache.has(stored))
+        this.feedbackCache.set(stored, { vector: this.own(fromStored(stored)), weight: 1 });
+      return this.feedbackCache.get(stored)!;
     };
     return {
       fits: fits.map(read),
@@ -224,38 +227,40 @@ export class Matcher {
     };
   }
 
-  private known(text: string): Known {
-    let known = this.kept.get(text);
-    if (known === undefined) {
+  private embedCached(text: string): Known {
+    let embedding = this.textCache.get(text);
+    if (embedding === undefined) {
       const vector = this.vectorOf(text);
-      known = { vector: this.own(vector), weight: Math.min(1, lengthOf(vector)) };
-      if (this.kept.size >= KEPT_MAX) this.kept.clear();
-      this.kept.set(text, known);
+      embedding = { vector: this.own(vector), weight: Math.min(1, lengthOf(vector)) };
+      if (this.textCache.size >= CACHE_SIZE_MAX) this.textCache.clear();
+      this.textCache.set(text, embedding);
     }
-    return known;
+    return embedding;
   }
 
-  /** Subtracts from a vector the part that all texts of the team have in common. */
+  /**
+   * Centres a vector: subtracts the mean of the team's texts, and scales the result to length 1.
+   */
   own(vector: Float32Array): Float32Array {
-    return lengthOf(vector) === 0 ? vector : resize(addTo(resize(vector.slice()), this.common, -1));
+    return lengthOf(vector) === 0 ? vector : resize(addTo(resize(vector.slice()), this.teamMean, -1));
   }
 }
 
-function highest(
+function selectTop(
   agents: readonly string[],
   values: ArrayLike<number>,
   most: number,
 ): readonly string[] {
-  const last = new Float64Array(values).sort().at(-most) ?? Number.NEGATIVE_INFINITY;
+  const threshold = new Float64Array(values).sort().at(-most) ?? Number.NEGATIVE_INFINITY;
   let tied = most - 1;
-  return agents.filter((_, i) => values[i]! > last || (values[i] === last && tied++ < TIED_MAX));
+  return agents.filter((_, i) => values[i]! > threshold || (values[i] === threshold && tied++ < TIED_MAX));
 }
 
 /** The texts of an agent's summary. In a large team, several are joined into one. */
-function summedOf(texts: readonly string[], agents: number): readonly string[] {
-  const count = Math.min(texts.length, Math.ceil(SUMMED_MAX / agents));
+function listSummaryTexts(texts: readonly string[], agents: number): readonly string[] {
+  const count = Math.min(texts.length, Math.ceil(SUMMARY_VECTORS_MAX / agents));
   const joined = Map.groupBy(texts, (_, i) => i % count);
   return [...joined.values()].map((some) =>
-    some.join("\n").slice(0, Math.ceil(SUMMED_LENGTH_MAX / agents / count)),
+    some.join("\n").slice(0, Math.ceil(SUMMARY_CHARACTERS_MAX / agents / count)),
   );
 }

@@ -21,6 +21,7 @@ const PIECES_SHARE = 0.3;
 const FULL_LENGTH = 3_000;
 const SYLLABIC = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]/u;
 const READ_LENGTH_MAX = 2_048;
+/** Scripts in which one character says as much as several letters. */
 const DENSE = /[\p{Script=Han}\p{Script=Hangul}]/u;
 const LETTERS_PER_DENSE_SIGN = 2.5;
 
@@ -45,7 +46,7 @@ export function gistOf(text: string): string {
  * Signed hashing of each word's runs of three to five letters. Long words have more of them, and
  * tend to say more.
  */
-function addLetters(text: string, sum: Float32Array): Float32Array {
+function addCharacterNgrams(text: string, sum: Float32Array): Float32Array {
   for (const word of new Set(normaliseText(text).split(" "))) {
     const padded = ` ${word} `;
     // Where one sign is a syllable or a word, short runs say as much.
@@ -71,26 +72,26 @@ export class TextVectors {
   }
 
   /** Returns a text's vector. Its length is 1, or less for a vague text such as "and how". */
-  readonly of = (whole: string): Float32Array => {
+  readonly of = (fullText: string): Float32Array => {
     this.table ??= new WordTable(this.read());
-    const text = gistOf(whole).normalize("NFKC");
-    const { sum, known } = this.table.sumOf(text);
-    const says = Math.min(1, lengthOf(sum) / FULL_LENGTH + 1 - known);
-    const share = TABLE_SHARE * Math.min(1, Math.max(PIECES_SHARE, known / KNOWN_ENOUGH));
+    const text = gistOf(fullText).normalize("NFKC");
+    const { sum, known: knownShare } = this.table.sumOf(text);
+    const magnitude = Math.min(1, lengthOf(sum) / FULL_LENGTH + 1 - knownShare);
+    const tableShare = TABLE_SHARE * Math.min(1, Math.max(PIECES_SHARE, knownShare / KNOWN_ENOUGH));
     const vector = new Float32Array(MEANING_DIM);
-    vector.set(resize(sum, Math.sqrt(share)));
-    resize(addLetters(text, vector.subarray(sum.length)), Math.sqrt(1 - share));
-    return resize(vector, says);
+    vector.set(resize(sum, Math.sqrt(tableShare)));
+    resize(addCharacterNgrams(text, vector.subarray(sum.length)), Math.sqrt(1 - tableShare));
+    return resize(vector, magnitude);
   };
 
   /** Numbers are left out, because they belong to no language. */
-  measureReadability(whole: string): Readability {
+  measureReadability(fullText: string): Readability {
     this.table ??= new WordTable(this.read());
-    const text = gistOf(whole).normalize("NFKC").replace(/\p{N}/gu, " ");
+    const text = gistOf(fullText).normalize("NFKC").replace(/\p{N}/gu, " ");
     const { sum, known, english } = this.table.sumOf(text);
     let letters = 0;
-    for (const [sign] of text.matchAll(/[\p{L}\p{M}]/gu))
-      letters += DENSE.test(sign) ? LETTERS_PER_DENSE_SIGN : 1;
+    for (const [character] of text.matchAll(/[\p{L}\p{M}]/gu))
+      letters += DENSE.test(character) ? LETTERS_PER_DENSE_SIGN : 1;
     const hasChineseSigns = /\p{Script=Han}/u.test(text);
     return { known, english, letters, hasChineseSigns, content: lengthOf(sum) / FULL_LENGTH };
   }

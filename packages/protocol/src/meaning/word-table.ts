@@ -1,4 +1,10 @@
-/** Reads the table of word vectors. data/README.md describes its file. */
+/**
+ * Reads the table of word embeddings, and sums the vectors (rows) of a text's words.
+ *
+ * The file (data/README.md) begins with MAGIC and three little-endian uint32: the dimension, the
+ * number of rows, and the byte length of the word list. Then follow the words, one per line, a
+ * scale byte for each row, and the rows as signed 4-bit values.
+ */
 
 declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
 
@@ -67,6 +73,7 @@ export class WordTable {
     const half = this.dim / 2;
     const scale = this.scales[row]!;
     for (let i = 0; i < half; i++) {
+      // A byte holds two values, the low nibble first. The shifts extend their signs.
       const pair = this.values[row * half + i]!;
       sum[2 * i]! += scale * ((pair << 28) >> 28);
       sum[2 * i + 1]! += scale * ((pair << 24) >> 28);
@@ -75,23 +82,24 @@ export class WordTable {
 
   private rowsOfWord(word: string): readonly number[] {
     if (word.length > WORD_LENGTH_MAX) return [];
-    return this.piecesOf(word) ?? this.piecesOf(word.normalize("NFD").replace(/\p{M}/gu, "")) ?? [];
+    return this.splitIntoPieces(word) ?? this.splitIntoPieces(word.normalize("NFD").replace(/\p{M}/gu, "")) ?? [];
   }
 
   /** The longest known pieces from the left. Undefined if they don't make up the word. */
-  private piecesOf(word: string): readonly number[] | undefined {
-    const found: number[] = [];
+  private splitIntoPieces(word: string): readonly number[] | undefined {
+    const pieceRows: number[] = [];
     for (let from = 0, to = word.length; from < word.length; ) {
       const piece = word.slice(from, to);
       const row = from === 0 ? this.rows.get(piece) : this.innerRow(piece);
       if (row !== undefined) {
-        found.push(row);
+        pieceRows.push(row);
         [from, to] = [to, word.length];
       } else if (--to === from) return undefined;
     }
-    return found;
+    return pieceRows;
   }
 
+  /** As in WordPiece, `##` marks a piece that continues a word. */
   private innerRow(piece: string): number | undefined {
     return (
       this.rows.get(`##${piece}`) ??
@@ -101,13 +109,13 @@ export class WordTable {
 
   /** The longest known words from the left. Unknown characters are skipped. */
   private rowsOfHan(run: string): readonly number[] {
-    const found: number[] = [];
+    const wordRows: number[] = [];
     for (let from = 0, length = 1; from < run.length; from += length) {
       for (length = HAN_LENGTH_MAX; length > 1 && !this.rows.has(run.slice(from, from + length)); )
         length--;
       const row = this.rows.get(run.slice(from, from + length));
-      if (row !== undefined) found.push(row);
+      if (row !== undefined) wordRows.push(row);
     }
-    return found;
+    return wordRows;
   }
 }

@@ -49,7 +49,7 @@ export function parseNatsAddress(text: string): NatsAddress {
       credentials.user === undefined &&
       credentials.token === undefined
     ) {
-      credentials = credentialsOf(secret);
+      credentials = parseCredentials(secret);
     }
   }
   return { servers, ...credentials, ...(isTls ? { tls: {} } : {}) };
@@ -94,13 +94,13 @@ function notAnAddress(): TriadError {
   );
 }
 
-function credentialsOf(secret: string): Omit<NatsAddress, "servers"> {
+function parseCredentials(secret: string): Omit<NatsAddress, "servers"> {
   const colon = secret.indexOf(":");
-  if (colon < 0) return { token: decoded(secret) };
-  return { user: decoded(secret.slice(0, colon)), pass: decoded(secret.slice(colon + 1)) };
+  if (colon < 0) return { token: percentDecode(secret) };
+  return { user: percentDecode(secret.slice(0, colon)), pass: percentDecode(secret.slice(colon + 1)) };
 }
 
-function decoded(text: string): string {
+function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {

@@ -23,24 +23,27 @@ const LOOPBACK: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "localhost"])
 export class ServerSearch {
   readonly #connections: NatsConnection[] = [];
   /** The number of the visit (S2), or undefined while the cluster is reached. */
-  #visit: number | undefined;
-  #missedMs: number | undefined;
+  #visitIndex: number | undefined;
+  /**
+   * When the cluster became unreachable, or the current visit began. Undefined while it is reached.
+   */
+  #waitStartedAt: number | undefined;
   /** Whether the server on this machine is in the NATS cluster, according to the connected one. */
-  #ownIsThere = false;
+  #isLocalServerUp = false;
 
   /**
    * Returns the `reconnectToServer` option for one connection. If that function returns null, the
    * NATS client tries one server after another.
    */
   picker(): PickServer {
-    let tried = "";
+    let lastTried = "";
     return (servers, info) => {
-      const own = servers.find(
+      const localServer = servers.find(
         ({ listen, hostname, reconnects }) =>
-          hostname === info?.client_ip && reconnects === 0 && listen !== tried,
+          hostname === info?.client_ip && reconnects === 0 && listen !== lastTried,
       );
-      const picked = this.#visit === undefined ? own : visited(servers, this.#visit);
-      tried = (picked ?? servers[0])?.listen ?? "";
+      const picked = this.#visitIndex === undefined ? localServer : getServerToVisit(servers, this.#visitIndex);
+      lastTried = (picked ?? servers[0])?.listen ?? "";
       return picked ?? null;
     };
   }
@@ -51,59 +54,60 @@ export class ServerSearch {
    */
   async add(connection: NatsConnection): Promise<void> {
     this.#connections.push(connection);
-    const isOwn = ownServers(connection);
-    this.#ownIsThere = connection.getServers().some(({ listen }) => isOwn(listen));
-    if (!this.#ownIsThere || isOwn(connection.getServer())) return;
-    const moved = (async () => {
+    const isLocal = createLocalCheck(connection);
+    this.#isLocalServerUp = connection.getServers().some(({ listen }) => isLocal(listen));
+    if (!this.#isLocalServerUp || isLocal(connection.getServer())) return;
+    const reconnected = (async () => {
       for await (const { type } of connection.status())
         if (type === "reconnect" || type === "close") return;
     })();
     await connection.reconnect();
-    await moved;
+    await reconnected;
   }
 
   /**
-   * Call this regularly. `isReached`: whether the process reaches its Triad cluster.
+   * The periodic tick, which switches to another server when that is due.
+   * @param isReached whether the process reaches its Triad cluster
    * @returns once, when a search begins: the server through which the cluster was not reached
    */
   turn(isReached: boolean, nowMs: number): string | undefined {
     const [connection] = this.#connections;
     if (connection === undefined) return undefined;
     if (isReached) {
-      this.#missedMs = undefined;
-      this.#visit = undefined;
-      this.#goHome(connection);
+      this.#waitStartedAt = undefined;
+      this.#visitIndex = undefined;
+      this.#returnToLocalServer(connection);
       return undefined;
     }
-    this.#missedMs ??= nowMs;
+    this.#waitStartedAt ??= nowMs;
     const servers = connection.getServers();
-    const { length } = meetingOrder(servers);
-    const isAtFirst = this.#visit !== undefined && this.#visit % length === 0;
-    if (length < 2 || nowMs - this.#missedMs < WAIT_MS_MAX * (isAtFirst ? length : 1))
+    const { length } = getVisitOrder(servers);
+    const isAtFirst = this.#visitIndex !== undefined && this.#visitIndex % length === 0;
+    if (length < 2 || nowMs - this.#waitStartedAt < WAIT_MS_MAX * (isAtFirst ? length : 1))
       return undefined;
-    this.#missedMs = nowMs;
-    const begins = this.#visit === undefined;
-    this.#visit = this.#visit === undefined ? 0 : this.#visit + 1;
-    const left = connection.getServer();
-    if (left !== visited(servers, this.#visit)?.listen) this.#move();
-    return begins ? left : undefined;
+    this.#waitStartedAt = nowMs;
+    const isNewSearch = this.#visitIndex === undefined;
+    this.#visitIndex = this.#visitIndex === undefined ? 0 : this.#visitIndex + 1;
+    const currentServer = connection.getServer();
+    if (currentServer !== getServerToVisit(servers, this.#visitIndex)?.listen) this.#reconnectAll();
+    return isNewSearch ? currentServer : undefined;
   }
 
-  #goHome(connection: NatsConnection): void {
-    const isOwn = ownServers(connection);
-    const isThere = (connection.info?.connect_urls ?? []).some(isOwn);
-    const isBack = isThere && !this.#ownIsThere;
-    this.#ownIsThere = isThere;
-    if (isBack && !isOwn(connection.getServer())) this.#move();
+  #returnToLocalServer(connection: NatsConnection): void {
+    const isLocal = createLocalCheck(connection);
+    const isUp = (connection.info?.connect_urls ?? []).some(isLocal);
+    const isBack = isUp && !this.#isLocalServerUp;
+    this.#isLocalServerUp = isUp;
+    if (isBack && !isLocal(connection.getServer())) this.#reconnectAll();
   }
 
-  #move(): void {
+  #reconnectAll(): void {
     for (const connection of this.#connections) void connection.reconnect();
   }
 }
 
-function visited(servers: readonly Server[], visit: number): Server | undefined {
-  const order = meetingOrder(servers);
+function getServerToVisit(servers: readonly Server[], visit: number): Server | undefined {
+  const order = getVisitOrder(servers);
   return order[visit % order.length];
 }
 
@@ -111,16 +115,16 @@ function visited(servers: readonly Server[], visit: number): Server | undefined 
  * The order of the visits (S2). It has the configured servers, which all processes share. If only
  * one is configured, it has all known servers.
  */
-function meetingOrder(servers: readonly Server[]): readonly Server[] {
-  const given = servers.filter(({ gossiped }) => !gossiped);
-  return (given.length > 1 ? given : servers).toSorted((a, b) => (a.listen < b.listen ? -1 : 1));
+function getVisitOrder(servers: readonly Server[]): readonly Server[] {
+  const configured = servers.filter(({ gossiped }) => !gossiped);
+  return (configured.length > 1 ? configured : servers).toSorted((a, b) => (a.listen < b.listen ? -1 : 1));
 }
 
 /**
  * Returns a test of whether a `host:port` is on this machine. The connected server reports this
  * machine's address as `client_ip`.
  */
-function ownServers({ info }: NatsConnection): (server: string) => boolean {
+function createLocalCheck({ info }: NatsConnection): (server: string) => boolean {
   return (server) => {
     const host = server.slice(0, server.lastIndexOf(":")).replace(/^\[(.*)\]$/, "$1");
     return host === info?.client_ip || LOOPBACK.has(host);

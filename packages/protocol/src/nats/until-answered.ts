@@ -19,8 +19,8 @@
  */
 import { TriadError } from "../errors.ts";
 
-const PAUSE_MS_MIN = 50;
-const PAUSE_MS_MAX = 1_000;
+const BACKOFF_MS_MIN = 50;
+const BACKOFF_MS_MAX = 1_000;
 
 export interface Timer {
   /** Never goes back. */
@@ -56,34 +56,37 @@ export interface RepeatedRequest<T> {
 }
 
 export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> {
-  const { clock, whom, ask, withinMs: limit = Number.POSITIVE_INFINITY, late, signal } = request;
-  const tries = request.silence && new PendingRequests<T>(request.silence);
+  const { clock, whom, ask, withinMs: limit = Number.POSITIVE_INFINITY, late: createTimeoutError, signal } = request;
+  const pending = request.silence && new PendingRequests<T>(request.silence);
   const withinMs = typeof limit === "number" ? (): number => limit : limit;
   const startMs = clock.monotonicMs();
   let mayHaveActed = false;
-  let named = "";
-  for (let pauses = 0; ; ) {
+  let leaderHint = "";
+  for (let backoffs = 0; ; ) {
     signal?.throwIfAborted();
-    const coordinator = named === "" ? await whom?.(pauses) : named;
+    const coordinator = leaderHint === "" ? await whom?.(backoffs) : leaderHint;
     const askNow = (): Promise<Attempt<T>> =>
       ask(coordinator ?? "", startMs + withinMs() - clock.monotonicMs());
-    const attempt: Attempt<T> = await (tries?.first ??
-      (coordinator === "" ? AGAIN : (tries?.add(coordinator ?? "", askNow()) ?? askNow())));
+    // Use a late answer to an earlier try if there is one (A5). Otherwise send the request, unless
+    // no coordinator is known.
+    const attempt: Attempt<T> = await (pending?.first ??
+      (coordinator === "" ? AGAIN : (pending?.add(coordinator ?? "", askNow()) ?? askNow())));
     if (attempt.kind === "answer") return attempt.value;
     mayHaveActed ||= attempt.mayHaveActed === true;
     const spentMs = clock.monotonicMs() - startMs;
-    if (spentMs + PAUSE_MS_MIN > withinMs()) throw late?.() ?? noAnswer(mayHaveActed);
-    named = named === "" && attempt.leader !== coordinator ? (attempt.leader ?? "") : "";
-    if (named !== "") continue;
-    const mostMs = Math.min(
-      PAUSE_MS_MAX,
-      Math.max(PAUSE_MS_MIN, spentMs / 5),
+    if (spentMs + BACKOFF_MS_MIN > withinMs()) throw createTimeoutError?.() ?? noAnswer(mayHaveActed);
+    // Follow only one redirect without a backoff, because two coordinators may name each other.
+    leaderHint = leaderHint === "" && attempt.leader !== coordinator ? (attempt.leader ?? "") : "";
+    if (leaderHint !== "") continue;
+    const backoffMs = Math.min(
+      BACKOFF_MS_MAX,
+      Math.max(BACKOFF_MS_MIN, spentMs / 5),
       (withinMs() - spentMs) / 2,
     );
-    const paused = pause(clock, mostMs * (0.5 + Math.random() / 2));
-    await (tries === undefined ? paused : Promise.race([paused, tries.answered]));
-    if (tries?.first !== undefined) return tries.first.then(({ value }) => value);
-    pauses++;
+    const backoff = pause(clock, backoffMs * (0.5 + Math.random() / 2));
+    await (pending === undefined ? backoff : Promise.race([backoff, pending.answered]));
+    if (pending?.first !== undefined) return pending.first.then(({ value }) => value);
+    backoffs++;
   }
 }
 
@@ -91,7 +94,10 @@ const AGAIN = { kind: "again" } as const;
 
 type Reply<T> = Extract<Attempt<T>, { kind: "answer" }>;
 
-/** The tries that are still waiting for an answer. The first answer to any of them counts (A5). */
+/**
+ * Request hedging: holds the tries that are still open. The first answer to any of them counts
+ * (A5).
+ */
 class PendingRequests<T> {
   /** The first answer or error of any try, once there is one. */
   first: Promise<Reply<T>> | undefined;
@@ -110,17 +116,17 @@ class PendingRequests<T> {
   }
 
   /** Resolves with `first`, with what came of this try, or with `again` after its silence. */
-  add(coordinator: string, asked: Promise<Attempt<T>>): Promise<Attempt<T>> {
+  add(coordinator: string, response: Promise<Attempt<T>>): Promise<Attempt<T>> {
     const { promise, resolve } = Promise.withResolvers<Attempt<T>>();
     const cancel = this.silence(coordinator, (leader = "") =>
       resolve({ kind: "again", leader, mayHaveActed: true }),
     );
-    const ended = (): void => {
-      this.first ??= asked as Promise<Reply<T>>;
+    const settle = (): void => {
+      this.first ??= response as Promise<Reply<T>>;
       this.wake?.();
     };
     this.wake = () => resolve(this.first as Promise<Reply<T>>);
-    asked.then((attempt) => (attempt.kind === "answer" ? ended() : resolve(attempt)), ended);
+    response.then((attempt) => (attempt.kind === "answer" ? settle() : resolve(attempt)), settle);
     return promise.finally(cancel);
   }
 }

@@ -25,7 +25,7 @@ export class NegotiatingTeam {
 
   /** C of the agent. All zeros if it is no member. It must not be changed. */
   contextOf(agent: string): Float32Array {
-    return this.memberOf(agent)?.context ?? ZEROS;
+    return this.findMember(agent)?.context ?? ZEROS;
   }
 
   /** How much the contexts of all members point in one direction, in [0, 1]. */
@@ -40,8 +40,8 @@ export class NegotiatingTeam {
   receive(agent: string, terms: NegotiationTerms): void {
     const last = this.members.at(-1);
     if (last === undefined || last.agent === agent) return;
-    const known = this.memberOf(agent);
-    this.move(agent, known?.context ?? ZEROS, known?.evidence ?? ZEROS, terms);
+    const member = this.findMember(agent);
+    this.move(agent, member?.context ?? ZEROS, member?.evidence ?? ZEROS, terms);
   }
 
   /**
@@ -50,17 +50,17 @@ export class NegotiatingTeam {
    */
   step(agent: string, output: string, facts: FactsDelta, terms: NegotiationTerms): Move {
     this.receive(agent, terms);
-    const known = this.memberOf(agent);
-    const settled = evidenceOf(output, facts);
+    const member = this.findMember(agent);
+    const stepEvidence = evidenceOf(output, facts);
     return this.move(
       agent,
-      known?.context ?? settled,
-      known === undefined ? settled : foldEvidence(known.evidence, settled),
+      member?.context ?? stepEvidence,
+      member === undefined ? stepEvidence : foldEvidence(member.evidence, stepEvidence),
       terms,
     );
   }
 
-  private memberOf(agent: string): TeamMember | undefined {
+  private findMember(agent: string): TeamMember | undefined {
     return this.members.find((member) => member.agent === agent);
   }
 
@@ -73,6 +73,8 @@ export class NegotiatingTeam {
     const others = this.members
       .filter((member) => member.agent !== agent)
       .slice(1 - TEAM_MEMBERS_MAX);
+    // `terms` is [α, λ, β, the agent's quality]. The quality is null if all members have equal
+    // weights.
     const move = negotiate(
       [...others, { agent, context, evidence, quality: terms[3] ?? 1 }],
       others.length,

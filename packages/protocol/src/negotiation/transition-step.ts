@@ -28,9 +28,9 @@ export function fieldOf(
 ): Float64Array {
   const stiffness = stiffnessOf(member, field);
   const pull = pullOf(member, contexts, field);
-  const own = contexts[member]!;
-  const result = new Float64Array(own.length);
-  for (let k = 0; k < result.length; k++) result[k] = stiffness * own[k]! - pull[k]!;
+  const context = contexts[member]!;
+  const result = new Float64Array(context.length);
+  for (let k = 0; k < result.length; k++) result[k] = stiffness * context[k]! - pull[k]!;
   return result;
 }
 
@@ -64,13 +64,13 @@ export function soloRounds<V extends Vector = Float64Array<ArrayBuffer>>(
 ): V {
   const stiffness = stiffnessOf(member, field);
   const pull = pullOf(member, contexts, field);
-  const own = contexts[member]!;
-  const kept = 1 - alpha * stiffness;
-  let [keeps, takes] = [1, 0];
+  const context = contexts[member]!;
+  const decay = 1 - alpha * stiffness;
+  let [contextFactor, pullFactor] = [1, 0];
   for (let round = 0; round < rounds; round++)
-    [keeps, takes] = [keeps * kept, takes * kept + alpha];
+    [contextFactor, pullFactor] = [contextFactor * decay, pullFactor * decay + alpha];
   const { length } = into;
-  for (let k = 0; k < length; k++) into[k] = keeps * own[k]! + takes * pull[k]!;
+  for (let k = 0; k < length; k++) into[k] = contextFactor * context[k]! + pullFactor * pull[k]!;
   return into;
 }
 
@@ -82,7 +82,7 @@ function stiffnessOf(member: number, field: TransitionField): number {
 }
 
 /** Reused by all calls, because each result is used before the next call. */
-let lastPull = new Float64Array(0);
+let pullBuffer = new Float64Array(0);
 
 /**
  * λ Σ_j w_ij C_j + β E_i: the weighted sum of the positions that pull the member. It has no weight
@@ -91,8 +91,8 @@ let lastPull = new Float64Array(0);
 function pullOf(member: number, contexts: readonly Vector[], field: TransitionField): Float64Array {
   const evidence = field.evidence[member]!;
   const { length } = evidence;
-  if (lastPull.length !== length) lastPull = new Float64Array(length);
-  const pull = lastPull;
+  if (pullBuffer.length !== length) pullBuffer = new Float64Array(length);
+  const pull = pullBuffer;
   const { beta } = field;
   for (let k = 0; k < length; k++) pull[k] = beta * evidence[k]!;
   const row = field.weights[member] ?? [];

@@ -8,22 +8,22 @@
 export function withUniqueKeys(line: string): string {
   const members = new Map<string, string>();
   let repeated = false;
-  const keep = (member: string): void => {
-    const key = member.slice(0, endOfText(member, 0));
+  const addMember = (member: string): void => {
+    const key = member.slice(0, findClosingQuote(member, 0));
     repeated ||= members.has(key);
     members.set(key, member);
   };
   let depth = 0;
   let start = 1;
   for (let at = 0; at < line.length; at++) {
-    const sign = line[at];
-    if (sign === '"') at = endOfText(line, at);
-    else if (sign === "{" || sign === "[") depth++;
-    else if (sign === "," && depth === 1) {
-      keep(line.slice(start, at));
+    const character = line[at];
+    if (character === '"') at = findClosingQuote(line, at);
+    else if (character === "{" || character === "[") depth++;
+    else if (character === "," && depth === 1) {
+      addMember(line.slice(start, at));
       start = at + 1;
-    } else if ((sign === "}" || sign === "]") && --depth === 0) {
-      keep(line.slice(start, at));
+    } else if ((character === "}" || character === "]") && --depth === 0) {
+      addMember(line.slice(start, at));
       return repeated ? `{${[...members.values()].join(",")}}${line.slice(at + 1)}` : line;
     }
   }
@@ -31,7 +31,7 @@ export function withUniqueKeys(line: string): string {
 }
 
 /** Position of the closing quote of the text that begins at `start`. */
-function endOfText(line: string, start: number): number {
+function findClosingQuote(line: string, start: number): number {
   let at = start + 1;
   while (at < line.length && line[at] !== '"') at += line[at] === "\\" ? 2 : 1;
   return at;

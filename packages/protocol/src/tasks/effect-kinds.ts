@@ -41,6 +41,7 @@ export interface KnownEffect {
 }
 
 export interface EffectKind {
+  /** Whether an effect is of this kind. */
   readonly fits: (effect: KnownEffect) => boolean;
   /** Who ends the effect. The step needs its worker only for effects that the worker ends. */
   readonly endedBy: "worker" | "person" | "time" | "task";
@@ -71,22 +72,22 @@ const RESULT = { input: "Input", output: "Result", ended: "returned" } as const;
 const ANSWER = { input: "Question", output: "Answer", ended: "answered" } as const;
 
 /** A kind as the table below declares it. `fits` is added in `KINDS`. */
-type Declared = Omit<EffectKind, "fits">;
+type KindDefinition = Omit<EffectKind, "fits">;
 
-const ACTION: Declared = {
+const ACTION: KindDefinition = {
   endedBy: "worker",
   work: "deed",
   labels: RESULT,
   title: ({ name }) => name,
 };
 
-const QUESTION: Declared = {
+const QUESTION: KindDefinition = {
   endedBy: "person",
   labels: ANSWER,
   title: ({ name }) => (name === "ask" ? "question" : name),
 };
 
-const DECLARED: Readonly<Record<KindName, Declared>> = {
+const DEFINITIONS: Readonly<Record<KindName, KindDefinition>> = {
   sleep: {
     endedBy: "time",
     labels: RESULT,
@@ -98,7 +99,7 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
     endedBy: "task",
     labels: RESULT,
     title: ({ call }) => `call of ${call?.agent ?? "another agent"}`,
-    input: (input) => fieldOf(input, "input") || input,
+    input: (input) => findStringField(input, "input") || input,
     output: (output) =>
       textOf(
         typeof output === "object" && output !== null && "output" in output
@@ -116,11 +117,11 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
     title: ({ input, fallback, isSummary }) => {
       const title = isSummary === true ? "model call for a summary" : "model call";
       if (fallback === undefined) return withModel(title, input);
-      const asked = modelName(input) ?? "the first";
-      const replaced = asked === PICKED_MODEL ? "" : ` in place of ${asked}`;
+      const requestedModel = modelName(input) ?? "the first";
+      const replaced = requestedModel === PICKED_MODEL ? "" : ` in place of ${requestedModel}`;
       return `${title}, ${withoutServer(fallback)}${replaced}`;
     },
-    input: promptOf,
+    input: formatPrompt,
     output: formatRecordedResponse,
   },
   tool: {
@@ -136,7 +137,7 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
     operation: "embeddings",
     labels: { input: "Text", output: "Vector", ended: "returned" },
     title: ({ input }) => withModel("vector of a text", input),
-    input: (input) => fieldOf(input, "text"),
+    input: (input) => findStringField(input, "text"),
     output: (output) => textOf((output as { readonly vector?: Json }).vector ?? output),
   },
   comparison: {
@@ -145,7 +146,7 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
     operation: "embeddings",
     labels: { ...RESULT, input: "Text" },
     title: ({ input }) => withModel("comparison by meaning", input),
-    input: (input) => fieldOf(input, "text"),
+    input: (input) => findStringField(input, "text"),
     output: (output) => {
       const { result, problem } = output as { readonly result?: Json; readonly problem?: Json };
       return textOf(result ?? problem ?? output);
@@ -167,7 +168,7 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
 const KINDS = Object.fromEntries(
   EFFECT_KINDS.map((name) => [
     name,
-    { ...DECLARED[name], fits: (effect: KnownEffect) => kindOf(effect) === name },
+    { ...DEFINITIONS[name], fits: (effect: KnownEffect) => kindOf(effect) === name },
   ]),
 ) as Readonly<Record<KindName, EffectKind>>;
 
@@ -183,7 +184,7 @@ const WAIT_FOR_SIGNAL: EffectKind = {
   endedBy: "time",
   labels: { ...RESULT, input: "Name", output: "Signal" },
   title: ({ name, question }) => question ?? name,
-  input: (input) => fieldOf(input, "name"),
+  input: (input) => findStringField(input, "name"),
   output: (output) => {
     if (output === null) return "none came in time";
     const { data = output } = output as { readonly data?: Json };
@@ -196,7 +197,7 @@ export function isSignalWait({ kind, name }: KnownEffect): boolean {
 }
 
 /** The names of Triad's own effects up to feature level 3. */
-const RELEASED_NAMES: ReadonlyMap<string, KindName> = new Map([
+const LEGACY_KINDS_BY_NAME: ReadonlyMap<string, KindName> = new Map([
   ...([
     ["generate", "model"],
     ["model", "model"],
@@ -238,7 +239,7 @@ export function kindOf({ kind, name, question, call }: KnownEffect): KindName {
   if (typeof question === "string" && name === "ask")
     return approvalIn(question) === undefined ? "question" : "approval";
   return (
-    RELEASED_NAMES.get(name) ??
+    LEGACY_KINDS_BY_NAME.get(name) ??
     (name.startsWith(TOOL_PREFIX) ? "tool" : name.startsWith("turn.") ? "note" : "effect")
   );
 }
@@ -289,7 +290,7 @@ export function textOf(value: Json): string {
 
 /** The model that the input of a call names. */
 export function modelOf(input: string = ""): string | undefined {
-  return fieldOf(input, "model") || undefined;
+  return findStringField(input, "model") || undefined;
 }
 
 /** The model for people. Of `openai-compatible:URL#name`, the name is enough. */
@@ -309,17 +310,17 @@ function withModel(title: string, input?: string): string {
 }
 
 /** Finds a field by text search, because the input may be cut off. */
-function fieldOf(input: string, name: string): string {
-  const [, found] = new RegExp(`"${name}":"((?:[^"\\\\]|\\\\.)*)`, "s").exec(input) ?? [];
-  if (found === undefined) return "";
+function findStringField(input: string, name: string): string {
+  const [, escapedValue] = new RegExp(`"${name}":"((?:[^"\\\\]|\\\\.)*)`, "s").exec(input) ?? [];
+  if (escapedValue === undefined) return "";
   try {
-    return JSON.parse(`"${found}"`) as string;
+    return JSON.parse(`"${escapedValue}"`) as string;
   } catch {
-    return found; // cut off within an escape sequence
+    return escapedValue; // cut off within an escape sequence
   }
 }
 
-function promptOf(input: string): string {
+function formatPrompt(input: string): string {
   return decodeModelCall({ input })?.messages.map(formatMessage).join("\n\n") ?? input;
 }
 

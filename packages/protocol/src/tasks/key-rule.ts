@@ -45,7 +45,10 @@ export interface FailedTry {
   readonly requests: readonly WritingRequest[];
   /** What the error itself says: no connection, no answer, or nothing about the network. */
   readonly error: "unsent" | "unanswered" | undefined;
-  /** What the author's `certain` says of the error. */
+  /**
+   * The verdict of the call's option `certain` on the error. True: the call had no effect. False:
+   * it may have had one. Undefined: there is no verdict, so the requests and the error decide.
+   */
   readonly certain: boolean | undefined;
 }
 
@@ -82,6 +85,8 @@ export function classifyTry(failed: FailedTry): KeyUse {
   if (sent.length === 0 && (counted.length > 0 || error === "unsent")) return "unsent";
   if (certain !== true) return "used";
 
+  // The author's verdict covers only the last request, and only if that request was not left
+  // unanswered.
   const lacksAnswer = hasUnclearRequest(failed) || requests.at(-1)?.answer === "unanswered";
   const earlierWithKey = requests.slice(0, -1).filter((one) => one.hasKey && wasSent(one));
   return !lacksAnswer && earlierWithKey.every(isRefusal) ? "refused" : "used";

@@ -59,10 +59,10 @@ export function mergeFact(versions: FactVersions, isRepeat = false): Json | unde
   if (!onlyAdds(base, earlier) && !onlyAdds(base, later)) return undefined;
   if (isList(earlier) && isList(later)) {
     if (!isRepeat && isSameJson(earlier, later)) return undefined;
-    const known = isList(base) ? base.length : 0;
+    const baseLength = isList(base) ? base.length : 0;
     return onlyAdds(base, later)
-      ? [...earlier, ...later.slice(known)]
-      : [...later, ...earlier.slice(known)];
+      ? [...earlier, ...later.slice(baseLength)]
+      : [...later, ...earlier.slice(baseLength)];
   }
   if (!isFields(earlier) || !isFields(later)) return undefined;
   return mergeFields(isFields(base) ? base : {}, earlier, later, isRepeat);

@@ -26,6 +26,8 @@ export function restoreOutcome(
   if (body === undefined) return withFacts;
   if (isOfAgent)
     return { ...withFacts, value: JSON.stringify({ output: text, ...JSON.parse(outcome.value) }) };
+  // A signal's value is a JSON object without its `data`, which is inserted before the closing
+  // brace.
   return { ...withFacts, value: isSignal ? `${outcome.value.slice(0, -1)},"data":${text}}` : text };
 }
 

@@ -14,20 +14,20 @@ export interface Choice {
  * problem if it is invalid.
  */
 export function choiceOf(output: string, agents: readonly string[]): Choice | string {
-  const said = parsed(output);
-  const isObject = typeof said === "object" && said !== null;
-  const answer = isObject && "answer" in said ? said.answer : undefined;
-  const why = isObject && "why" in said ? said.why : undefined;
-  const wanted =
+  const verdict = tryParseJson(output);
+  const isObject = typeof verdict === "object" && verdict !== null;
+  const answer = isObject && "answer" in verdict ? verdict.answer : undefined;
+  const why = isObject && "why" in verdict ? verdict.why : undefined;
+  const expectation =
     "a judge finishes with { answer, why }: the agent whose answer it chooses, and the reason";
   if (typeof answer !== "string" || typeof why !== "string" || why.trim() === "")
-    return `${wanted}; it said ${shown(output)}`;
+    return `${expectation}; it said ${quote(output)}`;
   if (!agents.includes(answer))
-    return `${wanted}; it chose ${shown(answer)}, and the answers are of ${agents.join(", ")}`;
+    return `${expectation}; it chose ${quote(answer)}, and the answers are of ${agents.join(", ")}`;
   return { answer, why };
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -35,7 +35,7 @@ function parsed(text: string): unknown {
   }
 }
 
-const SHOWN_MAX = 200;
+const QUOTE_LENGTH_MAX = 200;
 
-const shown = (text: string): string =>
-  JSON.stringify(text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text);
+const quote = (text: string): string =>
+  JSON.stringify(text.length > QUOTE_LENGTH_MAX ? `${text.slice(0, QUOTE_LENGTH_MAX)}…` : text);

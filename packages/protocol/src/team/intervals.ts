@@ -22,16 +22,16 @@ export const COMPARISONS = ["learning", "better", "worse", "no difference"] as c
 export type Comparison = (typeof COMPARISONS)[number];
 
 /** The chance that any of the intervals that are shown together ever misses its true value. */
-const MISS = 0.05;
+const SIGNIFICANCE_LEVEL = 0.05;
 /** The square of the difference for which the intervals are tuned. */
 const MIXTURE = 0.04;
 /**
  * A few equal scores don't show that all are equal. So the spread starts with that of one 0 and
  * one 1.
  */
-const SPREAD_AT_FIRST = 0.5;
+const PRIOR_SPREAD = 0.5;
 /** A difference below this counts as none. */
-const SMALL = 0.05;
+const NEGLIGIBLE_DIFFERENCE = 0.05;
 /** With fewer values, the estimate of the variance is too weak. */
 const COUNT_MIN = 10;
 
@@ -44,12 +44,12 @@ export function sumsOf(values: readonly number[]): ScoreSums {
   return { count: values.length, sum, squares };
 }
 
-const spreadOf = ({ count, sum, squares }: ScoreSums): number =>
-  Math.max(0, squares - (sum * sum) / count) + SPREAD_AT_FIRST;
+const sumSquaredDeviations = ({ count, sum, squares }: ScoreSums): number =>
+  Math.max(0, squares - (sum * sum) / count) + PRIOR_SPREAD;
 
 /** This and the next function use only + − × ÷, so they may run when a log entry is applied. */
 export function varianceOfMean(sums: ScoreSums): number {
-  return spreadOf(sums) / sums.count / sums.count;
+  return sumSquaredDeviations(sums) / sums.count / sums.count;
 }
 
 /**
@@ -57,17 +57,18 @@ export function varianceOfMean(sums: ScoreSums): number {
  * it is larger.
  */
 export function varianceOfDifference(a: ScoreSums, b: ScoreSums): number {
-  const pooled = ((spreadOf(a) + spreadOf(b)) / (a.count + b.count)) * (1 / a.count + 1 / b.count);
+  const pooled = ((sumSquaredDeviations(a) + sumSquaredDeviations(b)) / (a.count + b.count)) * (1 / a.count + 1 / b.count);
   return Math.max(pooled, varianceOfMean(a) + varianceOfMean(b));
 }
 
-function around(mean: number, variance: number, together: number, lowest: number): Interval {
+/** `intervalCount` is the Bonferroni correction. With infinity, the interval is the whole range. */
+function buildInterval(mean: number, variance: number, intervalCount: number, lowest: number): Interval {
   const ratio = (variance + MIXTURE) / variance;
-  const half = Math.sqrt(
+  const halfWidth = Math.sqrt(
     ((variance * (variance + MIXTURE)) / MIXTURE) *
-      (2 * Math.log(together / MISS) + Math.log(ratio)),
+      (2 * Math.log(intervalCount / SIGNIFICANCE_LEVEL) + Math.log(ratio)),
   );
-  return { mean, low: Math.max(lowest, mean - half), high: Math.min(1, mean + half) };
+  return { mean, low: Math.max(lowest, mean - halfWidth), high: Math.min(1, mean + halfWidth) };
 }
 
 /**
@@ -82,7 +83,7 @@ export function meanInterval(
 ): Interval | undefined {
   if (sums.count === 0) return undefined;
   const mean = Math.min(1, Math.max(lowest, sums.sum / sums.count));
-  return around(
+  return buildInterval(
     mean,
     varianceOfMean(sums),
     sums.count < COUNT_MIN ? Number.POSITIVE_INFINITY : together,
@@ -94,7 +95,7 @@ export function meanInterval(
 export function differenceInterval(a: ScoreSums, b: ScoreSums, together = 1): Interval | undefined {
   if (a.count === 0 || b.count === 0) return undefined;
   const isFew = Math.min(a.count, b.count) < COUNT_MIN;
-  return around(
+  return buildInterval(
     a.sum / a.count - b.sum / b.count,
     varianceOfDifference(a, b),
     isFew ? Number.POSITIVE_INFINITY : together,
@@ -107,12 +108,12 @@ export function comparisonOf(difference: Interval | undefined): Comparison {
   if (difference === undefined) return "learning";
   if (difference.low > 0) return "better";
   if (difference.high < 0) return "worse";
-  return difference.low > -SMALL && difference.high < SMALL ? "no difference" : "learning";
+  return difference.low > -NEGLIGIBLE_DIFFERENCE && difference.high < NEGLIGIBLE_DIFFERENCE ? "no difference" : "learning";
 }
 
 /** Such as `0.81 (0.74 to 0.88)`, or with signs `+0.12 (+0.03 to +0.21)`. */
 export function intervalWords({ mean, low, high }: Interval, hasSigns = false): string {
-  const shown = (value: number): string =>
+  const format = (value: number): string =>
     `${hasSigns && value >= 0 ? "+" : ""}${value.toFixed(2)}`;
-  return `${shown(mean)} (${shown(low)} to ${shown(high)})`;
+  return `${format(mean)} (${format(low)} to ${format(high)})`;
 }

@@ -9,7 +9,7 @@ import { findStringEnd } from "./json-string.ts";
  * Most texts do not match this and need no further search. It looks only where a value can begin,
  * because many ids have a piece such as `4e123`.
  */
-const MAYBE = /(?:^|[[,:])\s*-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})/;
+const LONG_NUMBER_HINT = /(?:^|[[,:])\s*-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})/;
 const TOKEN = /"|-?\d[\d.eE+-]*|[{}[\],:]/g;
 /** The maximum argument of `toPrecision`. */
 const PRECISION_MAX = 100;
@@ -30,9 +30,9 @@ export interface LongNumber {
 
 /** The first number that would change, in a valid JSON text. Undefined if there is none. */
 export function longNumberIn(json: string): LongNumber | undefined {
-  if (!MAYBE.test(json)) return undefined;
+  if (!LONG_NUMBER_HINT.test(json)) return undefined;
   const path: (string | number)[] = [];
-  let latest = "";
+  let lastString = "";
   const tokens = new RegExp(TOKEN);
   for (let match = tokens.exec(json); match !== null; match = tokens.exec(json)) {
     if (match[0] === '"') tokens.lastIndex = findStringEnd(json, match.index);
@@ -41,10 +41,10 @@ export function longNumberIn(json: string): LongNumber | undefined {
     if (token === "{") path.push("");
     else if (token === "[") path.push(0);
     else if (token === "}" || token === "]") path.pop();
-    else if (token === ":") path[path.length - 1] = JSON.parse(latest) as string;
+    else if (token === ":") path[path.length - 1] = JSON.parse(lastString) as string;
     else if (token === "," && typeof at === "number") path[path.length - 1] = at + 1;
-    else if (token.startsWith('"')) latest = token;
-    else if (token !== "," && changes(token)) return { path, text: token };
+    else if (token.startsWith('"')) lastString = token;
+    else if (token !== "," && losesPrecision(token)) return { path, text: token };
   }
   return undefined;
 }
@@ -55,20 +55,20 @@ export function longNumberProblem({ text }: LongNumber): string {
   return `${short} would lose digits as a number; write it as text, in quotes`;
 }
 
-function changes(text: string): boolean {
+function losesPrecision(text: string): boolean {
   const value = Number(text);
   if (!Number.isFinite(value)) return true;
   const [digits, size] = [digitsOf(text), Math.abs(value)];
   if (digits === digitsOf(String(value))) return false;
-  if (size > Number.MAX_SAFE_INTEGER) return !isPrinted(value, digits);
-  return size >= CENTS_UNSAFE || (digits.length <= DIGITS_MAX && !isPrinted(value, digits));
+  if (size > Number.MAX_SAFE_INTEGER) return !isValidRounding(value, digits);
+  return size >= CENTS_UNSAFE || (digits.length <= DIGITS_MAX && !isValidRounding(value, digits));
 }
 
 /**
  * Whether a program may print the value with these digits, as C prints 0.1 as 0.10000000000000001.
  * Programs round an exact half either way.
  */
-function isPrinted(value: number, digits: string): boolean {
+function isValidRounding(value: number, digits: string): boolean {
   if (digits.length > PRECISION_MAX) return false;
   return (
     digitsOf(value.toPrecision(digits.length)) === digits ||

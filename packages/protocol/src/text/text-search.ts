@@ -27,28 +27,28 @@ const PLAIN: Readonly<Record<string, string>> = {
 };
 const SPECIAL = new RegExp(`[${Object.keys(PLAIN).join("")}]`, "g");
 
-function folded(text: string): string {
+function foldText(text: string): string {
   if (!NOT_ASCII.test(text)) return text.toLowerCase();
   const bare = text.normalize("NFKD").replace(MARKS, "").normalize("NFC");
   return bare.toLowerCase().replace(SPECIAL, (letter) => PLAIN[letter] ?? letter);
 }
 
 /** Only Latin letters and digits continue a word, because many scripts have no spaces. */
-function beginningOf(word: string): RegExp {
+function buildPrefixPattern(word: string): RegExp {
   return new RegExp(
     `${/^[a-z0-9]/.test(word) ? "(?<![a-z0-9])" : ""}${word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`,
   );
 }
 
-export function textSearch(typed: string): TextSearch {
-  const quoted = /^["“„](.+)["”“]$/s.exec(typed)?.[1];
-  const phrase = folded(quoted ?? typed);
-  const words = quoted === undefined ? (phrase.match(/\S+/g) ?? []).map(beginningOf) : [];
+export function textSearch(query: string): TextSearch {
+  const quoted = /^["“„](.+)["”“]$/s.exec(query)?.[1];
+  const phrase = foldText(quoted ?? query);
+  const words = quoted === undefined ? (phrase.match(/\S+/g) ?? []).map(buildPrefixPattern) : [];
   return (ids, texts) => {
     if (ids.toLowerCase().includes(phrase)) return true;
     let missing = words;
-    for (const given of texts) {
-      const text = folded(given);
+    for (const rawText of texts) {
+      const text = foldText(rawText);
       if (text.includes(phrase)) return true;
       if (words.length < 2) continue;
       missing = missing.filter((word) => !word.test(text));

@@ -17,7 +17,7 @@ const DAY_MS = 86_400_000;
 /** Ten years. A longer time is a mistake in the unit. */
 const IN_MS_MAX = 3_650 * DAY_MS;
 const DATE = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d)$/i;
-const PLACED =
+const TIME_WITH_PLACE =
   /^\s*(today|tomorrow|\d{4}-\d\d-\d\d)\s+(?:at\s+)?(\d{1,2})(?::([0-5]\d))?\s*(am|pm)?\s+(?:in\s+)?([a-z][\w+/ -]*?)\s*$/i;
 const REGIONS = [
   "Europe",
@@ -39,33 +39,34 @@ export function parseStart(text: string, nowMs: number = Date.now()): Start | un
   const [, date] = DATE.exec(text) ?? [];
   const at =
     date === undefined
-      ? placed(text, nowMs)
-      : dayOf(date) === undefined
+      ? parseTimeWithPlace(text, nowMs)
+      : parseDay(date) === undefined
         ? undefined
         : Date.parse(text);
   return at !== undefined && at >= 0 ? { at } : undefined;
 }
 
 /** Parses a text like "tomorrow at 9 in Berlin". Clock changes are handled as for schedules. */
-function placed(text: string, nowMs: number): number | undefined {
-  const [, day = "", hour = "", minute = "0", half, location = ""] = PLACED.exec(text) ?? [];
-  const zone = zoneOf(location);
-  const hours = hoursOf(Number(hour), half?.toLowerCase());
+function parseTimeWithPlace(text: string, nowMs: number): number | undefined {
+  const [, day = "", hour = "", minute = "0", meridiem, location = ""] = TIME_WITH_PLACE.exec(text) ?? [];
+  const zone = findTimeZone(location);
+  const hours = to24Hours(Number(hour), meridiem?.toLowerCase());
   if (zone === undefined || hours === undefined) return undefined;
+  // `localOf` converts an instant to the zone's wall-clock time, and `momentOf` converts it back.
   const today = Math.floor(localOf(nowMs, zone) / DAY_MS) * DAY_MS;
-  const named = { today, tomorrow: today + DAY_MS }[day.toLowerCase()] ?? dayOf(day);
-  return named === undefined
+  const dayStartMs = { today, tomorrow: today + DAY_MS }[day.toLowerCase()] ?? parseDay(day);
+  return dayStartMs === undefined
     ? undefined
-    : momentOf(named + hours * 3_600_000 + Number(minute) * 60_000, zone);
+    : momentOf(dayStartMs + hours * 3_600_000 + Number(minute) * 60_000, zone);
 }
 
-function hoursOf(hour: number, half: string | undefined): number | undefined {
-  if (half === undefined) return hour <= 23 ? hour : undefined;
-  return hour >= 1 && hour <= 12 ? (hour % 12) + (half === "pm" ? 12 : 0) : undefined;
+function to24Hours(hour: number, meridiem: string | undefined): number | undefined {
+  if (meridiem === undefined) return hour <= 23 ? hour : undefined;
+  return hour >= 1 && hour <= 12 ? (hour % 12) + (meridiem === "pm" ? 12 : 0) : undefined;
 }
 
 /** Undefined for a day such as February 30, which Date.parse would turn into March 2. */
-function dayOf(date: string): number | undefined {
+function parseDay(date: string): number | undefined {
   const at = Date.parse(`${date}T00:00Z`);
   return !Number.isNaN(at) && new Date(at).toISOString().startsWith(date) ? at : undefined;
 }
@@ -74,7 +75,7 @@ function dayOf(date: string): number | undefined {
  * A time zone by its name or its city. Abbreviations are rejected: CST is a time in Chicago, in
  * Shanghai and in Havana.
  */
-function zoneOf(location: string): string | undefined {
+function findTimeZone(location: string): string | undefined {
   const name = location.replaceAll(" ", "_");
   if (/^(?:UTC|GMT)$/i.test(name)) return "UTC";
   return (name.includes("/") ? [name] : REGIONS.map((region) => `${region}/${name}`)).find(isZone);

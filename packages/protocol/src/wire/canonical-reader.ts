@@ -18,10 +18,10 @@ const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
  * Texts up to this length are names and ids, which recur. Making a string and turning it into a
  * field's name takes longer than finding it again.
  */
-const RECURRING_BYTES_MAX = 32;
-const RECURRING_KEPT = 1024;
+const INTERNED_BYTES_MAX = 32;
+const INTERN_SLOTS = 1024;
 /** Recent ASCII texts, by a hash of their bytes. */
-const recurring: string[] = Array.from({ length: RECURRING_KEPT }, () => "");
+const internedStrings: string[] = Array.from({ length: INTERN_SLOTS }, () => "");
 const { charCodeAt } = String.prototype;
 const floatBytes = new DataView(new ArrayBuffer(8));
 
@@ -41,6 +41,7 @@ class Reader {
     return value;
   }
 
+  /** Reads an unsigned LEB128 integer. */
   unsigned(): number {
     let value = 0;
     let scale = 1;
@@ -84,25 +85,25 @@ class Reader {
   text(): string {
     const length = this.count();
     const end = this.at + length;
-    if (length > RECURRING_BYTES_MAX) return this.longText(end);
+    if (length > INTERNED_BYTES_MAX) return this.decodeUtf8(end);
     const { bytes, at } = this;
     let hash = length;
     for (let i = at; i < end; i++) hash = (Math.imul(hash, 31) + bytes[i]!) | 0;
-    const slot = hash & (RECURRING_KEPT - 1);
-    const known = recurring[slot]!;
-    let same = 0;
-    if (known.length === length)
-      while (same < length && charCodeAt.call(known, same) === bytes[at + same]) same++;
-    if (same === length && known.length === length) {
+    const slot = hash & (INTERN_SLOTS - 1);
+    const cached = internedStrings[slot]!;
+    let matchedBytes = 0;
+    if (cached.length === length)
+      while (matchedBytes < length && charCodeAt.call(cached, matchedBytes) === bytes[at + matchedBytes]) matchedBytes++;
+    if (matchedBytes === length && cached.length === length) {
       this.at = end;
-      return known;
+      return cached;
     }
-    const text = this.longText(end);
-    if (text.length === length) recurring[slot] = text;
+    const text = this.decodeUtf8(end);
+    if (text.length === length) internedStrings[slot] = text;
     return text;
   }
 
-  private longText(end: number): string {
+  private decodeUtf8(end: number): string {
     const { at } = this;
     this.at = end;
     try {
@@ -113,9 +114,9 @@ class Reader {
   }
 }
 
-function read(from: Reader, depth: number): Canonical {
+function read(reader: Reader, depth: number): Canonical {
   if (depth > DEPTH_MAX) throw new CanonicalError("nested too deeply");
-  const tag = from.byte();
+  const tag = reader.byte();
   switch (tag) {
     case TAG.null:
       return null;
@@ -124,27 +125,27 @@ function read(from: Reader, depth: number): Canonical {
     case TAG.true:
       return true;
     case TAG.integer: {
-      const zigzag = from.unsigned();
+      const zigzag = reader.unsigned();
       return zigzag % 2 === 0 ? zigzag / 2 : -(zigzag + 1) / 2;
     }
     case TAG.float:
-      return from.float();
+      return reader.float();
     case TAG.text:
-      return from.text();
+      return reader.text();
     case TAG.bytes:
-      return from.raw(from.count());
+      return reader.raw(reader.count());
     case TAG.list: {
-      const length = from.count();
+      const length = reader.count();
       const list: Canonical[] = [];
-      for (let i = 0; i < length; i++) list.push(read(from, depth + 1));
+      for (let i = 0; i < length; i++) list.push(read(reader, depth + 1));
       return list;
     }
     case TAG.record: {
-      const length = from.count();
+      const length = reader.count();
       const record: { [name: string]: Canonical } = {};
       for (let i = 0; i < length; i++) {
-        const name = from.text();
-        const value = read(from, depth + 1);
+        const name = reader.text();
+        const value = read(reader, depth + 1);
         // An assignment to __proto__ would change the prototype.
         if (name !== "__proto__") record[name] = value;
         else
@@ -170,25 +171,25 @@ export function decodeCanonicalKeys(
   { bytes, ends }: { readonly bytes: Uint8Array; readonly ends: readonly number[] },
   headLength: number,
 ): { readonly head: readonly Canonical[]; readonly keys: readonly string[] } {
-  const from = new Reader(bytes);
-  const head = Array.from({ length: headLength }, () => read(from, 0));
+  const reader = new Reader(bytes);
+  const head = Array.from({ length: headLength }, () => read(reader, 0));
   const keys: string[] = [];
   for (let i = 0; i < ends.length; i += 2) {
-    const key = read(from, 0);
+    const key = read(reader, 0);
     const end = ends[i + 1] ?? 0;
-    if (typeof key !== "string" || from.at !== ends[i] || !(end > from.at))
+    if (typeof key !== "string" || reader.at !== ends[i] || !(end > reader.at))
       throw new CanonicalError("not a key and a value");
     keys.push(key);
-    from.at = end;
+    reader.at = end;
   }
-  if (from.at !== bytes.length) throw new CanonicalError("bytes are left over");
+  if (reader.at !== bytes.length) throw new CanonicalError("bytes are left over");
   return { head, keys };
 }
 
 /** Decodes canonical bytes. All of `bytes` must be used. Throws {@link CanonicalError}. */
 export function decodeCanonical(bytes: Uint8Array): Canonical {
-  const from = new Reader(bytes);
-  const value = read(from, 0);
-  if (from.at !== bytes.length) throw new CanonicalError("bytes are left over");
+  const reader = new Reader(bytes);
+  const value = read(reader, 0);
+  if (reader.at !== bytes.length) throw new CanonicalError("bytes are left over");
   return value;
 }

@@ -158,47 +158,47 @@ function write(out: Writer, value: Canonical, depth: number): void {
 type CanonicalRecord = { readonly [name: string]: Canonical | undefined };
 
 /** The shape of a record: its field names in their original order, and their sorted positions. */
-interface Form {
+interface RecordShape {
   readonly names: readonly string[];
   readonly order: readonly number[];
-  /** The bytes of each name, once the form has been written twice. */
+  /** The bytes of each name, once the shape has been written twice. */
   encoded: (number[] | undefined)[] | undefined;
 }
 
 /**
- * Recently seen forms, by number of fields. The same few kinds of records are written again and
- * again, and sorting their names would take most of the time.
+ * Recently seen shapes, in a ring buffer for each number of fields. The same few kinds of records
+ * are written again and again, and sorting their names would take most of the time.
  */
-const forms: { next: number; readonly known: Form[] }[] = [];
-/** For each number of fields. Facts can have any names, so their forms push each other out. */
-const FORMS_KEPT = 8;
-/** A record with more fields is a table with arbitrary names, whose form will not recur. */
-const FORM_FIELDS_MAX = 64;
+const shapeCache: { next: number; readonly known: RecordShape[] }[] = [];
+/** For each number of fields. Facts can have any names, so their shapes evict each other. */
+const CACHED_SHAPES_MAX = 8;
+/** A record with more fields is a table with arbitrary names, whose shape will not recur. */
+const SHAPE_FIELDS_MAX = 64;
 
-/** Empties the cache of forms, because the name of a fact may be a user's text. */
+/** Empties the cache of shapes, because the name of a fact may be a user's text. */
 export function clearFormCache(): void {
-  forms.length = 0;
+  shapeCache.length = 0;
 }
 
-function formOf(names: readonly string[]): Form {
+function getShape(names: readonly string[]): RecordShape {
   const size = names.length;
-  let alike = forms[size];
-  if (alike === undefined) {
-    alike = { next: 0, known: [] };
-    forms[size] = alike;
+  let bucket = shapeCache[size];
+  if (bucket === undefined) {
+    bucket = { next: 0, known: [] };
+    shapeCache[size] = bucket;
   }
-  for (const form of alike.known) {
+  for (const shape of bucket.known) {
     let i = 0;
-    while (i < size && form.names[i] === names[i]) i++;
+    while (i < size && shape.names[i] === names[i]) i++;
     if (i < size) continue;
-    form.encoded ??= [];
-    return form;
+    shape.encoded ??= [];
+    return shape;
   }
   const order = names.map((_, i) => i).sort((a, b) => (names[a]! < names[b]! ? -1 : 1));
-  const form: Form = { names, order, encoded: undefined };
-  alike.known[alike.next] = form;
-  alike.next = (alike.next + 1) % FORMS_KEPT;
-  return form;
+  const newShape: RecordShape = { names, order, encoded: undefined };
+  bucket.known[bucket.next] = newShape;
+  bucket.next = (bucket.next + 1) % CACHED_SHAPES_MAX;
+  return newShape;
 }
 
 function writeRecord(out: Writer, record: CanonicalRecord, depth: number): void {
@@ -208,7 +208,7 @@ function writeRecord(out: Writer, record: CanonicalRecord, depth: number): void 
   for (const value of values) if (value !== undefined) present++;
   out.byte(TAG.record);
   out.unsigned(present);
-  if (names.length > FORM_FIELDS_MAX) {
+  if (names.length > SHAPE_FIELDS_MAX) {
     for (const name of names.sort()) writeField(out, name, record[name], depth);
     return;
   }
@@ -216,16 +216,16 @@ function writeRecord(out: Writer, record: CanonicalRecord, depth: number): void 
     writeField(out, names[0]!, values[0], depth);
     return;
   }
-  const { order, encoded } = formOf(names);
-  for (const place of order) {
-    const value = values[place];
+  const { order, encoded } = getShape(names);
+  for (const index of order) {
+    const value = values[index];
     if (value === undefined) continue;
-    const known = encoded?.[place];
-    if (known === undefined) {
+    const encodedName = encoded?.[index];
+    if (encodedName === undefined) {
       const start = out.length;
-      out.text(names[place]!);
-      if (encoded !== undefined) encoded[place] = Array.from(out.bytes.subarray(start, out.length));
-    } else out.few(known);
+      out.text(names[index]!);
+      if (encoded !== undefined) encoded[index] = Array.from(out.bytes.subarray(start, out.length));
+    } else out.few(encodedName);
     write(out, value, depth + 1);
   }
 }
@@ -256,7 +256,7 @@ function writeNumber(out: Writer, value: number): void {
 export function encodeCanonical(value: Canonical): Uint8Array {
   scratch.length = 0;
   write(scratch, value, 0);
-  return taken();
+  return takeBytes();
 }
 
 /**
@@ -293,14 +293,14 @@ export function encodeCanonicalPairs(
     write(scratch, value ?? null, 0);
     ends.push(scratch.length);
   });
-  return { bytes: taken(), ends };
+  return { bytes: takeBytes(), ends };
 }
 
 /**
  * Returns the written bytes, which nobody else shares: a copy, or the buffer itself if it has grown
  * too large to keep.
  */
-function taken(): Uint8Array {
+function takeBytes(): Uint8Array {
   const { bytes, length } = scratch;
   if (bytes.length <= SCRATCH_BYTES_MAX) return bytes.slice(0, length);
   scratch = new Writer();

@@ -28,10 +28,10 @@ import { isFactName } from "../text/json.ts";
 import type { DispatchBody, DispatchItem, Message } from "./messages.ts";
 import { isFactsDelta } from "./schema-parts.ts";
 
-type Loose = { [name: string]: unknown };
+type UnknownRecord = { [name: string]: unknown };
 type Checks = readonly (readonly [string, (field: unknown) => boolean])[];
 
-const isObject = (value: unknown): value is Loose =>
+const isObject = (value: unknown): value is UnknownRecord =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 const isText = (value: unknown, max: number): boolean =>
   typeof value === "string" && value.length <= max && value.isWellFormed();
@@ -41,7 +41,8 @@ const isWithin = (value: unknown, max: number): boolean =>
   typeof value === "number" && value >= 0 && value <= max && !Object.is(value, -0);
 const isName = (value: unknown): boolean => typeof value === "string" && isToken(value);
 const isIdentity = (value: unknown): boolean => typeof value === "string" && isId(value);
-const hasSize = (value: Loose, size: number): boolean => Object.keys(value).length === size;
+/** Once the known fields have been checked, their exact count proves that there are no others. */
+const hasFieldCount = (value: UnknownRecord, size: number): boolean => Object.keys(value).length === size;
 const isListOf = (
   value: unknown,
   max: number,
@@ -51,7 +52,7 @@ const isListOf = (
   Array.isArray(value) && value.length >= min && value.length <= max && value.every(check);
 
 /** Checks optional fields. Returns how many are present, or −1 if one is invalid. */
-function optionals(value: Loose, checks: Checks): number {
+function countOptionalFields(value: UnknownRecord, checks: Checks): number {
   let present = 0;
   for (const [name, check] of checks) {
     const field = value[name];
@@ -63,7 +64,7 @@ function optionals(value: Loose, checks: Checks): number {
 }
 
 /** Checks a byte field, and converts it to a plain Uint8Array in place (H2). */
-function plain(value: Loose, name: string, fits: (length: number) => boolean): boolean {
+function checkBytesField(value: UnknownRecord, name: string, fits: (length: number) => boolean): boolean {
   const bytes = value[name];
   if (!(bytes instanceof Uint8Array) || !fits(bytes.length)) return false;
   value[name] = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -74,7 +75,7 @@ function plain(value: Loose, name: string, fits: (length: number) => boolean): b
  * Turns −0 into 0, as encoding does. So the leader can apply a checked step without decoding its
  * entry.
  */
-function hasNumber(value: Loose, name: string): boolean {
+function hasNumber(value: UnknownRecord, name: string): boolean {
   const field = value[name];
   if (Object.is(field, -0)) value[name] = 0;
   return Number.isFinite(field);
@@ -95,17 +96,17 @@ const REASONS: ReadonlySet<unknown> = new Set(ROUTE_REASONS);
 const CANDIDATES_MAX = 8;
 
 function isCandidate(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, 3) || !isName(value.agent) || !hasNumber(value, "score"))
+  if (!isObject(value) || !hasFieldCount(value, 3) || !isName(value.agent) || !hasNumber(value, "score"))
     return false;
   const { parts } = value;
-  if (!isObject(parts) || !hasSize(parts, 5)) return false;
+  if (!isObject(parts) || !hasFieldCount(parts, 5)) return false;
   return SCORE_PARTS.every((name) => hasNumber(parts, name));
 }
 
 function isRouting(value: unknown): boolean {
   if (
     !isObject(value) ||
-    !hasSize(value, 4) ||
+    !hasFieldCount(value, 4) ||
     !hasNumber(value, "score") ||
     !REASONS.has(value.reason)
   )
@@ -116,7 +117,7 @@ function isRouting(value: unknown): boolean {
 
 /** The router's choice (`pick`) for a single step. Those for an ensemble have more fields. */
 function isPick(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, 8)) return false;
+  if (!isObject(value) || !hasFieldCount(value, 8)) return false;
   return (
     isJournalAddress(value) &&
     isName(value.agent) &&
@@ -127,22 +128,22 @@ function isPick(value: unknown): boolean {
   );
 }
 
-const isJournalAddress = (value: Loose): boolean =>
+const isJournalAddress = (value: UnknownRecord): boolean =>
   isIdentity(value.task) && isWhole(value.step) && isWhole(value.member, limits.ENSEMBLE_MAX);
 
 function isEvidence(value: unknown): boolean {
   return (
     isObject(value) &&
-    hasSize(value, 2) &&
+    hasFieldCount(value, 2) &&
     isWithin(value.scale, 1e6) &&
-    plain(value, "vector", (length) => length === CONTEXT_DIM)
+    checkBytesField(value, "vector", (length) => length === CONTEXT_DIM)
   );
 }
 
 function isUsage(value: unknown): boolean {
   return (
     isObject(value) &&
-    hasSize(value, 3) &&
+    hasFieldCount(value, 3) &&
     isWhole(value.tokensIn) &&
     isWhole(value.tokensOut) &&
     isWithin(value.costUsd, limits.BUDGET_USD_MAX)
@@ -150,7 +151,7 @@ function isUsage(value: unknown): boolean {
 }
 
 function isView(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, 6)) return false;
+  if (!isObject(value) || !hasFieldCount(value, 6)) return false;
   const { factTokens, textTokens, factsShown, factsLeftOut, eventsShown, eventsLeftOut } = value;
   return [factTokens, textTokens, factsShown, factsLeftOut, eventsShown, eventsLeftOut].every(
     (count) => isWhole(count),
@@ -159,12 +160,12 @@ function isView(value: unknown): boolean {
 
 function isNext(value: unknown): boolean {
   if (!isObject(value)) return false;
-  if (value.kind === "finish") return hasSize(value, 1);
-  const more = optionals(value, [
+  if (value.kind === "finish") return hasFieldCount(value, 1);
+  const optionalCount = countOptionalFields(value, [
     ["to", (to) => isText(to, limits.NAME_LENGTH_MAX)],
     ["requires", isRequirements],
   ]);
-  return value.kind === "handoff" && more >= 0 && hasSize(value, 1 + more);
+  return value.kind === "handoff" && optionalCount >= 0 && hasFieldCount(value, 1 + optionalCount);
 }
 
 const isInline = (value: unknown): boolean => isText(value, limits.INLINE_BODY_BYTES_MAX);
@@ -184,11 +185,11 @@ const FINISHED_OPTIONAL: Checks = [
 const FINISHED_FIELDS = 11;
 
 /** A StepFinished with a small output. */
-function isSmallFinish(value: Loose): boolean {
-  const more = optionals(value, FINISHED_OPTIONAL);
+function isSmallFinish(value: UnknownRecord): boolean {
+  const optionalCount = countOptionalFields(value, FINISHED_OPTIONAL);
   return (
-    more >= 0 &&
-    hasSize(value, FINISHED_FIELDS + more) &&
+    optionalCount >= 0 &&
+    hasFieldCount(value, FINISHED_FIELDS + optionalCount) &&
     isInline(value.output) &&
     isFactsDelta(value.facts) &&
     isUsage(value.usage) &&
@@ -208,12 +209,12 @@ const KINDS: ReadonlySet<unknown> = new Set(EFFECT_KINDS);
 function isEquality(value: unknown): boolean {
   if (!isObject(value) || !isDigest(value.digest)) return false;
   const hasRule = value.rule === "sameKey" || value.rule === "once";
-  return hasSize(value, hasRule ? 2 : 1);
+  return hasFieldCount(value, hasRule ? 2 : 1);
 }
 
 const isInputText = (value: unknown): boolean =>
   isObject(value) &&
-  hasSize(value, 2) &&
+  hasFieldCount(value, 2) &&
   isWhole(value.at) &&
   (isTextDigest(value.digest) || isText(value.text, limits.INPUT_SHOWN_BYTES_MAX));
 
@@ -233,12 +234,12 @@ const INTENDED_OPTIONAL: Checks = [
 const INTENDED_FIELDS = 9;
 
 /** An EffectIntended of a call that the worker makes itself. */
-function isIntendedCall(value: Loose): boolean {
-  const more = optionals(value, INTENDED_OPTIONAL);
+function isIntendedCall(value: UnknownRecord): boolean {
+  const optionalCount = countOptionalFields(value, INTENDED_OPTIONAL);
   const { n, name, inputDigest, onDoubt } = value;
   return (
-    more >= 0 &&
-    hasSize(value, INTENDED_FIELDS + more) &&
+    optionalCount >= 0 &&
+    hasFieldCount(value, INTENDED_FIELDS + optionalCount) &&
     isEffectNumber(n) &&
     isText(name, limits.NAME_LENGTH_MAX) &&
     name !== "" &&
@@ -249,11 +250,11 @@ function isIntendedCall(value: Loose): boolean {
 
 const isSentText = (value: unknown): boolean =>
   isObject(value) &&
-  hasSize(value, 1) &&
+  hasFieldCount(value, 1) &&
   (isTextDigest(value.digest) || isText(value.text, SENT_TEXT_LENGTH_MAX));
 const isSentRequest = (value: unknown): boolean =>
   isObject(value) &&
-  hasSize(value, 2) &&
+  hasFieldCount(value, 2) &&
   isText(value.selection, SELECTION_LENGTH_MAX) &&
   isListOf(value.texts, 4, isSentText);
 
@@ -268,13 +269,13 @@ const DONE_OPTIONAL: Checks = [
 const DONE_FIELDS = 7;
 
 /** An EffectDone with a small result. */
-function isReturnedCall(value: Loose): boolean {
-  const more = optionals(value, DONE_OPTIONAL);
+function isReturnedCall(value: UnknownRecord): boolean {
+  const optionalCount = countOptionalFields(value, DONE_OPTIONAL);
   const { n, outcome } = value;
-  if (more < 0 || !hasSize(value, DONE_FIELDS + more) || !isEffectNumber(n)) return false;
+  if (optionalCount < 0 || !hasFieldCount(value, DONE_FIELDS + optionalCount) || !isEffectNumber(n)) return false;
   return (
     isObject(outcome) &&
-    hasSize(outcome, 2) &&
+    hasFieldCount(outcome, 2) &&
     outcome.kind === "returned" &&
     isInline(outcome.value)
   );
@@ -302,7 +303,7 @@ const RESULT_OPTIONAL: Checks = [
     "effect",
     (effect) =>
       isObject(effect) &&
-      hasSize(effect, 2) &&
+      hasFieldCount(effect, 2) &&
       isWhole(effect.round) &&
       typeof effect.parked === "boolean",
   ],
@@ -311,13 +312,13 @@ const RESULT_OPTIONAL: Checks = [
 /** A result with the outcome `ok` and no further details. */
 function isPlainResult(value: unknown): value is CommandResult {
   if (!isObject(value) || value.outcome !== "ok") return false;
-  const more = optionals(value, RESULT_OPTIONAL);
-  return more >= 0 && hasSize(value, 1 + more);
+  const optionalCount = countOptionalFields(value, RESULT_OPTIONAL);
+  return optionalCount >= 0 && hasFieldCount(value, 1 + optionalCount);
 }
 
 /** A step on its way to a worker. The worker's thread checks its body. */
 function isDispatchItem(value: unknown): value is DispatchItem {
-  if (!isObject(value) || !hasSize(value, 11)) return false;
+  if (!isObject(value) || !hasFieldCount(value, 11)) return false;
   return (
     isJournalAddress(value) &&
     isWhole(value.no) &&
@@ -327,7 +328,7 @@ function isDispatchItem(value: unknown): value is DispatchItem {
     typeof value.alone === "boolean" &&
     isIdentity(value.conversation) &&
     isName(value.agent) &&
-    plain(value, "body", (length) => length <= limits.FRAME_BYTES_MAX)
+    checkBytesField(value, "body", (length) => length <= limits.FRAME_BYTES_MAX)
   );
 }
 
@@ -335,7 +336,7 @@ const EVENT_TYPES: ReadonlySet<unknown> = new Set(ALL_EVENT_TYPES);
 
 /** An event that holds its full text. */
 function isEvent(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, isText(value.user, limits.NAME_LENGTH_MAX) ? 11 : 10))
+  if (!isObject(value) || !hasFieldCount(value, isText(value.user, limits.NAME_LENGTH_MAX) ? 11 : 10))
     return false;
   return (
     isWhole(value.seq) &&
@@ -365,7 +366,7 @@ const BODY_FIELDS = 9;
 /** The body of a dispatch without recorded effects. */
 export function isDispatchBody(value: unknown): value is DispatchBody {
   if (!isObject(value)) return false;
-  const more = optionals(value, [
+  const optionalCount = countOptionalFields(value, [
     ["deadlineAt", (at) => isWhole(at)],
     ["budgetLeftUsd", (left) => isWithin(left, limits.BUDGET_USD_MAX)],
     ["level", (level) => isWhole(level)],
@@ -376,8 +377,8 @@ export function isDispatchBody(value: unknown): value is DispatchBody {
     ["checked", isTrue],
   ]);
   return (
-    more >= 0 &&
-    hasSize(value, BODY_FIELDS + more) &&
+    optionalCount >= 0 &&
+    hasFieldCount(value, BODY_FIELDS + optionalCount) &&
     isText(value.input, limits.INLINE_BODY_BYTES_MAX) &&
     isRequirements(value.requires) &&
     isWhole(value.since) &&
@@ -385,7 +386,7 @@ export function isDispatchBody(value: unknown): value is DispatchBody {
     isListOf(value.events, limits.DISPATCH_EVENTS_MAX, isEvent) &&
     isWhole(value.eventsTotal) &&
     isText(value.root, 64) &&
-    plain(value, "context", (length) => length <= CONTEXT_DIM * 4) &&
+    checkBytesField(value, "context", (length) => length <= CONTEXT_DIM * 4) &&
     typeof value.ensemble === "boolean"
   );
 }
@@ -398,14 +399,14 @@ export function isHotMessage(value: unknown): value is Message {
   if (!isObject(value)) return false;
   switch (value.kind) {
     case "proposed":
-      return hasSize(value, 2) && isListOf(value.results, limits.ENTRY_COMMANDS_MAX, isPlainResult);
+      return hasFieldCount(value, 2) && isListOf(value.results, limits.ENTRY_COMMANDS_MAX, isPlainResult);
     case "propose":
-      if (!hasSize(value, 3) && !(hasSize(value, 4) && isWhole(value.batch))) return false;
+      if (!hasFieldCount(value, 3) && !(hasFieldCount(value, 4) && isWhole(value.batch))) return false;
       return (
         isName(value.from) && isListOf(value.commands, limits.ENTRY_COMMANDS_MAX, isPlainCommand, 1)
       );
     case "dispatch":
-      if (!hasSize(value, 4) || !isWhole(value.term) || !isName(value.leader)) return false;
+      if (!hasFieldCount(value, 4) || !isWhole(value.term) || !isName(value.leader)) return false;
       return isListOf(value.items, limits.ASSIGNMENTS_MAX, isDispatchItem, 1);
     default:
       return false;

@@ -21,8 +21,8 @@ const KIND = { invalid: 0, scalar: 1, text: 2, bytes: 3, list: 4, map: 5 } as co
 const kinds = new Uint8Array(256);
 const widths = new Uint8Array(256);
 
-function row(first: number, kind: keyof typeof KIND, ...each: readonly number[]): void {
-  for (const [i, width] of each.entries()) {
+function defineTags(first: number, kind: keyof typeof KIND, ...tagWidths: readonly number[]): void {
+  for (const [i, width] of tagWidths.entries()) {
     kinds[first + i] = KIND[kind];
     widths[first + i] = width;
   }
@@ -32,20 +32,20 @@ kinds.fill(KIND.map, 0x80, 0x90);
 kinds.fill(KIND.list, 0x90, 0xa0);
 kinds.fill(KIND.text, 0xa0, 0xc0);
 kinds.fill(KIND.scalar, 0xe0); // small negative integers
-row(0xc0, "scalar", 0); // nil
-row(0xc2, "scalar", 0, 0); // false, true
-row(0xc4, "bytes", 1, 2, 4);
-row(0xca, "scalar", 4, 8); // float 32, 64
-row(0xcc, "scalar", 1, 2, 4, 8, 1, 2, 4, 8); // uint, int: 8 … 64
-row(0xd9, "text", 1, 2, 4);
-row(0xdc, "list", 2, 4);
-row(0xde, "map", 2, 4);
+defineTags(0xc0, "scalar", 0); // nil
+defineTags(0xc2, "scalar", 0, 0); // false, true
+defineTags(0xc4, "bytes", 1, 2, 4);
+defineTags(0xca, "scalar", 4, 8); // float 32, 64
+defineTags(0xcc, "scalar", 1, 2, 4, 8, 1, 2, 4, 8); // uint, int: 8 … 64
+defineTags(0xd9, "text", 1, 2, 4);
+defineTags(0xdc, "list", 2, 4);
+defineTags(0xde, "map", 2, 4);
 
 /**
  * For each outer level: how many values are left, counting keys and values of a map. Negative if
  * the level is a map.
  */
-const outer: number[] = [];
+const levelStack: number[] = [];
 
 /**
  * Checks that `bytes` is exactly one msgpack value within `depthMax` levels and `containersMax`
@@ -59,19 +59,19 @@ export function scanMsgpack(
   const end = bytes.length;
   let [at, depth, containers] = [0, 0, 0];
   /** Values left at the current level. In a map, an even number means that a key comes next. */
-  let [left, isMap] = [1, false];
+  let [remaining, isMap] = [1, false];
   for (;;) {
-    while (left === 0) {
+    while (remaining === 0) {
       if (depth === 0) return at === end ? OK : refuse("bytes are left over");
-      const around = outer[--depth]!;
-      isMap = around < 0;
-      left = isMap ? -around - 1 : around;
+      const savedLevel = levelStack[--depth]!;
+      isMap = savedLevel < 0;
+      remaining = isMap ? -savedLevel - 1 : savedLevel;
     }
     if (at >= end) return refuse("cut off");
     const tag = bytes[at++]!;
     const kind = kinds[tag]!;
-    const isKey = isMap && left % 2 === 0;
-    left--;
+    const isKey = isMap && remaining % 2 === 0;
+    remaining--;
     if (kind === KIND.scalar) {
       at += widths[tag]!;
       if (at > end) return refuse("cut off");
@@ -99,8 +99,8 @@ export function scanMsgpack(
     if (depth >= depthMax) return refuse("nested too deeply");
     if (++containers > containersMax) return refuse("too many lists and objects");
     // Stored plus one, so that 0 also has a sign for maps.
-    outer[depth++] = isMap ? -left - 1 : left;
-    left = size;
+    levelStack[depth++] = isMap ? -remaining - 1 : remaining;
+    remaining = size;
     isMap = kind === KIND.map;
   }
 }

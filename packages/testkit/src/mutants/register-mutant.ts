@@ -20,16 +20,16 @@ function isMutant(value: unknown): value is Mutant {
 }
 
 function install(text: string): void {
-  const order: unknown = JSON.parse(text);
+  const config: unknown = JSON.parse(text);
   if (
-    typeof order !== "object" ||
-    order === null ||
-    !("root" in order) ||
-    typeof order.root !== "string"
+    typeof config !== "object" ||
+    config === null ||
+    !("root" in config) ||
+    typeof config.root !== "string"
   )
     throw new TypeError("no root");
-  if (!("mutant" in order) || !isMutant(order.mutant)) throw new TypeError("no mutant");
-  const { root, mutant } = { root: order.root, mutant: order.mutant };
+  if (!("mutant" in config) || !isMutant(config.mutant)) throw new TypeError("no mutant");
+  const { root, mutant } = { root: config.root, mutant: config.mutant };
   const target = pathToFileURL(`${root}${mutant.file}`).href;
   const outcome = mutate(readFileSync(new URL(target), "utf8"), mutant);
   if (!outcome.ok) {

@@ -21,16 +21,13 @@ export interface Belief {
 
 /** The variance of one score. */
 const VARIANCE = 0.2;
-/**
- * Before any score, a variant is believed to be as good as the others, as firmly as by this many
- * scores.
- */
-const ALONE = 8;
+/** The prior is a gain of 0, and weighs as much as this many scores. */
+const PRIOR_WEIGHT = 8;
 /**
  * The neighbours count like at most this many scores of one's own. With 16, agents follow each
  * other's luck.
  */
-const NEIGHBOURS = 8;
+const NEIGHBOUR_WEIGHT_MAX = 8;
 /**
  * The step size of equation 4. The weights of a step add up to 1, so the Lipschitz bound L is at
  * most 2. This value is below 1/(2L).
@@ -46,14 +43,14 @@ const EXPLORATION_SCALE = 0.45;
  * One conversation in twenty gets the prompt as written, and another one the variant with the
  * fewest scores.
  */
-const KEPT = 0.05;
+const RESERVED_SHARE = 0.05;
 /**
  * A variant with a long good record must not hide a recent fall. So its mean counts as at most this
  * far above the mean of its latest scores.
  */
 const ABOVE_RECENT = 0.05;
 
-function measured(evidence: Evidence): number {
+function computeCappedMean(evidence: Evidence): number {
   if (evidence.count === 0) return 0;
   const mean = evidence.sum / evidence.count;
   const recent = evidence.count > WINDOW ? latest(evidence) : evidence;
@@ -61,29 +58,30 @@ function measured(evidence: Evidence): number {
 }
 
 /** The weight of the neighbours' opinion, which never exceeds the number of their scores. */
-const trustOf = ({ neighbours: [count] }: Belief): number =>
-  (NEIGHBOURS * count) / (NEIGHBOURS + count);
+const computeNeighbourWeight = ({ neighbours: [count] }: Belief): number =>
+  (NEIGHBOUR_WEIGHT_MAX * count) / (NEIGHBOUR_WEIGHT_MAX + count);
 
 /** The believed gains (P) after ROUNDS iterations of equation 4. */
 export function advanced(beliefs: readonly Belief[]): readonly number[] {
-  const means = beliefs.map(({ evidence }) => measured(evidence));
+  const means = beliefs.map(({ evidence }) => computeCappedMean(evidence));
   let gains = beliefs.map(({ gain }) => gain);
   for (let round = 0; round < ROUNDS; round++) {
     // A gain is the distance from the agent's own level, so that agents with easy and with hard
     // tasks can agree on it.
-    let [level, all] = [0, 0];
+    let [baselineSum, totalCount] = [0, 0];
     for (const [k, { evidence }] of beliefs.entries()) {
-      level += evidence.count * (means[k]! - gains[k]!);
-      all += evidence.count;
+      baselineSum += evidence.count * (means[k]! - gains[k]!);
+      totalCount += evidence.count;
     }
     gains = gains.map((gain, k) => {
       const belief = beliefs[k]!;
       const { count } = belief.evidence;
-      const trust = trustOf(belief);
-      const doubt = ALONE * (1 - trust / NEIGHBOURS) * (1 - trust / NEIGHBOURS);
-      const own = count === 0 ? 0 : count * (means[k]! - level / all);
-      const theirs = trust === 0 ? 0 : (trust * belief.neighbours[1]) / belief.neighbours[0];
-      return gain + ALPHA * ((own + theirs) / (count + trust + doubt) - gain);
+      const neighbourWeight = computeNeighbourWeight(belief);
+      // The prior pulls the gain towards 0. It fades as the neighbours' evidence grows.
+      const priorWeight = PRIOR_WEIGHT * (1 - neighbourWeight / NEIGHBOUR_WEIGHT_MAX) * (1 - neighbourWeight / NEIGHBOUR_WEIGHT_MAX);
+      const measuredTerm = count === 0 ? 0 : count * (means[k]! - baselineSum / totalCount);
+      const neighbourTerm = neighbourWeight === 0 ? 0 : (neighbourWeight * belief.neighbours[1]) / belief.neighbours[0];
+      return gain + ALPHA * ((measuredTerm + neighbourTerm) / (count + neighbourWeight + priorWeight) - gain);
     });
   }
   return gains;
@@ -95,14 +93,14 @@ export function advanced(beliefs: readonly Belief[]): readonly number[] {
  */
 export function sharesOf(beliefs: readonly Belief[]): readonly number[] {
   const running = beliefs.filter(({ isStopped }) => !isStopped);
-  const chances = chancesOf(running);
+  const chances = estimateWinChances(running);
   const total = chances.reduce((sum, chance) => sum + chance, 0);
   const fewest = Math.min(...running.map(({ evidence }) => evidence.count));
-  const least = running.filter(({ evidence }) => evidence.count === fewest);
+  const leastScored = running.filter(({ evidence }) => evidence.count === fewest);
   return beliefs.map((belief, k) => {
     if (belief.isStopped) return 0;
-    const kept = (k === 0 ? KEPT : 0) + (least.includes(belief) ? KEPT / least.length : 0);
-    return kept + ((1 - 2 * KEPT) * chances[running.indexOf(belief)]!) / total;
+    const reservedShare = (k === 0 ? RESERVED_SHARE : 0) + (leastScored.includes(belief) ? RESERVED_SHARE / leastScored.length : 0);
+    return reservedShare + ((1 - 2 * RESERVED_SHARE) * chances[running.indexOf(belief)]!) / total;
   });
 }
 
@@ -112,17 +110,17 @@ const QUANTILES = [
 ];
 
 /** For each variant, a number that is proportional to its chance of being the best. */
-function chancesOf(beliefs: readonly Belief[]): readonly number[] {
-  const widths = beliefs.map(
-    (belief) => EXPLORATION_SCALE * rootOf(VARIANCE / (belief.evidence.count + ALONE)),
+function estimateWinChances(beliefs: readonly Belief[]): readonly number[] {
+  const deviations = beliefs.map(
+    (belief) => EXPLORATION_SCALE * squareRoot(VARIANCE / (belief.evidence.count + PRIOR_WEIGHT)),
   );
   return beliefs.map(({ gain }, k) => {
     let chance = 0;
     for (const quantile of QUANTILES) {
-      const drawn = gain + quantile * widths[k]!;
+      const drawn = gain + quantile * deviations[k]!;
       let wins = 1;
       for (let j = 0; j < beliefs.length; j++)
-        if (j !== k) wins *= normalBelow((drawn - beliefs[j]!.gain) / widths[j]!);
+        if (j !== k) wins *= normalCdf((drawn - beliefs[j]!.gain) / deviations[j]!);
       chance += wins;
     }
     return chance;
@@ -130,7 +128,7 @@ function chancesOf(beliefs: readonly Belief[]): readonly number[] {
 }
 
 /** The normal distribution function, to 0.00025 (Abramowitz and Stegun, 26.2.18). */
-function normalBelow(z: number): number {
+function normalCdf(z: number): number {
   const x = z < 0 ? -z : z;
   const base = 1 + x * (0.196854 + x * (0.115194 + x * (0.000344 + x * 0.019527)));
   const tail = 0.5 / (base * base * base * base);
@@ -138,7 +136,7 @@ function normalBelow(z: number): number {
 }
 
 /** The square root of a number in (0, 1), by Heron's method. */
-function rootOf(square: number): number {
+function squareRoot(square: number): number {
   let root = 1;
   for (let next = (1 + square) / 2; next < root; next = (root + square / root) / 2) root = next;
   return root;

@@ -14,40 +14,43 @@ import { type Evidence, latest, WINDOW } from "./evidence.ts";
  * The square of the number of standard errors at which a difference is significant. The rule is
  * checked after every score, without end, so it gets stricter after the first scores.
  */
-const CLEAR = { atFirst: 9, later: 12 };
+const Z_SQUARED_MIN = { atFirst: 9, later: 12 };
 /** No variant is stopped on fewer conversations. */
 const COUNT_MIN = 10;
 /** A sharp drop shows in the shorter window long before it shows in the full one. */
 const WINDOWS = [WINDOW, WINDOW / 2];
 
 const meanOf = ({ sum, count }: ScoreSums): number => sum / count;
-const rounded = (value: number, parts = 100): number => Math.floor(value * parts + 0.5) / parts;
+const rounded = (value: number, scale = 100): number => Math.floor(value * scale + 0.5) / scale;
 
-/** Why these scores stop a variant, or undefined. */
+/**
+ * Returns the reason to stop a variant if its recent scores are significantly below the baseline's
+ * (a one-sided z-test), or below `scoreMin`. The baseline is the agent without any variant.
+ */
 export function harmOf(
-  own: Evidence,
-  asWritten: Evidence,
+  variantScores: Evidence,
+  baselineScores: Evidence,
   { scoreMin }: Pick<VariantsManifest, "scoreMin">,
 ): string | undefined {
-  const written = latest(asWritten);
-  const clear = own.count <= WINDOW / 2 ? CLEAR.atFirst : CLEAR.later;
-  const isClear = (gap: number, variance: number): boolean =>
-    gap > 0 && gap * gap > clear * variance;
+  const baseline = latest(baselineScores);
+  const zSquaredMin = variantScores.count <= WINDOW / 2 ? Z_SQUARED_MIN.atFirst : Z_SQUARED_MIN.later;
+  const isSignificant = (gap: number, variance: number): boolean =>
+    gap > 0 && gap * gap > zSquaredMin * variance;
   for (const size of WINDOWS) {
-    const last = latest(own, size);
-    if (last.count < COUNT_MIN) return undefined;
-    const mean = meanOf(last);
-    const scored = `its last ${last.count} conversations scored ${rounded(mean)}`;
+    const recent = latest(variantScores, size);
+    if (recent.count < COUNT_MIN) return undefined;
+    const mean = meanOf(recent);
+    const summary = `its last ${recent.count} conversations scored ${rounded(mean)}`;
     if (
-      written.count >= COUNT_MIN &&
-      isClear(meanOf(written) - mean, varianceOfDifference(last, written))
+      baseline.count >= COUNT_MIN &&
+      isSignificant(meanOf(baseline) - mean, varianceOfDifference(recent, baseline))
     )
-      return `${scored}, and the last ${written.count} with the prompt as written ${rounded(meanOf(written))}`;
+      return `${summary}, and the last ${baseline.count} with the prompt as written ${rounded(meanOf(baseline))}`;
     if (
       scoreMin !== undefined &&
-      (last.count === WINDOW ? mean < scoreMin : isClear(scoreMin - mean, varianceOfMean(last)))
+      (recent.count === WINDOW ? mean < scoreMin : isSignificant(scoreMin - mean, varianceOfMean(recent)))
     )
-      return `${scored}, and scoreMin is ${scoreMin}`;
+      return `${summary}, and scoreMin is ${scoreMin}`;
   }
   return undefined;
 }

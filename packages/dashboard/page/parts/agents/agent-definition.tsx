@@ -15,7 +15,7 @@ function Target({ name }: { readonly name: string }) {
   return value === undefined ? name : <AgentLink name={name} />;
 }
 
-function Others({
+function TargetList({
   label,
   names,
 }: {
@@ -66,8 +66,8 @@ export function AgentDefinition({ agent }: { readonly agent: AgentView }) {
           <dt>Model</dt>
           <dd>{model === undefined ? "none is named" : <code>{model}</code>}</dd>
         </div>
-        <Others label="Hands off to" names={handoffs} />
-        <Others label="Calls" names={calls} />
+        <TargetList label="Hands off to" names={handoffs} />
+        <TargetList label="Calls" names={calls} />
       </dl>
       <Triple agent={agent} />
       <section aria-labelledby="tools">

@@ -9,12 +9,13 @@ import { ScrollBox } from "../controls/scroll-box.tsx";
 import { AgentLink } from "./agent-link.tsx";
 
 const ALL_WORK = "*";
-const FIGURES = ["Success", "Rating", "Time|num", "Cost|num", "Tasks|num"];
+/** The text after `|` is the column's CSS class. */
+const METRIC_COLUMNS = ["Success", "Rating", "Time|num", "Cost|num", "Tasks|num"];
 
 /** A coordinator of 0.7.0 reports no measurements. */
 const NOT_REPORTED: Readonly<Record<string, MeasuredView | undefined>> = { [ALL_WORK]: undefined };
 
-function Share({
+function RatioCell({
   of,
   words,
   detail,
@@ -34,11 +35,11 @@ function Share({
   );
 }
 
-function Figures({ of }: { readonly of: MeasuredView }) {
+function MetricCells({ of }: { readonly of: MeasuredView }) {
   const { tasks, failures, success, ratings, rating, latencyMs, costUsd } = of;
   if (tasks + failures + ratings === 0)
     return (
-      <td class="quiet" colSpan={FIGURES.length}>
+      <td class="quiet" colSpan={METRIC_COLUMNS.length}>
         nothing measured yet
       </td>
     );
@@ -47,7 +48,7 @@ function Figures({ of }: { readonly of: MeasuredView }) {
       {success === null ? (
         <td class="quiet">not measured</td>
       ) : (
-        <Share
+        <RatioCell
           of={success}
           words={percent(success)}
           detail={failures === 0 ? "" : plural(failures, "failed attempt")}
@@ -56,7 +57,7 @@ function Figures({ of }: { readonly of: MeasuredView }) {
       {rating === null ? (
         <td class="quiet">not rated</td>
       ) : (
-        <Share of={rating} words={number(rating)} detail={plural(ratings, "rating")} />
+        <RatioCell of={rating} words={number(rating)} detail={plural(ratings, "rating")} />
       )}
       {latencyMs === null ? (
         <td class="num quiet">not measured</td>
@@ -81,7 +82,7 @@ export function Matrix({
     <ScrollBox label="Rows of the matrix">
       <table class="matrix">
         <caption class="only-read">Capability matrix</caption>
-        <Columns of={[...(isOfTeam ? ["Agent"] : []), "Skill", ...FIGURES]} />
+        <Columns of={[...(isOfTeam ? ["Agent"] : []), "Skill", ...METRIC_COLUMNS]} />
         <tbody>
           {agents.flatMap(({ id, measured = NOT_REPORTED }) =>
             Object.entries(measured).map(([skill, figures], i, all) => (
@@ -93,9 +94,9 @@ export function Matrix({
                 ) : null}
                 <td>{skill === ALL_WORK ? "all its work" : <code>{skill}</code>}</td>
                 {figures ? (
-                  <Figures of={figures} />
+                  <MetricCells of={figures} />
                 ) : (
-                  <td class="quiet" colSpan={FIGURES.length}>
+                  <td class="quiet" colSpan={METRIC_COLUMNS.length}>
                     not reported
                   </td>
                 )}

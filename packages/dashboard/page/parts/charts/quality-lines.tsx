@@ -14,18 +14,18 @@ const LEFT = 34;
 const RIGHT = 110;
 const TOP = 10;
 const BOTTOM = 22;
-const LABEL_APART = 14;
+const LABEL_SPACING = 14;
 
 /** Places the labels at the lines' ends so that none overlap. */
 function layOutLabels(
   ends: readonly { readonly skill: string; readonly y: number }[],
 ): ReadonlyMap<string, number> {
   const positions = new Map<string, number>();
-  let free = TOP;
+  let nextFreeY = TOP;
   for (const { skill, y } of ends.toSorted((a, b) => a.y - b.y)) {
-    const position = Math.max(free, y);
+    const position = Math.max(nextFreeY, y);
     positions.set(skill, position);
-    free = position + LABEL_APART;
+    nextFreeY = position + LABEL_SPACING;
   }
   return positions;
 }
@@ -74,8 +74,8 @@ export function QualityLines({ points }: { readonly points: AgentHistoryView["po
         ))}
         {skills.map((skill, n) => {
           const line = points.flatMap((point, i) => {
-            const known = point.skills[skill];
-            return known === undefined ? [] : [`${x(i)},${y(known.quality)}`];
+            const estimate = point.skills[skill];
+            return estimate === undefined ? [] : [`${x(i)},${y(estimate.quality)}`];
           });
           return (
             <g key={skill} class={`line line-${n % 4}`}>
@@ -107,10 +107,10 @@ export function QualityLines({ points }: { readonly points: AgentHistoryView["po
                 <tr key={point.at}>
                   <th scope="row">{clockTime(point.at)}</th>
                   {skills.map((skill) => {
-                    const known = point.skills[skill];
+                    const estimate = point.skills[skill];
                     return (
                       <td key={skill} class="num">
-                        {known === undefined ? "" : `${number(known.quality)} (${known.samples})`}
+                        {estimate === undefined ? "" : `${number(estimate.quality)} (${estimate.samples})`}
                       </td>
                     );
                   })}

@@ -27,8 +27,8 @@ function byMinute(
   of: Series["of"],
 ): readonly { readonly at: number; readonly mean: number | null }[] {
   const groups = Map.groupBy(samples, ({ at }) => Math.floor(at / 60_000));
-  return [...groups].map(([minute, inIt]) => {
-    const values = inIt.flatMap((sample) => of(sample) ?? []);
+  return [...groups].map(([minute, minuteSamples]) => {
+    const values = minuteSamples.flatMap((sample) => of(sample) ?? []);
     return {
       at: minute * 60_000,
       mean:
@@ -37,7 +37,7 @@ function byMinute(
   });
 }
 
-function peakOf(samples: readonly Sample[], series: readonly Series[]): number | null {
+function findPeak(samples: readonly Sample[], series: readonly Series[]): number | null {
   let peak: number | null = null;
   for (const sample of samples)
     for (const { of } of series) peak = Math.max(peak ?? 0, of(sample) ?? 0);
@@ -46,13 +46,13 @@ function peakOf(samples: readonly Sample[], series: readonly Series[]): number |
 
 /** Draws in a box of 100 by 100, which the stylesheet stretches. */
 function Plot({ samples, series, unit }: Omit<SparkProps, "label">) {
-  const [pointedX, point] = useState<number>();
-  const peak = peakOf(samples, series);
+  const [hoverX, setHoverX] = useState<number>();
+  const peak = findPeak(samples, series);
   const minutes = minutesShown(samples);
   const endAt = samples.at(-1)?.at ?? 0;
   const toX = ({ at }: Sample): number => 100 - (100 * (endAt - at)) / (minutes * 60_000);
   const toY = (value: number): number => 98 - (90 * value) / Math.max(1, peak ?? 0);
-  const pointed = pointedX === undefined ? undefined : samples.find((one) => toX(one) >= pointedX);
+  const hoveredSample = hoverX === undefined ? undefined : samples.find((one) => toX(one) >= hoverX);
   const describe = (sample: Sample): string => {
     const values = series.map(({ name, of }) => {
       const value = of(sample);
@@ -69,29 +69,29 @@ function Plot({ samples, series, unit }: Omit<SparkProps, "label">) {
         aria-hidden="true"
         onPointerMove={({ clientX, currentTarget }) => {
           const { left, width } = currentTarget.getBoundingClientRect();
-          point((100 * (clientX - left)) / width);
+          setHoverX((100 * (clientX - left)) / width);
         }}
-        onPointerLeave={() => point(undefined)}
+        onPointerLeave={() => setHoverX(undefined)}
       >
         {series.map(({ name, of, isFaint }) => {
-          const known = samples.filter((sample) => of(sample) !== null);
-          if (known[0] === undefined) return null;
-          const line = `M${known.map((one) => `${toX(one)} ${toY(of(one) ?? 0)}`).join("L")}`;
+          const samplesWithValue = samples.filter((sample) => of(sample) !== null);
+          if (samplesWithValue[0] === undefined) return null;
+          const line = `M${samplesWithValue.map((one) => `${toX(one)} ${toY(of(one) ?? 0)}`).join("L")}`;
           return (
             <g key={name} class={isFaint ? "is-faint" : ""}>
-              {isFaint ? null : <path class="spark-area" d={`${line}V98H${toX(known[0])}Z`} />}
+              {isFaint ? null : <path class="spark-area" d={`${line}V98H${toX(samplesWithValue[0])}Z`} />}
               <path d={line} />
             </g>
           );
         })}
-        {pointed && <path class="is-faint" d={`M${toX(pointed)} 0V100`} />}
+        {hoveredSample && <path class="is-faint" d={`M${toX(hoveredSample)} 0V100`} />}
       </svg>
       <p class="spark-scale" aria-hidden="true">
         <span>{minutes} min</span>
         <span>{peak === null ? "" : `peak ${unit(peak)}`}</span>
       </p>
       <p class="spark-told" aria-hidden="true">
-        {pointed && describe(pointed)}
+        {hoveredSample && describe(hoveredSample)}
       </p>
     </>
   );

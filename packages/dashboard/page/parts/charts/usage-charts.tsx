@@ -19,24 +19,24 @@ interface ChartProps {
 /** The legend has the sums of the whole time, or those of the bar under the pointer. */
 function Chart({ name, measure, series, note }: ChartProps) {
   const { agents, otherAgents, totals, bars, daysPerBar } = series;
-  const [pointedAt, point] = useState(-1);
-  const pointed = bars[pointedAt];
+  const [hoveredIndex, setHoveredIndex] = useState(-1);
+  const hoveredBar = bars[hoveredIndex];
   const format = measure === "costUsd" ? usd : whole;
   const sum = (parts: typeof totals): number => parts.reduce((all, one) => all + one[measure], 0);
   const top = findAxisTop(Math.max(...bars.map(({ parts }) => sum(parts))), measure !== "costUsd");
   const title = `${name} per ${daysPerBar === 1 ? "day" : "week"}`;
   const datesEvery = Math.ceil(bars.length / DATES_SHOWN);
-  const shown = pointed?.parts ?? totals;
+  const legendSums = hoveredBar?.parts ?? totals;
   return (
     <figure class="card usage-chart" aria-label={title}>
       <figcaption>
         <h2>{title}</h2>
         <span class="quiet">
-          {pointed ? `${daysPerBar === 1 ? "" : "week from "}${formatDay(pointed.day)}` : "in all"}:{" "}
-          {format(sum(shown))}
+          {hoveredBar ? `${daysPerBar === 1 ? "" : "week from "}${formatDay(hoveredBar.day)}` : "in all"}:{" "}
+          {format(sum(legendSums))}
         </span>
       </figcaption>
-      <div class="usage-plot" aria-hidden="true" onPointerLeave={() => point(-1)}>
+      <div class="usage-plot" aria-hidden="true" onPointerLeave={() => setHoveredIndex(-1)}>
         <div class="usage-axis">
           {[top, top / 2, 0].map((value) => (
             <span key={value}>{format(value)}</span>
@@ -44,7 +44,7 @@ function Chart({ name, measure, series, note }: ChartProps) {
         </div>
         <div class="usage-bars">
           {bars.map(({ day, parts }, i) => (
-            <div key={day} class="usage-bar" onPointerEnter={() => point(i)}>
+            <div key={day} class="usage-bar" onPointerEnter={() => setHoveredIndex(i)}>
               {parts.map((part, k) =>
                 part[measure] === 0 ? null : (
                   <span
@@ -60,7 +60,7 @@ function Chart({ name, measure, series, note }: ChartProps) {
         </div>
       </div>
       <ul class="usage-legend">
-        {shown.map((part, k) => (
+        {legendSums.map((part, k) => (
           <li key={k}>
             <span data-series={k} />
             <bdi class="one-line" title={agents[k]}>

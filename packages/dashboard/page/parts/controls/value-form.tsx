@@ -10,29 +10,31 @@ const LINE_LENGTH = 80;
 interface FieldProps {
   readonly field: FormField;
   readonly text: string;
+  /** False makes the field read-only. */
   readonly isOpen: boolean;
+  /** Called with the new text when the user types. */
   readonly type: (text: string) => void;
 }
 
 function Field({ field, text, isOpen, type }: FieldProps) {
   const id = useId();
-  const { name, kind, choices, isRequired, about, given } = field;
+  const { name, kind, choices, isRequired, about: description, given: initialValue } = field;
   const isLong = field.text.length > LINE_LENGTH || field.text.includes("\n");
-  const shared = {
+  const inputProps = {
     id,
     value: text,
     "aria-describedby": `${id}-about`,
     onInput: (event: Event) => type((event.currentTarget as HTMLInputElement).value),
   };
-  const was =
-    given === undefined || text === field.text ? "" : isLong ? "changed" : `was ${field.text}`;
+  const changeHint =
+    initialValue === undefined || text === field.text ? "" : isLong ? "changed" : `was ${field.text}`;
   return (
     <div class="form-field">
       <label for={id} dir="auto">
         {name}
       </label>
       {kind === "choice" ? (
-        <select {...shared} disabled={!isOpen}>
+        <select {...inputProps} disabled={!isOpen}>
           {["", ...choices.map(textOf)].map((choice) => (
             <option key={choice} value={choice}>
               {choice}
@@ -40,17 +42,17 @@ function Field({ field, text, isOpen, type }: FieldProps) {
           ))}
         </select>
       ) : isLong ? (
-        <textarea {...shared} dir="auto" rows={5} readOnly={!isOpen} />
+        <textarea {...inputProps} dir="auto" rows={5} readOnly={!isOpen} />
       ) : (
         <input
-          {...shared}
+          {...inputProps}
           dir="auto"
           inputMode={kind === "number" ? "decimal" : "text"}
           readOnly={!isOpen}
         />
       )}
       <small id={`${id}-about`} class="quiet">
-        {[was, isRequired ? "" : "optional", kind === "json" ? "JSON" : "", about]
+        {[changeHint, isRequired ? "" : "optional", kind === "json" ? "JSON" : "", description]
           .filter(Boolean)
           .join(" · ")}
       </small>
@@ -69,10 +71,10 @@ export interface ValueFormProps {
 }
 
 export function ValueForm({ name, fields, isOpen, send, children }: ValueFormProps) {
-  const [typed, type] = useDraft(name);
+  const [draft, setDraftField] = useDraft(name);
   const submit = (event: Event): void => {
     event.preventDefault();
-    if (isOpen) send(formValue(fields, typed));
+    if (isOpen) send(formValue(fields, draft));
   };
   return (
     <form class="value-form" onSubmit={submit}>
@@ -80,13 +82,13 @@ export function ValueForm({ name, fields, isOpen, send, children }: ValueFormPro
         <Field
           key={field.name}
           field={field}
-          text={typed.get(field.name) ?? field.text}
+          text={draft.get(field.name) ?? field.text}
           isOpen={isOpen}
-          type={(text) => type(field.name, text)}
+          type={(text) => setDraftField(field.name, text)}
         />
       ))}
       <div class="field-line">
-        {children(fields.some((field) => (typed.get(field.name) ?? field.text) !== field.text))}
+        {children(fields.some((field) => (draft.get(field.name) ?? field.text) !== field.text))}
       </div>
     </form>
   );

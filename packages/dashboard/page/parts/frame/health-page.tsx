@@ -14,7 +14,7 @@ import { Shape } from "../values/status.tsx";
 import { WithCode } from "../values/with-code.tsx";
 import { LogLinks } from "./log-links.tsx";
 
-function Sentence({ health }: { readonly health: Health }) {
+function HealthSummary({ health }: { readonly health: Health }) {
   return (
     <div class={`health is-${health.state}`}>
       <Shape tone={health.state} size={28} />
@@ -55,18 +55,18 @@ export function HealthPage({
   readonly children: (view: Overview, samples: readonly Sample[]) => ComponentChildren;
 }) {
   const view = useStore(overview);
-  const known = useStore(samples);
-  const state = useStore(link);
+  const recentSamples = useStore(samples);
+  const connection = useStore(link);
   const isCurrent = useStore(freshness, (fresh) => fresh !== "old");
   const health = useHealth();
   if (view === undefined || health === undefined) {
-    if (state.state !== "lost" || state.error === undefined) return <Loading what="the cluster" />;
-    return <Failed error={state.error} note="The page keeps trying." />;
+    if (connection.state !== "lost" || connection.error === undefined) return <Loading what="the cluster" />;
+    return <Failed error={connection.error} note="The page keeps trying." />;
   }
   return (
     <div class={`stack ${isCurrent ? "" : "is-old"}`}>
-      <Sentence health={health} />
-      {children(view, known)}
+      <HealthSummary health={health} />
+      {children(view, recentSamples)}
     </div>
   );
 }

@@ -10,18 +10,18 @@ import { hrefs } from "../../route.ts";
 import { useStore } from "../../store.ts";
 
 /** Phones show notifications only for installed applications. */
-const isOffered =
+const isSupported =
   "Notification" in window && isSecureContext && !/Android|iPhone|iPad/.test(navigator.userAgent);
-const isAllowed = (): boolean => isOffered && Notification.permission === "granted";
+const isAllowed = (): boolean => isSupported && Notification.permission === "granted";
 
 export function sendNotices(): void {
-  let known = 0;
+  let lastTotal = 0;
   urgent.follow(() => {
-    const isMore = urgent.value.total > known;
-    known = urgent.value.total;
-    if (!isMore || !wantsNotices.value || !isAllowed() || document.hasFocus()) return;
+    const hasGrown = urgent.value.total > lastTotal;
+    lastTotal = urgent.value.total;
+    if (!hasGrown || !wantsNotices.value || !isAllowed() || document.hasFocus()) return;
     new Notification("Triad", {
-      body: plural(known, "open question"),
+      body: plural(lastTotal, "open question"),
       tag: "triad-questions",
     }).addEventListener("click", () => {
       focus();
@@ -37,7 +37,7 @@ export function NoticeSwitch() {
     if (!isOn) setPermission(await Notification.requestPermission());
     wantsNotices.set(!isOn);
   };
-  if (!isOffered) return null;
+  if (!isSupported) return null;
   return (
     <label class="switch only-wide">
       <input type="checkbox" checked={isOn} onChange={() => void toggle()} /> Notify me

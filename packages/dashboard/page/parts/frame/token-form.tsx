@@ -11,13 +11,13 @@ function Provider({
   readonly provider: SignInProvider;
   readonly onFailed: (why: string) => void;
 }) {
-  const go = (): void =>
+  const startSignIn = (): void =>
     void signIn(provider).catch((error: unknown) =>
       onFailed(error instanceof Error ? error.message : String(error)),
     );
   return (
     <p>
-      <button type="button" class="primary" onClick={go}>
+      <button type="button" class="primary" onClick={startSignIn}>
         Sign in
       </button>{" "}
       <span class="quiet">at {new URL(provider.issuer).host}</span>
@@ -33,7 +33,7 @@ export function TokenForm({ why }: { readonly why: string }) {
     "/v1/sign-in",
   );
   const providers = value?.providers ?? [];
-  const wrong = failure || why;
+  const errorMessage = failure || why;
   const submit = (event: Event): void => {
     event.preventDefault();
     const token = input.current?.value.trim() ?? "";
@@ -42,9 +42,9 @@ export function TokenForm({ why }: { readonly why: string }) {
   return (
     <form class="card token-form" onSubmit={submit}>
       <h1>{providers.length > 0 ? "Sign in" : "This cluster requires a token"}</h1>
-      {wrong === "" ? null : (
+      {errorMessage === "" ? null : (
         <p id="token-wrong" class="tone-bad" role="alert">
-          {wrong}
+          {errorMessage}
         </p>
       )}
       {providers.map((provider) => (
@@ -63,7 +63,7 @@ export function TokenForm({ why }: { readonly why: string }) {
           ref={input}
           type="password"
           autocomplete="current-password"
-          aria-describedby={wrong === "" ? undefined : "token-wrong"}
+          aria-describedby={errorMessage === "" ? undefined : "token-wrong"}
           required
         />
         <button type="submit" class={providers.length > 0 ? "" : "primary"}>

@@ -1,6 +1,7 @@
 /**
- * A hook that fetches a path of the API for a view. It fetches again when the path or `version`
- * changes, and the old response stays visible meanwhile.
+ * A hook that fetches a path of the API for a view. When `version` changes, it fetches again, and
+ * the old response stays visible meanwhile. When the path changes, there is no value until the new
+ * response arrives.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../../cluster.ts";
@@ -10,6 +11,7 @@ export interface QueryState<T> {
   readonly value: T | undefined;
   /** The error of the latest request. If there is also a value, that value is older. */
   readonly error: unknown;
+  /** Fetches again. */
   readonly again: () => void;
 }
 
@@ -26,7 +28,7 @@ export function useAnswer<T>(path: string | undefined, version: unknown = 0): Qu
     if (path === undefined) return undefined;
     const controller = new AbortController();
     const { signal } = controller;
-    const own = new Reread(() =>
+    const refetcher = new Reread(() =>
       ask<T>(path, { signal }).then(
         (value) => {
           if (!signal.aborted) setState({ path, value, error: undefined });
@@ -41,14 +43,14 @@ export function useAnswer<T>(path: string | undefined, version: unknown = 0): Qu
         },
       ),
     );
-    reread.current = own;
+    reread.current = refetcher;
     return () => {
       reread.current = undefined;
-      own.stop();
+      refetcher.stop();
       controller.abort();
     };
   }, [path]);
   useEffect(() => reread.current?.want(), [path, version]);
-  const mine = state?.path === path ? state : undefined;
-  return { value: mine?.value, error: mine?.error, again: () => reread.current?.want() };
+  const stateForPath = state?.path === path ? state : undefined;
+  return { value: stateForPath?.value, error: stateForPath?.error, again: () => reread.current?.want() };
 }

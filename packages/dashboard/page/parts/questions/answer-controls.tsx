@@ -8,6 +8,10 @@ import { Aimed } from "../controls/aimed.tsx";
 import { ValueForm } from "../controls/value-form.tsx";
 import { useDraft } from "../hooks/use-draft.ts";
 
+/**
+ * A person's decision as the API takes it: a text (`answer`) or a JSON value (`done`). For a call
+ * whose outcome is unknown, the person may also repeat the call, or declare that it failed.
+ */
 export type Word =
   | { readonly answer: string }
   | { readonly done: unknown }
@@ -19,7 +23,9 @@ export interface AnswerControlsProps {
   readonly name: string;
   readonly waiting: WaitingView;
   readonly isOpen: boolean;
+  /** Submits the decision. `said` describes it for the confirmation that the user sees. */
   readonly send: (word: Word, said: string) => void;
+  /** Called if a click was ignored, because the controls had just moved (aim.ts). */
   readonly onMissed: () => void;
 }
 
@@ -66,17 +72,18 @@ function Choices({
   send,
   choices,
 }: AnswerControlsProps & Omit<Extract<AnswerKind, { kind: "buttons" }>, "kind">) {
-  const [isChanging, setIsChanging] = useState<boolean>();
+  // Undefined until the user first switches, so that the first render does not take the focus.
+  const [isEditing, setIsEditing] = useState<boolean>();
   const container = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
-    if (isChanging !== undefined)
+    if (isEditing !== undefined)
       container.current
         ?.querySelector<HTMLElement>("input, select, textarea, [data-change]")
         ?.focus();
-  }, [isChanging]);
-  const isFixed = Object.hasOwn(Object(tool?.schema), "const");
-  const fields = isFixed ? [] : formFields(tool?.schema, tool?.arguments);
-  const [draft, type] = useDraft(`${name} reason`);
+  }, [isEditing]);
+  const hasFixedArguments = Object.hasOwn(Object(tool?.schema), "const");
+  const fields = hasFixedArguments ? [] : formFields(tool?.schema, tool?.arguments);
+  const [draft, setDraftField] = useDraft(`${name} reason`);
   const reason = draft.get("reason")?.trim() ?? "";
   const choose = ({ name, value }: (typeof choices)[number]): void =>
     value === "no" && reason !== ""
@@ -86,14 +93,14 @@ function Choices({
     send({ done: { arguments: changed } }, `yes, with ${summarizeJson(JSON.stringify(changed))}`);
   return (
     <div ref={container} class="choices">
-      {isChanging === true ? (
+      {isEditing === true ? (
         <ValueForm name={name} fields={fields} isOpen={isOpen} send={approve}>
           {(isChanged) => (
             <>
               <button type="submit" class="choice" disabled={!isChanged}>
                 Approve with these arguments
               </button>
-              <button type="button" onClick={() => setIsChanging(false)}>
+              <button type="button" onClick={() => setIsEditing(false)}>
                 Back
               </button>
             </>
@@ -113,7 +120,7 @@ function Choices({
             </button>
           ))}
           {fields.length === 0 ? null : (
-            <button type="button" data-change onClick={() => setIsChanging(true)}>
+            <button type="button" data-change onClick={() => setIsEditing(true)}>
               Change arguments
             </button>
           )}
@@ -126,7 +133,7 @@ function Choices({
               maxLength={limits.REASON_LENGTH_MAX}
               value={draft.get("reason") ?? ""}
               readOnly={!isOpen}
-              onInput={(event) => type("reason", event.currentTarget.value)}
+              onInput={(event) => setDraftField("reason", event.currentTarget.value)}
             />
           ) : null}
         </>
@@ -140,7 +147,7 @@ interface TextAnswerProps extends Pick<AnswerControlsProps, "name" | "isOpen" | 
 }
 
 function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
-  const [draft, type] = useDraft(name);
+  const [draft, setDraftField] = useDraft(name);
   const text = draft.get("answer") ?? "";
   const isUnknownOutcome = kind === "doubt";
   const submit = (event: Event): void => {
@@ -158,7 +165,7 @@ function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
         inputMode={kind === "number" ? "decimal" : "text"}
         value={text}
         readOnly={!isOpen}
-        onInput={(event) => type("answer", event.currentTarget.value)}
+        onInput={(event) => setDraftField("answer", event.currentTarget.value)}
       />
       <button type="submit" disabled={text.trim() === ""}>
         {isUnknownOutcome ? "Use this result" : "Answer"}

@@ -29,6 +29,7 @@ import { StopChange } from "./stop-change.tsx";
 const LINE_LENGTH = 400;
 const READ_EVERY_MS = 1_000;
 
+/** A question (`waiting`), with the task that asks it. */
 export interface Asked {
   readonly task: string;
   readonly waiting: WaitingView;
@@ -60,7 +61,7 @@ const toEffectPath = (task: string, { step, n }: WaitingView): string =>
  * Says how the question has ended, if this user did not answer it. The step is read only if the
  * view's data no longer has the question.
  */
-function useEnd(
+function useEndMessage(
   { task, waiting, isListed }: QuestionProps,
   isAnswered: boolean,
 ): string | undefined {
@@ -79,26 +80,26 @@ const isFinal = (error: unknown): boolean =>
  * The message for a failed answer. Unless the cluster has rejected it with a 4xx status, the answer
  * may have been stored, and only its confirmation lost.
  */
-export function refusalOf(said: string, error: unknown): string {
+export function refusalOf(summary: string, error: unknown): string {
   const isRefused = error instanceof RequestError && error.status >= 400 && error.status < 500;
   return isRefused
-    ? `Your answer “${textOf(said)}” was not stored.`
-    : `It is not known whether your answer “${textOf(said)}” was stored. You can answer again: only one answer counts.`;
+    ? `Your answer “${textOf(summary)}” was not stored.`
+    : `It is not known whether your answer “${textOf(summary)}” was stored. You can answer again: only one answer counts.`;
 }
 
 function useAnswering({ task, waiting: { n, step, member, questionId }, onSent }: QuestionProps) {
   const { sent, send, miss } = useSending(onSent);
-  const answer = (word: Word, said: string): void => {
+  const answer = (decision: Word, summary: string): void => {
     const by = personName.value.trim();
     const question = { step, member, ...(questionId === undefined ? {} : { questionId }) };
     const body = {
-      ...word,
+      ...decision,
       ...question,
       idempotencyKey: idempotencyKey(),
       ...(by === "" ? {} : { by }),
     };
     send(
-      by === "" ? said : `${said}, by ${by}`,
+      by === "" ? summary : `${summary}, by ${by}`,
       `/v1/tasks/${encodeURIComponent(task)}/effects/${n}`,
       { method: "POST", body },
     );
@@ -115,17 +116,18 @@ function useWholeQuestion({ task, waiting: listed }: Asked): {
   readonly error: unknown;
 } {
   const lacksChange = listed.stop !== undefined && listed.change === undefined;
+  // `wholeAt` is set only on a truncated question. It is the API path of the full text.
   const path = listed.wholeAt ?? (lacksChange ? toEffectPath(task, listed) : undefined);
   const { value, error } = useAnswer<OpenStepView>(path, listed.questionId);
-  const whole = value?.waitingFor?.find(
+  const fullQuestion = value?.waitingFor?.find(
     ({ n, member, questionId }) =>
       n === listed.n && member === listed.member && questionId === listed.questionId,
   );
-  return { waiting: whole ?? listed, error };
+  return { waiting: fullQuestion ?? listed, error };
 }
 
 /** What is asked, and all that belongs to it. @param label the id for the question's title */
-function Text({ waiting, label }: { readonly waiting: WaitingView; readonly label: string }) {
+function QuestionText({ waiting, label }: { readonly waiting: WaitingView; readonly label: string }) {
   const { agent, question, error, change, stop, tool } = waiting;
   const {
     title,
@@ -164,7 +166,7 @@ function Text({ waiting, label }: { readonly waiting: WaitingView; readonly labe
 }
 
 /** The task in which the question came up. */
-function About({
+function TaskSummary({
   task,
   about,
   id,
@@ -203,22 +205,22 @@ export function Question(props: QuestionProps) {
   const { task, name, about, dueAt: until = waiting.until } = props;
   const { sent, answer, miss } = useAnswering(props);
   // The reader's own answer may be in the view's data before the cluster has confirmed it.
-  const end = useEnd(props, sent.state === "sending" || sent.state === "stored");
-  const label = useId();
+  const endMessage = useEndMessage(props, sent.state === "sending" || sent.state === "stored");
+  const labelId = useId();
   const mayAnswer = useMay("answer");
   const isAnswered =
     sent.state === "sending" ||
     sent.state === "stored" ||
     (sent.state === "refused" && isFinal(sent.error));
-  const isOpen = end === undefined && !isAnswered;
+  const isOpen = endMessage === undefined && !isAnswered;
   return (
     <fieldset
       class={`question ${isOpen ? "" : "is-over"}`}
-      aria-labelledby={label}
-      aria-describedby={about && `${label}-about`}
+      aria-labelledby={labelId}
+      aria-describedby={about && `${labelId}-about`}
       tabIndex={-1}
     >
-      <Text waiting={waiting} label={label} />
+      <QuestionText waiting={waiting} label={labelId} />
       {until === undefined ? null : (
         <p class="quiet">
           It waits until <time dateTime={until}>{dateTime(until)}</time> (<Due at={until} />
@@ -239,7 +241,7 @@ export function Question(props: QuestionProps) {
             onMissed={miss}
           />
         ) : null}
-        <Progress sent={sent} done="Answered" end={end} />
+        <Progress sent={sent} done="Answered" end={endMessage} />
       </div>
       {sent.state === "refused" ? (
         <Failed error={sent.error} note={refusalOf(sent.said, sent.error)} />
@@ -247,7 +249,7 @@ export function Question(props: QuestionProps) {
       {mayAnswer && waiting.stop !== undefined ? (
         <EqualStops group={waiting.stop} choices={waiting.choices ?? []} isOpen={isOpen} />
       ) : null}
-      {about && <About task={task} about={about} id={`${label}-about`} />}
+      {about && <TaskSummary task={task} about={about} id={`${labelId}-about`} />}
       {props.children}
     </fieldset>
   );

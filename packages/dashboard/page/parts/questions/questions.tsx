@@ -34,6 +34,7 @@ export function Name() {
   );
 }
 
+/** Converts a question of the API's list into the props of `Question`. */
 export function askedOf({
   task,
   conversation,
@@ -57,6 +58,7 @@ export function askedOf({
   };
 }
 
+/** A key that identifies the question among those of all tasks. */
 export const nameOf = ({ task, waiting: { step, member, n, questionId = "" } }: Asked): string =>
   [task, step, member, n, questionId].join("/");
 
@@ -70,16 +72,16 @@ interface QuestionsProps {
 
 export function Questions({ of: open, isPart = false }: QuestionsProps) {
   const mayAnswer = useMay("answer");
-  const kept = useRef(new Map<string, Asked>());
+  const visibleQuestions = useRef(new Map<string, Asked>());
   const [, setRemovals] = useState(0);
   const list = useRef<HTMLUListElement>(null);
-  const listed = new Map(open.map((asked) => [nameOf(asked), asked]));
-  for (const [name, asked] of listed)
-    if (kept.current.has(name) || kept.current.size < SHOWN_MAX) kept.current.set(name, asked);
-  if (kept.current.size === 0) return null;
-  const gone = [...kept.current.keys()].filter((name) => !listed.has(name));
+  const openByKey = new Map(open.map((asked) => [nameOf(asked), asked]));
+  for (const [name, asked] of openByKey)
+    if (visibleQuestions.current.has(name) || visibleQuestions.current.size < SHOWN_MAX) visibleQuestions.current.set(name, asked);
+  if (visibleQuestions.current.size === 0) return null;
+  const unlistedKeys = [...visibleQuestions.current.keys()].filter((name) => !openByKey.has(name));
   const remove = (): void => {
-    for (const name of gone) kept.current.delete(name);
+    for (const name of unlistedKeys) visibleQuestions.current.delete(name);
     setRemovals((before) => before + 1);
     list.current?.focus(); // The button may be gone.
   };
@@ -87,9 +89,9 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
     <div class="questions">
       {mayAnswer ? <Name /> : null}
       <ul ref={list} tabIndex={-1} aria-label="Questions">
-        {[...kept.current].map(([name, asked]) => (
+        {[...visibleQuestions.current].map(([name, asked]) => (
           <li key={name}>
-            <Question {...asked} name={name} isListed={listed.has(name)}>
+            <Question {...asked} name={name} isListed={openByKey.has(name)}>
               {asked.about?.conversation === undefined ? null : (
                 <FoldedContext conversation={asked.about.conversation} />
               )}
@@ -97,11 +99,11 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
           </li>
         ))}
       </ul>
-      {gone.length === 0 ? null : (
+      {unlistedKeys.length === 0 ? null : (
         <p>
           <button type="button" onClick={remove}>
             Remove{" "}
-            {plural(gone.length, isPart ? "answered or less urgent question" : "answered question")}
+            {plural(unlistedKeys.length, isPart ? "answered or less urgent question" : "answered question")}
           </button>
         </p>
       )}

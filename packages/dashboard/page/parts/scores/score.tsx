@@ -18,19 +18,19 @@ function extents(candidates: readonly CandidateScore[]): {
   let least = 0;
   let most = 0;
   for (const { parts } of candidates) {
-    let against = 0;
-    let forIt = 0;
+    let negativeSum = 0;
+    let positiveSum = 0;
     for (const { key } of PARTS) {
-      if (parts[key] < 0) against += parts[key];
-      else forIt += parts[key];
+      if (parts[key] < 0) negativeSum += parts[key];
+      else positiveSum += parts[key];
     }
-    least = Math.min(least, against);
-    most = Math.max(most, forIt);
+    least = Math.min(least, negativeSum);
+    most = Math.max(most, positiveSum);
   }
   return most - least > 0 ? { least, most } : { least: 0, most: 1 };
 }
 
-function Parts({
+function StackedBar({
   candidate,
   least,
   most,
@@ -132,7 +132,7 @@ function Candidates({ label, chosen, candidates }: CandidatesProps) {
               </th>
               <td class="num">{number(candidate.score)}</td>
               <td class="parts-col">
-                <Parts candidate={candidate} least={least} most={most} />
+                <StackedBar candidate={candidate} least={least} most={most} />
               </td>
               {PARTS.map(({ key }) => (
                 <td key={key} class="num">

@@ -15,7 +15,7 @@ import { Ago } from "../values/ago.tsx";
 import { Compared, INTERVALS, IntervalCell } from "./comparison.tsx";
 
 /** Stopping a variant changes no task and so causes no event. The view therefore also polls. */
-const EVERY_MS = 3_000;
+const POLL_INTERVAL_MS = 3_000;
 const COLOURS = 6;
 const COLUMNS = [
   "Variant",
@@ -33,13 +33,13 @@ const colourOf = (k: number): string => `variant-${k === 0 ? 0 : 1 + ((k - 1) % 
 
 /** Nothing if the agent has no variants. */
 export function Variants({ agent }: { readonly agent: string }) {
-  const { value, again } = useAnswer<{ readonly agents: readonly AgentVariantsView[] }>(
+  const { value, again: refetch } = useAnswer<{ readonly agents: readonly AgentVariantsView[] }>(
     `/v1/variants?agent=${encodeURIComponent(agent)}`,
   );
   const [view] = value?.agents ?? [];
   const hasVariants = view !== undefined;
   useEffect(() => {
-    const timer = hasVariants ? setInterval(again, EVERY_MS) : undefined;
+    const timer = hasVariants ? setInterval(refetch, POLL_INTERVAL_MS) : undefined;
     return () => clearInterval(timer);
   }, [hasVariants]);
   if (view === undefined) return null;
@@ -75,48 +75,48 @@ export function Variants({ agent }: { readonly agent: string }) {
 
 function Row({
   agent,
-  one,
+  one: variant,
   k,
 }: {
   readonly agent: string;
   readonly one: VariantView;
   readonly k: number;
 }) {
-  const isStopped = one.stopped !== undefined;
-  const change = (runs: boolean, name: string, means: string) => (
+  const isStopped = variant.stopped !== undefined;
+  const renderSwitch = (runs: boolean, name: string, means: string) => (
     <Operation
       name={name}
-      title={`${name} the variant ${one.name}`}
+      title={`${name} the variant ${variant.name}`}
       means={means}
       path={`/v1/agents/${encodeURIComponent(agent)}/variants`}
-      body={{ variant: one.name, runs }}
-      isOffered={one.name !== AS_WRITTEN && runs === isStopped}
+      body={{ variant: variant.name, runs }}
+      isOffered={variant.name !== AS_WRITTEN && runs === isStopped}
     />
   );
   return (
     <tr>
       <th scope="row">
-        <span class={`variant-key ${colourOf(k)}`} /> {one.name}
-        <span class="quiet variant-about" title={one.about} dir="auto">
-          {one.about}
+        <span class={`variant-key ${colourOf(k)}`} /> {variant.name}
+        <span class="quiet variant-about" title={variant.about} dir="auto">
+          {variant.about}
         </span>
       </th>
-      <Compared state={one.state} />
-      <td class="num">{percent(one.share)}</td>
+      <Compared state={variant.state} />
+      <td class="num">{percent(variant.share)}</td>
       <td class="num">
-        {whole(one.scored)} of {whole(one.conversations)}
+        {whole(variant.scored)} of {whole(variant.conversations)}
       </td>
-      <IntervalCell of={one.score} />
-      <IntervalCell of={one.difference} hasSigns />
-      <td class="num">{one.costUsd === null ? "–" : usd(one.costUsd)}</td>
-      <td class="num">{one.latencyMs === null ? "–" : duration(one.latencyMs)}</td>
+      <IntervalCell of={variant.score} />
+      <IntervalCell of={variant.difference} hasSigns />
+      <td class="num">{variant.costUsd === null ? "–" : usd(variant.costUsd)}</td>
+      <td class="num">{variant.latencyMs === null ? "–" : duration(variant.latencyMs)}</td>
       <td>
-        {change(
+        {renderSwitch(
           false,
           "Stop",
           "It gets no more conversations. Those that have it draw again at their next step.",
         )}
-        {change(true, "Start", "It begins anew, without its earlier scores.")}
+        {renderSwitch(true, "Start", "It begins anew, without its earlier scores.")}
       </td>
     </tr>
   );
@@ -128,7 +128,7 @@ function Row({
 function Shares({ view: { history = [], variants } }: { readonly view: AgentVariantsView }) {
   const [first, last] = [history[0], history.at(-1)];
   if (first === undefined || last === undefined || first === last) return null;
-  const edge = (count: number): readonly string[] =>
+  const listBoundaryPoints = (count: number): readonly string[] =>
     history.map(({ conversations, shares }) => {
       const below = variants
         .slice(0, count)
@@ -146,7 +146,7 @@ function Shares({ view: { history = [], variants } }: { readonly view: AgentVari
           <polygon
             key={name}
             class={colourOf(k)}
-            points={[...edge(k + 1), ...edge(k).toReversed()].join(" ")}
+            points={[...listBoundaryPoints(k + 1), ...listBoundaryPoints(k).toReversed()].join(" ")}
           >
             <title>{name}</title>
           </polygon>

@@ -96,29 +96,29 @@ export function ModelCall({
   readonly before: DecodedModelCall | undefined;
 }) {
   const { messages: sent, response, settings } = call;
-  const cutShort = response && describeEarlyEnd(response);
-  const known = [before?.messages ?? [], before?.response?.message ?? []].flat().map(formatMessage);
-  const firstNew = sent.findIndex((one, i) => formatMessage(one) !== known[i]);
-  const folded = Math.max(
+  const earlyEndWarning = response && describeEarlyEnd(response);
+  const previousMessages = [before?.messages ?? [], before?.response?.message ?? []].flat().map(formatMessage);
+  const firstNew = sent.findIndex((one, i) => formatMessage(one) !== previousMessages[i]);
+  const collapsedCount = Math.max(
     0,
     firstNew < 0 ? sent.length - 1 : firstNew,
     sent.length - MESSAGES_SHOWN,
   );
   return (
     <div class="model-call">
-      {folded === 0 ? null : (
+      {collapsedCount === 0 ? null : (
         <details>
-          <summary>{plural(folded, "earlier message")}</summary>
-          <Messages of={sent.slice(0, folded)} label="Earlier messages" />
+          <summary>{plural(collapsedCount, "earlier message")}</summary>
+          <Messages of={sent.slice(0, collapsedCount)} label="Earlier messages" />
         </details>
       )}
-      <Messages of={sent.slice(folded)} label="Sent to the model" />
+      <Messages of={sent.slice(collapsedCount)} label="Sent to the model" />
       {response === undefined ? null : (
         <div class="model-answer">
           <Messages of={[response.message]} label="Model's answer" />
         </div>
       )}
-      {cutShort === undefined ? null : <p class="tone-warn">{cutShort}</p>}
+      {earlyEndWarning === undefined ? null : <p class="tone-warn">{earlyEndWarning}</p>}
       {Object.keys(settings).length === 0 ? null : (
         <details>
           <summary>Tools and settings</summary>

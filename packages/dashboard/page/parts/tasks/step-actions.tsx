@@ -38,15 +38,15 @@ const CALL_STATES: Readonly<Record<string, StateBadge>> = {
 };
 
 export function describeState(effect: EffectView): StateBadge {
-  const ofCall = CALL_STATES[effect.callState ?? ""];
-  if (ofCall !== undefined && effect.state !== "waiting") return ofCall;
+  const callBadge = CALL_STATES[effect.callState ?? ""];
+  if (callBadge !== undefined && effect.state !== "waiting") return callBadge;
   return effect.state === "waiting" && effectKind(effect).endedBy === "time"
     ? ["off", isSignalWait(effect) ? "waits" : "sleeps"]
     : STATES[effect.state];
 }
 
 /** The action's position within the step's time. */
-function Place({ action, times }: { readonly action: StepAction; readonly times: StepTimes }) {
+function TimeBar({ action, times }: { readonly action: StepAction; readonly times: StepTimes }) {
   const end = times.to ?? Math.max(...times.actions.map(({ from, to = from }) => to));
   const span = Math.max(1, end - times.from);
   const left = Math.min(99, (100 * (action.from - times.from)) / span);
@@ -62,7 +62,7 @@ function Place({ action, times }: { readonly action: StepAction; readonly times:
 }
 
 /** Links to a called task. */
-function Called({ call: { task, conversation, status, costUsd } }: { readonly call: CalledView }) {
+function SubagentLink({ call: { task, conversation, status, costUsd } }: { readonly call: CalledView }) {
   return (
     <p class="quiet">
       <a href={hrefs.conversation(conversation, task)}>{shortId(task)}</a> · {status}
@@ -71,7 +71,7 @@ function Called({ call: { task, conversation, status, costUsd } }: { readonly ca
   );
 }
 
-const isChat = (effect: EffectView): boolean => effectKind(effect).operation === "chat";
+const isModelCall = (effect: EffectView): boolean => effectKind(effect).operation === "chat";
 
 export function EffectText({
   effect,
@@ -80,11 +80,11 @@ export function EffectText({
   readonly effect: EffectView;
   readonly times: StepTimes;
 }) {
-  const chat = isChat(effect) ? decodeModelCall(effect) : undefined;
+  const chat = isModelCall(effect) ? decodeModelCall(effect) : undefined;
   const effects =
     chat === undefined ? [] : times.actions.flatMap((one) => ("effect" in one ? [one.effect] : []));
-  const before = effects.findLast(
-    (one) => one.member === effect.member && one.n < effect.n && isChat(one),
+  const previousModelCall = effects.findLast(
+    (one) => one.member === effect.member && one.n < effect.n && isModelCall(one),
   );
   const { input, output } = chat === undefined ? effectWords(effect) : { input: "", output: "" };
   const { error, outputBytes, call } = effect;
@@ -92,9 +92,9 @@ export function EffectText({
   const answerer = answererWords(effect);
   return (
     <>
-      {call === undefined ? null : <Called call={call} />}
+      {call === undefined ? null : <SubagentLink call={call} />}
       {chat === undefined ? null : (
-        <ModelCall call={chat} before={before && decodeModelCall(before)} />
+        <ModelCall call={chat} before={previousModelCall && decodeModelCall(previousModelCall)} />
       )}
       {input === "" ? null : <LongText text={indentJson(input)} label={labels.input} isSmall />}
       {output === "" ? null : (
@@ -132,13 +132,13 @@ function AttemptText({ attempt: { error, stack } }: { readonly attempt: AttemptV
 }
 
 /** The member's number in an ensemble, whose members work in parallel. */
-function memberOf(action: StepAction, { actions }: StepTimes): string {
+function formatMemberPrefix(action: StepAction, { actions }: StepTimes): string {
   const number = (one: StepAction): number =>
     "effect" in one ? one.effect.member : one.attempt.member;
   return actions.some((one) => number(one) > 0) ? `member ${number(action) + 1}: ` : "";
 }
 
-function titleOf(action: StepAction): string {
+function formatTitle(action: StepAction): string {
   if ("effect" in action) return effectWords(action.effect).title;
   const { attempt, agent, worker } = action.attempt;
   return `attempt ${attempt} failed: ${agent} on ${worker}`;
@@ -165,19 +165,19 @@ export function StepActions({ times }: { readonly times: StepTimes }) {
   return (
     <ol class="step-actions">
       {times.actions.map((action) => {
-        const [tone, word] = "effect" in action ? describeState(action.effect) : STATES.failed;
+        const [tone, stateLabel] = "effect" in action ? describeState(action.effect) : STATES.failed;
         return (
           <li key={action.key}>
             <p class="action-head">
               <span class="action-at">+{duration(Math.max(0, action.from - times.from))}</span>{" "}
               <strong>
-                {memberOf(action, times)}
-                {titleOf(action)}
+                {formatMemberPrefix(action, times)}
+                {formatTitle(action)}
               </strong>{" "}
-              {word === "done" ? null : <Badge tone={tone}>{word}</Badge>}{" "}
+              {stateLabel === "done" ? null : <Badge tone={tone}>{stateLabel}</Badge>}{" "}
               <Figures action={action} />
             </p>
-            <Place action={action} times={times} />
+            <TimeBar action={action} times={times} />
             {"effect" in action ? (
               <EffectText effect={action.effect} times={times} />
             ) : (

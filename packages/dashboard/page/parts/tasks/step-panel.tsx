@@ -39,14 +39,14 @@ export function FigureList({ of: figures }: { readonly of: readonly Figure[] }) 
 }
 
 /** The tokens and cost of a step. For an open or failed step, the sum of its model calls so far. */
-function usedBy(step: ShownStep): Usage {
+function getUsage(step: ShownStep): Usage {
   if (isCommitted(step)) return step.usage;
   const calls = step.effects.flatMap(({ usage }) => usage ?? []);
   return calls.reduce(sumUsage, { tokensIn: 0, tokensOut: 0, costUsd: 0 });
 }
 
 function Figures({ step, times }: { readonly step: ShownStep; readonly times: StepTimes }) {
-  const usage = usedBy(step);
+  const usage = getUsage(step);
   const { tokensIn, tokensOut } = usage;
   const { from, to, waitedMs } = times;
   const waited = waitedMs < 1 ? "" : `, including ${duration(waitedMs)} of waiting for a person`;
@@ -65,7 +65,7 @@ function Figures({ step, times }: { readonly step: ShownStep; readonly times: St
   return <FigureList of={figures} />;
 }
 
-function Changes({
+function FactChanges({
   step: { facts, before, beforeUnknown = [] },
 }: {
   readonly step: StepDetailView;
@@ -100,7 +100,7 @@ function Changes({
 }
 
 /** How the answers of an ensemble were combined. */
-function VerdictOf({ step: { verdict } }: { readonly step: StepDetailView }) {
+function EnsembleVerdict({ step: { verdict } }: { readonly step: StepDetailView }) {
   if (verdict === undefined) return null;
   return verdictWords(verdict).map((words) => (
     <p key={words} dir="auto">
@@ -159,7 +159,7 @@ function Details({ step }: { readonly step: StepDetailView }) {
 }
 
 /** The details that only a committed step has. */
-function Committed({ step }: { readonly step: StepDetailView }) {
+function CommittedDetails({ step }: { readonly step: StepDetailView }) {
   const isCut = step.body !== undefined && step.output.length < step.body.bytes;
   return (
     <>
@@ -175,11 +175,11 @@ function Committed({ step }: { readonly step: StepDetailView }) {
         {isCut ? (
           <p class="quiet">Only the first part of {bytes(step.body?.bytes ?? 0)} is shown.</p>
         ) : null}
-        <VerdictOf step={step} />
+        <EnsembleVerdict step={step} />
       </section>
       <section>
         <h3>Facts, before and after</h3>
-        <Changes step={step} />
+        <FactChanges step={step} />
       </section>
       <Members step={step} />
       <section>
@@ -222,7 +222,7 @@ const isWaiting = (step: ShownStep): boolean =>
   !isCommitted(step) && (step.waitsForPerson ?? (step.waitingFor ?? []).length > 0);
 
 /** An agent's steps share a row of the tree, so their panel leads from one to the next. */
-function Neighbours({
+function StepNavigation({
   step: { n, outcome },
   linkStep,
 }: { readonly step: ShownStep } & Pick<StepPanelProps, "linkStep">) {
@@ -264,6 +264,7 @@ export interface StepPanelProps {
   readonly step: number;
   /** Any value that changes with the task; the step is then read again. */
   readonly version: unknown;
+  /** The address to go to when the panel is closed. */
   readonly onClose: string;
   /** The address of another step of the task. */
   readonly linkStep: (n: number) => string;
@@ -282,23 +283,23 @@ export function StepPanel({ task, step, version, onClose, linkStep }: StepPanelP
           Step {step} {value && <StateBadge step={value} />}
         </>
       }
-      links={value && <Neighbours step={value} linkStep={linkStep} />}
+      links={value && <StepNavigation step={value} linkStep={linkStep} />}
       onClose={onClose}
     >
       <Pages after={after} next={value?.next} onTurn={(to) => setPage({ path, after: to })} />
       <Answered answer={detail} what={`step ${step}`}>
-        {(shown) => <Shown step={shown} />}
+        {(shown) => <StepDetails step={shown} />}
       </Answered>
     </SidePanel>
   );
 }
 
-function Shown({ step }: { readonly step: ShownStep }) {
+function StepDetails({ step }: { readonly step: ShownStep }) {
   const times = timesOf(step);
-  const asks = isCommitted(step) ? [] : (step.waitingFor ?? []);
+  const openQuestions = isCommitted(step) ? [] : (step.waitingFor ?? []);
   return (
     <>
-      <Questions of={asks.map((waiting) => ({ task: step.task, waiting }))} />
+      <Questions of={openQuestions.map((waiting) => ({ task: step.task, waiting }))} />
       {isCommitted(step) ? null : <GoesOn of={step} />}
       <Figures step={step} times={times} />
       {isCommitted(step) || step.error === undefined ? null : (
@@ -311,7 +312,7 @@ function Shown({ step }: { readonly step: ShownStep }) {
         <h3>What it did</h3>
         <StepActions times={times} />
       </section>
-      {isCommitted(step) ? <Committed step={step} /> : null}
+      {isCommitted(step) ? <CommittedDetails step={step} /> : null}
     </>
   );
 }

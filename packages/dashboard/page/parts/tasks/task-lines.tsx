@@ -40,14 +40,14 @@ export function Change({
   readonly path: string;
 }) {
   const { sent, send, miss } = useSending();
-  const may = useMay("submit");
+  const maySubmit = useMay("submit");
   const change = (): void =>
     send(
       name,
       path,
       method === "POST" ? { method, body: { idempotencyKey: idempotencyKey() } } : { method },
     );
-  if (!may) return null;
+  if (!maySubmit) return null;
   return (
     <div class="decision">
       <Aimed label={`${name} the task`} isOn={sent.state !== "sending"} onMissed={miss}>
@@ -61,6 +61,7 @@ export function Change({
   );
 }
 
+/** A question that an agent has asked a person, with its answer if there is one. */
 export function Asked({
   conversation,
   task,
@@ -98,7 +99,7 @@ export function Asked({
 export const stepCount = ({ steps, stepsLeftOut }: TaskTimelineView): number =>
   steps.at(-1)?.n ?? stepsLeftOut;
 
-function figuresOf(task: TaskTimelineView): string {
+function formatMetrics(task: TaskTimelineView): string {
   const { openedAt, endedAt, usage } = task;
   return [
     ...(endedAt === undefined
@@ -128,7 +129,7 @@ function TaskLine({
         <p dir="auto">{summarizeJson(task.input) || "(empty)"}</p>
         <p class="quiet">
           <Id id={task.task} what="task id" /> · asked <Ago at={task.openedAt} /> ·{" "}
-          {figuresOf(task)}
+          {formatMetrics(task)}
           {task.user === undefined ? null : (
             <>
               {" · for "}

@@ -26,7 +26,7 @@ export const EVENTS_SHOWN = 60;
 /** @param round without its text if that is the step's output, which follows */
 export function Round({ round, label }: { readonly round: RoundWords; readonly label: string }) {
   const { text, calls, reply, remarks = [], thoughts, sources = [] } = round;
-  const named = new Map(sources.map(({ url = "", title = url }) => [url || title, { url, title }]));
+  const uniqueSources = new Map(sources.map(({ url = "", title = url }) => [url || title, { url, title }]));
   return (
     <>
       {thoughts === undefined ? null : (
@@ -36,9 +36,9 @@ export function Round({ round, label }: { readonly round: RoundWords; readonly l
         </details>
       )}
       {text === "" ? null : <Markdown text={text} label={label} />}
-      {named.size === 0 ? null : (
+      {uniqueSources.size === 0 ? null : (
         <ul class="sources" aria-label="Sources">
-          {[...named].map(([key, { url, title }]) => (
+          {[...uniqueSources].map(([key, { url, title }]) => (
             <li key={key}>
               <Link href={url}>{title}</Link>
             </li>
@@ -71,7 +71,7 @@ export function Round({ round, label }: { readonly round: RoundWords; readonly l
   );
 }
 
-function Kind({
+function EventLabel({
   event,
   round,
   href,
@@ -117,7 +117,7 @@ export function Event({ event, id, caller, isChosen, next }: EventProps) {
         <span class="quiet">
           {seq} ·{" "}
           {caller === undefined ? (
-            <Kind event={event} round={round} href={hrefs.conversation(id, task, step)} />
+            <EventLabel event={event} round={round} href={hrefs.conversation(id, task, step)} />
           ) : (
             "input for a subagent"
           )}{" "}
@@ -153,27 +153,27 @@ export interface TranscriptProps {
 
 function Pages({
   conversation: { events, eventsLeftOut = 0, eventsTotal = 0 },
-  turn,
+  turn: showPage,
 }: TranscriptProps) {
   const isLatest = eventsLeftOut + events.length >= eventsTotal;
-  if (turn === undefined)
+  if (showPage === undefined)
     return eventsLeftOut === 0 ? null : (
       <p class="quiet">
         {plural(eventsLeftOut, "earlier event")} not shown: the transcript is too long for a page.
       </p>
     );
   if (eventsLeftOut === 0 && isLatest) return null;
-  const go = (name: string, before: number | undefined) => (
-    <button type="button" onClick={() => turn(before)}>
+  const renderPageButton = (name: string, before: number | undefined) => (
+    <button type="button" onClick={() => showPage(before)}>
       {name}
     </button>
   );
   return (
     <nav class="field-line" aria-label="Pages of the transcript">
-      {eventsLeftOut === 0 ? null : go("First", EVENTS_SHOWN + 1)}
-      {eventsLeftOut === 0 ? null : go("Earlier", eventsLeftOut + 1)}
-      {isLatest ? null : go("Later", eventsLeftOut + events.length + EVENTS_SHOWN + 1)}
-      {isLatest ? null : go("Latest", undefined)}
+      {eventsLeftOut === 0 ? null : renderPageButton("First", EVENTS_SHOWN + 1)}
+      {eventsLeftOut === 0 ? null : renderPageButton("Earlier", eventsLeftOut + 1)}
+      {isLatest ? null : renderPageButton("Later", eventsLeftOut + events.length + EVENTS_SHOWN + 1)}
+      {isLatest ? null : renderPageButton("Latest", undefined)}
       <span class="quiet">{plural(eventsLeftOut, "earlier event")}</span>
     </nav>
   );
@@ -181,9 +181,9 @@ function Pages({
 
 export function Transcript(props: TranscriptProps) {
   const { conversation, task, step } = props;
-  const [isWhole, setIsWhole] = useState(false);
+  const [showsAll, setShowsAll] = useState(false);
   const { events } = conversation;
-  const first = isWhole ? 0 : Math.max(0, events.length - EVENTS_SHOWN);
+  const first = showsAll ? 0 : Math.max(0, events.length - EVENTS_SHOWN);
   const isChosen = (event: TranscriptEvent): boolean =>
     (event.type === "step" || event.type === "round") && event.task === task && event.step === step;
   return (
@@ -191,7 +191,7 @@ export function Transcript(props: TranscriptProps) {
       <Pages {...props} />
       {first === 0 ? null : (
         <p>
-          <button type="button" onClick={() => setIsWhole(true)}>
+          <button type="button" onClick={() => setShowsAll(true)}>
             Show {plural(first, "earlier event")}
           </button>
         </p>

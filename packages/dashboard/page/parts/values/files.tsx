@@ -10,23 +10,23 @@ import { Failed } from "../controls/states.tsx";
 
 const PICTURE_BYTES_MAX = 20 * 1024 * 1024;
 /** The object URL is revoked after this time. The browser has begun to save the file by then. */
-const SAVED_MS = 60_000;
+const REVOKE_AFTER_MS = 60_000;
 
 /**
  * Fetches the file into an object URL. The token is no cookie, so a plain link would be rejected.
  */
-async function addressOf({ id }: FileView, type: string, signal?: AbortSignal): Promise<string> {
-  const answer = await request(
+async function fetchObjectUrl({ id }: FileView, type: string, signal?: AbortSignal): Promise<string> {
+  const response = await request(
     `/v1/files/${encodeURIComponent(id)}`,
     signal === undefined ? {} : { signal },
   );
-  return URL.createObjectURL(new Blob([await answer.blob()], { type }));
+  return URL.createObjectURL(new Blob([await response.blob()], { type }));
 }
 
 async function save(file: FileView): Promise<void> {
-  const href = await addressOf(file, "application/octet-stream");
+  const href = await fetchObjectUrl(file, "application/octet-stream");
   Object.assign(document.createElement("a"), { href, download: file.name }).click();
-  setTimeout(() => URL.revokeObjectURL(href), SAVED_MS);
+  setTimeout(() => URL.revokeObjectURL(href), REVOKE_AFTER_MS);
 }
 
 function OneFile({ file }: { readonly file: FileView }) {
@@ -35,17 +35,17 @@ function OneFile({ file }: { readonly file: FileView }) {
   const [error, setError] = useState<unknown>();
   useEffect(() => {
     if (!PICTURE_TYPES.includes(type) || bytes > PICTURE_BYTES_MAX) return undefined;
-    const left = new AbortController();
-    const shown = (address: string): void => {
-      if (left.signal.aborted) URL.revokeObjectURL(address);
-      else left.signal.addEventListener("abort", () => URL.revokeObjectURL(address));
+    const controller = new AbortController();
+    const showPicture = (address: string): void => {
+      if (controller.signal.aborted) URL.revokeObjectURL(address);
+      else controller.signal.addEventListener("abort", () => URL.revokeObjectURL(address));
       setPicture(address);
     };
-    addressOf(file, type, left.signal).then(
-      shown,
-      (reason: unknown) => left.signal.aborted || setError(reason),
+    fetchObjectUrl(file, type, controller.signal).then(
+      showPicture,
+      (reason: unknown) => controller.signal.aborted || setError(reason),
     );
-    return () => left.abort();
+    return () => controller.abort();
   }, [id]);
   return (
     <li>

@@ -8,14 +8,14 @@ import { ScrollBox } from "../controls/scroll-box.tsx";
 
 const SHOWN_LENGTH = 4_000;
 /** A text below both limits fits its box, needs no scrolling and so is no tab stop. */
-const LOW_LENGTH = 900;
-const LOW_LINES = 12;
+const BOX_LENGTH_MAX = 900;
+const BOX_LINES_MAX = 12;
 
 /** A small box has a third of the room. */
-function isLow(text: string, isSmall: boolean): boolean {
-  const lines = isSmall ? LOW_LINES / 3 : LOW_LINES;
+function fitsBox(text: string, isSmall: boolean): boolean {
+  const lines = isSmall ? BOX_LINES_MAX / 3 : BOX_LINES_MAX;
   return (
-    text.length <= (isSmall ? LOW_LENGTH / 3 : LOW_LENGTH) &&
+    text.length <= (isSmall ? BOX_LENGTH_MAX / 3 : BOX_LENGTH_MAX) &&
     text.split("\n", lines + 1).length <= lines
   );
 }
@@ -28,23 +28,23 @@ interface LongTextProps {
 }
 
 export function LongText({ text, label, isSmall = false }: LongTextProps) {
-  const [isWhole, setIsWhole] = useState(false);
+  const [isExpanded, setIsExpanded] = useState(false);
   const classes = isSmall ? "text is-small" : "text";
-  if (isLow(text, isSmall)) {
+  if (fitsBox(text, isSmall)) {
     return (
       <figure class={classes} aria-label={label}>
         <pre dir="auto">{text}</pre>
       </figure>
     );
   }
-  const isCut = !isWhole && text.length > SHOWN_LENGTH;
+  const isCut = !isExpanded && text.length > SHOWN_LENGTH;
   return (
     <>
       <ScrollBox label={label} class={classes}>
         <pre dir="auto">{isCut ? `${text.slice(0, SHOWN_LENGTH)}…` : text}</pre>
       </ScrollBox>
       {isCut ? (
-        <button type="button" onClick={() => setIsWhole(true)}>
+        <button type="button" onClick={() => setIsExpanded(true)}>
           Show all {whole(text.length)} characters
         </button>
       ) : null}

@@ -11,8 +11,8 @@ import { LongText } from "./long-text.tsx";
 /** A longer text is shown as it is, because some texts take the parser long. */
 const LENGTH_MAX = 20_000;
 
-const all = (tokens: readonly Token[] = []): ComponentChildren =>
-  tokens.map((token) => nodeOf(token as MarkedToken));
+const renderTokens = (tokens: readonly Token[] = []): ComponentChildren =>
+  tokens.map((token) => renderToken(token as MarkedToken));
 
 export function Link({
   href,
@@ -35,7 +35,7 @@ function Table({ of: { header, rows } }: { readonly of: Tokens.Table }) {
       <thead>
         <tr>
           {header.map(({ tokens }, i) => (
-            <th key={i}>{all(tokens)}</th>
+            <th key={i}>{renderTokens(tokens)}</th>
           ))}
         </tr>
       </thead>
@@ -43,7 +43,7 @@ function Table({ of: { header, rows } }: { readonly of: Tokens.Table }) {
         {rows.map((cells, n) => (
           <tr key={n}>
             {cells.map(({ tokens }, i) => (
-              <td key={i}>{all(tokens)}</td>
+              <td key={i}>{renderTokens(tokens)}</td>
             ))}
           </tr>
         ))}
@@ -52,23 +52,23 @@ function Table({ of: { header, rows } }: { readonly of: Tokens.Table }) {
   );
 }
 
-function nodeOf(token: MarkedToken): ComponentChildren {
+function renderToken(token: MarkedToken): ComponentChildren {
   switch (token.type) {
     case "paragraph":
-      return <p>{all(token.tokens)}</p>;
+      return <p>{renderTokens(token.tokens)}</p>;
     // Not a real heading, because people navigate by the dashboard's own headings.
     case "heading":
-      return <p class="markdown-heading">{all(token.tokens)}</p>;
+      return <p class="markdown-heading">{renderTokens(token.tokens)}</p>;
     case "blockquote":
-      return <blockquote>{all(token.tokens)}</blockquote>;
+      return <blockquote>{renderTokens(token.tokens)}</blockquote>;
     case "list":
       return token.ordered ? (
-        <ol start={token.start || 1}>{all(token.items)}</ol>
+        <ol start={token.start || 1}>{renderTokens(token.items)}</ol>
       ) : (
-        <ul>{all(token.items)}</ul>
+        <ul>{renderTokens(token.items)}</ul>
       );
     case "list_item":
-      return <li>{all(token.tokens)}</li>;
+      return <li>{renderTokens(token.tokens)}</li>;
     case "table":
       return <Table of={token} />;
     case "code":
@@ -82,13 +82,13 @@ function nodeOf(token: MarkedToken): ComponentChildren {
     case "strong":
     case "em":
     case "del":
-      return <token.type>{all(token.tokens)}</token.type>;
+      return <token.type>{renderTokens(token.tokens)}</token.type>;
     case "link":
-      return <Link href={token.href}>{all(token.tokens)}</Link>;
+      return <Link href={token.href}>{renderTokens(token.tokens)}</Link>;
     case "image":
       return <Link href={token.href}>[picture: {token.text || token.href}]</Link>;
     case "text":
-      return token.tokens === undefined ? token.text : all(token.tokens);
+      return token.tokens === undefined ? token.text : renderTokens(token.tokens);
     case "escape":
       return token.text;
     case "br":
@@ -103,8 +103,8 @@ function nodeOf(token: MarkedToken): ComponentChildren {
   }
 }
 
-/** Undefined for a typed answer, and for a text that is too long or nested too deeply. */
-function tokensOf(text: string): readonly Token[] | undefined {
+/** Undefined for a text that begins like JSON, is too long, or is nested too deeply. */
+function tokenize(text: string): readonly Token[] | undefined {
   if (text.length > LENGTH_MAX || /^\s*(?:\{\s*"|\[\s*["{[\d])/.test(text)) return undefined;
   try {
     return Lexer.lex(text, { gfm: true, breaks: true });
@@ -115,11 +115,11 @@ function tokensOf(text: string): readonly Token[] | undefined {
 }
 
 export function Markdown({ text, label }: { readonly text: string; readonly label: string }) {
-  const tokens = useMemo(() => tokensOf(text), [text]);
+  const tokens = useMemo(() => tokenize(text), [text]);
   if (tokens === undefined) return <LongText text={text} label={label} />;
   return (
     <figure class="text markdown" aria-label={label} dir="auto">
-      {all(tokens)}
+      {renderTokens(tokens)}
     </figure>
   );
 }
