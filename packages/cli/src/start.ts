@@ -288,5 +288,8 @@ function invalidOption(name: string, expected: string, value: unknown): TriadErr
     value === undefined
       ? "it is missing"
       : `not ${value instanceof URL ? value.href : (JSON.stringify(value) ?? typeof value)}`;
-  return new TriadError("TRIAD_BAD_REQUEST", `startTriad: \`${name}\` must be ${expected}; ${actual}`);
+  return new TriadError(
+    "TRIAD_BAD_REQUEST",
+    `startTriad: \`${name}\` must be ${expected}; ${actual}`,
+  );
 }

@@ -60,7 +60,8 @@ export function refusalOf(status: number, headers: Headers, text: string, url: s
   // The chat routes send a plain text, with the error's code in a header.
   const code = headers.get("triad-error-code");
   const isTransient = status === 503 || code === "TRIAD_OVERLOADED";
-  const plainTextError = code === null ? undefined : { code, message: text, retryable: isTransient };
+  const plainTextError =
+    code === null ? undefined : { code, message: text, retryable: isTransient };
   const body = readErrorPart(text) ?? plainTextError;
   const isRetryableStatus = status === 429 || (status >= 500 && status !== 501);
   if (body === undefined) {

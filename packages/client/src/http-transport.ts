@@ -10,7 +10,9 @@ export function httpTransport(urls: readonly string[], fetch: Fetch | undefined)
       // Add the reported addresses only if one of them is already known. Behind a proxy, the
       // coordinators' own addresses may not work from here.
       if (reportedUrls.some((one) => addresses.includes(one)))
-        addresses.push(...reportedUrls.filter((one) => URL.canParse(one) && !addresses.includes(one)));
+        addresses.push(
+          ...reportedUrls.filter((one) => URL.canParse(one) && !addresses.includes(one)),
+        );
     },
     fetch: fetch ?? ((url, init) => globalThis.fetch(url, init)),
     close: () => Promise.resolve(),

@@ -113,7 +113,8 @@ export function quantileBetween(
       // The value lies beyond the last finite bound, which is the best estimate.
       if (!Number.isFinite(bound)) return lowerBound;
       return (
-        lowerBound + ((totalCount * share - lowerCount) / (count - lowerCount)) * (bound - lowerBound)
+        lowerBound +
+        ((totalCount * share - lowerCount) / (count - lowerCount)) * (bound - lowerBound)
       );
     }
     [lowerBound, lowerCount] = [Number.isFinite(bound) ? bound : lowerBound, count];

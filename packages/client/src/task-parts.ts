@@ -82,7 +82,8 @@ class KnownParts {
   /** Returns what the reader still lacks of this part. */
   news(part: AnyPart): readonly AnyPart[] {
     if (part.type === "end") return [part];
-    const newParts = part.type === "waits" ? (this.#isWaiting ? [] : [part]) : [...this.#filterStepPart(part)];
+    const newParts =
+      part.type === "waits" ? (this.#isWaiting ? [] : [part]) : [...this.#filterStepPart(part)];
     if (newParts.length > 0) this.#isWaiting = part.type === "waits";
     return newParts;
   }

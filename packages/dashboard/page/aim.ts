@@ -48,7 +48,10 @@ function getPosition(element: Element): Pick<TrackedPosition, "left" | "top"> {
   return { left: left + scrollX, top: top + scrollY };
 }
 
-function recordElementMove(tracked: TrackedPosition, position: Pick<TrackedPosition, "left" | "top">): void {
+function recordElementMove(
+  tracked: TrackedPosition,
+  position: Pick<TrackedPosition, "left" | "top">,
+): void {
   clearTimeout(tracked.timer);
   const timer = setTimeout(() => {
     tracked.timer = undefined;

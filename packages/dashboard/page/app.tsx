@@ -224,8 +224,8 @@ export function App() {
     ...(useMay("submit") ? [] : [TRY]),
   ];
   const chat = useStore(lastChat);
-  const sections = SECTIONS.filter((section) => !forbiddenSections.includes(section)).map((section) =>
-    section === TRY ? { ...TRY, href: hrefs.try(chat) } : section,
+  const sections = SECTIONS.filter((section) => !forbiddenSections.includes(section)).map(
+    (section) => (section === TRY ? { ...TRY, href: hrefs.try(chat) } : section),
   );
   const isAllowed = !forbiddenSections.some(({ views }) => views.includes(route.view));
   const main = useRef<HTMLElement>(null);

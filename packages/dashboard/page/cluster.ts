@@ -140,12 +140,15 @@ async function fetchOnce<T>(
     giveUp,
     HEADERS_TIMEOUT_MS + (init.body instanceof Blob ? init.body.size / UPLOAD_BYTES_PER_MS : 0),
   );
-  const signal = callerSignal === undefined ? timeout.signal : AbortSignal.any([callerSignal, timeout.signal]);
+  const signal =
+    callerSignal === undefined ? timeout.signal : AbortSignal.any([callerSignal, timeout.signal]);
   try {
     const response = await fetch(url, { ...init, signal, cache: "no-store" });
     clearTimeout(timer);
     timer = setTimeout(giveUp, BODY_TIMEOUT_MS);
-    return response.ok ? { taken: await readBody(response) } : { refused: await parseErrorResponse(response) };
+    return response.ok
+      ? { taken: await readBody(response) }
+      : { refused: await parseErrorResponse(response) };
   } catch (error) {
     // The caller aborted, or the answer is not JSON. Another coordinator would not help.
     if (callerSignal?.aborted || error instanceof SyntaxError) throw error;

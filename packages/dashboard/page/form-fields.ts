@@ -28,7 +28,11 @@ export function formFields(schema: Json | undefined, value?: Json): readonly For
   const values = new Map(Object.entries(toObject(value)));
   return [...new Set([...Object.keys(toObject(properties)), ...values.keys()])].map((name) => {
     const given = values.get(name);
-    const { type = typeof given, enum: enumValues, description } = toObject(toObject(properties)[name]);
+    const {
+      type = typeof given,
+      enum: enumValues,
+      description,
+    } = toObject(toObject(properties)[name]);
     const choices = Array.isArray(enumValues)
       ? (enumValues as readonly Json[])
       : type === "boolean"
@@ -77,7 +81,10 @@ function parseFieldValue(field: FormField, text: string): Json | undefined {
 }
 
 /** Empty fields are left out, and untouched ones keep their value. */
-export function formValue(fields: readonly FormField[], textByField: ReadonlyMap<string, string>): Json {
+export function formValue(
+  fields: readonly FormField[],
+  textByField: ReadonlyMap<string, string>,
+): Json {
   const values = fields.map((field) => [
     field.name,
     parseFieldValue(field, textByField.get(field.name) ?? field.text),

@@ -113,7 +113,12 @@ export function parseRoute(hash: string): Route {
     case "inbox":
       return { view: "inbox", agent: getParam("agent") };
     case "usage":
-      return { view: "usage", days: getParam("days"), agent: getParam("agent"), model: getParam("model") };
+      return {
+        view: "usage",
+        days: getParam("days"),
+        agent: getParam("agent"),
+        model: getParam("model"),
+      };
     case "cluster":
       return { view: "cluster" };
     case "history":

@@ -56,7 +56,12 @@ const createSecret = (): string => toBase64Url(crypto.getRandomValues(new Uint8A
 export async function signIn(provider: SignInProvider): Promise<void> {
   // Browsers offer `crypto.subtle` only in a secure context.
   if (!isSecureContext) throw new Error("Signing in needs an https:// address of this page.");
-  const attempt: Attempt = { state: createSecret(), verifier: createSecret(), provider, hash: location.hash };
+  const attempt: Attempt = {
+    state: createSecret(),
+    verifier: createSecret(),
+    provider,
+    hash: location.hash,
+  };
   const challenge = toBase64Url(
     new Uint8Array(
       await crypto.subtle.digest("SHA-256", new TextEncoder().encode(attempt.verifier)),

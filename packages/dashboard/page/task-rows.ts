@@ -155,5 +155,7 @@ export function heardMore(
   bufferedUpdates: ReadonlyMap<string, TaskRow>,
   updates: readonly TaskRow[],
 ): ReadonlyMap<string, TaskRow> {
-  return new Map([...bufferedUpdates, ...updates.map((row) => [row.task, row] as const)].slice(-WAITING_MAX));
+  return new Map(
+    [...bufferedUpdates, ...updates.map((row) => [row.task, row] as const)].slice(-WAITING_MAX),
+  );
 }

@@ -111,7 +111,8 @@ export class ModelServer implements AsyncDisposable {
     };
     const words = text.match(/\s*\S+\s*$|\s*\S+/g) ?? [];
     for (const [i, content] of words.entries()) {
-      while (i >= this.#allowedWords) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+      while (i >= this.#allowedWords)
+        await new Promise<void>((resolve) => this.#waiting.push(resolve));
       send({ choices: [{ index: 0, delta: { role: "assistant", content }, finish_reason: null }] });
     }
     if (calls.length > 0)
@@ -202,7 +203,14 @@ function sendResponsesApiReply(
     ...output.flatMap((item, i) => [
       { type: "response.output_item.added", output_index: i, item },
       ...(item === message
-        ? [{ type: "response.output_text.delta", output_index: i, item_id: message.id, delta: text }]
+        ? [
+            {
+              type: "response.output_text.delta",
+              output_index: i,
+              item_id: message.id,
+              delta: text,
+            },
+          ]
         : []),
       { type: "response.output_item.done", output_index: i, item },
     ]),
@@ -216,7 +224,10 @@ function sendResponsesApiReply(
   );
 }
 
-function toToolCall({ name, input }: NonNullable<ModelReply["calls"]>[number], index: number): object {
+function toToolCall(
+  { name, input }: NonNullable<ModelReply["calls"]>[number],
+  index: number,
+): object {
   return {
     index,
     id: `call-${index + 1}`,

@@ -191,7 +191,9 @@ function restoreParts({
   });
   const addedCalls = callParts.filter(
     (call) =>
-      !originalParts.some((part) => part.type === "tool-call" && part.toolCallId === call.toolCallId),
+      !originalParts.some(
+        (part) => part.type === "tool-call" && part.toolCallId === call.toolCallId,
+      ),
   );
   const parts = [...updatedParts, ...addedCalls];
   const firstCall = parts.findIndex(({ type }) => type === "tool-call");

@@ -34,8 +34,10 @@ export function addGuardrails(step: Step, team: Guardrails, agent: Guardrails): 
   const guardedStep = async (turn: LoopTurn): Promise<StepResult> => {
     // Below feature level 4, and in `runStep`, no check comes before the first step.
     const needsInputCheck = turn.step === 1 && turn.admission.checked !== true;
-    const verdict = await runGuardrails(needsInputCheck ? guardrails : [], turn.input, (check, input) =>
-      check(turn.forGuardrails({ input, files: turn.files })),
+    const verdict = await runGuardrails(
+      needsInputCheck ? guardrails : [],
+      turn.input,
+      (check, input) => check(turn.forGuardrails({ input, files: turn.files })),
     );
     const refusal = forbidRewrite(verdict, "`runStep`");
     if (refusal !== undefined) return createRefusalResult(refusal);
@@ -106,7 +108,10 @@ async function checkMessages(
     runGuardrails(guardrails, text, (check, input) =>
       check(turn.forGuardrails({ input, files: turn.files.filter((_file, n) => hasFile(n)) })),
     );
-  const inputVerdict = await checkText(turn.input, (n) => !history.some(({ files }) => files.includes(n)));
+  const inputVerdict = await checkText(
+    turn.input,
+    (n) => !history.some(({ files }) => files.includes(n)),
+  );
   if (typeof inputVerdict === "string") return createRefusalResult(inputVerdict);
   const verdicts = await Promise.all(
     history.map(async ({ observation, files }) => ({
@@ -120,7 +125,8 @@ async function checkMessages(
   const historyRewrites = verdicts.flatMap(({ observation, verdict }) =>
     typeof verdict === "object" ? [{ observation, ...verdict }] : [],
   );
-  const rewritten = inputVerdict === undefined ? historyRewrites : [inputVerdict, ...historyRewrites];
+  const rewritten =
+    inputVerdict === undefined ? historyRewrites : [inputVerdict, ...historyRewrites];
   return withExtras(createFinishResult({}), {
     ...(dropped.length === 0 ? {} : { dropped }),
     ...(rewritten.length === 0 ? {} : { rewritten }),

@@ -95,7 +95,9 @@ function listToolNames(
 function describeModels(agent: AgentDefinition): Pick<AgentManifest, "models"> {
   const models = [agent, ...(agent.fallbacks ?? [])].flatMap(({ model, limits: modelLimits }) => {
     if (model === undefined) return [];
-    const limit = modelLimits?.concurrency !== undefined && { concurrency: modelLimits.concurrency };
+    const limit = modelLimits?.concurrency !== undefined && {
+      concurrency: modelLimits.concurrency,
+    };
     return [{ label: withoutLogins(model), ...limit }];
   });
   return models.length === 0 ? {} : { models };

@@ -43,8 +43,12 @@ function editWarnings(agent: Agent): readonly string[] {
 const hasPrice = (price: Price | undefined): boolean => price !== undefined && !isFree(price);
 
 function priceWarnings(agents: readonly Agent[]): readonly string[] {
-  const changes = agents.flatMap((agent) => (hasPrice(agent.price) ? [...(agent.changes ?? [])] : []));
-  const unpricedVariants = new Set(changes.flatMap(([name, { price }]) => (price === FREE ? [name] : [])));
+  const changes = agents.flatMap((agent) =>
+    hasPrice(agent.price) ? [...(agent.changes ?? [])] : [],
+  );
+  const unpricedVariants = new Set(
+    changes.flatMap(([name, { price }]) => (price === FREE ? [name] : [])),
+  );
   return [...unpricedVariants].map(
     (name) => `the variant "${name}" has a \`model\` but no \`price\`, so its calls count as free`,
   );

@@ -136,9 +136,14 @@ function buildAgentChange(agent: AgentDefinition, config: ParsedVariant): AgentC
     ...(model === undefined ? {} : modelChange(config)),
     ...(settings === undefined ? {} : { settings: { ...agent.settings, ...settings } }),
   };
-  if (instructions !== undefined) return { ...modelOverrides, instructions: appendToInstructions(instructions, add) };
+  if (instructions !== undefined)
+    return { ...modelOverrides, instructions: appendToInstructions(instructions, add) };
   const template = add === undefined ? prompt.template : `${prompt.template}\n\n${add}`;
-  return { ...modelOverrides, prompt: { ...agent.prompt, template }, template: parseTemplate(template) };
+  return {
+    ...modelOverrides,
+    prompt: { ...agent.prompt, template },
+    template: parseTemplate(template),
+  };
 }
 
 /** A function, such as dynamic instructions, is hashed by its source text. */
@@ -202,7 +207,15 @@ function buildVariantManifest(
   ]);
   // `shared` hashes only what the variant declares, without the agent's own prompt and model. So
   // the cluster can recognize the same team variant in different agents.
-  const shared = computeDigest([scoreName, name, config.instructions, config.prompt, add, models, settings]);
+  const shared = computeDigest([
+    scoreName,
+    name,
+    config.instructions,
+    config.prompt,
+    add,
+    models,
+    settings,
+  ]);
   return { name, id, ...(isTeamVariant ? { shared } : {}), about: describeVariant(config) };
 }
 
@@ -228,7 +241,9 @@ export function withVariants(
     const isAgentVariant = Object.hasOwn(agentVariants, name);
     const applicableFields = pickApplicableFields(agent, declaredFields);
     const path = `agent "${agent.name}", variants, ${name}`;
-    const inapplicableField = isAgentVariant ? Object.keys(declaredFields).find((field) => !Object.hasOwn(applicableFields, field)) : undefined;
+    const inapplicableField = isAgentVariant
+      ? Object.keys(declaredFields).find((field) => !Object.hasOwn(applicableFields, field))
+      : undefined;
     if (inapplicableField !== undefined)
       problems.push(
         `${path}: it has \`${inapplicableField}\`, but the agent has no \`${inapplicableField === "instructions" || inapplicableField === "prompt" ? inapplicableField : "model"}\``,
@@ -257,7 +272,10 @@ export function withVariants(
     fields:
       manifests.length === 0
         ? {}
-        : { variants: { from: scoreName, list: [baseline, ...manifests], ...team.variantLimits }, changes },
+        : {
+            variants: { from: scoreName, list: [baseline, ...manifests], ...team.variantLimits },
+            changes,
+          },
     problems,
   };
 }

@@ -75,7 +75,11 @@ export class ChatOutput {
     this.isClosed = true;
     for (let offset = 0; offset < this.lines.length; offset += NOTE_LENGTH_MAX) {
       const noteOptions = { kind: "note", id: `${dispatch.fence} ${offset}` } as const;
-      journal.note(CHAT_ANSWER_NOTE, () => this.lines.slice(offset, offset + NOTE_LENGTH_MAX), noteOptions);
+      journal.note(
+        CHAT_ANSWER_NOTE,
+        () => this.lines.slice(offset, offset + NOTE_LENGTH_MAX),
+        noteOptions,
+      );
     }
   }
 

@@ -77,7 +77,10 @@ export class DryStart {
   }
 
   async run(): Promise<DryResult> {
-    this.idleTimer = setTimeout(() => this.endWithObstacle("silence", `${SILENCE_MS / 1_000} s`), SILENCE_MS);
+    this.idleTimer = setTimeout(
+      () => this.endWithObstacle("silence", `${SILENCE_MS / 1_000} s`),
+      SILENCE_MS,
+    );
     const seal = {
       breach: (what: string) => this.endWithObstacle("seal", what),
       nowMs: () => unsealed(() => Date.now()),

@@ -63,7 +63,11 @@ function forecastArrival(blockingWrite: string | undefined): Forecast {
   };
 }
 
-function forecastOutcome(outcome: StepOutcome, hasOpenWait: boolean, arrivalForecast: Forecast): Forecast {
+function forecastOutcome(
+  outcome: StepOutcome,
+  hasOpenWait: boolean,
+  arrivalForecast: Forecast,
+): Forecast {
   if (outcome.kind === "waits") return arrivalForecast;
   if (outcome.kind === "failed") return describeFailure(outcome);
   if (outcome.kind !== "finished")

@@ -28,7 +28,9 @@ export async function picturesOf(bytes: Uint8Array): Promise<Converted> {
     const { width, height, data } = await (await import("heic-decode")).default({ buffer: bytes });
     return {
       kind: "pictures",
-      pictures: [await encodePicture(scaleDown(sharp(data, { raw: { width, height, channels: 4 } })), true)],
+      pictures: [
+        await encodePicture(scaleDown(sharp(data, { raw: { width, height, channels: 4 } })), true),
+      ],
     };
   }
   // Cameras write files that are a little off, and viewers show them.

@@ -71,7 +71,9 @@ export async function guessCodePage(bytes: Uint8Array): Promise<string> {
   if (NOT_WESTERN.test(asWestern)) return best;
 
   const westernConfidence = guesses.find(({ encoding }) => encoding === "cp1252")?.confidence ?? 0;
-  const isClearlyBetter = (guesses[0]?.confidence ?? 0) > CONFIDENCE_RATIO_MIN * westernConfidence || RARELY_WESTERN.test(asWestern);
+  const isClearlyBetter =
+    (guesses[0]?.confidence ?? 0) > CONFIDENCE_RATIO_MIN * westernConfidence ||
+    RARELY_WESTERN.test(asWestern);
   // Another script has whole words without ASCII.
   const isOtherScript = /(?<![a-z])[^\p{Script=Latin}\P{L}]{2,}(?![a-z])/iu.test(asBest);
   return isClearlyBetter && (isOtherScript || best === "windows-1258" || fitsOneAlphabet(asBest))

@@ -67,7 +67,8 @@ export class FileReadings {
    */
   async of(source: FileSource, id: string, asText: boolean): Promise<Reading> {
     const key = `${source.conversation} ${id} ${asText}`;
-    const reading = this.cache.get(key) ?? (asText ? this.readAsText(source, id) : read(source, id));
+    const reading =
+      this.cache.get(key) ?? (asText ? this.readAsText(source, id) : read(source, id));
     if (this.cache.get(key) === undefined) this.cache.set(key, reading, ENTRY_OVERHEAD_BYTES);
     try {
       this.cache.set(key, reading, ENTRY_OVERHEAD_BYTES + countBytes(await reading));
@@ -182,7 +183,9 @@ async function convertFile(
   total: number,
 ): Promise<Reading> {
   if (total > CONVERSION.bytesMax)
-    return unreadable(`it has more than ${CONVERSION.bytesMax / MIB} MiB, which is too large to convert`);
+    return unreadable(
+      `it has more than ${CONVERSION.bytesMax / MIB} MiB, which is too large to convert`,
+    );
   const result = await source.convert({ of, bytes: await source.bytes(id) });
   if (result.kind === "none" && result.install !== undefined)
     source.warn(`a picture can't be converted for the model; run ${result.install}`);

@@ -34,7 +34,10 @@ export async function encodingOf(bytes: Uint8Array): Promise<string | undefined>
     bomEncoding ?? detectUtf16WithoutBom(bytes) ?? (isMostlyUtf8(bytes) ? "utf-8" : "windows-1252");
   const sample = decoded(bytes.subarray(0, SAMPLE_BYTES), encoding);
   // With more than about 1% of control characters, the data counts as binary.
-  if (countMatches(sample, CONTROL) > (sample.length < SHORT_TEXT_LENGTH ? 0 : Math.ceil(sample.length / 100)))
+  if (
+    countMatches(sample, CONTROL) >
+    (sample.length < SHORT_TEXT_LENGTH ? 0 : Math.ceil(sample.length / 100))
+  )
     return undefined;
   return encoding === "windows-1252" ? guessCodePage(bytes) : encoding;
 }

@@ -40,7 +40,9 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
     ({ outcome, ...effect }) =>
       kindOf(effect) === "model" && outcome.kind === "returned" && effect.again !== true,
   );
-  const restored = hasCalledModel ? undefined : restoreOwnMessage(await context.loadHistory(), dispatch);
+  const restored = hasCalledModel
+    ? undefined
+    : restoreOwnMessage(await context.loadHistory(), dispatch);
   if (restored !== undefined) return commit({ messages: restored, next: { kind: "summary" } });
 
   const tools = await loadOwnTools(agent, turn);

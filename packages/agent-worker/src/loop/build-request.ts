@@ -146,7 +146,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
   const countToolTokens = (changes: Changes): number =>
     selectActiveTools(tools, changes).reduce((sum, { tokens }) => sum + tokens, 0);
   const getHistoryBudget = (tokens: number, changes: Changes = {}): number =>
-    Math.max(tokens - systemTokens - countToolTokens(changes), Math.floor(tokens * HISTORY_SHARE_MIN));
+    Math.max(
+      tokens - systemTokens - countToolTokens(changes),
+      Math.floor(tokens * HISTORY_SHARE_MIN),
+    );
 
   const userFacts = getDefaults(agent).rememberKeepsCache
     ? omitFactsInHistory(dispatch.userFacts ?? {}, history)
@@ -180,7 +183,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     const mayGainRoom =
       agent.prepareStep !== undefined && countToolTokens({}) > tokens * FEW_TOOLS_SHARE;
     if (fitsUncut || !mayGainRoom) return withAllTools;
-    const withoutTools = fitWithTools({ activeTools: [] }, { events: [], ...omitted, summary: "none" });
+    const withoutTools = fitWithTools(
+      { activeTools: [] },
+      { events: [], ...omitted, summary: "none" },
+    );
     const { activeTools } = await getChanges(withoutTools.messages);
     return { ...fitWithTools({ activeTools }), activeTools };
   };
@@ -200,11 +206,13 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     const hasHookRun = hookResult !== undefined;
     const modelLimit =
       omitted?.tokens ?? findLearnedLimits(history).get(model ?? "") ?? contextTokens;
-    const { messages, selection, known: userFactsNote, keptFrom, activeTools } = await fitBesideTools(
-      model ?? "",
-      Math.min(contextTokens, modelLimit),
-      omitted,
-    );
+    const {
+      messages,
+      selection,
+      known: userFactsNote,
+      keptFrom,
+      activeTools,
+    } = await fitBesideTools(model ?? "", Math.min(contextTokens, modelLimit), omitted);
     const { summaryUpTo } = selection;
     const isSummary = summaryUpTo !== undefined;
     const changes: Changes = isSummary ? { activeTools } : await getChanges(messages);
@@ -212,7 +220,9 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     if (userFacts && changes.messages && !hasHookRun) return build(model, omitted);
     // A summary must use the same model and API key that `prepareStep` chooses for other requests.
     const { picked } =
-      isSummary && getDefaults(agent).asksPickedModel ? await getChanges(fitWithoutSummary(model)) : changes;
+      isSummary && getDefaults(agent).asksPickedModel
+        ? await getChanges(fitWithoutSummary(model))
+        : changes;
     // A summary ignores `outputTokensMax`, which would cut it off.
     const { outputTokensMax: _, ...unlimited } = agent.settings ?? {};
     const settings = isSummary ? unlimited : agent.settings;
@@ -345,7 +355,11 @@ function assembleRequest(
     : changes.messages && JSON.stringify(changes.messages);
   return {
     request,
-    texts: { system, setup: setup.join(), messages: recordedMessages && `"messages":${recordedMessages}` },
+    texts: {
+      system,
+      setup: setup.join(),
+      messages: recordedMessages && `"messages":${recordedMessages}`,
+    },
   };
 }
 

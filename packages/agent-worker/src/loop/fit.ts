@@ -73,7 +73,8 @@ export function fitHistory(
     tokenBudget,
     omitted,
   );
-  const end = omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, tokenBudget, openingTokens);
+  const end =
+    omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, tokenBudget, openingTokens);
   if (end === undefined)
     return { messages: buildPrompt(opening, pieces, {}), selection, known, keptFrom: 0 };
   // If an answer stays outside the summary, so does the hidden round before it, because the answer
@@ -253,8 +254,10 @@ export function findSummaryEnd(
   tokenBudget: number,
   openingTokens: number,
 ): number | undefined {
-  if (pieces.reduce((sum, { tokens }) => sum + tokens, openingTokens) <= tokenBudget) return undefined;
-  const fittingCount = pieces.length - countOverflow(pieces.toReversed(), tokenBudget - openingTokens);
+  if (pieces.reduce((sum, { tokens }) => sum + tokens, openingTokens) <= tokenBudget)
+    return undefined;
+  const fittingCount =
+    pieces.length - countOverflow(pieces.toReversed(), tokenBudget - openingTokens);
   const coveredCount = Math.min(countOverflow(pieces, tokenBudget * KEPT_SHARE), fittingCount);
   return coveredCount === 0 ? undefined : pieces[coveredCount]?.seq;
 }

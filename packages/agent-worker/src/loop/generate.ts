@@ -37,7 +37,10 @@ export async function generate(
   ports: GenerationPorts,
 ): Promise<Generated> {
   checkOptions(rawOptions);
-  const options = { ...rawOptions, tools: bindToolSearch(shortenToolNames(rawOptions.tools ?? {})) };
+  const options = {
+    ...rawOptions,
+    tools: bindToolSearch(shortenToolNames(rawOptions.tools ?? {})),
+  };
   const { schema, roundsMax = ROUNDS_DEFAULT, onDoubt } = options;
   const outputTokensMax = options.outputTokensMax ?? ports.settings?.outputTokensMax;
   const requests = new RoundRequests(addOutputSchema(request, schema), options, ports);

@@ -150,7 +150,9 @@ function chooseModel(
     ({ modelObject, model }) => modelObject === requestedModel || model === requestedModel,
   );
   const position =
-    exactIndex === -1 ? list.findIndex(({ model = "" }) => getModelLabel(model) === label) : exactIndex;
+    exactIndex === -1
+      ? list.findIndex(({ model = "" }) => getModelLabel(model) === label)
+      : exactIndex;
   const picked = options === undefined ? [requestedModel] : { ...options, model: requestedModel };
   if (position === -1) return { picked };
   if (getDefaults(agent).asksPickedModel || options || agent.pickModel)

@@ -114,7 +114,11 @@ export async function callRoundModel(
     }: ModelTry<BuiltRequest>): Promise<ModelOrder> => {
       // `cut` is a smaller request, which is sent after the provider has rejected the whole one.
       const built = cut ?? (await requests.buildWhole(model.declared));
-      const recordFields = { model: model.declared ?? "", callsId: key.slice(0, 12), ...(cut && { why }) };
+      const recordFields = {
+        model: model.declared ?? "",
+        callsId: key.slice(0, 12),
+        ...(cut && { why }),
+      };
       const order = await createOrder(built, recordFields, key + keySuffix, round, generation);
       sentRequest = built.sent;
       return {
@@ -136,7 +140,11 @@ export async function callRoundModel(
   const response = decodeModelResponse(record);
   generation.spend(response.usage);
   // Nothing was sent in a replay, so the recorded text is streamed in one piece.
-  if (sentRequest === undefined && isStreamed(agent, generation) && record.summaryUpTo === undefined)
+  if (
+    sentRequest === undefined &&
+    isStreamed(agent, generation) &&
+    record.summaryUpTo === undefined
+  )
     generation.emit(response.text);
   return { response, record };
 }

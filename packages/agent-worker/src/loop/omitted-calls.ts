@@ -43,7 +43,9 @@ export function createOmittedCallsLoader(
 
     // The conversation gets an event whenever an earlier call changes its state. So the reply can
     // be cached across a task's rounds, until any other event arrives.
-    const lastOtherEvent = history.entries.findLast((entry) => entry.task !== task || entry.type !== "round");
+    const lastOtherEvent = history.entries.findLast(
+      (entry) => entry.task !== task || entry.type !== "round",
+    );
     const key = JSON.stringify([task, lastOtherEvent?.id, omittedCalls]);
     const cache = replies.get(reader) ?? new ExpiringMap<OmittedCalls>(REPLIES_KEPT);
     replies.set(reader, cache);
@@ -65,7 +67,8 @@ function listOmittedRanges(
   const rejectedRanges = findOmissions(entries, { model, leftOut })
     .filter(({ what }) => what !== "files")
     .map(({ from, to }) => ({ from: Math.max(1, from), to, keepsCalls: true }));
-  const bounded = rejectedRanges.length < OMITTED_RANGES_MAX ? rejectedRanges : joinRanges(rejectedRanges);
+  const bounded =
+    rejectedRanges.length < OMITTED_RANGES_MAX ? rejectedRanges : joinRanges(rejectedRanges);
   if (summary === undefined && !isCut) return bounded;
   // The history of an ensemble's member may have gaps.
   const firstOfRest =

@@ -146,7 +146,8 @@ function listOmissions(history: History, rejected: BuiltRequest): readonly Omiss
     : [];
   const withoutSummary: Omissions = { ...currentOmissions, events: unsummarized, summary: "none" };
   const tokens =
-    currentOmissions.tokens ?? Math.max(GUESSED_TOKENS_MIN, Math.floor(rejected.tokens() * SAFE_SHARE));
+    currentOmissions.tokens ??
+    Math.max(GUESSED_TOKENS_MIN, Math.floor(rejected.tokens() * SAFE_SHARE));
   const withoutSuspects = listSuspects(history).map(({ events, suggestsTooLarge }) => ({
     ...withoutSummary,
     ...(suggestsTooLarge && { tokens }),
@@ -168,7 +169,8 @@ function listSuspects({
       type === "step" || (type === "round" && messages.some(({ role }) => role === "assistant")),
   );
   const lastAnswerSeq = last?.seq ?? first;
-  const endEventCount = entries.find(({ seq }) => seq === lastAnswerSeq + 1)?.type === "ended" ? 1 : 0;
+  const endEventCount =
+    entries.find(({ seq }) => seq === lastAnswerSeq + 1)?.type === "ended" ? 1 : 0;
   const firstUnreadSeq = last?.type === "step" ? lastAnswerSeq + 1 + endEventCount : lastAnswerSeq;
   const allFiles: LeftOut = { from: first, to, what: "files" };
   const olderHalf: LeftOut = {

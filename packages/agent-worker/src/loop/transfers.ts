@@ -27,7 +27,8 @@ export function addTransfers(
   const fallback = team.get(ROUTING_AGENT)?.routing?.fallback;
   const routableAgents = takersOf([...team.values()], undefined);
   const offered = routableAgents.filter(
-    ({ name }) => routableAgents.length <= OFFERED_MAX || [...nearest, fallback, agent.name].includes(name),
+    ({ name }) =>
+      routableAgents.length <= OFFERED_MAX || [...nearest, fallback, agent.name].includes(name),
   );
   // Agents with the same job can replace each other, so no transfer is offered between them.
   const jobs = findSharedJobs(offered, getDefaults(agent));

@@ -70,7 +70,8 @@ export async function askModels<T, Cut = never>(
           if (pauses++ === 0) ports.log(`waiting for the model: ${model.error?.message}`);
           waitedMs += decision.ms;
           // After an account's rate limit, the leader's queue spreads the calls without jitter.
-          const isQueuedByLeader = getLastFailure(model)?.isOfAccount === true && ports.turn !== undefined;
+          const isQueuedByLeader =
+            getLastFailure(model)?.isOfAccount === true && ports.turn !== undefined;
           await pauseStep(
             Math.round(decision.ms * (isQueuedByLeader ? 1 : 1 + JITTER * ports.random())),
             ports,

@@ -258,7 +258,9 @@ export class ModelRetries<T, Cut> implements ModelState {
     if (form !== "whole") this.keyNumber++;
 
     try {
-      const candidate = await idleTimeout.run(() => adapterTry.run(adapters, this.call.send, request));
+      const candidate = await idleTimeout.run(() =>
+        adapterTry.run(adapters, this.call.send, request),
+      );
       this.candidates.set(form, { ...candidate, onAccepted: adapters.onAccepted });
       this.tries.push({ form, waitedMs });
       if (isFirstTry) suspect.noteFirstTry("answered", beganAtMs);

@@ -30,7 +30,9 @@ const CONTENT_OPTION =
 function omitContent(providerOptions: object): NonNullable<CallOptions["providerOptions"]> {
   const entries = Object.entries(providerOptions).map(([provider, options]) => [
     provider,
-    Object.fromEntries(Object.entries(options ?? {}).filter(([name]) => !CONTENT_OPTION.test(name))),
+    Object.fromEntries(
+      Object.entries(options ?? {}).filter(([name]) => !CONTENT_OPTION.test(name)),
+    ),
   ]);
   return Object.fromEntries(entries);
 }

@@ -70,13 +70,18 @@ export function createRecordedModel(
     doStream: async (options) => {
       const out = new AnswerStream();
       let isLive = false;
-      const answer = callRecorded(options, ports, "stream", async (model, callOptions, onPart, show) => {
-        isLive = true;
-        const { stream } = await model.doStream(callOptions);
-        const pass = (part: LanguageModelV4StreamPart): void =>
-          show("answer", () => out.pass(part));
-        return collect(watchStream(stream, onPart), { pass }, isTyped(callOptions));
-      });
+      const answer = callRecorded(
+        options,
+        ports,
+        "stream",
+        async (model, callOptions, onPart, show) => {
+          isLive = true;
+          const { stream } = await model.doStream(callOptions);
+          const pass = (part: LanguageModelV4StreamPart): void =>
+            show("answer", () => out.pass(part));
+          return collect(watchStream(stream, onPart), { pass }, isTyped(callOptions));
+        },
+      );
       answer.then(
         (recorded) => out.end(isLive ? [] : toStreamParts(recorded)),
         (error: unknown) => out.fail(error),
@@ -154,7 +159,12 @@ async function callRecorded(
           if ("delta" in part) meter.heard(part.delta);
         };
         return toRecordedForm(
-          await sendRequest(sdk, { ...options, prompt, headers, abortSignal }, onPart, current.show),
+          await sendRequest(
+            sdk,
+            { ...options, prompt, headers, abortSignal },
+            onPart,
+            current.show,
+          ),
         );
       },
     };
@@ -163,7 +173,10 @@ async function callRecorded(
     return { spent, accept: () => ({ ...result, ...spent, ...hashSetup(), ...fallback }) };
   };
   const answer = (await stepPorts.effects.run(call, async (key) =>
-    askModels({ models: await stepPorts.listModels(), send: (current) => send(current, key) }, stepPorts),
+    askModels(
+      { models: await stepPorts.listModels(), send: (current) => send(current, key) },
+      stepPorts,
+    ),
   )) as RecordedResult;
   stepPorts.spend(answer);
   stepPorts.answered(answer);

@@ -75,7 +75,8 @@ export function fitRounds(
   const fitted: (ShownRound | undefined)[] = [];
   let tokens = 0;
   for (const { round, fixed, resultTokens } of placed) {
-    const tokenBudget = Math.max(tokensMax - fixed, Math.floor(tokensMax * ROOM_SHARE_MIN)) - NOTE_TOKENS;
+    const tokenBudget =
+      Math.max(tokensMax - fixed, Math.floor(tokensMax * ROOM_SHARE_MIN)) - NOTE_TOKENS;
     const newest = memoize(round, `${tokenBudget} ${resultTokens}`, () =>
       fitNewestRound(round, tokenBudget, resultTokens),
     );
@@ -84,10 +85,15 @@ export function fitRounds(
     const noteTokens = fitted[0] === undefined ? DROPPED_CALLS_TOKENS : 0;
     if (tokens + noteTokens > tokenBudget) tokens = compactRounds(fitted, placed, tokenBudget);
   }
-  const firstWithResults = fitted.findIndex((round) => round !== undefined && round.results.length > 0);
+  const firstWithResults = fitted.findIndex(
+    (round) => round !== undefined && round.results.length > 0,
+  );
   const droppedCount = fitted.findIndex((round) => round !== undefined);
   if (droppedCount > 0 && firstWithResults !== -1)
-    fitted[firstWithResults] = addOmissionNote(fitted[firstWithResults] as ShownRound, placed.slice(0, droppedCount));
+    fitted[firstWithResults] = addOmissionNote(
+      fitted[firstWithResults] as ShownRound,
+      placed.slice(0, droppedCount),
+    );
   return fitted;
 }
 
@@ -98,7 +104,10 @@ function compactRounds(
   tokenBudget: number,
 ): number {
   let tokens = fitted.at(-1)?.tokens ?? 0;
-  const keptMax = Math.min(tokenBudget, Math.max(tokenBudget * KEPT_SHARE, tokens + tokenBudget * OLDER_SHARE));
+  const keptMax = Math.min(
+    tokenBudget,
+    Math.max(tokenBudget * KEPT_SHARE, tokens + tokenBudget * OLDER_SHARE),
+  );
   let staysWhole = true;
   for (let i = fitted.length - 2; fitted[i] !== undefined; i--) {
     const [before, { round }] = [fitted[i] as ShownRound, placed[i] as PlacedRound];
@@ -123,10 +132,17 @@ function fitNewestRound(round: SizedRound, tokenBudget: number, resultTokens: nu
   if (usual.tokens <= tokenBudget) return usual;
   const responseLengthMax = round.said > tokenBudget / 2 ? Math.floor(tokenBudget / 2) : undefined; // B4
   // Reserve room for the beginning of each result, which is shown even if the budget is used up.
-  const minimumTokens = measureRound(round, truncateToMinimum(round.results), responseLengthMax).tokens;
+  const minimumTokens = measureRound(
+    round,
+    truncateToMinimum(round.results),
+    responseLengthMax,
+  ).tokens;
   return measureRound(
     round,
-    truncateResults(round.results, Math.max(0, Math.min(resultTokens, tokenBudget - minimumTokens))),
+    truncateResults(
+      round.results,
+      Math.max(0, Math.min(resultTokens, tokenBudget - minimumTokens)),
+    ),
     responseLengthMax,
   );
 }
@@ -189,18 +205,25 @@ export const countPartTokens = (part: ResponsePart): number =>
  * against its signature.
  */
 export function truncateParts<T extends ResponsePart>(parts: readonly T[], tokensMax: number): T[] {
-  const isTruncatable = ({ type }: ResponsePart): boolean => type === "text" || type === "tool-call";
+  const isTruncatable = ({ type }: ResponsePart): boolean =>
+    type === "text" || type === "tool-call";
   const fixed = parts.reduce(
     (sum, part) => sum + (isTruncatable(part) ? countCallOverhead(part) : countPartTokens(part)),
     0,
   );
-  const tokensPerPart = Math.max(NOTE_TOKENS, Math.floor((tokensMax - fixed) / parts.filter(isTruncatable).length));
+  const tokensPerPart = Math.max(
+    NOTE_TOKENS,
+    Math.floor((tokensMax - fixed) / parts.filter(isTruncatable).length),
+  );
   const note = (missing: number): string => `\n[${missing} more characters are no longer shown.]`;
   return parts.map((part) => {
     const text = getPartText(part);
     if (!isTruncatable(part) || fits(text, tokensPerPart)) return part;
     if (part.type === "text") return { ...part, text: beginningWithin(text, tokensPerPart, note) };
     // Arguments must stay an object. Inside a string, their escaped quotes take twice the tokens.
-    return { ...part, input: { beginning: beginningWithin(text, Math.floor(tokensPerPart / 2), note) } };
+    return {
+      ...part,
+      input: { beginning: beginningWithin(text, Math.floor(tokensPerPart / 2), note) },
+    };
   });
 }

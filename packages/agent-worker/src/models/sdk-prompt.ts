@@ -96,7 +96,10 @@ export class SdkPrompts {
   private countToolTokens({ tools, responseFormat }: LanguageModelV4CallOptions): number {
     const definitions = [tools, responseFormat];
     if (!isSame(this.tools.copy, definitions))
-      this.tools = { copy: copyPlainValue(definitions), tokens: countTokens(JSON.stringify(definitions)) };
+      this.tools = {
+        copy: copyPlainValue(definitions),
+        tokens: countTokens(JSON.stringify(definitions)),
+      };
     return this.tools.tokens;
   }
 }
@@ -185,7 +188,9 @@ function fitMessages(
     fitted.splice(
       from,
       roundMessages.length,
-      ...(version === undefined ? roundMessages.map(() => undefined) : truncateRound(roundMessages, round, version)),
+      ...(version === undefined
+        ? roundMessages.map(() => undefined)
+        : truncateRound(roundMessages, round, version)),
     );
   }
   return fitted;

@@ -33,10 +33,15 @@ export function truncateResults(
       ? text
       : `${text}\n[Pictures or files of this result (${files}) are no longer shown.]`.trimStart();
     const tokenLimit = Math.max(TOKENS_MIN, Math.floor(Math.min(remainingTokens, eachMax)));
-    const truncation = textWithNote === text ? truncateCached(result, tokenLimit) : truncateAndCount(textWithNote, tokenLimit);
+    const truncation =
+      textWithNote === text
+        ? truncateCached(result, tokenLimit)
+        : truncateAndCount(textWithNote, tokenLimit);
     remainingTokens = Math.max(0, remainingTokens - truncation.tokens);
     const truncated =
-      keepsFiles && truncation.text === text ? result : { text: truncation.text, files: keepsFiles ? files : 0 };
+      keepsFiles && truncation.text === text
+        ? result
+        : { text: truncation.text, files: keepsFiles ? files : 0 };
     sizes.set(truncated, truncation.tokens);
     return truncated;
   });

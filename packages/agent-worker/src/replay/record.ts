@@ -90,7 +90,11 @@ export class TaskRecord {
         (call.kind === "model" || call.error !== undefined)
       );
     });
-    return [...unused.filter(isInThisStep), ...reusable, ...unused.filter((call) => !isInThisStep(call))];
+    return [
+      ...unused.filter(isInThisStep),
+      ...reusable,
+      ...unused.filter((call) => !isInThisStep(call)),
+    ];
   }
 
   use(call: RecordedCall, position: AttemptAddress): RecordedCall {
@@ -114,9 +118,14 @@ export class TaskRecord {
     const [bestMatch] = this.candidates(sought, position);
     const isInSameStep = bestMatch?.task === position.task && bestMatch.step === position.step;
     const isSkippedWrite = (call: RecordedCall): boolean =>
-      call.task === position.task && call.step < position.step && isWrite(call) && !this.used.has(call);
-    if (bestMatch !== undefined && isInSameStep && !calls.some(isSkippedWrite)) return this.use(bestMatch, position);
-    let writesToSkip = earlier.filter(isWrite).length + [...this.used.keys()].filter(isWrite).length;
+      call.task === position.task &&
+      call.step < position.step &&
+      isWrite(call) &&
+      !this.used.has(call);
+    if (bestMatch !== undefined && isInSameStep && !calls.some(isSkippedWrite))
+      return this.use(bestMatch, position);
+    let writesToSkip =
+      earlier.filter(isWrite).length + [...this.used.keys()].filter(isWrite).length;
     const valid: RecordedCall[] = [];
     for (const call of [...earlier, ...calls, ...later]) {
       if (isWrite(call)) writesToSkip--;

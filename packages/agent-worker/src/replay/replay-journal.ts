@@ -105,7 +105,8 @@ export class ReplayJournal extends EffectJournal {
    * A note is a recorded local value, such as the time. The replay reuses that of the past task.
    */
   override note<T>(name: string, make: (after: number) => T, fields?: NoteFields): T {
-    const value = fields === undefined ? this.owner.record.noted(name, this.replayDispatch) : undefined;
+    const value =
+      fields === undefined ? this.owner.record.noted(name, this.replayDispatch) : undefined;
     return super.note(name, value === undefined ? make : () => textToValue(value) as T, fields);
   }
 
@@ -113,7 +114,9 @@ export class ReplayJournal extends EffectJournal {
    * If the recording has no note of the patch, the task passed this point with code that lacked it.
    */
   protected override decidePatch(name: string): boolean {
-    return this.owner.record.noted(PATCHED_NOTE, this.replayDispatch, JSON.stringify(name)) === "true";
+    return (
+      this.owner.record.noted(PATCHED_NOTE, this.replayDispatch, JSON.stringify(name)) === "true"
+    );
   }
 
   private async find(call: EffectCall): Promise<RecordedCall | undefined> {
@@ -152,7 +155,9 @@ export class ReplayJournal extends EffectJournal {
       // the replay has taken the same path as the task.
       const fits =
         call.value === undefined
-          ? live.modelCalls === 0 && call.task === this.replayDispatch.task && call.step === this.replayDispatch.step
+          ? live.modelCalls === 0 &&
+            call.task === this.replayDispatch.task &&
+            call.step === this.replayDispatch.step
           : await (isAnsweredBy?.(textToValue(call.value) as object) ?? true);
       if (fits && candidates().includes(call)) return record.use(call, this.replayDispatch);
     }

@@ -136,7 +136,11 @@ async function runScore(
     .finally(() => start.leave());
 }
 
-function buildDispatch({ task, conversation }: Recording, agent: string, variant: string): Dispatch {
+function buildDispatch(
+  { task, conversation }: Recording,
+  agent: string,
+  variant: string,
+): Dispatch {
   return {
     no: 1,
     fence: 1,

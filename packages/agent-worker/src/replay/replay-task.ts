@@ -117,7 +117,10 @@ const EMPTY_SIDE: Omit<ReplaySide, "input"> = {
 };
 
 /** Builds one side of the comparison, from the recording of the past task or of its replay. */
-function summarizeRun({ task, request, steps, calls, end }: Recording, record: TaskRecord): ReplaySide {
+function summarizeRun(
+  { task, request, steps, calls, end }: Recording,
+  record: TaskRecord,
+): ReplaySide {
   const { status, output, error, refusal, facts, costUsd } = end;
   const agents = steps.flatMap((step) => (step.task === task ? [step.agent] : []));
   return {
@@ -163,10 +166,14 @@ function toScoredCalls({
   approves,
 }: RecordedCall): readonly ScoredCall[] {
   if (approves !== undefined && value === undefined && error === undefined)
-    return [{ agent, name: approves.name, input: parseOrKeepText(approves.input), error: NOT_MADE }];
+    return [
+      { agent, name: approves.name, input: parseOrKeepText(approves.input), error: NOT_MADE },
+    ];
   // "deed" is the stored kind of a call of a tool or an effect.
   if (kind !== "deed" || hasOnlyAsked(value ?? "")) return [];
   const outcome =
-    value === undefined ? { error: error?.message ?? NOT_MADE } : { result: parseOrKeepText(value) };
+    value === undefined
+      ? { error: error?.message ?? NOT_MADE }
+      : { result: parseOrKeepText(value) };
   return [{ agent, name: plainName(name), input: parseOrKeepText(input), ...outcome }];
 }

@@ -91,7 +91,9 @@ export class TaskRun {
       do await cluster.quiet();
       while (
         cluster.isBusy ||
-        (walls.stopped === undefined && leader.task(past.task).phase !== "ended" && this.resolveNextWait())
+        (walls.stopped === undefined &&
+          leader.task(past.task).phase !== "ended" &&
+          this.resolveNextWait())
       );
     } catch (error) {
       if (error !== STOPPED) throw error;
@@ -173,14 +175,18 @@ export class TaskRun {
     const { agent = "" } = this.past.check ?? {};
     if (pick.step === CHECK_STEP)
       return this.team.agents.some(({ name }) => name === agent) ? { ...pick, agent } : pick;
-    const recordedStep = this.past.steps.find(({ task, step }) => task === pick.task && step === pick.step);
+    const recordedStep = this.past.steps.find(
+      ({ task, step }) => task === pick.task && step === pick.step,
+    );
     if (
       recordedStep === undefined ||
       NO_CHOICE.has(recordedStep.routing.reason) ||
       !isDeepStrictEqual(recordedStep.requires, { ...pick.requires })
     )
       return pick;
-    return this.team.agents.some(({ name }) => name === recordedStep.agent) ? { ...pick, ...recordedStep } : pick;
+    return this.team.agents.some(({ name }) => name === recordedStep.agent)
+      ? { ...pick, ...recordedStep }
+      : pick;
   }
 
   /**
@@ -195,7 +201,8 @@ export class TaskRun {
     ];
     const agentVariants = this.team.agents.find(({ name }) => name === agent)?.changes;
     const chosen =
-      candidates.find((name) => name === AS_WRITTEN || agentVariants?.has(name ?? "") === true) ?? AS_WRITTEN;
+      candidates.find((name) => name === AS_WRITTEN || agentVariants?.has(name ?? "") === true) ??
+      AS_WRITTEN;
     const recordedFacts = Object.entries(this.past.userFacts).filter(([name]) =>
       Object.hasOwn(userFacts ?? {}, name),
     );

@@ -101,7 +101,10 @@ export class Walls implements JournalOwner {
   }
 
   /** Undefined if the replay's own leader knows the answer. */
-  private interceptRequest(request: StepRequest, { leader }: MemoryCluster): Promise<StepReply> | undefined {
+  private interceptRequest(
+    request: StepRequest,
+    { leader }: MemoryCluster,
+  ): Promise<StepReply> | undefined {
     if (["equalCall", "lessons", "taskEnd"].some((field) => field in request)) return undefined;
     if (!("omittedCalls" in request))
       return this.stop(

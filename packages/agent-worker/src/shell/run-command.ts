@@ -71,7 +71,9 @@ export async function runCommand(
   const unsupportedError = unsupportedErrors[0] ?? findLacks("bash", errors).find(isFromThisShell);
   // A command with a fallback expects the failure.
   const isHandled =
-    /\|\||\bif /.test(request.command) && result.exitCode === 0 && keepsAllFiles(request, workspace);
+    /\|\||\bif /.test(request.command) &&
+    result.exitCode === 0 &&
+    keepsAllFiles(request, workspace);
   if (unsupportedError !== undefined && !isHandled)
     refusal ??= `this shell can't do a part of the command (${unsupportedError})`;
   if (refusal === undefined) return { ...output, ...workspace };

@@ -79,7 +79,8 @@ export function createTools(ports: ToolPorts): Command[] {
   const tools = [...names].map((name) =>
     defineCommand(
       name,
-      (args, context) => stdinCallbacks.get(args[0])?.(context) ?? runTool(name, args, context, ports),
+      (args, context) =>
+        stdinCallbacks.get(args[0])?.(context) ?? runTool(name, args, context, ports),
     ),
   );
   const reportMissing = defineCommand("_missing", async ([name]) => {

@@ -102,7 +102,9 @@ export class ConversationMemory {
 
   /** The k events that match the query best, best first. */
   async recall(dispatch: Dispatch, { query, k, cosinesOf }: Search): Promise<readonly Recalled[]> {
-    const events = (await this.loadSearchableEvents(dispatch)).filter((event) => buildSearchText(event) !== "");
+    const events = (await this.loadSearchableEvents(dispatch)).filter(
+      (event) => buildSearchText(event) !== "",
+    );
     // The task's own input often contains the words of the query. That says nothing about the
     // message before it, so the input does not count as its neighbour.
     const getNeighbourGroup = ({ task, type }: TranscriptEvent): string =>

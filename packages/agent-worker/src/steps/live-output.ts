@@ -85,7 +85,11 @@ export class LiveOutput {
         'the name must have 1 to 64 letters, digits, "_", "." or "-", and can\'t be "file" or "agent"',
       );
     if (id !== undefined && typeof id !== "string") throw invalid("`id` must be a text");
-    const payload: ShownData = { name, data: asJson(data), ...(id === undefined ? {} : { key: id }) };
+    const payload: ShownData = {
+      name,
+      data: asJson(data),
+      ...(id === undefined ? {} : { key: id }),
+    };
     if (transient === true) this.part({ type: "data", ...payload });
     else {
       // The record's id is a digest of its content, so a replay shows nothing twice.

@@ -44,14 +44,17 @@ export function recallScores(
     messages.map(({ by, text }) => stemText(`${by} ${text}`, stemCache)),
   );
   const keywordScoreMax = keywordScores.reduce((most, score) => Math.max(most, score), 0) || 1;
-  const hybridScores = keywordScores.map((score, i) => score / keywordScoreMax + Math.max(0, cosines[i] ?? 0));
+  const hybridScores = keywordScores.map(
+    (score, i) => score / keywordScoreMax + Math.max(0, cosines[i] ?? 0),
+  );
   return messages.map(({ conversation }, i) => {
     const neighbours = [i - 1, i + 1].filter((at) => messages[at]?.conversation === conversation);
     const isRelated = [i, ...neighbours].some(
       (at) => (keywordScores[at] ?? 0) > 0 || (cosines[at] ?? 0) > COSINE_MIN,
     );
     return isRelated
-      ? (hybridScores[i] ?? 0) + NEIGHBOUR_SHARE * Math.max(0, ...neighbours.map((at) => hybridScores[at] ?? 0))
+      ? (hybridScores[i] ?? 0) +
+          NEIGHBOUR_SHARE * Math.max(0, ...neighbours.map((at) => hybridScores[at] ?? 0))
       : 0;
   });
 }

@@ -80,7 +80,8 @@ export class StepInput implements OpenInput {
   async read(): Promise<unknown> {
     const { dispatch, notes } = this.parts;
     const stepRecords = await this.loadRecords(notes.listParsed());
-    const records = stepRecords.length > 0 ? stepRecords : await this.loadRecords([dispatch.parsedInput]);
+    const records =
+      stepRecords.length > 0 ? stepRecords : await this.loadRecords([dispatch.parsedInput]);
     const last = records.at(-1);
     if (last === undefined) return this.parseFirstTime();
 
@@ -161,7 +162,8 @@ export class StepInput implements OpenInput {
   private async record(value: unknown): Promise<unknown> {
     const raw = readRawInput(this.parts.dispatch.input);
     const fullDiff = createDiff(value, raw);
-    const diff = utf8Length(JSON.stringify(fullDiff)) <= DIFF_BYTES_MAX ? fullDiff : UNSTORABLE_DIFF;
+    const diff =
+      utf8Length(JSON.stringify(fullDiff)) <= DIFF_BYTES_MAX ? fullDiff : UNSTORABLE_DIFF;
     const stored = applyDiff(diff, raw);
     await this.save(diff);
     if (!hasUnstorableParts(diff)) return stored;

@@ -95,7 +95,9 @@ async function runInSubprocess<T>({
     const isOutOfMemory = exitSignal === "SIGKILL" || /out of memory/i.test(stderr);
     const cause = /^\w*Error\b.*/m.exec(stderr)?.[0] ?? exitSignal ?? `exit code ${code}`;
     resolve({
-      stopped: isOutOfMemory ? `needed more than ${limits.memoryMib} MiB of memory` : `crashed (${cause})`,
+      stopped: isOutOfMemory
+        ? `needed more than ${limits.memoryMib} MiB of memory`
+        : `crashed (${cause})`,
     });
   });
   child.on("message", (message: FromJob) => {

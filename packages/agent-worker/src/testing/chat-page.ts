@@ -103,7 +103,11 @@ export class TestChatUi {
     const { readUIMessageStream } = await import("ai");
     const { messages } = this;
     const answerIndex = messages.length - Number(messages.at(-1)?.role === "assistant");
-    const message = messages[answerIndex] ?? { id: `message-${answerIndex + 1}`, role: "assistant", parts: [] };
+    const message = messages[answerIndex] ?? {
+      id: `message-${answerIndex + 1}`,
+      role: "assistant",
+      parts: [],
+    };
     const stream = ReadableStream.from(structuredClone(chunks) as UIMessageChunk[]);
     for await (const updatedMessage of readUIMessageStream({ message, stream })) {
       messages[answerIndex] = updatedMessage;

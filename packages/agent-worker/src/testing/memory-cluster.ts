@@ -240,7 +240,9 @@ export class MemoryCluster {
     const key = `${dispatch.task} ${dispatch.member}`;
     const cache = owner.isStillKept && new KeptSteps(1, () => 0);
     const resumed =
-      changes && owner.isStillKept?.() ? this.suspendedSteps.get(key)?.resume?.(changes) : undefined;
+      changes && owner.isStillKept?.()
+        ? this.suspendedSteps.get(key)?.resume?.(changes)
+        : undefined;
     const start =
       resumed ?? this.startUntracked(dispatch, this.sink, (text) => owner.warn(text), cache);
     if (cache !== undefined) this.suspendedSteps.set(key, start);
@@ -269,7 +271,8 @@ export class MemoryCluster {
   }
 
   private async propose(command: Command): Promise<CommandResult> {
-    const isWorkerAlive = (): boolean => !("fence" in command && this.lostFences.has(command.fence));
+    const isWorkerAlive = (): boolean =>
+      !("fence" in command && this.lostFences.has(command.fence));
     try {
       const sent = (isWorkerAlive() ? await this.owner.intercept?.(command) : undefined) ?? command;
       if (isWorkerAlive()) return "type" in sent ? this.leader.propose(this.inLogTime(sent)) : sent;

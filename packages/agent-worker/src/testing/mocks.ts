@@ -129,7 +129,11 @@ export class Mocks {
     });
   }
 
-  private mayBeMeantFor(mock: string, name: string, callKind: "tool" | "unrecorded tool" | "effect"): boolean {
+  private mayBeMeantFor(
+    mock: string,
+    name: string,
+    callKind: "tool" | "unrecorded tool" | "effect",
+  ): boolean {
     if (name.startsWith(UNDO + TOOL_PREFIX)) return this.isUnknownTool(mock, UNDO);
     if (callKind === "effect") return this.refusesTypos && isTypo(mock, name);
     // A tool that is not recorded may call `turn.effect` under its own name.

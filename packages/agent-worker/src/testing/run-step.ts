@@ -67,7 +67,10 @@ export async function runStepWith(
   const { dispatch, begin, outcome } = await attempt.run();
   const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
   attempt.test.reportMocks();
-  const ended = { ...EMPTY_RUN, ...describeOutcome(validateHandoff(team, outcome), attempt.question) };
+  const ended = {
+    ...EMPTY_RUN,
+    ...describeOutcome(validateHandoff(team, outcome), attempt.question),
+  };
   const journal = effects.map((entry) => withWholeText(cluster, entry));
   const run: StepRun = {
     ...readHandoffInput(outcome, journal),
@@ -100,7 +103,12 @@ class Attempt {
   private latestStart: LatestStart | undefined;
   private isOver = false;
 
-  constructor(adapters: TestAdapters, team: TeamDefinition, options: StepGiven, isInRounds: boolean) {
+  constructor(
+    adapters: TestAdapters,
+    team: TeamDefinition,
+    options: StepGiven,
+    isInRounds: boolean,
+  ) {
     this.options = options;
     this.isInRounds = isInRounds;
     this.rounds = [...(options.after?.rounds ?? [])];
@@ -123,7 +131,9 @@ class Attempt {
    */
   get seen(): Pick<StepRun, "prompts" | "modelRequests" | "effects" | "toolCalls" | "deltas"> {
     const { starts } = this.test;
-    const lastStarts = starts.filter(({ dispatch }, i) => starts[i + 1]?.dispatch.step !== dispatch.step);
+    const lastStarts = starts.filter(
+      ({ dispatch }, i) => starts[i + 1]?.dispatch.step !== dispatch.step,
+    );
     return {
       prompts: lastStarts.flatMap(({ prompts }) => prompts),
       modelRequests: (this.isInRounds ? starts : lastStarts).flatMap(
@@ -139,7 +149,8 @@ class Attempt {
     const { cluster } = this.test;
     const { leader } = cluster;
     const answers = [...(this.options.answers ?? [])];
-    for (const [name, data] of Object.entries(this.options.signals ?? {})) leader.signal(name, data);
+    for (const [name, data] of Object.entries(this.options.signals ?? {}))
+      leader.signal(name, data);
     for (leader.assign(); ; ) {
       await cluster.quiet();
       const waiting = this.isOver ? [] : leader.waiting();

@@ -56,7 +56,11 @@ export function modelsOf(
           calls: scriptedCalls,
           ...rest
         } = typeof scripted === "string" ? { text: scripted } : scripted;
-        const tools = scriptedCalls?.map((call, i) => ({ id: `call-${n}-${i + 1}`, input: {}, ...call }));
+        const tools = scriptedCalls?.map((call, i) => ({
+          id: `call-${n}-${i + 1}`,
+          input: {},
+          ...call,
+        }));
         return {
           tokensIn: countTokens(request.prompt),
           tokensOut: countTokens(text),

@@ -251,7 +251,8 @@ function reserveCalls(
       "turn.fanOut",
       `at most ${max} calls of agents elsewhere are allowed, not ${remoteCalls}`,
     );
-  if (teamCalls > max) throw invalid("turn.fanOut", `at most ${max} calls are allowed, not ${teamCalls}`);
+  if (teamCalls > max)
+    throw invalid("turn.fanOut", `at most ${max} calls are allowed, not ${teamCalls}`);
   const callsSoFar = callCount.planned + countOtherEffects();
   if (callsSoFar + teamCalls > max) {
     const message = `turn.fanOut: a step may make ${max} effects and calls. This one has made ${callsSoFar}, so hand off before it calls ${teamCalls} more`;

@@ -37,7 +37,12 @@ export async function askPerson(
     ...(id === undefined ? {} : { id }),
     ...(answer === undefined ? {} : { answer }),
   };
-  return askUntilFits(text, questionOptions, (given) => validateAnswer(given, options, answer), journal);
+  return askUntilFits(
+    text,
+    questionOptions,
+    (given) => validateAnswer(given, options, answer),
+    journal,
+  );
 }
 
 /**

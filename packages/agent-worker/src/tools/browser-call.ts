@@ -44,6 +44,8 @@ export async function callInBrowser(
       ? { value: answer.output }
       : await parseBySchema(tool.outputSchema, answer.output as never);
   if ("problem" in parsed)
-    throw new Error(`The page's result does not fit the tool's \`outputSchema\`: ${parsed.problem}`);
+    throw new Error(
+      `The page's result does not fit the tool's \`outputSchema\`: ${parsed.problem}`,
+    );
   return parsed.value;
 }

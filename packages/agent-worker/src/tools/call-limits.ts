@@ -41,7 +41,11 @@ export function createCallLimiter(
   return async (callSignal) => {
     const resumeClock = ports.pause();
     try {
-      const release = await acquireSlot(`key ${key}`, AbortSignal.any([ports.signal(), callSignal]), { limits });
+      const release = await acquireSlot(
+        `key ${key}`,
+        AbortSignal.any([ports.signal(), callSignal]),
+        { limits },
+      );
       return () => release({});
     } finally {
       resumeClock();

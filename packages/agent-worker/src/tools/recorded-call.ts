@@ -46,7 +46,9 @@ export async function callAsEffect(
     const effect: EffectCall = {
       ...common,
       input:
-        answers.length === 0 ? recordedInput : { input: recordedInput, answers: answers.map(({ value }) => value) },
+        answers.length === 0
+          ? recordedInput
+          : { input: recordedInput, answers: answers.map(({ value }) => value) },
       ...(id === undefined ? {} : { id: answers.length === 0 ? id : `${id} ${answers.length}` }),
       onRepeat() {
         isRepeat = true;

@@ -89,7 +89,10 @@ export class RemoteCall {
     this.deadlineAt = first.at + deadlineMs;
     const undo = async (): Promise<void> => (await this.connect()).cancel(first.id);
     if (OPEN_STATES.has(first.state))
-      await this.effect({ ...this.describeNextEffect("poll", "a2a.open", first), undo }, async () => null); // R4
+      await this.effect(
+        { ...this.describeNextEffect("poll", "a2a.open", first), undo },
+        async () => null,
+      ); // R4
     let snapshot: TaskSnapshot = first;
     for (let since = snapshot.at; snapshot.state !== "completed"; ) {
       const last = snapshot;
@@ -136,7 +139,10 @@ export class RemoteCall {
     return this.effect(call, async (agent, key) => {
       const current = await agent.get(snapshot.id);
       // Send the answer only if its question is still open (rule R3).
-      const isOpen = current.state === INPUT_REQUIRED && this.answeredQuestions.has(current.mark) && Date.now() < this.deadlineAt;
+      const isOpen =
+        current.state === INPUT_REQUIRED &&
+        this.answeredQuestions.has(current.mark) &&
+        Date.now() < this.deadlineAt;
       return {
         ...(isOpen ? await agent.send(key, textOf(answer as never), current) : current),
         at: Date.now(),
@@ -165,7 +171,10 @@ export class RemoteCall {
     }
   }
 
-  private async throwIfFailedOrLate(agent: RemoteAgent, { id, state, text }: RemoteTask): Promise<void> {
+  private async throwIfFailedOrLate(
+    agent: RemoteAgent,
+    { id, state, text }: RemoteTask,
+  ): Promise<void> {
     if (state === "completed" || (OPEN_STATES.has(state) && Date.now() < this.deadlineAt)) return;
     if (OPEN_STATES.has(state)) await agent.cancel(id);
     const reason =

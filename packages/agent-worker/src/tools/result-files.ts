@@ -54,7 +54,9 @@ export async function storeResultFiles(
   const parts = outputSchema.safeParse(output).data?.value ?? [];
   const inline = parts.filter((part) => part.type !== "text");
   // With older defaults, a file that providers accept as it is stays in the result.
-  const shouldStore = inline.some((file) => defaults.storesToolPictures || !isAcceptedByProviders(file));
+  const shouldStore = inline.some(
+    (file) => defaults.storesToolPictures || !isAcceptedByProviders(file),
+  );
   if (!shouldStore || inline.some(isAudioOrVideo)) return output;
 
   const textBytes = parts.reduce(

@@ -244,8 +244,9 @@ async function needsApproval(use: ToolUse, ports: ToolPorts): Promise<boolean> {
   const { facts, user } = ports.stepTurn;
   const toolOptions = createToolOptions(use, { facts, user }) as never;
   return (
-    (await ports.effects.run(effect, async () => Boolean(await approvalOption(input as never, toolOptions)))) ===
-    true
+    (await ports.effects.run(effect, async () =>
+      Boolean(await approvalOption(input as never, toolOptions)),
+    )) === true
   );
 }
 

@@ -109,7 +109,8 @@ export class ToolFacts {
           if (thisTry.copy !== undefined) return thisTry.copy.facts;
           call.onRead();
           thisTry.copy = new FactCopy(ordersCalls ? readNewest() : this.readWith(changedBefore));
-          if (ordersCalls && thisTry === latestTry) this.addFollower(call, thisTry.copy, readNewest);
+          if (ordersCalls && thisTry === latestTry)
+            this.addFollower(call, thisTry.copy, readNewest);
           return thisTry.copy.facts;
         };
       },
@@ -143,7 +144,8 @@ export class ToolFacts {
         const names = Object.keys(changes);
         // Changes that were recorded without call ordering can be merged only with others of that
         // kind.
-        const isInOrder = overwritten !== undefined || names.some((name) => name in this.appliedChanges);
+        const isInOrder =
+          overwritten !== undefined || names.some((name) => name in this.appliedChanges);
         if (isInOrder) this.appliedChanges = { ...this.appliedChanges, ...changes };
         this.updateCopies();
         this.reportLosses(call, isInOrder ? (overwritten ?? []) : merge(changes));

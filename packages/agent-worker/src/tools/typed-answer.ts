@@ -25,7 +25,8 @@ export async function parseOutput(text: string, schema: AnswerSchema<unknown>): 
     }
     const result = await checkBySchema(content, schema);
     const unwrapped = "value" in result ? undefined : unwrapOutput(content);
-    const unwrappedResult = unwrapped === undefined ? result : await checkBySchema(unwrapped, schema);
+    const unwrappedResult =
+      unwrapped === undefined ? result : await checkBySchema(unwrapped, schema);
     return "value" in unwrappedResult ? unwrappedResult : result;
   }
   return { problem };

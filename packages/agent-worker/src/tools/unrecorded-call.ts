@@ -38,7 +38,11 @@ export async function runUnrecorded(
   // The effects of a nested tool count for the outermost one.
   if (enclosingTool.getStore() !== undefined) return execute();
   const digestEffect = (call: EffectCall): string =>
-    digestCall(name, [recordedInput, call.name, call.id ?? serializeInput(call.name, call.input).value]);
+    digestCall(name, [
+      recordedInput,
+      call.name,
+      call.id ?? serializeInput(call.name, call.input).value,
+    ]);
   const enclosing: EnclosingTool = {
     name,
     input: asJson(recordedInput),

@@ -84,11 +84,15 @@ class Folder {
       sums.flatMap(([path, sha256]) => (knownHashes.has(sha256) ? [] : [[sha256, path] as const])),
     );
     if (
-      [...newPathsByHash.values()].reduce((sum, path) => sum + Number(sizeByPath.get(path) ?? 0), 0) > bytesMax
+      [...newPathsByHash.values()].reduce(
+        (sum, path) => sum + Number(sizeByPath.get(path) ?? 0),
+        0,
+      ) > bytesMax
     )
       return { files: "too large" };
     const contents = new Map<string, Uint8Array>();
-    for (const [sha256, path] of newPathsByHash) contents.set(sha256, await this.downloadFile(path, sha256));
+    for (const [sha256, path] of newPathsByHash)
+      contents.set(sha256, await this.downloadFile(path, sha256));
     const executables = new Map(executable);
     const files = [
       ...folders.map(([path]) => ({ path })),
@@ -115,12 +119,17 @@ class Folder {
  * backslash if it has escaped the name.
  */
 function parseListing(text: string): readonly (readonly [path: string, word: string])[] {
-  return [...text.matchAll(/^(\\?) *(\w*) *\.\/(.+)$/gm)].map(([, escapePrefix, word = "", path = ""]) => [
-    escapePrefix === ""
-      ? path
-      : path.replace(/\\(.)/g, (_all, letter: string) => ({ n: "\n", r: "\r" })[letter] ?? letter),
-    word,
-  ]);
+  return [...text.matchAll(/^(\\?) *(\w*) *\.\/(.+)$/gm)].map(
+    ([, escapePrefix, word = "", path = ""]) => [
+      escapePrefix === ""
+        ? path
+        : path.replace(
+            /\\(.)/g,
+            (_all, letter: string) => ({ n: "\n", r: "\r" })[letter] ?? letter,
+          ),
+      word,
+    ],
+  );
 }
 
 export function sandboxShell(sandbox: Sandbox, warn: (message: string) => void): Shell {

@@ -180,7 +180,10 @@ export class WorkspaceFiles {
       };
       const preferredPath = isPath(name) ? name : "file";
       const path = isFree(preferredPath) ? preferredPath : findNumberedPath(preferredPath, isFree);
-      await this.storeChanges(map, new Map([[path, { kind: "file", id, type, bytes, isUpload: true }]]));
+      await this.storeChanges(
+        map,
+        new Map([[path, { kind: "file", id, type, bytes, isUpload: true }]]),
+      );
       return path;
     });
   }
@@ -188,7 +191,9 @@ export class WorkspaceFiles {
   remove(path: string): Promise<void> {
     return this.runExclusive((map) => {
       this.checkWritable(path);
-      const paths = [...this.listVisible(map).keys()].filter((one) => `${one}/`.startsWith(`${path}/`));
+      const paths = [...this.listVisible(map).keys()].filter((one) =>
+        `${one}/`.startsWith(`${path}/`),
+      );
       return this.storeChanges(map, new Map(paths.map((one) => [one, REMOVED])));
     });
   }
@@ -203,7 +208,9 @@ export class WorkspaceFiles {
       const before = this.listVisible(map);
       const skills = this.ports.skills?.files ?? [];
       const stored = new Map(
-        [...before.values()].flatMap((one) => (one.kind === "file" ? [[getFileHash(one), one]] : [])),
+        [...before.values()].flatMap((one) =>
+          one.kind === "file" ? [[getFileHash(one), one]] : [],
+        ),
       );
       const read = async (sha256: string): Promise<Uint8Array> =>
         skills.find((file) => file.sha256 === sha256)?.content ??
@@ -211,7 +218,12 @@ export class WorkspaceFiles {
       const files: readonly ShellFile[] = [
         ...[...before].map(([path, one]) =>
           one.kind === "file"
-            ? { path, sha256: getFileHash(one), size: one.bytes, isExecutable: one.isExecutable === true }
+            ? {
+                path,
+                sha256: getFileHash(one),
+                size: one.bytes,
+                isExecutable: one.isExecutable === true,
+              }
             : { path },
         ),
         ...skills.map(({ path, sha256, content }) => ({
@@ -243,7 +255,9 @@ export class WorkspaceFiles {
       });
       if (after === undefined || after === "too large")
         return discardChanges(after === undefined ? refusal : FULL);
-      const storableFiles = after.filter(({ path }) => isPath(path) && !this.isInSkillsFolder(path));
+      const storableFiles = after.filter(
+        ({ path }) => isPath(path) && !this.isInSkillsFolder(path),
+      );
       const changes = await diffFiles(
         before,
         storableFiles,
@@ -277,7 +291,10 @@ export class WorkspaceFiles {
     const unstored = [...requestedChanges].flatMap(([path, one]) =>
       "content" in one ? [[path, one] as const] : [],
     );
-    const store = async ([path, { content, ...file }]: readonly [string, UnstoredFile]): Promise<void> => {
+    const store = async ([path, { content, ...file }]: readonly [
+      string,
+      UnstoredFile,
+    ]): Promise<void> => {
       const { id, type } = content.length === 0 ? file : await this.ports.store(content, path);
       changes.set(path, { ...file, id, type });
     };

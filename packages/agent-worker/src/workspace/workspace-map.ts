@@ -197,7 +197,10 @@ export function checkSize(before: WorkspaceMap, after: WorkspaceMap): void {
     const countedEntries = [...contentsOf(map).values()].filter(
       (one) => one.kind !== "file" || one.isUpload !== true,
     );
-    return [countedEntries.reduce((sum, one) => sum + (one.kind === "file" ? one.bytes : 0), 0), countedEntries.length];
+    return [
+      countedEntries.reduce((sum, one) => sum + (one.kind === "file" ? one.bytes : 0), 0),
+      countedEntries.length,
+    ];
   };
   const [[bytes, files], [bytesBefore, filesBefore]] = [measure(after), measure(before)];
   if (
@@ -209,7 +212,8 @@ export function checkSize(before: WorkspaceMap, after: WorkspaceMap): void {
 
 /** @throws TriadError TRIAD_WORKSPACE_PATH */
 export function pathOf(rawPath: string): string {
-  const path = typeof rawPath === "string" ? posix.relative(HOME, posix.resolve(HOME, rawPath)) : "";
+  const path =
+    typeof rawPath === "string" ? posix.relative(HOME, posix.resolve(HOME, rawPath)) : "";
   if (isPath(path)) return path;
   const rule = `a path is relative, stays in the workspace, and has at most ${PATH_LENGTH_MAX} characters`;
   throw new TriadError(

@@ -86,7 +86,10 @@ const createBashTool = (description: string): Tool =>
       });
     },
   });
-const [SIMULATED_BASH, REAL_BASH] = [createBashTool(`${BASH_DESCRIPTION} ${SIMULATED}`), createBashTool(BASH_DESCRIPTION)];
+const [SIMULATED_BASH, REAL_BASH] = [
+  createBashTool(`${BASH_DESCRIPTION} ${SIMULATED}`),
+  createBashTool(BASH_DESCRIPTION),
+];
 const SIMULATED_BASH_WITH_LIMITS = createBashTool(`${BASH_DESCRIPTION} ${SIMULATED} ${LIMITS}`);
 
 /** An author's tool of the same name wins. */

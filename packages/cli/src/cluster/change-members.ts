@@ -75,7 +75,10 @@ export class ManagedMembers {
   }
 
   /** Chooses a free name, and the lowest free port from the cluster's first port on. */
-  private async planJoiner(view: ClusterMembersView, replaces: string | undefined): Promise<Joiner> {
+  private async planJoiner(
+    view: ClusterMembersView,
+    replaces: string | undefined,
+  ): Promise<Joiner> {
     const { coordinators } = view;
     const joining = coordinators.find(({ role }) => role === "learner");
     if (joining !== undefined)
@@ -121,7 +124,8 @@ export class ManagedMembers {
       if (view !== undefined && member?.role === "voter") {
         const hasLeft =
           replaces === undefined || !view.coordinators.some((one) => one.id === replaces);
-        if (hasLeft && (replaces === undefined || this.findChild(replaces) === undefined)) return view;
+        if (hasLeft && (replaces === undefined || this.findChild(replaces) === undefined))
+          return view;
         say(
           hasLeft
             ? `${replaces} has left the cluster and is stopping`

@@ -58,10 +58,17 @@ export async function readCoordinatorFolder(
   if (joined !== undefined) return joined;
   if (clusterFileIdentity === undefined || clusterFileEntry === undefined) {
     const ids =
-      clusterFileIdentity?.coordinators.map((one) => one.id).join(", ") ?? "the coordinators in --cluster-file";
+      clusterFileIdentity?.coordinators.map((one) => one.id).join(", ") ??
+      "the coordinators in --cluster-file";
     throw new TriadError("TRIAD_USAGE", `--id must be one of ${ids}, not "${id}"`);
   }
-  return { ...withAddress(clusterFileIdentity, { ...clusterFileEntry, http: http ?? clusterFileEntry.http }), bootstrap };
+  return {
+    ...withAddress(clusterFileIdentity, {
+      ...clusterFileEntry,
+      http: http ?? clusterFileEntry.http,
+    }),
+    bootstrap,
+  };
 }
 
 /** Undefined if neither --advertise, nor the cluster file, nor a port gives an address. */

@@ -94,13 +94,19 @@ export async function removeNext(context: Deploying, plan: ClusterPlan): Promise
   await drainVersion(context, next.version);
 }
 
-function findRunningVersion({ workers }: ClusterView, children: readonly ChildState[]): string | undefined {
+function findRunningVersion(
+  { workers }: ClusterView,
+  children: readonly ChildState[],
+): string | undefined {
   const pids = new Set(children.map(({ process }) => process?.pid));
   return workers.find(({ pid, state }) => state === "up" && pids.has(pid))?.version;
 }
 
 /** D1. Resolves when all workers of the version are up. */
-async function waitForWorkers({ files, client, say }: Deploying, next: NextVersion): Promise<string> {
+async function waitForWorkers(
+  { files, client, say }: Deploying,
+  next: NextVersion,
+): Promise<string> {
   const until = performance.now() + START_MS_MAX;
   const workerCount = countWorkers(readPlan(files), next);
   for (;;) {
@@ -111,7 +117,10 @@ async function waitForWorkers({ files, client, say }: Deploying, next: NextVersi
       ({ deaths, lastDeath }) => deaths >= CRASH_LOOP_DEATHS || lastDeath === "final",
     );
     if (broken !== undefined)
-      throw createDeployError(`${broken.name} can't start (${broken.lastExit ?? "it ended"})`, broken.logFile);
+      throw createDeployError(
+        `${broken.name} can't start (${broken.lastExit ?? "it ended"})`,
+        broken.logFile,
+      );
     const view = await client.cluster();
     const up = new Set(
       view.workers.flatMap(({ pid, state, version }) =>

@@ -112,8 +112,12 @@ export function refuseRunning(files: ClusterFiles, extraAdvice: string = ""): vo
 }
 
 /** The data directory's identity with the current addresses, or a new one. */
-function buildIdentity(settings: UpSettings, storedIdentity: ClusterIdentity | undefined): ClusterIdentity {
-  const count = settings.coordinators ?? storedIdentity?.coordinators.length ?? COORDINATORS_DEFAULT;
+function buildIdentity(
+  settings: UpSettings,
+  storedIdentity: ClusterIdentity | undefined,
+): ClusterIdentity {
+  const count =
+    settings.coordinators ?? storedIdentity?.coordinators.length ?? COORDINATORS_DEFAULT;
   if (storedIdentity !== undefined && storedIdentity.coordinators.length !== count) {
     throw new TriadError(
       "TRIAD_NOT_AVAILABLE",
@@ -129,7 +133,9 @@ function buildIdentity(settings: UpSettings, storedIdentity: ClusterIdentity | u
     );
   const urls = Array.from({ length: count }, (_, index) => {
     const port =
-      firstPort === undefined ? portOf(storedIdentity?.coordinators[index]?.http ?? "") : firstPort + index;
+      firstPort === undefined
+        ? portOf(storedIdentity?.coordinators[index]?.http ?? "")
+        : firstPort + index;
     return `http://${callableHost(settings.host)}:${port}`;
   });
   if (storedIdentity === undefined) return mintIdentity(urls);

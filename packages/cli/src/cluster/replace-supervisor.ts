@@ -45,7 +45,8 @@ export async function replaceSupervisor(files: ClusterFiles, team: string): Prom
   const newSupervisor = startSupervisor(plan, files, ["--adopt"]);
   while ((newSupervisor.exitCode ?? newSupervisor.signalCode) === null) {
     const state = readState(files.stateFile);
-    if (state?.supervisor.pid === newSupervisor.pid && state?.children.length === children.length) return;
+    if (state?.supervisor.pid === newSupervisor.pid && state?.children.length === children.length)
+      return;
     await pause(POLL_MS);
   }
   const message = `the new supervisor did not start (log: ${files.logFile("supervisor")}). The cluster still runs, but nobody restarts its processes; run \`triad down\` and \`triad up\``;

@@ -112,7 +112,9 @@ export async function stopCluster(
   }
   const survivors = runningProcesses(files);
   if (survivors.length > 0)
-    throw new Error(`processes ${survivors.map(({ pid }) => pid).join(", ")} of the cluster do not end`);
+    throw new Error(
+      `processes ${survivors.map(({ pid }) => pid).join(", ")} of the cluster do not end`,
+    );
   files.removeRunFiles();
   onCut?.(abortedSteps);
   return endedPids.size;

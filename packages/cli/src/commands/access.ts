@@ -87,8 +87,10 @@ export async function runKeysRevoke(names: readonly string[], flags: Flags): Pro
   return EXIT.done;
 }
 
-const formatLimit = (limit: number | undefined, format: (value: number) => string = String): string =>
-  limit === undefined ? "" : ` of ${format(limit)}`;
+const formatLimit = (
+  limit: number | undefined,
+  format: (value: number) => string = String,
+): string => (limit === undefined ? "" : ` of ${format(limit)}`);
 
 const formatTenantRow = ({
   space,
@@ -154,7 +156,12 @@ export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<n
     ...(steps === undefined ? {} : { steps: unwrapFlag("--steps", parseWhole(steps, 0, 65_536)) }),
     ...(tasksPerMinute === undefined
       ? {}
-      : { tasksPerMinute: unwrapFlag("--tasks-per-minute", parseWhole(tasksPerMinute, 0, 1_000_000)) }),
+      : {
+          tasksPerMinute: unwrapFlag(
+            "--tasks-per-minute",
+            parseWhole(tasksPerMinute, 0, 1_000_000),
+          ),
+        }),
     ...(fileMib === undefined
       ? {}
       : { fileMib: unwrapFlag("--file-mib", parseWhole(fileMib, 0, 1_000_000_000)) }),

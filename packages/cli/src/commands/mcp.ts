@@ -56,7 +56,13 @@ export async function runMcp(flags: ClusterFlags): Promise<number> {
     if (id === undefined && !cancels) continue;
     const stop = new AbortController();
     const key = id ?? stop;
-    const done = forward(line, id, urls, { ...sessionHeaders, ...buildMcpHeaders(message) }, stop.signal)
+    const done = forward(
+      line,
+      id,
+      urls,
+      { ...sessionHeaders, ...buildMcpHeaders(message) },
+      stop.signal,
+    )
       .catch((error: unknown) => {
         if (id === undefined) note(`The call was not cancelled: ${messageOf(error)}`);
         else if (!stop.signal.aborted) fail(id, RPC_INTERNAL_ERROR, error);
@@ -144,7 +150,11 @@ async function printResponse(response: Response, id: unknown): Promise<void> {
     const isJson = response.headers.get("content-type")?.startsWith("application/json");
     if (!response.ok && !isJson) throw new Error(describeProxyAnswer(response.status));
     const message = (await response.json()) as Message;
-    if (id === undefined || response.status === SERVICE_UNAVAILABLE || message.jsonrpc === undefined)
+    if (
+      id === undefined ||
+      response.status === SERVICE_UNAVAILABLE ||
+      message.jsonrpc === undefined
+    )
       throw new Error(JSON.stringify(message));
     // The server rejects a wrong key before it reads the request's id, so the id is added here.
     return jsonLine({ ...message, id });

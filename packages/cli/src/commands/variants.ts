@@ -76,7 +76,9 @@ function showAgent({ agent, learnsFrom, variants, history = [] }: AgentVariantsV
           `${name} was stopped: ${stopped.reason}. To start it anew: ${hint(`variants start ${name} --agent ${agent}`)}`,
         ],
   );
-  const variantTable = table(COLUMNS, rows, { optional: ["CONVERSATIONS", "TOOK", "OVER TIME", "COST"] });
+  const variantTable = table(COLUMNS, rows, {
+    optional: ["CONVERSATIONS", "TOOK", "OVER TIME", "COST"],
+  });
   return [
     `${styled("bold", agent)} learns from ${learnsFrom === RATING_SCORE ? "people's ratings" : learnsFrom}`,
     variantTable,

@@ -29,7 +29,11 @@ export async function checkServers(addresses: string, where: string): Promise<Fi
   return partitionFinding === undefined ? findings : [...findings, partitionFinding];
 }
 
-async function checkServer(address: string, allAddresses: string, where: string): Promise<Finding[]> {
+async function checkServer(
+  address: string,
+  allAddresses: string,
+  where: string,
+): Promise<Finding[]> {
   const shown = shownNatsUrl(address);
   try {
     let [info, rttMs] = await timeProbe(address, allAddresses);

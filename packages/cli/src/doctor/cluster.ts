@@ -68,7 +68,9 @@ export async function lookAt(http: string, token: string | undefined): Promise<C
     return {
       http,
       problem:
-        error instanceof DOMException ? `no answer in ${PROBE_TIMEOUT_MS} ms` : messageOf(causeOf(error)),
+        error instanceof DOMException
+          ? `no answer in ${PROBE_TIMEOUT_MS} ms`
+          : messageOf(causeOf(error)),
     };
   }
 }
@@ -118,7 +120,11 @@ export function judgeCluster(probes: readonly CoordinatorLook[]): Finding[] {
   ].filter((finding) => finding !== undefined);
 }
 
-function judgeReach(probes: readonly CoordinatorLook[], view: ClusterView, failures: string): Finding {
+function judgeReach(
+  probes: readonly CoordinatorLook[],
+  view: ClusterView,
+  failures: string,
+): Finding {
   const { cluster, coordinators } = view;
   const up = probes.filter(({ view }) => view !== undefined).length;
   const down = coordinators.filter(({ role }) => role === "down").map(({ id }) => id);

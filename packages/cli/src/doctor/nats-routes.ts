@@ -24,7 +24,9 @@ export async function reachedThrough(
   all: string,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const entries = await Promise.all(
-    servers.map(async (server) => [shownNatsUrl(server), await discoverCoordinators(server, all)] as const),
+    servers.map(
+      async (server) => [shownNatsUrl(server), await discoverCoordinators(server, all)] as const,
+    ),
   );
   return new Map(entries);
 }

@@ -72,7 +72,9 @@ export class SourceWatch implements Disposable {
   refresh(): void {
     this.code = new Map([...this.options.code()].map(([url, text]) => [fileURLToPath(url), text]));
     this.loadedAtMs = Date.now();
-    this.codeFolders = new Set([this.options.team, ...this.code.keys()].map((file) => dirname(file)));
+    this.codeFolders = new Set(
+      [this.options.team, ...this.code.keys()].map((file) => dirname(file)),
+    );
     const teamFolders = [...this.codeFolders, ...[...this.codeFolders].flatMap(listSubfolders)];
     for (const file of this.options.files ?? []) {
       this.extraFiles.set(file, file);
@@ -167,7 +169,9 @@ export class SourceWatch implements Disposable {
   }
 
   private isWrittenByPrograms(file: string): boolean {
-    return (this.changeTimes.get(file)?.length ?? 0) >= CHANGES_MAX || existsSync(recordFileOf(file));
+    return (
+      (this.changeTimes.get(file)?.length ?? 0) >= CHANGES_MAX || existsSync(recordFileOf(file))
+    );
   }
 
   private flushChanges(): void {

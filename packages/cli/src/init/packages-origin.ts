@@ -29,7 +29,8 @@ export function originOf(packageFolder: string): Origin {
   // may only be above the working directory.
   for (const folder of [...listParents(dirname(modules)), ...listParents(process.cwd())]) {
     const specifier = findSpecifier(readJson(join(folder, "package.json")));
-    if (specifier !== undefined) return parseSpecifier(specifier, folder, readCommit(packageFolder));
+    if (specifier !== undefined)
+      return parseSpecifier(specifier, folder, readCommit(packageFolder));
   }
   const resolved = globalInstallation(readJson(join(modules, ".package-lock.json")));
   if (resolved === undefined) return { kind: "unknown" };
@@ -84,7 +85,8 @@ function readCommit(packageFolder: string): string | undefined {
 
 /** @param folder the folder that a relative path starts from */
 function parseSpecifier(specifier: string, folder: string, commit: string | undefined): Origin {
-  if (/^[\d^~<>=*]|^latest$/.test(specifier) && !specifier.startsWith("~/")) return { kind: "registry" };
+  if (/^[\d^~<>=*]|^latest$/.test(specifier) && !specifier.startsWith("~/"))
+    return { kind: "registry" };
   if (specifier.endsWith(".tgz") && !/^https?:/.test(specifier))
     return { kind: "tarball", file: resolve(folder, specifier.replace(/^file:/, "")) };
   if (!/[/]/.test(specifier)) return { kind: "unknown" }; // `workspace:*`, `catalog:`

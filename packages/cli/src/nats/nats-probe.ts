@@ -72,7 +72,10 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
     };
     const unreachable = (why: string): void =>
       settle(
-        new TriadError("TRIAD_NATS_UNREACHABLE", `no nats-server answers at ${redactedUrl} (${why})`),
+        new TriadError(
+          "TRIAD_NATS_UNREACHABLE",
+          `no nats-server answers at ${redactedUrl} (${why})`,
+        ),
       );
     const onData = (chunk: Buffer): void => {
       text += chunk.toString("utf8");

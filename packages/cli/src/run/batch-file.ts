@@ -119,7 +119,8 @@ export function readBatch(
       "TRIAD_USAGE",
       `${name} contains no tasks; write one JSON object per line, as for POST /v1/tasks`,
     );
-  const toCanonicalJson = (line: BatchLine): string => `${sortedJson(JSON.parse(decodeLine(bytes, line)))}\n`;
+  const toCanonicalJson = (line: BatchLine): string =>
+    `${sortedJson(JSON.parse(decodeLine(bytes, line)))}\n`;
   return {
     hashesOf: (subset) => ({
       hash: subset
@@ -128,7 +129,10 @@ export function readBatch(
       writtenHash: hashRawLines(bytes, subset),
     }),
     digestOf: (line) =>
-      createHash("sha256").update(toCanonicalJson(line)).digest("base64url").slice(0, DIGEST_LENGTH),
+      createHash("sha256")
+        .update(toCanonicalJson(line))
+        .digest("base64url")
+        .slice(0, DIGEST_LENGTH),
     hash: hash.digest("hex"),
     writtenHash: hashRawLines(bytes, lines),
     fileHash: createHash("sha256").update(file).digest("hex"),
@@ -208,13 +212,15 @@ function readLine(
   if (typeof value !== "object" || value === null || Array.isArray(value))
     return "is not a JSON object";
   const unsafeNumber = longNumberIn(text);
-  if (unsafeNumber !== undefined) return `${unsafeNumber.path.join(".")}: ${longNumberProblem(unsafeNumber)}`;
+  if (unsafeNumber !== undefined)
+    return `${unsafeNumber.path.join(".")}: ${longNumberProblem(unsafeNumber)}`;
   const { id, ...body } = value as { id?: unknown; conversation?: string };
   if (id !== undefined && !isOwnId(id))
     return `id: must be a number, or a text of at most ${OWN_ID_LENGTH_MAX} characters`;
   const validationError = check(withInputText(body));
   // The final period is removed, because the caller joins several problems into one sentence.
-  if (validationError !== undefined) return addOffendingValues(validationError.message.replace(/\.$/, ""), body);
+  if (validationError !== undefined)
+    return addOffendingValues(validationError.message.replace(/\.$/, ""), body);
   return {
     ...range,
     task: value,

@@ -70,7 +70,9 @@ export function progressLine(
     `${Math.floor(share * 100)}%`,
     ...(perSecond === undefined ? [] : [`${perSecond.toFixed(perSecond < 10 ? 1 : 0)}/s`]),
     ...(waiting === 0 ? [] : [`${waiting} ${waiting === 1 ? "waits" : "wait"} for a person`]),
-    ...(perSecond === undefined || remaining <= 0 ? [] : [`${formatClock(remaining / perSecond)} left`]),
+    ...(perSecond === undefined || remaining <= 0
+      ? []
+      : [`${formatClock(remaining / perSecond)} left`]),
     `${counts.running - waiting} running`,
     ...(counts.failed + counts.refused === 0 ? [] : [`${counts.failed + counts.refused} failed`]),
   ].join("  ");

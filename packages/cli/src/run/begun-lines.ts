@@ -44,7 +44,9 @@ export function begunLines(
     if (header.input === hash) return renumber(lines);
     return header.input === writtenHash ? lines : undefined;
   };
-  return confirmByHash(batch.lines.slice(0, header.lines)) ?? confirmByHash(linesWithResults(out, batch));
+  return (
+    confirmByHash(batch.lines.slice(0, header.lines)) ?? confirmByHash(linesWithResults(out, batch))
+  );
 }
 
 /** The line for each wanted key. Lines with the same key are taken in their order. */

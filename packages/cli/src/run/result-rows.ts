@@ -46,7 +46,8 @@ export async function readRows(
       // The last row may lack its line ending, so it is held back until it is known to be complete.
       if (bytes === size) lastRow = cells;
       else wholeBytes = bytes;
-      if (rowCount++ > 0 && lastRow === undefined && cells.some((cell) => cell !== "")) onRow(cells);
+      if (rowCount++ > 0 && lastRow === undefined && cells.some((cell) => cell !== ""))
+        onRow(cells);
       return null;
     },
   });
@@ -83,7 +84,9 @@ export async function readRows(
   const isComplete =
     lastByte === NEWLINE ||
     isHeader ||
-    (lastRow.length === columns.length && columns.at(-1) === "task" && TASK_ID.test(lastRow.at(-1) ?? ""));
+    (lastRow.length === columns.length &&
+      columns.at(-1) === "task" &&
+      TASK_ID.test(lastRow.at(-1) ?? ""));
   if (!isComplete) return { wholeBytes };
   if (!isHeader && lastRow.some((cell) => cell !== "")) onRow(lastRow);
   if (lastByte === NEWLINE) return { wholeBytes: size };

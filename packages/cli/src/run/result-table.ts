@@ -102,7 +102,9 @@ export class ResultTable {
 
   /** A result as a row without its final newline, which the appender adds. */
   row(result: LineResult): string {
-    this.#linesByNumber ??= new Map(this.#batch.lines.map((lineRange) => [lineRange.line, lineRange]));
+    this.#linesByNumber ??= new Map(
+      this.#batch.lines.map((lineRange) => [lineRange.line, lineRange]),
+    );
     const lineRange = this.#linesByNumber.get(result.line);
     const { error } = result;
     const cells: Readonly<Record<Column, string | number | null>> = {

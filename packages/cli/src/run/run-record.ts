@@ -70,7 +70,9 @@ export function numberedAsBegun(out: string, batch: Batch): Batch {
   const header = existsSync(file) ? parseRecordFile(file).header : undefined;
   const earlierLines = header && begunLines(out, header, batch);
   if (earlierLines === undefined) return batch;
-  const earlierByOffset = new Map(earlierLines.map((line, i) => [line.start, { ...line, place: i + 1 }]));
+  const earlierByOffset = new Map(
+    earlierLines.map((line, i) => [line.start, { ...line, place: i + 1 }]),
+  );
   let last = { line: earlierLines.at(-1)?.line ?? 0, place: earlierLines.length };
   const lines = batch.lines.map((line) => {
     const earlier = earlierByOffset.get(line.start);

@@ -78,7 +78,10 @@ export class Schedule<T extends Schedulable> {
     const independent = this.#independentLines[this.#nextIndependent];
     const head = this.#heap[0];
     // S3.
-    const line = head === undefined || (independent !== undefined && independent.line < head.line) ? independent : head;
+    const line =
+      head === undefined || (independent !== undefined && independent.line < head.line)
+        ? independent
+        : head;
     if (line === undefined) return undefined;
     this.#running++;
     this.#left--;

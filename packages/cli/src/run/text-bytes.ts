@@ -16,7 +16,8 @@ export function utf8Of(name: string, bytes: Uint8Array): Uint8Array {
   const problem = describeUnsupportedFormat(bytes);
   if (problem !== undefined) throw new TriadError("TRIAD_USAGE", `${name} ${problem}`);
   const utf16Encoding = utf16Of(bytes);
-  if (utf16Encoding !== undefined) return withNewlines(Buffer.from(decodeUtf16(name, bytes, utf16Encoding), "utf8"));
+  if (utf16Encoding !== undefined)
+    return withNewlines(Buffer.from(decodeUtf16(name, bytes, utf16Encoding), "utf8"));
   if (!isUtf8(bytes)) {
     const advice = "save the file again as UTF-8 (in a spreadsheet: CSV UTF-8)";
     throw new TriadError(

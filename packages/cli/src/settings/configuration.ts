@@ -54,9 +54,13 @@ export function resolveSettings<S extends Settings>(settings: S, layers: Layers)
     }
   }
   if (problems.length > 0)
-    throw new TriadError(onlyFlagsAreInvalid ? "TRIAD_USAGE" : "TRIAD_CONFIG_INVALID", problems.join("; "), {
-      problems,
-    });
+    throw new TriadError(
+      onlyFlagsAreInvalid ? "TRIAD_USAGE" : "TRIAD_CONFIG_INVALID",
+      problems.join("; "),
+      {
+        problems,
+      },
+    );
   return Object.freeze(values) as Values<S>;
 }
 
@@ -86,7 +90,10 @@ function findRawValue(
  * Turns a config file's value into the text that the parser reads. Undefined for types that no
  * setting accepts.
  */
-function toSettingText(value: unknown, { fallback }: Setting<unknown, unknown>): string | undefined {
+function toSettingText(
+  value: unknown,
+  { fallback }: Setting<unknown, unknown>,
+): string | undefined {
   if (typeof value === "boolean" && typeof fallback === "boolean") return String(value);
   return typeof value === "string" || typeof value === "number" || typeof value === "bigint"
     ? String(value)

@@ -69,7 +69,9 @@ export function loadEnvFile(
   for (const name of newNames) addVariable(env, name, variables[name]);
   return [
     `read ${file}: ${newNames.length > 0 ? newNames.join(", ") : "no variable is taken from it"}`,
-    ...(alreadySet.length > 0 ? [`the environment wins over ${file}: ${alreadySet.join(", ")}`] : []),
+    ...(alreadySet.length > 0
+      ? [`the environment wins over ${file}: ${alreadySet.join(", ")}`]
+      : []),
     ...(settings.length > 0
       ? [`settings are not taken from ${file}; set them in the environment: ${settings.join(", ")}`]
       : []),

@@ -132,7 +132,10 @@ export class SupervisedChild {
       clearInterval(polling);
       if (this.spec.mayFinish && !this.#stopping) this.#finish();
       else
-        this.#handleDeath({ how: "exit code unknown", kind: "mendable" }, performance.now() - startedAt);
+        this.#handleDeath(
+          { how: "exit code unknown", kind: "mendable" },
+          performance.now() - startedAt,
+        );
     }, ADOPTED_POLL_MS);
     this.#log(`${this.spec.name} was taken over as ${identity.pid}`);
     this.#changed();

@@ -76,12 +76,18 @@ export async function questionsOf(
   signal?: AbortSignal,
 ): Promise<readonly AskedBy[]> {
   const { task, waitingFor = [], awaits = [] } = view;
-  const directQuestions = waitingFor.map((waiting) => ({ task, waiting, isOnly: waitingFor.length === 1 }));
+  const directQuestions = waitingFor.map((waiting) => ({
+    task,
+    waiting,
+    isOnly: waitingFor.length === 1,
+  }));
   const subagentQuestions: AskedBy[] = [];
   for (const call of awaits.slice(0, SUBAGENTS_MAX)) {
     const options = signal === undefined ? {} : { signal };
     if (call.status !== "queued")
-      subagentQuestions.push(...(await questionsOf(client, await client.task(call.task, options), signal)));
+      subagentQuestions.push(
+        ...(await questionsOf(client, await client.task(call.task, options), signal)),
+      );
   }
   return [...directQuestions, ...subagentQuestions];
 }

@@ -53,10 +53,10 @@ export function stepLines(step: ShownStep, columns: number): readonly string[] {
   // The task's input is shown already, and only workers can read this record of it.
   const calls = (step.effects ?? []).filter(({ name }) => name !== PARSED_INPUT_NOTE);
   const isEnsemble = [...calls, ...failedAttempts].some(({ member }) => member > 0);
-  const prefixMember = (member: number, [first = "", ...more]: readonly string[]): readonly string[] => [
-    isEnsemble ? `member ${member + 1}: ${first}` : first,
-    ...more,
-  ];
+  const prefixMember = (
+    member: number,
+    [first = "", ...more]: readonly string[],
+  ): readonly string[] => [isEnsemble ? `member ${member + 1}: ${first}` : first, ...more];
   const effects = calls.map(
     (effect): TimelineEntry => ({
       at: effect.startedAt ?? "",
@@ -72,7 +72,9 @@ export function stepLines(step: ShownStep, columns: number): readonly string[] {
   const entries = [...effects, ...failed].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
   // A running step without calls still gets its title, which says where it runs.
   if (entries.length === 0)
-    return step.outcome === "open" && step.agent !== null ? [styled("bold", formatTitle(step))] : [];
+    return step.outcome === "open" && step.agent !== null
+      ? [styled("bold", formatTitle(step))]
+      : [];
   return [
     styled("bold", formatTitle(step)),
     ...entries.flatMap(({ at, lines }) =>

@@ -147,7 +147,9 @@ function fitWidths(
     const visibleWidths = widths.flatMap((wide, column) =>
       wide === undefined ? [] : [isText[column] ? Math.min(wide, textWidthMax) : wide],
     );
-    return visibleWidths.reduce((sum, wide) => sum + wide, GAP * (visibleWidths.length - 1)) - columns;
+    return (
+      visibleWidths.reduce((sum, wide) => sum + wide, GAP * (visibleWidths.length - 1)) - columns
+    );
   };
   for (const title of optional)
     if (excess(TEXT_COLUMNS_GOOD) > 0) widths[head.indexOf(title)] = undefined;

@@ -79,7 +79,9 @@ export function topModel(before: Look | undefined, now: Look): TopModel | undefi
       ? [undefined, undefined]
       : [before?.coordinators.get(sourceId), now.coordinators.get(sourceId)];
   const rate = (name: string, labels: Readonly<Record<string, string>> = {}): number | undefined =>
-    currentMetrics === undefined ? undefined : computeRate(previousMetrics, currentMetrics, name, labels, seconds);
+    currentMetrics === undefined
+      ? undefined
+      : computeRate(previousMetrics, currentMetrics, name, labels, seconds);
   const leader = view.leader === null ? undefined : now.coordinators.get(view.leader);
   const leaderBefore = view.leader === null ? undefined : before?.coordinators.get(view.leader);
   const commit = (share: number): number | undefined =>

@@ -116,7 +116,11 @@ export function screenLines(input: ScreenInput, size: ScreenSize): string[] {
 const TABLE_ROWS_MIN = 2;
 
 /** All tables if each has enough room, else only the one with the focus. */
-function listVisibleTables(tables: readonly TopTable[], availableRows: number, focus: number): number[] {
+function listVisibleTables(
+  tables: readonly TopTable[],
+  availableRows: number,
+  focus: number,
+): number[] {
   const needed = tables.reduce(
     (sum, { rows }) => sum + 2 + Math.min(rows.length, TABLE_ROWS_MIN),
     0,
@@ -208,13 +212,18 @@ function tableLines(
   if (nameWidth !== undefined)
     widths[nameColumn] = Math.min(nameWidth, Math.max(NAME_COLUMNS_MIN, nameWidth - excess));
   const rows = sorted(table, sort);
-  const from = isInteractive ? Math.max(0, Math.min(state.scroll[position] ?? 0, rows.length - rowsMax)) : 0;
+  const from = isInteractive
+    ? Math.max(0, Math.min(state.scroll[position] ?? 0, rows.length - rowsMax))
+    : 0;
   const visibleRows = rows.slice(from, from + rowsMax);
   const focused = isInteractive && state.focus === position;
   const titles = table.columns.map(({ title, right }, column): Span[] => {
     const sortArrow = isInteractive && sort.column === column ? (sort.reversed ? "▴" : "▾") : "";
     return [
-      { text: pad(`${title}${sortArrow}`, widths[column] ?? 0, right), style: focused ? "cyan" : "dim" },
+      {
+        text: pad(`${title}${sortArrow}`, widths[column] ?? 0, right),
+        style: focused ? "cyan" : "dim",
+      },
       { text: "  " },
     ];
   });

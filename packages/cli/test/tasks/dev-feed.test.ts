@@ -19,7 +19,11 @@ const view = (task: string): TaskView =>
  * Each stream is sent on one connection; the last one stays open. Resolves with the printed lines
  * once one of them matches `last`.
  */
-async function shown(streams: readonly string[], last: RegExp, readTask: (task: string) => TaskView = view): Promise<readonly string[]> {
+async function shown(
+  streams: readonly string[],
+  last: RegExp,
+  readTask: (task: string) => TaskView = view,
+): Promise<readonly string[]> {
   let text = "";
   const write = vi.spyOn(process.stdout, "write").mockImplementation((piece) => {
     text += String(piece);

@@ -30,14 +30,21 @@ export function allowedBody(
   const message = messages === undefined || isStored ? last : undefined;
   const history = messages ?? (message !== undefined || isStored ? [] : undefined);
   if (!Array.isArray(history))
-    return errorResponse(400, "TRIAD_BAD_REQUEST", "This is no request of useChat: it has no messages.");
+    return errorResponse(
+      400,
+      "TRIAD_BAD_REQUEST",
+      "This is no request of useChat: it has no messages.",
+    );
   if (![...history, ...(message === undefined ? [] : [message])].every(hasAllowedRole))
     return errorResponse(
       403,
       "TRIAD_FORBIDDEN",
       "A page can send only messages of the user and the assistant.",
     );
-  if (typeof model !== "string" || !agents.some((agent) => toAgentName(agent) === toAgentName(model)))
+  if (
+    typeof model !== "string" ||
+    !agents.some((agent) => toAgentName(agent) === toAgentName(model))
+  )
     return errorResponse(
       403,
       "TRIAD_FORBIDDEN",

@@ -97,7 +97,9 @@ export class ChatForwarder {
       }
       this.#balancer.noteFailure(address);
     }
-    return response ?? new Response("The agents can't be reached. Try again later.", { status: 503 });
+    return (
+      response ?? new Response("The agents can't be reached. Try again later.", { status: 503 })
+    );
   }
 }
 

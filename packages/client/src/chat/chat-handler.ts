@@ -119,7 +119,8 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     throw new TriadError("TRIAD_BAD_REQUEST", '`history` must be "stored", or absent.');
   if (options.importChat !== undefined && !isStored)
     throw new TriadError("TRIAD_BAD_REQUEST", '`importChat` needs `history: "stored"`.');
-  const callbacksMayReadBody = (options.facts ?? options.importChat ?? options.runtimeContext) !== undefined;
+  const callbacksMayReadBody =
+    (options.facts ?? options.importChat ?? options.runtimeContext) !== undefined;
   const key = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const forwarder = new ChatForwarder(addresses, fetch);
   return async (request) => {
@@ -156,7 +157,9 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
       });
     const isMessage = method === "POST" && isRoot;
     const filteredBody =
-      allowedAgents !== undefined && isMessage ? allowedBody(buffered.body, allowedAgents, isStored) : buffered.body; // Follows H3.
+      allowedAgents !== undefined && isMessage
+        ? allowedBody(buffered.body, allowedAgents, isStored)
+        : buffered.body; // Follows H3.
     if (filteredBody instanceof Response) return filteredBody;
     const identityHeaders = [...headers].filter(
       ([name]) => name === "authorization" || name === "triad-user",
@@ -168,11 +171,17 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
         signal,
         body: bytes,
       });
-    const body = isMessage && filteredBody !== undefined ? await withFileIds(filteredBody, upload) : filteredBody;
+    const body =
+      isMessage && filteredBody !== undefined
+        ? await withFileIds(filteredBody, upload)
+        : filteredBody;
     if (body instanceof Response) return body;
     const hasChat = async (id: string): Promise<boolean> => {
       const target = `/v1/chat/${encodeURIComponent(id.toWellFormed())}?limit=1`;
-      const opened = await forwarder.send(target, { headers: Object.fromEntries(identityHeaders), signal });
+      const opened = await forwarder.send(target, {
+        headers: Object.fromEntries(identityHeaders),
+        signal,
+      });
       await opened.body?.cancel();
       return opened.ok;
     };
@@ -188,7 +197,11 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     const target = `/v1/chat${route}${allowedAgents === undefined && !isStored ? search : query}`;
     const response = await (extendedBody === undefined
       ? forwarder.send(target, { method, headers, signal, ...(body && { body }) }, isMessage)
-      : forwarder.send("/v1/server-chat", { method, headers, signal, body: extendedBody }, isMessage));
+      : forwarder.send(
+          "/v1/server-chat",
+          { method, headers, signal, body: extendedBody },
+          isMessage,
+        ));
     const isFile = response.headers.has("content-disposition");
     const responseBody =
       options.onError === undefined || isFile

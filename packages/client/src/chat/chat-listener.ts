@@ -49,12 +49,14 @@ export function chatListener(
     let wake = (): void => undefined;
     disconnect.signal.addEventListener("abort", () => wake());
     try {
-      const response = await handle(toFetchRequest(incoming, disconnect.signal)).catch((error: unknown) => {
-        disconnect.signal.throwIfAborted();
-        // The server's own function has thrown, and no framework sees that.
-        console.error(error);
-        return new Response("The server has failed.", { status: 500 });
-      });
+      const response = await handle(toFetchRequest(incoming, disconnect.signal)).catch(
+        (error: unknown) => {
+          disconnect.signal.throwIfAborted();
+          // The server's own function has thrown, and no framework sees that.
+          console.error(error);
+          return new Response("The server has failed.", { status: 500 });
+        },
+      );
       outgoing.writeHead(response.status, Object.fromEntries(response.headers));
       for await (const piece of response.body ?? []) {
         if (outgoing.write(piece) || disconnect.signal.aborted) continue;

@@ -102,7 +102,8 @@ export class ChunkJoiner {
   }
 
   private *endIncoming(kind: string): Generator<Chunk> {
-    const endedText = this.bufferedText === undefined ? this.open : this.findRepeated(kind, this.bufferedText);
+    const endedText =
+      this.bufferedText === undefined ? this.open : this.findRepeated(kind, this.bufferedText);
     this.repeatable = this.repeatable.filter((one) => one !== endedText);
     if (endedText === this.open) yield* this.close();
   }

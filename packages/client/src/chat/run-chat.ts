@@ -139,7 +139,8 @@ export function followChatAgent(
     isSpread: true,
     tryHeader,
   };
-  const open = (): Promise<Opened> => reopen(() => requests.open(PATH, resumeRequest, "POST"), signal);
+  const open = (): Promise<Opened> =>
+    reopen(() => requests.open(PATH, resumeRequest, "POST"), signal);
   const decoder = new AnswerDecoder(reader, chooseMessageForm(reader, first));
   const batches = readBatches(first, open, signal, decoder);
 
@@ -148,7 +149,10 @@ export function followChatAgent(
     if (decoder.hasEnded) {
       return;
     }
-    const stopRequest = { headers: resumeRequest.headers, body: { ...resumeRequest.body, stops: true } };
+    const stopRequest = {
+      headers: resumeRequest.headers,
+      body: { ...resumeRequest.body, stops: true },
+    };
     requests
       .open(PATH, stopRequest, "POST")
       .catch((error: unknown) => console.warn(`runChat: the answer was not stopped: ${error}`));

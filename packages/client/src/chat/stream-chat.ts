@@ -169,7 +169,11 @@ export async function streamChat(
     );
   const userHeader = toUserHeader(user);
   const upload = async (bytes: ArrayBuffer): Promise<Response> => {
-    const uploadRequest = { headers: userHeader, body: new Blob([bytes]), ...(signal && { signal }) };
+    const uploadRequest = {
+      headers: userHeader,
+      body: new Blob([bytes]),
+      ...(signal && { signal }),
+    };
     return (await requests.open("/v1/files", uploadRequest, "POST")).response;
   };
   const undefinedFacts = Object.entries(facts ?? {}).flatMap(([name, value]) =>
@@ -227,7 +231,10 @@ async function openAnswer(
 ): Promise<ChatStream | undefined> {
   const { signal: callerSignal, onError = () => "An error occurred.", messages = [] } = options;
   const closing = new AbortController();
-  const signal = AbortSignal.any([closing.signal, ...(callerSignal === undefined ? [] : [callerSignal])]);
+  const signal = AbortSignal.any([
+    closing.signal,
+    ...(callerSignal === undefined ? [] : [callerSignal]),
+  ]);
   const first = await open(signal);
   if (first.response.status === NO_CONTENT) return undefined;
   if (first.response.headers.has(TASK_HEADER)) {

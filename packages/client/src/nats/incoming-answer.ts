@@ -54,7 +54,8 @@ export class IncomingAnswer {
     this.#heardAtMs = nowMs;
     if (piece.head !== undefined) this.#pendingResponse.resolve(this.#buildResponse(piece.head));
     // An empty piece is acknowledged at once, unless earlier pieces still wait for the reader.
-    if (piece.bytes.length === 0 && !piece.last && this.#queue.length === 0) this.#acknowledge(piece.n);
+    if (piece.bytes.length === 0 && !piece.last && this.#queue.length === 0)
+      this.#acknowledge(piece.n);
     else this.#queue.push(piece);
     if (piece.last) this.#finish();
     this.#wakeUp();

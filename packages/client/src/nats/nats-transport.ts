@@ -84,7 +84,11 @@ class NatsTransport implements Transport {
   #denied: PermissionViolationError | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
 
-  constructor(connection: NatsConnection, requestedCluster: string | undefined, search: ServerSearch) {
+  constructor(
+    connection: NatsConnection,
+    requestedCluster: string | undefined,
+    search: ServerSearch,
+  ) {
     this.#search = search;
     this.#inbox = newInbox(connection);
     this.#connection = connection;
@@ -104,11 +108,16 @@ class NatsTransport implements Transport {
     const startedAtMs = performance.now();
     for (let tries = 1; ; tries++) {
       signal?.throwIfAborted();
-      if (await this.#discover(this.#requestedCluster === undefined ? FIRST_DISCOVER_MS : DISCOVER_MS)) return;
+      if (
+        await this.#discover(this.#requestedCluster === undefined ? FIRST_DISCOVER_MS : DISCOVER_MS)
+      )
+        return;
       if (this.#denied !== undefined) throw unauthorized(this.#denied);
       if (performance.now() - startedAtMs > unreachableMs) {
         const who =
-          this.#requestedCluster === undefined ? "No cluster" : `No coordinator of cluster ${this.#requestedCluster}`;
+          this.#requestedCluster === undefined
+            ? "No cluster"
+            : `No coordinator of cluster ${this.#requestedCluster}`;
         throw new TriadError(
           "TRIAD_CLUSTER_UNREACHABLE",
           `${who} answers on the nats-server at ${this.#connection.getServer()}; is it up?`,
@@ -173,9 +182,13 @@ class NatsTransport implements Transport {
     this.#timer ??= setInterval(() => this.#check(), limits.API_BEAT_MS);
     try {
       const longBody = encodeLongBody(init);
-      this.#connection.publish(subject, encodeRequest(stream, url.slice(slash), init, longBody.length), {
-        reply,
-      });
+      this.#connection.publish(
+        subject,
+        encodeRequest(stream, url.slice(slash), init, longBody.length),
+        {
+          reply,
+        },
+      );
       for (let at = 0; at < longBody.length; at += limits.API_PIECE_BYTES_MAX) {
         const body = longBody.subarray(at, at + limits.API_PIECE_BYTES_MAX);
         this.#connection.publish(
@@ -191,7 +204,8 @@ class NatsTransport implements Transport {
   };
 
   async close(): Promise<void> {
-    for (const answer of this.#openResponses.values()) answer.fail(new Error("the client was closed"));
+    for (const answer of this.#openResponses.values())
+      answer.fail(new Error("the client was closed"));
     await this.#connection.close();
   }
 

@@ -119,7 +119,10 @@ class Check {
       throw invalidBackup(this.#file, "it is incomplete");
     const contents = parseContents(this.#file, this.#contents.text);
     const { state, chunks } = contents;
-    const actual = this.#state ?? { bytes: this.#recordBytes, sha256: this.#recordsHash.digest("hex") };
+    const actual = this.#state ?? {
+      bytes: this.#recordBytes,
+      sha256: this.#recordsHash.digest("hex"),
+    };
     if (state.sha256 !== actual.sha256 || state.bytes !== actual.bytes)
       throw this.#damaged(this.#recordBytes > 0 ? PARTS.records : PARTS.state);
     if (chunks.count !== this.#chunks.count || chunks.sha256 !== this.#chunkNamesHash.digest("hex"))

@@ -87,7 +87,10 @@ export class RecordStream implements AsyncIterable<Buffer> {
       return;
     }
     const remainingBytes = atStart.stateBytes - atStart.stateFreeBytes - this.sentBytes;
-    if (growth > Math.min(remainingBytes, freeBytes - freeBytesMin) && this.hasRoomForCopy(remainingBytes))
+    if (
+      growth > Math.min(remainingBytes, freeBytes - freeBytesMin) &&
+      this.hasRoomForCopy(remainingBytes)
+    )
       this.copying ??= this.copyRest().catch((error: unknown) => this.fail(error));
   }
 

@@ -52,7 +52,11 @@ export async function restoreMembers({
   const [firstStateFolder = "", ...others] = folders.map(stateFolder);
   const checkResult = checkState(firstStateFolder);
   const checkpoint = readCheckpoint(firstStateFolder);
-  if (checkResult === undefined || checkpoint?.index !== contents.index || checkpoint.term !== contents.term)
+  if (
+    checkResult === undefined ||
+    checkpoint?.index !== contents.index ||
+    checkpoint.term !== contents.term
+  )
     throw invalidBackup(file, `its state does not belong to entry ${contents.index}`);
   await forgetMembers(firstStateFolder);
   const level = levelIn(firstStateFolder);

@@ -14,7 +14,8 @@ import type { MemoryLeader } from "./memory-leader.ts";
  */
 export function placeHistory(
   leader: MemoryLeader,
-  recording: Pick<Recording, "conversation" | "history" | "lastAgent"> & Pick<RecordedCall, "inherited">,
+  recording: Pick<Recording, "conversation" | "history" | "lastAgent"> &
+    Pick<RecordedCall, "inherited">,
   store: (text: string) => StoredBody,
 ): void {
   leader.edit((app) => {

@@ -218,7 +218,12 @@ export class NatsApiServer {
     return { response: promise, write, abort: () => void request.destroy() };
   }
 
-  private handleFlowControl({ stream, taken, stop, body }: Extract<Message, { kind: "apiFlow" }>): void {
+  private handleFlowControl({
+    stream,
+    taken,
+    stop,
+    body,
+  }: Extract<Message, { kind: "apiFlow" }>): void {
     const open = this.openRequests.get(stream);
     if (open === undefined) return;
     if (stop) this.end(stream, open);

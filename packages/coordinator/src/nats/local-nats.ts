@@ -74,7 +74,9 @@ export class LocalNats {
         if (listener.owner === from && from.noEcho) return;
         count++;
         this.soon(
-          () => listeners.has(listener) && listener.receive(null, this.buildMessage(subject, data, reply)),
+          () =>
+            listeners.has(listener) &&
+            listener.receive(null, this.buildMessage(subject, data, reply)),
         );
       });
     deliver(this.listeners.get(subject));

@@ -155,7 +155,12 @@ async function requestAdmission(
     ask: async (leader) => {
       try {
         return toAttempt(
-          await askMembers(link.connection, subjectsOf(cluster).propose(leader), request, REQUEST_TIMEOUT_MS),
+          await askMembers(
+            link.connection,
+            subjectsOf(cluster).propose(leader),
+            request,
+            REQUEST_TIMEOUT_MS,
+          ),
         );
       } catch (error) {
         if (
@@ -186,8 +191,13 @@ function chooseCluster(
       "TRIAD_CLUSTER_AMBIGUOUS",
       `several clusters answer (${names.join(", ")}); name one with --cluster`,
     );
-  const matchingReplies = replies.filter(({ cluster }) => clusterName === undefined || cluster === clusterName);
-  return matchingReplies.toSorted((a, b) => b.term - a.term).find(({ leader }) => leader !== "") ?? matchingReplies[0];
+  const matchingReplies = replies.filter(
+    ({ cluster }) => clusterName === undefined || cluster === clusterName,
+  );
+  return (
+    matchingReplies.toSorted((a, b) => b.term - a.term).find(({ leader }) => leader !== "") ??
+    matchingReplies[0]
+  );
 }
 
 async function discover({ connection }: NatsLink): Promise<readonly DiscoverReply[]> {

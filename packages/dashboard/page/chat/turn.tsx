@@ -278,7 +278,11 @@ export function Turn({
           <Markdown text={live.text} label="Answer so far" />
         </div>
       )}
-      {isOver ? renderAnsweredQuestions(lastStep + 1) : <OpenQuestions task={task} version={version} />}
+      {isOver ? (
+        renderAnsweredQuestions(lastStep + 1)
+      ) : (
+        <OpenQuestions task={task} version={version} />
+      )}
       {view === undefined ? null : <TaskFooter view={view} path={path} />}
       {error === undefined ? null : <Failed error={error} />}
     </li>

@@ -74,7 +74,10 @@ async function follow(
     }
     if (signal.aborted) return;
     const isPermanent =
-      failure instanceof RequestError && failure.status >= 400 && failure.status < 500 && failure.status !== 429;
+      failure instanceof RequestError &&
+      failure.status >= 400 &&
+      failure.status < 500 &&
+      failure.status !== 429;
     if (isPermanent || ++resumes > RESUMES_MAX) throw failure;
     await new Promise((resolve) => setTimeout(resolve, RESUME_MS));
   }

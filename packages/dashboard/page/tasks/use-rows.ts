@@ -53,12 +53,15 @@ onTasks((updates, more) => {
     ...withUpdates(savedList.rows, updates, savedList.filter),
     ...(more ? { isBehind: true } : {}),
   };
-  savedList = parseRoute(location.hash).view === "conversation" ? { ...savedList, rows } : undefined;
+  savedList =
+    parseRoute(location.hash).view === "conversation" ? { ...savedList, rows } : undefined;
 });
 
 function useList(filter: Filter) {
   const [restoredList] = useState(() =>
-    savedList !== undefined && hrefs.tasks(savedList.filter) === hrefs.tasks(filter) ? savedList : undefined,
+    savedList !== undefined && hrefs.tasks(savedList.filter) === hrefs.tasks(filter)
+      ? savedList
+      : undefined,
   );
   const [rows, setRows] = useState(restoredList?.rows ?? NO_ROWS);
   const [paging, setPaging] = useState<Paging>(
@@ -92,7 +95,11 @@ export function useRows(filter: Filter) {
   const begunAt = useRef(0);
   const fetchPage = (after: string | undefined): void => {
     pendingRequest.current?.controller.abort();
-    const request: PageRequest = { controller: new AbortController(), heard: new Map(), more: false };
+    const request: PageRequest = {
+      controller: new AbortController(),
+      heard: new Map(),
+      more: false,
+    };
     const { signal } = request.controller;
     pendingRequest.current = request;
     if (after === undefined) begunAt.current = performance.now();
@@ -107,9 +114,19 @@ export function useRows(filter: Filter) {
         setRows((before) => {
           const base = after === undefined ? NO_ROWS : before;
           const currentRows = { ...base, isBehind: base.isBehind || request.more };
-          return withPage(currentRows, tasks, next === undefined, [...request.heard.values()], filter);
+          return withPage(
+            currentRows,
+            tasks,
+            next === undefined,
+            [...request.heard.values()],
+            filter,
+          );
         });
-        setPaging({ state: next === undefined ? "end" : "more", next, examined: examined + newlyExamined });
+        setPaging({
+          state: next === undefined ? "end" : "more",
+          next,
+          examined: examined + newlyExamined,
+        });
       },
       (error: unknown) => {
         if (signal.aborted) return;
@@ -141,6 +158,7 @@ export function useRows(filter: Filter) {
     [key],
   );
   // While a page is read, `paging` may still be that of the previous filter.
-  const readOn = (): void => (pendingRequest.current === undefined ? fetchPage(paging.next) : undefined);
+  const readOn = (): void =>
+    pendingRequest.current === undefined ? fetchPage(paging.next) : undefined;
   return { rows, setRows, paging, position, readOn, reload };
 }

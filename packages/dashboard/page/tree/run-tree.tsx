@@ -36,9 +36,12 @@ export interface Runs extends Trees {
 export function useRuns({ tasks }: TimelineView, { task, run }: Selection): Runs {
   const [subagents, setSubagents] = useState<readonly string[]>(run === undefined ? [] : [task]);
   const selectedTask = run ?? task;
-  const selectedIndex = selectedTask === "" ? tasks.length - 1 : tasks.findIndex((one) => one.task === selectedTask);
+  const selectedIndex =
+    selectedTask === "" ? tasks.length - 1 : tasks.findIndex((one) => one.task === selectedTask);
   const end =
-    selectedIndex < 0 ? 0 : tasks.length - PAGE_TASKS * Math.floor((tasks.length - 1 - selectedIndex) / PAGE_TASKS);
+    selectedIndex < 0
+      ? 0
+      : tasks.length - PAGE_TASKS * Math.floor((tasks.length - 1 - selectedIndex) / PAGE_TASKS);
   const first = Math.max(0, end - PAGE_TASKS);
   const versions = new Map(
     tasks
@@ -97,11 +100,16 @@ function useLines({ conversation, runs, selection }: RunTreeProps, branches: rea
   const [toggled, setToggled] = useState<ReadonlyMap<string, boolean>>(new Map());
   const [cursor, setCursor] = useState<string>();
   const byKey = useMemo(() => new Map(branches.map((branch) => [branch.key, branch])), [branches]);
-  const branchInUrl = useMemo(() => findSelected(branches, selection), [branches, task, step, call]);
+  const branchInUrl = useMemo(
+    () => findSelected(branches, selection),
+    [branches, task, step, call],
+  );
   // Several rows open the same step, such as an agent and its crash.
   const branchAtCursor = byKey.get(cursor ?? "");
   const cursorMatchesUrl =
-    branchAtCursor?.row.task === task && branchAtCursor.row.step === step && getCall(branchAtCursor.row) === call;
+    branchAtCursor?.row.task === task &&
+    branchAtCursor.row.step === step &&
+    getCall(branchAtCursor.row) === call;
   const selected = step === 0 ? undefined : cursorMatchesUrl ? branchAtCursor : branchInUrl;
   const start = branchInUrl ?? branches.findLast(({ parent }) => parent === undefined);
   useLayoutEffect(
@@ -109,11 +117,15 @@ function useLines({ conversation, runs, selection }: RunTreeProps, branches: rea
     [selected?.key, start?.key],
   );
   const revealedBranch = selected ?? branchAtCursor;
-  const lines = useMemo(() => listLines(branches, toggled, revealedBranch), [branches, toggled, revealedBranch]);
+  const lines = useMemo(
+    () => listLines(branches, toggled, revealedBranch),
+    [branches, toggled, revealedBranch],
+  );
 
   const open = (branch: Branch): void => {
     const opened = new Map(toggled);
-    for (let ancestor = branch.parent; ancestor; ancestor = ancestor.parent) opened.set(ancestor.key, true);
+    for (let ancestor = branch.parent; ancestor; ancestor = ancestor.parent)
+      opened.set(ancestor.key, true);
     setToggled(opened);
     setCursor(branch.key);
     // The browser's "Back" closes the panel, however many rows it has shown.

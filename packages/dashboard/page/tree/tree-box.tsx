@@ -119,7 +119,9 @@ export function TreeBox(props: TreeBoxProps) {
 
   const onKeyDown = (event: KeyboardEvent): void => {
     const action =
-      event.altKey || event.ctrlKey || event.metaKey ? undefined : findAction(event.key, activeIndex, props);
+      event.altKey || event.ctrlKey || event.metaKey
+        ? undefined
+        : findAction(event.key, activeIndex, props);
     if (action === undefined) return;
     event.preventDefault();
     action();
@@ -142,7 +144,9 @@ export function TreeBox(props: TreeBoxProps) {
       class="tree-box"
       role="tree"
       aria-label="The run"
-      aria-activedescendant={activeIndex >= first && activeIndex < end ? `tree-line-${activeIndex}` : undefined}
+      aria-activedescendant={
+        activeIndex >= first && activeIndex < end ? `tree-line-${activeIndex}` : undefined
+      }
       tabIndex={0}
       style={{ "--line-height": `${LINE_HEIGHT}px` }}
       onScroll={({ currentTarget }) => setScrolled(currentTarget.scrollTop)}

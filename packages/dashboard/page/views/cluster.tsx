@@ -47,7 +47,13 @@ const TIMES: readonly Series[] = [
 ];
 const OPEN: readonly Series[] = [{ name: "open", of: counted(({ open }) => open) }];
 
-function Figures({ view, known: samples }: { readonly view: Overview; readonly known: readonly Sample[] }) {
+function Figures({
+  view,
+  known: samples,
+}: {
+  readonly view: Overview;
+  readonly known: readonly Sample[];
+}) {
   const recent = samples.slice(-RATE_SECONDS);
   const p50 = latest(samples, ({ p50Ms }) => p50Ms);
   const p99 = latest(samples, ({ p99Ms }) => p99Ms);
@@ -207,7 +213,9 @@ function WorkerCard({
         <Detail name="agents">{whole(worker.agents)}</Detail>
         <Detail name="event loop delay">{lagMs === undefined ? "unknown" : duration(lagMs)}</Detail>
         <Detail name="pid">{worker.pid}</Detail>
-        {worker.version === undefined ? null : <Detail name="version">{worker.version.slice(0, 12)}</Detail>}
+        {worker.version === undefined ? null : (
+          <Detail name="version">{worker.version.slice(0, 12)}</Detail>
+        )}
         {worker.downSince === undefined ? null : (
           <Detail name={worker.lost === true ? "lost" : "stopped"}>
             <Ago at={worker.downSince} />

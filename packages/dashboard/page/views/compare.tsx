@@ -38,7 +38,8 @@ async function submitTry(
   if (problem !== undefined) throw new Error(problem);
   // The tools of a trial ask for approval first. For an agent that is not internal, only a request
   // with `instructions` counts as a trial, so they are always sent.
-  const keepsInstructions = agent.internal && ["", agent.triple.prompt.template].includes(instructions);
+  const keepsInstructions =
+    agent.internal && ["", agent.triple.prompt.template].includes(instructions);
   const fromStep = { task: step.task, step: step.n, ...(!keepsInstructions && { instructions }) };
   return ask<AcceptedTask>("/v1/tasks", {
     method: "POST",

@@ -51,7 +51,8 @@ function AuditEntry({ who, did, on }: DeedView) {
   const target = on !== "" && <code>{/^[0-9a-f]{64}$/.test(on) ? on.slice(0, 12) : on}</code>;
   return (
     <>
-      <bdi>{who === "unchecked" ? "Somebody" : who}</bdi> {TASK_ACTIONS[did] ?? OTHER_ACTIONS[did] ?? did}{" "}
+      <bdi>{who === "unchecked" ? "Somebody" : who}</bdi>{" "}
+      {TASK_ACTIONS[did] ?? OTHER_ACTIONS[did] ?? did}{" "}
       {did in TASK_ACTIONS ? <a href={hrefs.tasks({ q: on })}>{target}</a> : target}
     </>
   );

@@ -160,7 +160,16 @@ function Inbox({
   readonly list: QuestionList;
   readonly readMore: (() => void) | undefined;
 }) {
-  const { open, shown: current, at: index, choose, receipts, note: addReceipt, previous, next } = useChoice(list.questions);
+  const {
+    open,
+    shown: current,
+    at: index,
+    choose,
+    receipts,
+    note: addReceipt,
+    previous,
+    next,
+  } = useChoice(list.questions);
   const card = useRef<HTMLElement>(null);
   const handleEscape = useFocus(card, current && nameOf(current));
   const mayAnswer = useMay("answer");

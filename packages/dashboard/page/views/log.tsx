@@ -53,8 +53,12 @@ export function LogView({ id }: { readonly id: string }) {
       <div class="filters">
         <h1>Log of {id}</h1>
         <label class="switch">
-          <input type="checkbox" checked={onlyProblems} onChange={() => setOnlyProblems(!onlyProblems)} /> Only
-          warnings and errors
+          <input
+            type="checkbox"
+            checked={onlyProblems}
+            onChange={() => setOnlyProblems(!onlyProblems)}
+          />{" "}
+          Only warnings and errors
         </label>
         <button type="button" onClick={answer.again}>
           Read again

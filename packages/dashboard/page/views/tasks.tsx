@@ -146,7 +146,9 @@ function Filters({ filter }: { readonly filter: Filter }) {
           <input
             type="checkbox"
             checked={failedCall !== undefined}
-            onChange={() => updateFilter({ failedCall: failedCall === undefined ? "any" : undefined })}
+            onChange={() =>
+              updateFilter({ failedCall: failedCall === undefined ? "any" : undefined })
+            }
           />
           <Shape tone="bad" /> errors of{" "}
           {failedCall === undefined || failedCall === "any" ? "calls" : failedCall}
@@ -448,7 +450,8 @@ export function TasksView(filter: Filter) {
   const { rows, setRows, paging, position, readOn: loadNextPage, reload } = useRows(filter);
   const { shown, waiting, isBehind } = rows;
   const maySubmit = useMay("submit");
-  const awaitsFirstRows = (paging.state === "loading" || paging.state === "more") && shown.length === 0;
+  const awaitsFirstRows =
+    (paging.state === "loading" || paging.state === "more") && shown.length === 0;
   const searched = `${whole(paging.examined)} searched so far`;
   useEffect(() => {
     if ((awaitsFirstRows || filter.order !== undefined) && paging.state === "more") loadNextPage();
@@ -476,7 +479,9 @@ export function TasksView(filter: Filter) {
       {paging.state === "failed" && shown.length === 0 ? (
         <Failed error={paging.error} onRetry={reload} />
       ) : null}
-      {awaitsFirstRows ? <Loading what={paging.examined === 0 ? "tasks" : `tasks, ${searched}`} /> : null}
+      {awaitsFirstRows ? (
+        <Loading what={paging.examined === 0 ? "tasks" : `tasks, ${searched}`} />
+      ) : null}
       {shown.length === 0 && paging.state === "end" ? (
         <Empty title={isFiltered ? "No tasks found" : "No tasks yet"}>
           {isFiltered ? (

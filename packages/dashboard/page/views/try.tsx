@@ -154,7 +154,10 @@ function useOriginal(
   );
   useEffect(() => {
     if (originalStep !== undefined && originalConversation.value !== undefined)
-      take(originalStep.input, orderBefore(originalConversation.value.events, task, step, originalStep.agent ?? ""));
+      take(
+        originalStep.input,
+        orderBefore(originalConversation.value.events, task, step, originalStep.agent ?? ""),
+      );
   }, [originalConversation.value]);
   return { original: originalStep, unread: error ?? originalConversation.error };
 }

@@ -97,10 +97,17 @@ export function applyOmissions(
   if (marks.length === 0) return entries;
   let isHiding = false;
   return entries.flatMap((entry) => {
-    const level = marks.reduce((most, mark) => Math.max(most, getOmissionLevel(entry, mark, task)), 0);
+    const level = marks.reduce(
+      (most, mark) => Math.max(most, getOmissionLevel(entry, mark, task)),
+      0,
+    );
     let cached = reducedEntries.get(entry);
     if (cached?.level !== level || cached.calls !== calls) {
-      cached = { level, calls, entry: level === 0 ? entry : reduceEvent(entry, LEVELS[level], calls) };
+      cached = {
+        level,
+        calls,
+        entry: level === 0 ? entry : reduceEvent(entry, LEVELS[level], calls),
+      };
       reducedEntries.set(entry, cached);
     }
     const wasHiding = isHiding;

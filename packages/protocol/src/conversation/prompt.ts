@@ -61,7 +61,8 @@ export function renderEvents(events: readonly DecodedEvent[], reader: Reader): r
     isShared: isShared(events),
     // The provider requires a reasoning field in every assistant message.
     reasons:
-      /deepseek/i.test(reader.model ?? "") || entries.some((entry) => hasPlainTextReasoning(entry, reader)),
+      /deepseek/i.test(reader.model ?? "") ||
+      entries.some((entry) => hasPlainTextReasoning(entry, reader)),
   };
   const pieces = entries.flatMap((entry, i) => {
     const messages = renderEvent(entry, entries[i - 1], entries[i + 1], reader, historyTraits);
@@ -72,7 +73,9 @@ export function renderEvents(events: readonly DecodedEvent[], reader: Reader): r
   // A retried task comes after the answer to a later message. Providers reject a history that ends
   // with an answer, or continue it.
   const last = entries.at(-1);
-  return last?.type === "ended" ? [...pieces, { seq: last.seq + 1, messages: [RESUME_NOTE] }] : pieces;
+  return last?.type === "ended"
+    ? [...pieces, { seq: last.seq + 1, messages: [RESUME_NOTE] }]
+    : pieces;
 }
 
 /**
@@ -239,9 +242,14 @@ function renderRound(
   });
   // A model does not know its agent's name.
   if (lastPart?.type === "handoff" && (lastPart.agents ?? [lastPart.to]).includes(reader.agent))
-    return [...rendered, createNote(`You are ${lastPart.to}. Go on with the user's message above.`)];
+    return [
+      ...rendered,
+      createNote(`You are ${lastPart.to}. Go on with the user's message above.`),
+    ];
   // Another model's turn was paused. A history must not end with an answer.
-  return rendered.at(-1)?.role === "assistant" && !isAnswer ? [...rendered, createNote("Go on.")] : rendered;
+  return rendered.at(-1)?.role === "assistant" && !isAnswer
+    ? [...rendered, createNote("Go on.")]
+    : rendered;
 }
 
 function renderPlainEvent(

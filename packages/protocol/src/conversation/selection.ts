@@ -91,7 +91,9 @@ export function buildPrompt(
 ): PromptMessage[] {
   const summaryRequest = { messages: [createNote(isShort === true ? SUM_UP + SHORTER : SUM_UP)] };
   const includedPieces =
-    summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), summaryRequest];
+    summaryUpTo === undefined
+      ? pieces
+      : [...pieces.filter(({ seq }) => seq < summaryUpTo), summaryRequest];
   return mergeUserMessages(
     dropUnmatchedCalls([...opening, ...includedPieces.flatMap(({ messages }) => messages)]),
   );
@@ -104,7 +106,10 @@ function mergeUserMessages(messages: readonly PromptMessage[]): PromptMessage[] 
     const last = merged.at(-1);
     if (last === undefined && message.role !== "user") merged.push(createNote(NOT_SHOWN));
     if (last?.role === "user" && message.role === "user")
-      merged[merged.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
+      merged[merged.length - 1] = {
+        role: "user",
+        content: `${last.content}\n\n${message.content}`,
+      };
     // A route's text and the call after it are events of their own.
     else if (
       last?.role === "assistant" &&

@@ -47,7 +47,10 @@ function formatTime(at: number, now: number): string {
     : `${new Date(at).toLocaleDateString("en-GB", { dateStyle: "medium" })}, ${time}`;
 }
 
-function formatSince(down: readonly { readonly downSince?: string | undefined }[], now: number): string {
+function formatSince(
+  down: readonly { readonly downSince?: string | undefined }[],
+  now: number,
+): string {
   const times = down.flatMap(({ downSince }) =>
     downSince === undefined ? [] : [Date.parse(downSince)],
   );
@@ -89,7 +92,8 @@ function downFault(view: ClusterView, now: number): ClusterFault | undefined {
       next: `${formatLogHint(down)} ${formatCommand(view, "up")} starts them again. If their data is lost, save what is left with \`triad backup FILE --from DIR\`.`,
     };
   }
-  const tolerance = tolerableLosses === 0 ? "no further loss" : `the loss of ${tolerableLosses} more`;
+  const tolerance =
+    tolerableLosses === 0 ? "no further loss" : `the loss of ${tolerableLosses} more`;
   return {
     key: "down",
     state: "warn",

@@ -76,7 +76,10 @@ export function computeAffinity(text: Float32Array, evidence: Evidence): number 
   const nearestRight = Math.max(nearestFit, good[0]?.cosine ?? 0);
   // No rating overrules an example or a correction of this very text.
   const countedBadRatings = nearestFit >= SAME_TEXT_COSINE ? [] : bad;
-  const ratingPenalty = sumOverRaters(countedBadRatings, (cosine) => (cosine - COMPLAINT_FROM * nearestRight) / 2);
+  const ratingPenalty = sumOverRaters(
+    countedBadRatings,
+    (cosine) => (cosine - COMPLAINT_FROM * nearestRight) / 2,
+  );
   const nearestMisfit = rank(evidence.misfits)[0]?.cosine ?? nearestFit;
   const isCorrected = evidence.misfits.length > 0 && nearestMisfit >= SAME_TEXT_COSINE;
   const misfitLead = Math.max(isCorrected ? CORRECTED_LEAD : 0, nearestMisfit - nearestFit);

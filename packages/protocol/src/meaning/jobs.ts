@@ -62,7 +62,9 @@ function findPurposesOfJobs(agents: readonly Described[]): Purposes {
     // Even if most agents have this description, it tells their texts from those of the rest.
     const descriptionPhrases = listDescriptionPhrases(group[0]!);
     for (const [name, distinctPhrases] of listOwnPhrases(group, agents.length))
-      purposes.set(name, [...new Set([...purposes.get(name)!, ...descriptionPhrases, ...distinctPhrases])]);
+      purposes.set(name, [
+        ...new Set([...purposes.get(name)!, ...descriptionPhrases, ...distinctPhrases]),
+      ]);
   }
   return purposes;
 }

@@ -118,7 +118,10 @@ export class Matcher {
   static textsFor(purposes: Purposes): readonly string[] {
     return [
       ...new Set(
-        [...purposes.values()].flatMap((texts) => [...texts, ...listSummaryTexts(texts, purposes.size)]),
+        [...purposes.values()].flatMap((texts) => [
+          ...texts,
+          ...listSummaryTexts(texts, purposes.size),
+        ]),
       ),
     ];
   }
@@ -132,7 +135,9 @@ export class Matcher {
     this.counts.taught += positives.length - listRightTexts(profile.learned).length;
     profile.learned = learned;
     const declared = resize(profile.declared.slice(), Math.sqrt(profile.texts.length));
-    profile.summary = resize(positives.reduce((sum, { vector }) => addTo(sum, vector, 1), declared));
+    profile.summary = resize(
+      positives.reduce((sum, { vector }) => addTo(sum, vector, 1), declared),
+    );
     for (const [agents, columns] of this.columns)
       if (agents.includes(agent)) columns.set(agents.indexOf(agent), profile.summary);
   }
@@ -242,7 +247,9 @@ export class Matcher {
    * Centres a vector: subtracts the mean of the team's texts, and scales the result to length 1.
    */
   own(vector: Float32Array): Float32Array {
-    return lengthOf(vector) === 0 ? vector : resize(addTo(resize(vector.slice()), this.teamMean, -1));
+    return lengthOf(vector) === 0
+      ? vector
+      : resize(addTo(resize(vector.slice()), this.teamMean, -1));
   }
 }
 
@@ -253,7 +260,9 @@ function selectTop(
 ): readonly string[] {
   const threshold = new Float64Array(values).sort().at(-most) ?? Number.NEGATIVE_INFINITY;
   let tied = most - 1;
-  return agents.filter((_, i) => values[i]! > threshold || (values[i] === threshold && tied++ < TIED_MAX));
+  return agents.filter(
+    (_, i) => values[i]! > threshold || (values[i] === threshold && tied++ < TIED_MAX),
+  );
 }
 
 /** The texts of an agent's summary. In a large team, several are joined into one. */

@@ -82,7 +82,11 @@ export class WordTable {
 
   private rowsOfWord(word: string): readonly number[] {
     if (word.length > WORD_LENGTH_MAX) return [];
-    return this.splitIntoPieces(word) ?? this.splitIntoPieces(word.normalize("NFD").replace(/\p{M}/gu, "")) ?? [];
+    return (
+      this.splitIntoPieces(word) ??
+      this.splitIntoPieces(word.normalize("NFD").replace(/\p{M}/gu, "")) ??
+      []
+    );
   }
 
   /** The longest known pieces from the left. Undefined if they don't make up the word. */

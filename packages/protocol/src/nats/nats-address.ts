@@ -97,7 +97,10 @@ function notAnAddress(): TriadError {
 function parseCredentials(secret: string): Omit<NatsAddress, "servers"> {
   const colon = secret.indexOf(":");
   if (colon < 0) return { token: percentDecode(secret) };
-  return { user: percentDecode(secret.slice(0, colon)), pass: percentDecode(secret.slice(colon + 1)) };
+  return {
+    user: percentDecode(secret.slice(0, colon)),
+    pass: percentDecode(secret.slice(colon + 1)),
+  };
 }
 
 function percentDecode(text: string): string {

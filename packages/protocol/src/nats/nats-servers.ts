@@ -42,7 +42,8 @@ export class ServerSearch {
         ({ listen, hostname, reconnects }) =>
           hostname === info?.client_ip && reconnects === 0 && listen !== lastTried,
       );
-      const picked = this.#visitIndex === undefined ? localServer : getServerToVisit(servers, this.#visitIndex);
+      const picked =
+        this.#visitIndex === undefined ? localServer : getServerToVisit(servers, this.#visitIndex);
       lastTried = (picked ?? servers[0])?.listen ?? "";
       return picked ?? null;
     };
@@ -117,7 +118,9 @@ function getServerToVisit(servers: readonly Server[], visit: number): Server | u
  */
 function getVisitOrder(servers: readonly Server[]): readonly Server[] {
   const configured = servers.filter(({ gossiped }) => !gossiped);
-  return (configured.length > 1 ? configured : servers).toSorted((a, b) => (a.listen < b.listen ? -1 : 1));
+  return (configured.length > 1 ? configured : servers).toSorted((a, b) =>
+    a.listen < b.listen ? -1 : 1,
+  );
 }
 
 /**

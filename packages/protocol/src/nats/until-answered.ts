@@ -56,7 +56,14 @@ export interface RepeatedRequest<T> {
 }
 
 export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> {
-  const { clock, whom, ask, withinMs: limit = Number.POSITIVE_INFINITY, late: createTimeoutError, signal } = request;
+  const {
+    clock,
+    whom,
+    ask,
+    withinMs: limit = Number.POSITIVE_INFINITY,
+    late: createTimeoutError,
+    signal,
+  } = request;
   const pending = request.silence && new PendingRequests<T>(request.silence);
   const withinMs = typeof limit === "number" ? (): number => limit : limit;
   const startMs = clock.monotonicMs();
@@ -74,7 +81,8 @@ export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> 
     if (attempt.kind === "answer") return attempt.value;
     mayHaveActed ||= attempt.mayHaveActed === true;
     const spentMs = clock.monotonicMs() - startMs;
-    if (spentMs + BACKOFF_MS_MIN > withinMs()) throw createTimeoutError?.() ?? noAnswer(mayHaveActed);
+    if (spentMs + BACKOFF_MS_MIN > withinMs())
+      throw createTimeoutError?.() ?? noAnswer(mayHaveActed);
     // Follow only one redirect without a backoff, because two coordinators may name each other.
     leaderHint = leaderHint === "" && attempt.leader !== coordinator ? (attempt.leader ?? "") : "";
     if (leaderHint !== "") continue;

@@ -57,12 +57,19 @@ export function varianceOfMean(sums: ScoreSums): number {
  * it is larger.
  */
 export function varianceOfDifference(a: ScoreSums, b: ScoreSums): number {
-  const pooled = ((sumSquaredDeviations(a) + sumSquaredDeviations(b)) / (a.count + b.count)) * (1 / a.count + 1 / b.count);
+  const pooled =
+    ((sumSquaredDeviations(a) + sumSquaredDeviations(b)) / (a.count + b.count)) *
+    (1 / a.count + 1 / b.count);
   return Math.max(pooled, varianceOfMean(a) + varianceOfMean(b));
 }
 
 /** `intervalCount` is the Bonferroni correction. With infinity, the interval is the whole range. */
-function buildInterval(mean: number, variance: number, intervalCount: number, lowest: number): Interval {
+function buildInterval(
+  mean: number,
+  variance: number,
+  intervalCount: number,
+  lowest: number,
+): Interval {
   const ratio = (variance + MIXTURE) / variance;
   const halfWidth = Math.sqrt(
     ((variance * (variance + MIXTURE)) / MIXTURE) *
@@ -108,7 +115,9 @@ export function comparisonOf(difference: Interval | undefined): Comparison {
   if (difference === undefined) return "learning";
   if (difference.low > 0) return "better";
   if (difference.high < 0) return "worse";
-  return difference.low > -NEGLIGIBLE_DIFFERENCE && difference.high < NEGLIGIBLE_DIFFERENCE ? "no difference" : "learning";
+  return difference.low > -NEGLIGIBLE_DIFFERENCE && difference.high < NEGLIGIBLE_DIFFERENCE
+    ? "no difference"
+    : "learning";
 }
 
 /** Such as `0.81 (0.74 to 0.88)`, or with signs `+0.12 (+0.03 to +0.21)`. */

@@ -22,10 +22,14 @@ export function jsonBeginning(text: string): Json | undefined {
   for (const { 0: token, 1: quote, index } of text.matchAll(TOKENS)) {
     if (token.startsWith('"')) {
       if (quote === undefined)
-        return parsedJson(`${text.slice(0, index)}${token}…"${closingBrackets}`) ?? parsedJson(lastCompleteJson);
+        return (
+          parsedJson(`${text.slice(0, index)}${token}…"${closingBrackets}`) ??
+          parsedJson(lastCompleteJson)
+        );
       continue;
     }
-    if (token === "{" || token === "[") closingBrackets = (token === "{" ? "}" : "]") + closingBrackets;
+    if (token === "{" || token === "[")
+      closingBrackets = (token === "{" ? "}" : "]") + closingBrackets;
     else if (token !== ",") closingBrackets = closingBrackets.slice(1);
     lastCompleteJson = text.slice(0, token === "," ? index : index + 1) + closingBrackets;
   }

@@ -48,7 +48,8 @@ export function parseStart(text: string, nowMs: number = Date.now()): Start | un
 
 /** Parses a text like "tomorrow at 9 in Berlin". Clock changes are handled as for schedules. */
 function parseTimeWithPlace(text: string, nowMs: number): number | undefined {
-  const [, day = "", hour = "", minute = "0", meridiem, location = ""] = TIME_WITH_PLACE.exec(text) ?? [];
+  const [, day = "", hour = "", minute = "0", meridiem, location = ""] =
+    TIME_WITH_PLACE.exec(text) ?? [];
   const zone = findTimeZone(location);
   const hours = to24Hours(Number(hour), meridiem?.toLowerCase());
   if (zone === undefined || hours === undefined) return undefined;

@@ -93,7 +93,11 @@ class Reader {
     const cached = internedStrings[slot]!;
     let matchedBytes = 0;
     if (cached.length === length)
-      while (matchedBytes < length && charCodeAt.call(cached, matchedBytes) === bytes[at + matchedBytes]) matchedBytes++;
+      while (
+        matchedBytes < length &&
+        charCodeAt.call(cached, matchedBytes) === bytes[at + matchedBytes]
+      )
+        matchedBytes++;
     if (matchedBytes === length && cached.length === length) {
       this.at = end;
       return cached;

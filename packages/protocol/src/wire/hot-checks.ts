@@ -42,7 +42,8 @@ const isWithin = (value: unknown, max: number): boolean =>
 const isName = (value: unknown): boolean => typeof value === "string" && isToken(value);
 const isIdentity = (value: unknown): boolean => typeof value === "string" && isId(value);
 /** Once the known fields have been checked, their exact count proves that there are no others. */
-const hasFieldCount = (value: UnknownRecord, size: number): boolean => Object.keys(value).length === size;
+const hasFieldCount = (value: UnknownRecord, size: number): boolean =>
+  Object.keys(value).length === size;
 const isListOf = (
   value: unknown,
   max: number,
@@ -64,7 +65,11 @@ function countOptionalFields(value: UnknownRecord, checks: Checks): number {
 }
 
 /** Checks a byte field, and converts it to a plain Uint8Array in place (H2). */
-function checkBytesField(value: UnknownRecord, name: string, fits: (length: number) => boolean): boolean {
+function checkBytesField(
+  value: UnknownRecord,
+  name: string,
+  fits: (length: number) => boolean,
+): boolean {
   const bytes = value[name];
   if (!(bytes instanceof Uint8Array) || !fits(bytes.length)) return false;
   value[name] = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -96,7 +101,12 @@ const REASONS: ReadonlySet<unknown> = new Set(ROUTE_REASONS);
 const CANDIDATES_MAX = 8;
 
 function isCandidate(value: unknown): boolean {
-  if (!isObject(value) || !hasFieldCount(value, 3) || !isName(value.agent) || !hasNumber(value, "score"))
+  if (
+    !isObject(value) ||
+    !hasFieldCount(value, 3) ||
+    !isName(value.agent) ||
+    !hasNumber(value, "score")
+  )
     return false;
   const { parts } = value;
   if (!isObject(parts) || !hasFieldCount(parts, 5)) return false;
@@ -272,7 +282,8 @@ const DONE_FIELDS = 7;
 function isReturnedCall(value: UnknownRecord): boolean {
   const optionalCount = countOptionalFields(value, DONE_OPTIONAL);
   const { n, outcome } = value;
-  if (optionalCount < 0 || !hasFieldCount(value, DONE_FIELDS + optionalCount) || !isEffectNumber(n)) return false;
+  if (optionalCount < 0 || !hasFieldCount(value, DONE_FIELDS + optionalCount) || !isEffectNumber(n))
+    return false;
   return (
     isObject(outcome) &&
     hasFieldCount(outcome, 2) &&
@@ -336,7 +347,10 @@ const EVENT_TYPES: ReadonlySet<unknown> = new Set(ALL_EVENT_TYPES);
 
 /** An event that holds its full text. */
 function isEvent(value: unknown): boolean {
-  if (!isObject(value) || !hasFieldCount(value, isText(value.user, limits.NAME_LENGTH_MAX) ? 11 : 10))
+  if (
+    !isObject(value) ||
+    !hasFieldCount(value, isText(value.user, limits.NAME_LENGTH_MAX) ? 11 : 10)
+  )
     return false;
   return (
     isWhole(value.seq) &&
@@ -399,9 +413,12 @@ export function isHotMessage(value: unknown): value is Message {
   if (!isObject(value)) return false;
   switch (value.kind) {
     case "proposed":
-      return hasFieldCount(value, 2) && isListOf(value.results, limits.ENTRY_COMMANDS_MAX, isPlainResult);
+      return (
+        hasFieldCount(value, 2) && isListOf(value.results, limits.ENTRY_COMMANDS_MAX, isPlainResult)
+      );
     case "propose":
-      if (!hasFieldCount(value, 3) && !(hasFieldCount(value, 4) && isWhole(value.batch))) return false;
+      if (!hasFieldCount(value, 3) && !(hasFieldCount(value, 4) && isWhole(value.batch)))
+        return false;
       return (
         isName(value.from) && isListOf(value.commands, limits.ENTRY_COMMANDS_MAX, isPlainCommand, 1)
       );

@@ -75,7 +75,12 @@ export class A2aLink implements RemoteAgent {
   }
 
   async cancel(id: string): Promise<void> {
-    const response = await this.rpc("CancelTask", "tasks/cancel", { id }, this.createTimeoutSignal());
+    const response = await this.rpc(
+      "CancelTask",
+      "tasks/cancel",
+      { id },
+      this.createTimeoutSignal(),
+    );
     if (!NOTHING_TO_CANCEL.includes(response.error?.code)) this.parseTask(response);
   }
 
@@ -105,34 +110,50 @@ export class A2aLink implements RemoteAgent {
     });
     const headers = { "content-type": "application/json", "a2a-version": isOlder ? "0.3" : "1.0" };
     return (
-      rpcResponseSchema.safeParse(await this.fetchJson(url, headers, { method: "POST", body, signal })).data ?? {}
+      rpcResponseSchema.safeParse(
+        await this.fetchJson(url, headers, { method: "POST", body, signal }),
+      ).data ?? {}
     );
   }
 
   private async discoverEndpoint(): Promise<Endpoint> {
     if (this.cachedEndpoint !== undefined) return this.cachedEndpoint;
     const cardUrl = new URL(this.address);
-    if (!cardUrl.pathname.endsWith(".json")) cardUrl.pathname = cardUrl.pathname.replace(/\/$/, "") + CARD_PATH;
+    if (!cardUrl.pathname.endsWith(".json"))
+      cardUrl.pathname = cardUrl.pathname.replace(/\/$/, "") + CARD_PATH;
     const { data } = agentCardSchema.safeParse(
-      await this.fetchJson(cardUrl, { "a2a-version": "1.0" }, { signal: this.createTimeoutSignal() }),
+      await this.fetchJson(
+        cardUrl,
+        { "a2a-version": "1.0" },
+        { signal: this.createTimeoutSignal() },
+      ),
     );
     const rpcInterfaces =
       data?.supportedInterfaces.filter(({ protocolBinding }) => protocolBinding === "JSONRPC") ??
       [];
-    const v1Interface = rpcInterfaces.find(({ protocolVersion }) => protocolVersion.startsWith("1."));
+    const v1Interface = rpcInterfaces.find(({ protocolVersion }) =>
+      protocolVersion.startsWith("1."),
+    );
     const legacyInterfaces = [
       { url: data?.url, transport: data?.preferredTransport ?? "JSONRPC" },
       ...(data?.additionalInterfaces ?? []),
     ];
-    const advertisedUrl = (v1Interface ?? rpcInterfaces[0] ?? legacyInterfaces.find(({ transport }) => transport === "JSONRPC"))
-      ?.url;
+    const advertisedUrl = (
+      v1Interface ??
+      rpcInterfaces[0] ??
+      legacyInterfaces.find(({ transport }) => transport === "JSONRPC")
+    )?.url;
     const url = advertisedUrl === undefined ? null : URL.parse(advertisedUrl, cardUrl.href);
     if (url === null) throw this.createError("has no agent card that offers JSON-RPC");
     if (url.username + url.password !== "")
       throw this.createError("names an address with a password in its card; pass it in `headers`");
     if (url.protocol !== "https:" && url.protocol !== cardUrl.protocol)
       throw this.createError(`names ${url.href} in its card, which lacks TLS`);
-    this.cachedEndpoint = { url, isOlder: v1Interface === undefined, tenant: v1Interface?.tenant || undefined };
+    this.cachedEndpoint = {
+      url,
+      isOlder: v1Interface === undefined,
+      tenant: v1Interface?.tenant || undefined,
+    };
     return this.cachedEndpoint;
   }
 
@@ -157,7 +178,10 @@ export class A2aLink implements RemoteAgent {
       );
     } catch (error) {
       this.signal.throwIfAborted();
-      throw this.createError(`gave no answer: ${messageOf((error as Error).cause ?? error)}`, error);
+      throw this.createError(
+        `gave no answer: ${messageOf((error as Error).cause ?? error)}`,
+        error,
+      );
     }
   }
 

@@ -109,7 +109,8 @@ export class McpConnection {
           throw this.createError("it took no request", error, "ECONNREFUSED");
         const isFinal = error instanceof NotAsked || error instanceof SessionLost;
         if (isFinal || isFromServer(error) || this.closing.signal.aborted) throw error;
-        if (!neverArrived(error)) throw this.createError("the answer was lost", error, "ECONNRESET");
+        if (!neverArrived(error))
+          throw this.createError("the answer was lost", error, "ECONNRESET");
         if (this.current === handle) this.current = undefined;
         // A server that was only unavailable may still have the session.
         if (error instanceof SessionOver) this.rejectedSessionId = handle.ready?.id;
@@ -133,7 +134,9 @@ export class McpConnection {
     // A rate limit may apply only to tool calls, so a probe would prove nothing.
     if (outage === undefined || session === undefined || neverArrived(error)) return;
     // If the probe fails too, the call's own error says why.
-    const isAnswered = await requestContexts.run({ token }, sendProbe, session, signal).catch(() => false);
+    const isAnswered = await requestContexts
+      .run({ token }, sendProbe, session, signal)
+      .catch(() => false);
     if (isAnswered)
       markOutage(error, { ...outage, strike: { isOverload: error.isOverload === true } });
   }
@@ -189,7 +192,8 @@ export class McpConnection {
           : new Error(`the server did not take the person's answer: ${readRootCause(error)}`);
       handle.ready?.calls.failAskers(request, failure);
     });
-    const resumedId = this.sessionIdToResume === this.rejectedSessionId ? undefined : this.sessionIdToResume;
+    const resumedId =
+      this.sessionIdToResume === this.rejectedSessionId ? undefined : this.sessionIdToResume;
     const handle: SessionHandle = { session: openUrl(server, fetch, signal, resumedId) };
     return handle;
   }

@@ -102,9 +102,11 @@ function isRepeatedInText(data: unknown, parts: readonly Part[]): boolean {
   );
   const fields = typeof data === "object" && data !== null ? Object.values(data) : [];
   const candidates = [data, ...(fields.length === 1 ? fields : [])];
-  const appearsInText = (value: unknown): boolean => texts.some((one) => isDeepStrictEqual(one, value));
+  const appearsInText = (value: unknown): boolean =>
+    texts.some((one) => isDeepStrictEqual(one, value));
   return candidates.some(
-    (form) => appearsInText(form) || (Array.isArray(form) && form.length > 0 && form.every(appearsInText)),
+    (form) =>
+      appearsInText(form) || (Array.isArray(form) && form.length > 0 && form.every(appearsInText)),
   );
 }
 

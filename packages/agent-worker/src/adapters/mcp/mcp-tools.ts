@@ -96,7 +96,10 @@ export function mcpLink(config: McpServer, user?: McpUser): McpLink {
     definitions: () => loadDefinitions(link),
     tools: (definitions) =>
       Object.fromEntries(
-        asDefinitions(definitions).map((definition) => [definition.name, createTool(definition, link)]),
+        asDefinitions(definitions).map((definition) => [
+          definition.name,
+          createTool(definition, link),
+        ]),
       ),
     news: (definitions) => asDefinitions(definitions)[0]?._meta?.[SESSION_INFO_KEY] ?? {},
     async close() {
@@ -143,9 +146,13 @@ async function loadDefinitions(link: Link): Promise<readonly Definition[]> {
     user?.reportsLostSession === true &&
     sessionId !== undefined &&
     lasting?.detectLoss(lasting.recorded, sessionId) === true;
-  const sessionInfo: SessionInfo = { ...(instructions && { instructions }), ...(isLost && { isLost }) };
+  const sessionInfo: SessionInfo = {
+    ...(instructions && { instructions }),
+    ...(isLost && { isLost }),
+  };
   // A server can't write this field itself.
-  if (Object.keys(sessionInfo).length === 0 && first._meta?.[SESSION_INFO_KEY] === undefined) return tools;
+  if (Object.keys(sessionInfo).length === 0 && first._meta?.[SESSION_INFO_KEY] === undefined)
+    return tools;
   return [{ ...first, _meta: { ...first._meta, [SESSION_INFO_KEY]: sessionInfo } }, ...others];
 }
 
@@ -271,7 +278,8 @@ async function callTool(
     await connection
       .request(call, { token, sleep: user?.sleep ?? sleepOnTimer })
       .catch(async (error) => {
-        if (isSafeToRepeat(definition)) await connection.probeAfter(error, token, options.abortSignal);
+        if (isSafeToRepeat(definition))
+          await connection.probeAfter(error, token, options.abortSignal);
         throw error;
       }),
   );

@@ -78,12 +78,17 @@ export async function openUrl(
   if (sessionId === undefined) {
     const client = await discover(createTransport, signal);
     const newSessionId = client.transport?.sessionId;
-    const id = [newSessionId, client.getNegotiatedProtocolVersion(), client.getInstructions() !== undefined];
+    const id = [
+      newSessionId,
+      client.getNegotiatedProtocolVersion(),
+      client.getInstructions() !== undefined,
+    ];
     return createSession(client, newSessionId === undefined ? "" : JSON.stringify(id));
   }
 
   // A server gives its instructions only at the beginning of a session.
-  const temporarySession = hasInstructions === true ? await openUrl(server, fetch, signal) : undefined;
+  const temporarySession =
+    hasInstructions === true ? await openUrl(server, fetch, signal) : undefined;
   await temporarySession?.close();
   const transport = createTransport({ sessionId, protocolVersion });
   const client = await connect(transport, { mode: "legacy" }, signal);

@@ -101,7 +101,9 @@ export class RunningCalls {
     const streamOwners = working.filter((call) => call === currentCall.getStore());
     const callsWithoutQuestion = working.filter((call) => !this.isAsking(call));
     // Takes the narrowest group of possible askers that is not empty (rule Q3).
-    const askers = new Set([streamOwners, callsWithoutQuestion, working].find((calls) => calls.length > 0));
+    const askers = new Set(
+      [streamOwners, callsWithoutQuestion, working].find((calls) => calls.length > 0),
+    );
     this.openQuestions.add({ id: randomUUID(), request, asked, askers, withdrawn, answer });
     this.update();
     return promise;
@@ -197,7 +199,8 @@ export class RunningCalls {
     while (call.end === undefined) {
       const questions = this.listQuestions(call);
       const next =
-        questions.find(({ shown }) => hasAnswer(shown)) ?? (this.isGraceOver ? questions[0] : undefined);
+        questions.find(({ shown }) => hasAnswer(shown)) ??
+        (this.isGraceOver ? questions[0] : undefined);
       if (next !== undefined) {
         if (call.questions.length === 0) void this.cancelWithTask(call, hasTaskEnded);
         call.questions.push(next);

@@ -48,7 +48,9 @@ export class ServerToken {
       this.renewal = undefined;
     });
     const renewed = await this.renewal;
-    return renewed === undefined || renewed === token ? response : sendAndRedactToken(send, renewed);
+    return renewed === undefined || renewed === token
+      ? response
+      : sendAndRedactToken(send, renewed);
   }
 
   /** A refresh token often works only once. Whoever had the lock before may have used it. */

@@ -32,7 +32,8 @@ export const adaptedRequests: LanguageModelMiddleware = {
     const authorManagesStorage = ["store", "conversation", "previousResponseId"].some(
       (name) => name in authorOptions,
     );
-    const usesItemReferences = hasProviderTools && model.provider.endsWith(".responses") && !authorManagesStorage;
+    const usesItemReferences =
+      hasProviderTools && model.provider.endsWith(".responses") && !authorManagesStorage;
     return {
       ...params,
       ...(usesItemReferences && { prompt: inlineEarlierAnswers(params) }),
@@ -43,7 +44,9 @@ export const adaptedRequests: LanguageModelMiddleware = {
           ? { anthropic: { cacheControl: { type: "ephemeral" }, ...anthropic } }
           : {}),
         openai: { ...(hasProviderTools ? {} : { store: false }), ...strictOption, ...openai },
-        ...(schema === undefined ? {} : { openaiCompatible: { ...strictOption, ...openaiCompatible } }),
+        ...(schema === undefined
+          ? {}
+          : { openaiCompatible: { ...strictOption, ...openaiCompatible } }),
       },
     };
   },

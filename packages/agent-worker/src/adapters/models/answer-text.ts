@@ -38,7 +38,8 @@ export class AnswerText {
 
   private appendText(piece: string): string {
     if (piece === "") return "";
-    const gap = this.needsSeparator && /^\S\S$/.test(this.lastCharacter + piece.charAt(0)) ? "\n\n" : "";
+    const gap =
+      this.needsSeparator && /^\S\S$/.test(this.lastCharacter + piece.charAt(0)) ? "\n\n" : "";
     this.needsSeparator = false;
     this.lastCharacter = piece.slice(-1);
     return gap + piece;

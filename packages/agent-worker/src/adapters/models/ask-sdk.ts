@@ -44,7 +44,11 @@ export async function askModel(
         ...(toolChoice === undefined
           ? {}
           : { toolChoice: typeof toolChoice === "string" ? { type: toolChoice } : toolChoice }),
-        prompt: [...prompt.slice(0, systemMessageCount), ...bypassedMessages, ...prompt.slice(systemMessageCount)],
+        prompt: [
+          ...prompt.slice(0, systemMessageCount),
+          ...bypassedMessages,
+          ...prompt.slice(systemMessageCount),
+        ],
         asked: () => asked,
       };
       result = await sdkModel.doGenerate(params);
@@ -78,7 +82,9 @@ export async function askModel(
  * of each request, which is most of the work of a round in a long task. The loop's own messages
  * need no validation, so those that hold no file go to the model as they are.
  */
-function takeBypassableMessages(messages: readonly ModelMessage[]): readonly LanguageModelV4Message[] {
+function takeBypassableMessages(
+  messages: readonly ModelMessage[],
+): readonly LanguageModelV4Message[] {
   const firstOther = messages.findIndex((message) => !canBypassSdk(message));
   // The SDK must still get at least one message, and the call of each tool result that it gets.
   const end = messages.findLastIndex(

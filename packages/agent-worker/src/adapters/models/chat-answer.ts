@@ -39,7 +39,9 @@ const FINISH_REASON_ALIASES: readonly (readonly [RegExp, string])[] = [
 
 function readFinishReason(value: unknown): string | null {
   const reason = asText(value) ?? null;
-  return reason === null ? null : (FINISH_REASON_ALIASES.find(([name]) => name.test(reason))?.[1] ?? reason);
+  return reason === null
+    ? null
+    : (FINISH_REASON_ALIASES.find(([name]) => name.test(reason))?.[1] ?? reason);
 }
 
 function repairScalars(answer: Fields): void {

@@ -8,16 +8,26 @@ import type { LanguageModelV4FinishReason, LanguageModelV4StreamPart } from "@ai
  * A response that a limit or a filter has cut short counts as complete too. The model's caller is
  * told why it has ended.
  */
-const COMPLETE_REASONS: ReadonlySet<string> = new Set(["stop", "tool-calls", "length", "content-filter"]);
+const COMPLETE_REASONS: ReadonlySet<string> = new Set([
+  "stop",
+  "tool-calls",
+  "length",
+  "content-filter",
+]);
 /** Servers have their own names for a good end, such as `eos`. So only the bad ones are listed. */
-const FAILURE_REASON = /abort|cancel|error|fail|incomplete|insufficient|interrupt|time.?out|in_progress/i;
+const FAILURE_REASON =
+  /abort|cancel|error|fail|incomplete|insufficient|interrupt|time.?out|in_progress/i;
 
 /**
  * @param isStream a stream may break off without an error, so it must name a reason. A JSON
  * response that can be parsed has arrived whole
  */
 export function checkEnd({ unified, raw }: LanguageModelV4FinishReason, isStream: boolean): void {
-  if (COMPLETE_REASONS.has(unified) || (unified === "other" && (raw ? !FAILURE_REASON.test(raw) : !isStream))) return;
+  if (
+    COMPLETE_REASONS.has(unified) ||
+    (unified === "other" && (raw ? !FAILURE_REASON.test(raw) : !isStream))
+  )
+    return;
   throw createIncompleteError(raw || (unified === "error" ? unified : undefined));
 }
 

@@ -28,7 +28,10 @@ interface Remedy {
   readonly isOnce?: true;
 }
 
-function mapAssistantMessages(params: Options, change: (said: AssistantMessage) => AssistantMessage): Options {
+function mapAssistantMessages(
+  params: Options,
+  change: (said: AssistantMessage) => AssistantMessage,
+): Options {
   const prompt = params.prompt.map((message) =>
     message.role === "assistant" ? change(message) : message,
   );
@@ -64,7 +67,10 @@ const REMEDIES: readonly Remedy[] = [
     mend: (params) =>
       mapAssistantMessages(params, (message) =>
         hasReasoning(message)
-          ? { role: "assistant", content: message.content.filter(({ type }) => type !== "reasoning") }
+          ? {
+              role: "assistant",
+              content: message.content.filter(({ type }) => type !== "reasoning"),
+            }
           : message,
       ),
   },
@@ -118,7 +124,10 @@ const REMEDIES: readonly Remedy[] = [
       } as const;
       return missing.length === 0
         ? params
-        : { ...params, tools: [...tools, ...missing.map((name) => ({ ...placeholderTool, name }))] };
+        : {
+            ...params,
+            tools: [...tools, ...missing.map((name) => ({ ...placeholderTool, name }))],
+          };
     },
   },
 ];
@@ -136,7 +145,10 @@ function withoutKey(params: Options): Options {
 
 /** @param label names the model */
 export function historyRemedies(label: string): LanguageModelMiddleware {
-  const sendWithRemedies = async <T>(params: Options, call: (params: Options) => PromiseLike<T>): Promise<T> => {
+  const sendWithRemedies = async <T>(
+    params: Options,
+    call: (params: Options) => PromiseLike<T>,
+  ): Promise<T> => {
     const cachedRemedies = remediesByModel.get(label) ?? [];
     const appliedRemedies = [...cachedRemedies];
     for (let request = cachedRemedies.reduce((repaired, { mend }) => mend(repaired), params); ; ) {

@@ -60,7 +60,13 @@ export function withSchemaFallback(
     return sendWithOrWithout(
       `${endpoint} ${tools.length > 0}`,
       () => send(schemaModel, params),
-      () => send(plainModel, isTriadRequest ? paramsWithoutFormat : { ...params, prompt: addSchemaToPrompt(schema, prompt) }),
+      () =>
+        send(
+          plainModel,
+          isTriadRequest
+            ? paramsWithoutFormat
+            : { ...params, prompt: addSchemaToPrompt(schema, prompt) },
+        ),
     );
   };
   return wrapLanguageModel({
@@ -97,7 +103,9 @@ async function sendWithOrWithout<T>(
   if (takesSchemas.get(cacheKey) === false) return withoutSchema();
   const currentTry = adapterTry.getStore();
   if (currentTry?.reduction.lacksSchema === true) {
-    currentTry.onAccepted.push(() => takesSchemas.set(cacheKey, takesSchemas.get(cacheKey) ?? false));
+    currentTry.onAccepted.push(() =>
+      takesSchemas.set(cacheKey, takesSchemas.get(cacheKey) ?? false),
+    );
     return withoutSchema();
   }
   try {
@@ -121,6 +129,7 @@ function mayRefuseSchema(error: unknown): boolean {
   if (isPartial === true || cutShort !== undefined) return false;
   // The message begins with the model's name, which may have any of these words.
   return (
-    REJECTION_STATUSES.has(status) || ABOUT_SCHEMA.test(error.message.slice(error.message.indexOf(": ")))
+    REJECTION_STATUSES.has(status) ||
+    ABOUT_SCHEMA.test(error.message.slice(error.message.indexOf(": ")))
   );
 }

@@ -93,7 +93,11 @@ export function asModelError(
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
     ...(FILTERED.test(body) ? { cutShort: "filter" as const } : {}),
   };
-  const failure = createModelError(message, { status, retryable, ...extraDetails, ...partial }, cause);
+  const failure = createModelError(
+    message,
+    { status, retryable, ...extraDetails, ...partial },
+    cause,
+  );
   // After a 2xx status, the body may be the model's own text, which must not be read as an error.
   const isAnswer = !isRefusal && hasSuccessStatus(error) && findResponseError(body) === undefined;
   return attachProviderBody(failure, isAnswer ? "" : readWholeError(body));
@@ -161,7 +165,8 @@ function readErrorText(error: APICallError, { apiKey, keyVariable }: Endpoint): 
   return `status ${status}: ${message}${advice}`;
 }
 
-const hasSuccessStatus = ({ statusCode = 0 }: APICallError): boolean => statusCode >= 200 && statusCode < 300;
+const hasSuccessStatus = ({ statusCode = 0 }: APICallError): boolean =>
+  statusCode >= 200 && statusCode < 300;
 
 function readRootCause(error: Error): string {
   let deepest: unknown = error;

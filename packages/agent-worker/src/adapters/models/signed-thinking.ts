@@ -112,7 +112,9 @@ function prepareRequest(params: LanguageModelV4CallOptions): {
 } {
   let prefixCheck = params.prompt.some(findThought) ? checkPrefixes(params) : undefined;
   const sent =
-    prefixCheck === undefined || prefixCheck.first === 0 ? params : withoutThinking(params, prefixCheck.first);
+    prefixCheck === undefined || prefixCheck.first === 0
+      ? params
+      : withoutThinking(params, prefixCheck.first);
   return {
     sent,
     stamp(part) {

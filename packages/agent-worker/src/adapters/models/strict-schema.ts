@@ -81,5 +81,8 @@ function fits(schema: JSONSchema7Definition, depth: number): boolean {
     return false;
   const childSchemas = [...Object.values(properties), ...(items === undefined ? [] : [items])];
   const sameLevelSchemas = [...anyOf, ...Object.values({ ...definitions, ...$defs })];
-  return childSchemas.every((part) => fits(part, depth + 1)) && sameLevelSchemas.every((part) => fits(part, depth));
+  return (
+    childSchemas.every((part) => fits(part, depth + 1)) &&
+    sameLevelSchemas.every((part) => fits(part, depth))
+  );
 }

@@ -13,7 +13,8 @@ const schemaCache = new WeakMap<object, Schema<unknown>>();
 export function toSdkToolSchema(tool: ToolSpec): Schema<unknown> {
   const { inputSchema: authorSchema } = tool;
   // Other schemas may change.
-  if (typeof authorSchema !== "object" || authorSchema === null || !isZod(authorSchema)) return convert(tool);
+  if (typeof authorSchema !== "object" || authorSchema === null || !isZod(authorSchema))
+    return convert(tool);
   const schema = schemaCache.get(authorSchema) ?? convert(tool);
   schemaCache.set(authorSchema, schema);
   return schema;
@@ -71,11 +72,15 @@ export function toObjectSchema(schema: JSONSchema7): JSONSchema7 {
   ];
   if (choices.length + mandatorySchemas.length === 1) return schema;
   const [first, ...others] = choices.map(({ required = [] }) => required);
-  const alwaysRequired = (first ?? []).filter((name) => others.every((names) => names.includes(name)));
+  const alwaysRequired = (first ?? []).filter((name) =>
+    others.every((names) => names.includes(name)),
+  );
   return {
     ...mandatorySchemas[0],
     properties: mergeProperties([...mandatorySchemas, ...choices]),
-    required: [...new Set([...mandatorySchemas.flatMap(({ required = [] }) => required), ...alwaysRequired])],
+    required: [
+      ...new Set([...mandatorySchemas.flatMap(({ required = [] }) => required), ...alwaysRequired]),
+    ],
   };
 }
 
@@ -89,8 +94,13 @@ function resolveReference(part: JSONSchema7Definition, root: JSONSchema7): JSONS
 
 function mergeProperties(objects: readonly JSONSchema7[]): Record<string, JSONSchema7Definition> {
   const schemasByField = new Map<string, Map<string, JSONSchema7Definition>>();
-  for (const [name, fieldSchema] of objects.flatMap(({ properties = {} }) => Object.entries(properties))) {
-    schemasByField.set(name, (schemasByField.get(name) ?? new Map()).set(JSON.stringify(fieldSchema), fieldSchema));
+  for (const [name, fieldSchema] of objects.flatMap(({ properties = {} }) =>
+    Object.entries(properties),
+  )) {
+    schemasByField.set(
+      name,
+      (schemasByField.get(name) ?? new Map()).set(JSON.stringify(fieldSchema), fieldSchema),
+    );
   }
   return Object.fromEntries(
     [...schemasByField].map(([name, alternatives]) => {

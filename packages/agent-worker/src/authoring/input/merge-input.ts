@@ -62,7 +62,11 @@ function merge(context: MergeContext): MergedInput {
 const hasSameType = (a: unknown, b: unknown): boolean =>
   a == null || b == null || Object.getPrototypeOf(a) === Object.getPrototypeOf(b);
 
-function mergeItems(recorded: unknown[], parsed: unknown[], { change, raw, isDefault }: MergeContext) {
+function mergeItems(
+  recorded: unknown[],
+  parsed: unknown[],
+  { change, raw, isDefault }: MergeContext,
+) {
   const items = parsed.map((item, i) =>
     merge({ change, recorded: recorded[i], parsed: item, raw: getOwn(raw, i), isDefault }),
   );

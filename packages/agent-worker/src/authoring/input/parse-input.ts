@@ -54,7 +54,8 @@ export function validateOnce(input: unknown, schema: AnswerSchema<unknown>): Pro
 function refuseRounding(result: Checked, { longIntegers }: ReadJson): Checked {
   if ("problem" in result) {
     const longInteger = longIntegers.find(({ wasNumber }) => wasNumber);
-    const hint = longInteger === undefined ? "" : ` (${longNumberProblem({ ...longInteger, path: [] })})`;
+    const hint =
+      longInteger === undefined ? "" : ` (${longNumberProblem({ ...longInteger, path: [] })})`;
     return { ...result, problem: result.problem + hint };
   }
   const rounded = findRoundedNumber(result.value, longIntegers);

@@ -49,7 +49,8 @@ function convertFields(
     const field = fieldNames.includes(name)
       ? name
       : fieldNames.find((one) => simplify(one) === simplify(name));
-    if (field !== undefined || fieldNames.length === 0 || additionalSchemas.length > 0) return field ?? name;
+    if (field !== undefined || fieldNames.length === 0 || additionalSchemas.length > 0)
+      return field ?? name;
     // The schema would drop a misspelt column, and use the field's default.
     throw new CellError(`${prefix}${name}: there is no such field, only ${fieldNames.join(", ")}`);
   };
@@ -82,7 +83,9 @@ function convertField(
 ): unknown {
   const directColumn = columns.find(([name]) => name === field || !name.includes("."));
   if (directColumn === undefined) {
-    const nestedColumns = columns.map(([name, cell]): Column => [name.slice(name.indexOf(".") + 1), cell]);
+    const nestedColumns = columns.map(
+      ([name, cell]): Column => [name.slice(name.indexOf(".") + 1), cell],
+    );
     return convertFields(nestedColumns, branches, root, `${path}.`);
   }
   if (columns.length > 1) throw new CellError(`${path}: two columns give this field`);

@@ -137,7 +137,8 @@ class DiffWriter {
     if (typeof value === "string") return this.writeString(value, raw);
     if (typeof value === "function" || typeof value === "symbol") return this.add(["unstorable"]);
     if (typeof value !== "object" || value === null) return this.addValue(value);
-    if (this.ancestors.has(value) || this.ancestors.size >= DEPTH_MAX) return this.add(["unstorable"]);
+    if (this.ancestors.has(value) || this.ancestors.size >= DEPTH_MAX)
+      return this.add(["unstorable"]);
 
     this.ancestors.add(value);
     const index = this.writeObject(value, raw);

@@ -115,7 +115,11 @@ const NO_MODEL = {
   fallbacks: undefined,
 };
 
-export function modelChange({ model, price: modelPrice = FREE, limits: rateLimits }: ModelFields): ModelChange {
+export function modelChange({
+  model,
+  price: modelPrice = FREE,
+  limits: rateLimits,
+}: ModelFields): ModelChange {
   const [first, ...fallbacks] = modelsOf({
     model,
     price: modelPrice,

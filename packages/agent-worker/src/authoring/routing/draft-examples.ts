@@ -49,7 +49,9 @@ export async function draftExamples<Agent extends Described>(
   for (const agent of agents) {
     const messages: string[] = [];
     for (const language of languages) {
-      const lines = parseMessages(await generate(agent, buildPrompt(agent, agents, language, count)));
+      const lines = parseMessages(
+        await generate(agent, buildPrompt(agent, agents, language, count)),
+      );
       if (lines.length === 0)
         throw new TriadError(
           "TRIAD_MODEL_FAILED",

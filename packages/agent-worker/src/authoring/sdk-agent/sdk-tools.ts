@@ -48,7 +48,12 @@ export function applyToolSettings(tools: Tools, settings: SdkSettings): Tools {
     if (typeof tool?.execute !== "function") return [name, tool];
     const toolWithContext = addContext(name, tool, settings.toolsContext?.[name]);
     const approvalRule = createApprovalRule(name, tools, settings);
-    return [name, approvalRule === undefined ? toolWithContext : { ...toolWithContext, needsApproval: true, approvalRule }];
+    return [
+      name,
+      approvalRule === undefined
+        ? toolWithContext
+        : { ...toolWithContext, needsApproval: true, approvalRule },
+    ];
   });
   return Object.fromEntries(entries);
 }

@@ -21,7 +21,10 @@ export function judgeDeath(steps: readonly HeldStep[], alone: boolean): readonly
   const startedSteps = steps.filter((step) => step.begun);
   // If no step had begun, none is to blame, and none loses an attempt.
   const outcomeIfStarted = alone || startedSteps.length === 1 ? "killed" : "lost";
-  return steps.map((step) => ({ fence: step.fence, outcome: step.begun ? outcomeIfStarted : "again" }));
+  return steps.map((step) => ({
+    fence: step.fence,
+    outcome: step.begun ? outcomeIfStarted : "again",
+  }));
 }
 
 /** What the supervisor knows about a thread's responsiveness. */

@@ -33,7 +33,9 @@ export class ResultOrder {
 
   /** @param records in the order of their results */
   constructor(records: readonly RecordedEffect[]) {
-    const completedRecords = records.filter(({ outcome, again }) => outcome !== undefined && again !== true);
+    const completedRecords = records.filter(
+      ({ outcome, again }) => outcome !== undefined && again !== true,
+    );
     this.positions = new Map(completedRecords.map(({ n }, position) => [n, position]));
     this.seqs = new Map(completedRecords.map(({ n, seq = 0 }) => [n, seq]));
     this.unreached = new Set(records.map(({ n }) => n));

@@ -109,10 +109,13 @@ export function decideNext<M extends ModelState>(
   const interruptedModel = models.find(({ tries }) => tries.at(-1)?.isShown === true);
   if (interruptedModel !== undefined) return decideAfterShownText(interruptedModel, models, call);
 
-  const untriedModel = [...models.slice(call.first), ...models].find(({ tries }) => tries.length === 0);
+  const untriedModel = [...models.slice(call.first), ...models].find(
+    ({ tries }) => tries.length === 0,
+  );
   const moves = models.flatMap((model) => findMove(model, call) ?? []);
   const firstAwaited = models.findIndex(isAwaited);
-  const mayReduceFor = (model: M): boolean => firstAwaited < 0 || models.indexOf(model) <= firstAwaited;
+  const mayReduceFor = (model: M): boolean =>
+    firstAwaited < 0 || models.indexOf(model) <= firstAwaited;
   const move =
     moves.find(({ action }) => action === "accept") ??
     (untriedModel && ask(untriedModel, "whole")) ?? // F1
@@ -290,7 +293,8 @@ function isWorthBackoff(model: ModelState, call: CallState): boolean {
  * the attempts in which another model could respond.
  */
 function decideToFail<M extends ModelState>(models: readonly M[]): Decision<M> {
-  const isTransient = (one: M): boolean => mayComeBack(one) || getLastFailure(one)?.kind === "unknown";
+  const isTransient = (one: M): boolean =>
+    mayComeBack(one) || getLastFailure(one)?.kind === "unknown";
   const model = models.findLast(isTransient) ?? (models.at(-1) as M);
   const kind = getLastFailure(model)?.kind;
   const isFinal =

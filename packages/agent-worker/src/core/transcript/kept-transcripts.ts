@@ -69,7 +69,8 @@ export class KeptTranscripts {
     // A dispatch is the leader's order to run a step. `since` is the last event that the leader
     // assumes to be cached here, or 0 if the dispatch is complete.
     const { since, ...rest } = body;
-    const transcript = since === 0 ? createTranscript(body) : appendEvents(this.actors.get(actor), body);
+    const transcript =
+      since === 0 ? createTranscript(body) : appendEvents(this.actors.get(actor), body);
     if (transcript === undefined) {
       this.actors.delete(actor);
       return undefined;
@@ -86,7 +87,9 @@ const getActorKey = ({ agent, conversation }: DispatchHead): string => `${agent}
 
 function createTranscript({ events, facts, eventsTotal, root }: DispatchBody): Transcript {
   for (const event of events) freezeEvent(event);
-  const sizedFacts = Object.entries(facts).map(([name, value]) => keptFact(name, deepFreeze(value)));
+  const sizedFacts = Object.entries(facts).map(([name, value]) =>
+    keptFact(name, deepFreeze(value)),
+  );
   return { events, sizes: events.map(eventBytes), facts: sizedFacts, total: eventsTotal, root };
 }
 

@@ -35,14 +35,16 @@ export function bm25Scores(
     const documentFrequency = counts.reduce((sum, { count }) => sum + (count.has(word) ? 1 : 0), 0);
     if (documentFrequency === 0) continue;
     const weightedIdf =
-      (weights?.get(word) ?? 1) * Math.log(1 + (texts.length - documentFrequency + 0.5) / (documentFrequency + 0.5));
+      (weights?.get(word) ?? 1) *
+      Math.log(1 + (texts.length - documentFrequency + 0.5) / (documentFrequency + 0.5));
     counts.forEach(({ count, length }, index) => {
       const frequency = count.get(word) ?? 0;
       if (frequency === 0) return;
       const norm =
         TERM_SATURATION * (1 - LENGTH_NORMALISATION + (LENGTH_NORMALISATION * length) / meanLength);
       scores[index] =
-        (scores[index] ?? 0) + (weightedIdf * frequency * (TERM_SATURATION + 1)) / (frequency + norm);
+        (scores[index] ?? 0) +
+        (weightedIdf * frequency * (TERM_SATURATION + 1)) / (frequency + norm);
     });
   }
   return scores;

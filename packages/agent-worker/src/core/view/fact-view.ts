@@ -68,7 +68,9 @@ export function viewFacts(
   keep(findRelevantFacts(byAge, query, meaningOf), factBudget * RELEVANT_SHARE);
   keep(byAge, factBudget);
   const shown = facts.filter((fact) => selectedFacts.has(fact));
-  const leftOut = newestFirst.filter(({ fact }) => !selectedFacts.has(fact)).map(({ fact }) => fact.name);
+  const leftOut = newestFirst
+    .filter(({ fact }) => !selectedFacts.has(fact))
+    .map(({ fact }) => fact.name);
   const body = formatAsJson(shown);
   const text = `${body}\n${formatOmissionNote(leftOut, tokensMax - countTokens(`${body}\n`))}`;
   return { text, tokens: countTokens(text), shown: shown.map((fact) => fact.name), leftOut };

@@ -81,7 +81,9 @@ export function chooseNewest(
   const remainingTokens = handoffTexts.reduce((left, text) => left - countTokens(text), tokensMax);
   const textsWithoutNote = takeNewestThatFit(candidates, remainingTokens);
   const texts =
-    unloadedCount === 0 && textsWithoutNote.size === otherEvents.length ? textsWithoutNote : takeNewestThatFit(candidates, remainingTokens - OMISSION_NOTE_TOKENS);
+    unloadedCount === 0 && textsWithoutNote.size === otherEvents.length
+      ? textsWithoutNote
+      : takeNewestThatFit(candidates, remainingTokens - OMISSION_NOTE_TOKENS);
   // 3. For prompt caching, drop further messages, up to one that will stay first for many turns.
   if (keepsPrefixStable && texts.size < otherEvents.length) {
     const firstSeq = steadyStart(
@@ -117,7 +119,10 @@ export const notShown = (count: number | "many"): string =>
   `[${count} earlier ${count === 1 ? "message is" : "messages are"} not shown]`;
 
 /** Takes the newest consecutive events that fit. The oldest of them may be cut. */
-function takeNewestThatFit(events: readonly ViewEvent[], tokensMax: number): Map<ViewEvent, string> {
+function takeNewestThatFit(
+  events: readonly ViewEvent[],
+  tokensMax: number,
+): Map<ViewEvent, string> {
   const texts = new Map<ViewEvent, string>();
   let remainingTokens = tokensMax;
   for (const event of events.toReversed()) {
@@ -125,7 +130,8 @@ function takeNewestThatFit(events: readonly ViewEvent[], tokensMax: number): Map
     const tokens = text === "" ? 0 : countTokens(`${lineOf({ ...event, text })}\n`);
     if (tokens > remainingTokens) {
       const tokensMin = countTokens(event.by) + BEGINNING_TOKENS_MIN;
-      if (remainingTokens >= tokensMin) texts.set(event, textWithin(event, remainingTokens - tokensMin + BEGINNING_TOKENS_MIN));
+      if (remainingTokens >= tokensMin)
+        texts.set(event, textWithin(event, remainingTokens - tokensMin + BEGINNING_TOKENS_MIN));
       break;
     }
     texts.set(event, text);

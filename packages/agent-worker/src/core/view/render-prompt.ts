@@ -33,7 +33,8 @@ export function renderPrompt(
   assertRequiredSlotsComplete(template, view, fromView);
   const texts = new Map<Slot, string>();
   let remainingTokens = tokensMax;
-  for (const part of template.parts) if (typeof part === "string") remainingTokens -= countTokens(part);
+  for (const part of template.parts)
+    if (typeof part === "string") remainingTokens -= countTokens(part);
   const ordered = [...template.slots].sort((a, b) => Number(b.required) - Number(a.required));
   for (const slot of ordered) {
     const fullText = fromView(slot) ?? renderSlot(slot, values);

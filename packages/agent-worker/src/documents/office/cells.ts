@@ -83,7 +83,8 @@ export function compileFormat(
   if (form === "plain") return writePlain;
   // The country of a currency must not change the decimal point from cell to cell.
   const patternWithoutLocale = pattern.replace(/(\[\$[^\]-]+)-[^\]]*\]/g, "$1]");
-  return (value) => addExactValue(format(patternWithoutLocale, value, { nbsp: false }).trim(), value);
+  return (value) =>
+    addExactValue(format(patternWithoutLocale, value, { nbsp: false }).trim(), value);
 }
 
 /** Dates follow ISO 8601, because the order of day and month depends on the reader's country. */
@@ -101,6 +102,8 @@ function compileDateFormat(pattern: string, form: CellForm, offsetDays: number):
       ? writeDuration(days)
       : format(`yyyy-mm-dd hh:mm:${seconds}`, days + offsetDays).replace(/ 00:00:00$/, "");
     const needsOnlyIsoDate = form === "plain" || (month && day);
-    return needsOnlyIsoDate ? exact : `${format(pattern, days + offsetDays, { nbsp: false })} (${exact})`;
+    return needsOnlyIsoDate
+      ? exact
+      : `${format(pattern, days + offsetDays, { nbsp: false })} (${exact})`;
   };
 }

@@ -86,7 +86,8 @@ class OpenReader {
     const isOverlay =
       element.name.startsWith("draw:") ||
       (element.name === "office:annotation" && this.form === "plain");
-    if (!isOverlay || !element.parent?.name.startsWith("table:") || !isInSheet(element)) return text;
+    if (!isOverlay || !element.parent?.name.startsWith("table:") || !isInSheet(element))
+      return text;
     this.notes.push(text.trim() || markMissing("drawing"));
     return "";
   }

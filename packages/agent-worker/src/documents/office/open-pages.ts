@@ -18,7 +18,8 @@ export class OpenPages {
   /** A paragraph or a table names this style. A text that begins without one has the default. */
   use(name: string | undefined): void {
     let style = this.styles.get(name);
-    if (this.usedStyles.size === 0) style ??= this.styles.get("Standard") ?? [...this.styles.values()][0];
+    if (this.usedStyles.size === 0)
+      style ??= this.styles.get("Standard") ?? [...this.styles.values()][0];
     while (style !== undefined && !this.usedStyles.has(style)) {
       this.usedStyles.add(style);
       style = this.styles.get(style.get("style:next-style-name"));

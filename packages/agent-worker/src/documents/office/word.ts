@@ -21,7 +21,8 @@ const CHARACTER_ELEMENTS: ReadonlyMap<string, string> = new Map([
   ["w:noBreakHyphen", "-"],
 ]);
 /** Parts of a run that say nothing. */
-const TEXTLESS_ELEMENT = /^w:(?:rPr|softHyphen|lastRenderedPageBreak|pgNum|\w*[sS]eparator|\w+Ref)$/;
+const TEXTLESS_ELEMENT =
+  /^w:(?:rPr|softHyphen|lastRenderedPageBreak|pgNum|\w*[sS]eparator|\w+Ref)$/;
 /** Fields that Word computes when it shows them, and whose result it does not save. */
 const COMPUTED_FIELD = /^\s*(?:EQ|SYMBOL|MACROBUTTON|AUTONUM\w*|LISTNUM|DISPLAYBARCODE)\b/i;
 
@@ -146,7 +147,10 @@ class WordReader {
   private renderOther(element: XmlElement, part: Part): string {
     const { name, text, parent } = element;
     if (parent?.name !== "w:r")
-      return CHARACTER_ELEMENTS.get(name) ?? (name.startsWith("w:") ? text : renderDrawing(element, part));
+      return (
+        CHARACTER_ELEMENTS.get(name) ??
+        (name.startsWith("w:") ? text : renderDrawing(element, part))
+      );
     const sign = CHARACTER_ELEMENTS.get(name);
     if (sign !== undefined) return this.styles.formatText(sign, parent);
     return text !== "" || TEXTLESS_ELEMENT.test(name) ? text : markMissing("element", name);

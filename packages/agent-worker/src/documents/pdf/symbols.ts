@@ -21,7 +21,8 @@ export function decodeFont(
 ): string {
   // Drop the subset prefix and the style suffix, and write "Wingdings2" as "Wingdings 2".
   const family = font.replace(/^[A-Z]{6}\+|(?:MT)?(?:[-,]\D*)?$/g, "").replace(/[- ]?(\d)$/, " $1");
-  if (family === "Symbol") return text.replace(TYPED_CHARACTER, (key) => decodeSymbols(key, family));
+  if (family === "Symbol")
+    return text.replace(TYPED_CHARACTER, (key) => decodeSymbols(key, family));
   if (/^W(?:ing|eb)dings/.test(family)) return decodeSymbols(text, family);
   if (family !== "OpenSymbol") return text;
   return text.replace(TYPED_CHARACTER, (key) => decodeSubstitute(key, measure(key)));

@@ -108,7 +108,8 @@ export class CallResults {
   ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
     const baseOutcome = createOutcome(call, value, marks, ports.defaults);
-    const outcome = keyNotes && baseOutcome.kind === "returned" ? { ...baseOutcome, keyNotes } : baseOutcome;
+    const outcome =
+      keyNotes && baseOutcome.kind === "returned" ? { ...baseOutcome, keyNotes } : baseOutcome;
     const delivery = this.numberDelivery(n, call);
     // `marks` is the metadata that the call has collected. `reached` is the service that responded.
     const { reached, failedModels, invalidCalls } = marks ?? {};

@@ -133,7 +133,9 @@ export class EffectJournal implements StepJournal {
     const { openCalls } = this;
     const { parent } = this.start;
     const scopedCall = parent === undefined ? call : { ...call, parent: parent.n };
-    return openCalls.track(openCalls.isReleased ? never() : this.runCall(scopedCall, invoke, undoing));
+    return openCalls.track(
+      openCalls.isReleased ? never() : this.runCall(scopedCall, invoke, undoing),
+    );
   }
 
   /**
@@ -234,7 +236,8 @@ export class EffectJournal implements StepJournal {
         : this.decideAndRun(isSkipped ? toSkipped(pending) : pending, match, undoing);
     if (!progress.hasOtherVersions) return result;
 
-    const trackResult = (): void => progress.noteResult(pending.call, match, origin.isBeforeSuspension);
+    const trackResult = (): void =>
+      progress.noteResult(pending.call, match, origin.isBeforeSuspension);
     // The caller gets the same promise, and with it the error.
     result.then(trackResult, trackResult);
     return result;
@@ -486,8 +489,14 @@ export class EffectJournal implements StepJournal {
     const { undoing, matcher, waits, agentCalls, isIdleSinceSuspension } = this.start;
     const hasReplayedAll = undoing !== undefined || matcher.left.length === 0;
     const hasManySubagents = waits.hasCalls && agentCalls.size > 1;
-    const hasManyEffects = waits.canResume && this.otherEffects + agentCalls.size >= LONG_STEP_EFFECTS;
-    return isIdleSinceSuspension && (hasManySubagents || hasManyEffects) && hasReplayedAll && !this.broken;
+    const hasManyEffects =
+      waits.canResume && this.otherEffects + agentCalls.size >= LONG_STEP_EFFECTS;
+    return (
+      isIdleSinceSuspension &&
+      (hasManySubagents || hasManyEffects) &&
+      hasReplayedAll &&
+      !this.broken
+    );
   }
 
   /** Whether the suspended step has done all that it can with the results of its records. */

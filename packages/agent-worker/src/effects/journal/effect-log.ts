@@ -154,10 +154,13 @@ export class EffectLog {
   ): EffectOutcome {
     const { task, step, member, fence } = this.dispatch;
     const modelOutput = call?.modelOutput?.record;
-    const { kept: storedOutcome, bytes, isLarge } =
-      extraFields.retry === undefined && extraFields.staysOpen !== true
-        ? this.budget.take(this.budget.addModelOutput(outcome, modelOutput), call?.kind === "listing")
-        : this.budget.takeTemporarily(outcome);
+    const {
+      kept: storedOutcome,
+      bytes,
+      isLarge,
+    } = extraFields.retry === undefined && extraFields.staysOpen !== true
+      ? this.budget.take(this.budget.addModelOutput(outcome, modelOutput), call?.kind === "listing")
+      : this.budget.takeTemporarily(outcome);
     const requestRecord = prepareRequestRecord(call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();
@@ -165,7 +168,17 @@ export class EffectLog {
       ...(requestRecord && { request: requestRecord.request }),
       ...(sessions.length > 0 && { sessions }),
     };
-    const done = { task, step, member, fence, n, outcome: storedOutcome, serviceMs, ...extraFields, ...attachments };
+    const done = {
+      task,
+      step,
+      member,
+      fence,
+      n,
+      outcome: storedOutcome,
+      serviceMs,
+      ...extraFields,
+      ...attachments,
+    };
     const recorded = this.recorder
       .record(
         { type: "EffectDone", ...done },

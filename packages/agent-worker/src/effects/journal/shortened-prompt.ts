@@ -23,7 +23,11 @@ function shortenItem(item: unknown, length: number): unknown {
   }
   const tailCount = Math.floor(length / LENGTH_PER_ITEM);
   if (!Array.isArray(item) || item.length <= tailCount + 2) return item;
-  return [item[0], `[… ${item.length - tailCount - 1} more not recorded …]`, ...item.slice(-tailCount)];
+  return [
+    item[0],
+    `[… ${item.length - tailCount - 1} more not recorded …]`,
+    ...item.slice(-tailCount),
+  ];
 }
 
 /**

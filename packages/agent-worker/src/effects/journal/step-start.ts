@@ -87,7 +87,8 @@ export class StepStart {
     for (const { n, name } of records) if (name === ASK_AGAIN) this.queue.noteReached(n);
     this.activity = new StepActivity(() => this.queue.isDelivering);
     this.lastRecordedNumber =
-      root?.lastRecordedNumber ?? Math.max(dispatch.undos?.last ?? 0, ...stepRecords.map(({ n }) => n));
+      root?.lastRecordedNumber ??
+      Math.max(dispatch.undos?.last ?? 0, ...stepRecords.map(({ n }) => n));
     this.lastNumber = this.lastRecordedNumber;
     this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
     this.log =
@@ -195,7 +196,11 @@ export class StepStart {
     // The step's open questions stay, also those that this code does not reach.
     const { openEffects = [] } = this.dispatch;
     const openQuestions = openEffects.filter((one) => one.isOpen && !one.call && !isStop(one));
-    const asks = [...openQuestions.map(({ n }) => n), ...this.waits.asks, await this.askOperator(mismatch)];
+    const asks = [
+      ...openQuestions.map(({ n }) => n),
+      ...this.waits.asks,
+      await this.askOperator(mismatch),
+    ];
     this.ports.halt("waits", [...new Set(asks)]);
     return never();
   }

@@ -57,7 +57,8 @@ export function createOutcome(
     const bytes = utf8Length(value);
     // A call changes the conversation's facts in two ways: a tool's code sets them, and Triad
     // updates those that describe the workspace if the call has changed its files.
-    const facts = metadata?.facts === undefined ? toolChanges : { ...toolChanges, ...metadata.facts };
+    const facts =
+      metadata?.facts === undefined ? toolChanges : { ...toolChanges, ...metadata.facts };
     const { bytes: factBytes, bytesMax: factBytesMax } = defaults?.allowsLargeValues
       ? measureFacts(facts)
       : measureSmallFacts(facts);
@@ -112,7 +113,10 @@ const toMetadataFields = ({ files = [], isPrivate = false }: Partial<CallMarks> 
  * Reads the tokens and the cost of a model's response. `fallback` names the model that has
  * responded, if that was not the agent's first one.
  */
-export function readUsage(response: unknown): { readonly usage?: Usage; readonly fallback?: string } {
+export function readUsage(response: unknown): {
+  readonly usage?: Usage;
+  readonly fallback?: string;
+} {
   const { tokensIn, tokensOut, costUsd, fallback } = response as Partial<Usage> & {
     readonly fallback?: string;
   };
@@ -232,13 +236,15 @@ export class JournalRoom {
   ): EffectOutcome {
     if (outcome.kind === "threw" || modelOutput === undefined) return outcome;
     const extended = { ...outcome, modelOutput };
-    const minimumBytes = countReferenceBytes(countOutcomeBytes(extended)) + countExtraBytes(extended);
+    const minimumBytes =
+      countReferenceBytes(countOutcomeBytes(extended)) + countExtraBytes(extended);
     return minimumBytes <= this.availableBytes ? extended : outcome;
   }
 
   /** The number of bytes that the next outcome may have. */
   private get availableBytes(): number {
-    const bytes = limits.INLINE_RESULTS_BYTES + this.effectCount * limits.SMALL_RESULT_BYTES - this.usedBytes;
+    const bytes =
+      limits.INLINE_RESULTS_BYTES + this.effectCount * limits.SMALL_RESULT_BYTES - this.usedBytes;
     return Math.min(limits.INLINE_BODY_BYTES_MAX, bytes);
   }
 

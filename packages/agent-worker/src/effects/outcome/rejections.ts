@@ -39,7 +39,8 @@ export function isRejection(ended: EndedTry): boolean {
   // The code may have reported the rejection before it threw, or a queue may have sent the request.
   const writes = [...exchanges, ...unattributed].filter(({ isWrite }) => isWrite);
   const messageWords = toStepFailure(error).error.message.split(/[^\w.-]+|\.(?!\w)/);
-  if (writes.some((one) => isRejected(one) && messageWords.includes(String(one.status)))) return true;
+  if (writes.some((one) => isRejected(one) && messageWords.includes(String(one.status))))
+    return true;
   return unattributed.length > 0 && writes.every(isRejected) && isBareError(error);
 }
 

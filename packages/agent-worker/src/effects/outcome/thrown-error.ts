@@ -51,7 +51,8 @@ export function errorToRecord(thrown: unknown): TaskError {
 export function recordToError(error: TaskError): unknown {
   const stored =
     error.code === PLAIN_CODE ? (error.details as unknown as StoredError | undefined) : undefined;
-  if (stored === undefined || typeof stored !== "object" || stored === null) return errorFromBody(error);
+  if (stored === undefined || typeof stored !== "object" || stored === null)
+    return errorFromBody(error);
   if ("value" in stored) return stored.value;
   if (stored.name === undefined) return errorFromBody(error);
   const ErrorClass = Object.hasOwn(RESTORED_CLASSES, stored.name)
@@ -62,9 +63,16 @@ export function recordToError(error: TaskError): unknown {
   const causes = error.message.startsWith(`${stored.message}: `)
     ? error.message.slice(stored.message.length + 2)
     : "";
-  const thrown = causes === "" ? new ErrorClass(stored.message) : new ErrorClass(stored.message, { cause: causes });
+  const thrown =
+    causes === ""
+      ? new ErrorClass(stored.message)
+      : new ErrorClass(stored.message, { cause: causes });
   if (thrown.name !== stored.name)
-    Object.defineProperty(thrown, "name", { value: stored.name, configurable: true, writable: true });
+    Object.defineProperty(thrown, "name", {
+      value: stored.name,
+      configurable: true,
+      writable: true,
+    });
   return Object.assign(thrown, stored.fields);
 }
 
@@ -92,7 +100,9 @@ export function rewordError(message: string, error: unknown): Error {
   return Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
 }
 
-function readErrorFields(thrown: unknown): Partial<StoredError> & { readonly [name: string]: Json } {
+function readErrorFields(
+  thrown: unknown,
+): Partial<StoredError> & { readonly [name: string]: Json } {
   if (!(thrown instanceof Error))
     return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX
       ? { value: thrown }

@@ -130,7 +130,8 @@ function classifyNested(error: unknown, depth: number): "unanswered" | "unsent" 
     syscall === "connect" ||
     syscall === "getaddrinfo" ||
     (syscall === undefined && UNREACHABLE.test(codeText));
-  if (isConnecting || UNSENT_CODE.test(codeText) || UNSENT_MESSAGE.test(messageText)) return "unsent";
+  if (isConnecting || UNSENT_CODE.test(codeText) || UNSENT_MESSAGE.test(messageText))
+    return "unsent";
   const isNetworkError =
     NETWORK_CODE.test(codeText) || GATEWAY_STATUSES.has(status) || GATEWAY_STATUSES.has(statusCode);
   // A recorded error has only the message of its cause, which is too little to classify it again.

@@ -110,7 +110,10 @@ export class CallRetries {
   private decideByError(call: EffectCall, failure: CallFailure, tries: number): RetryDecision {
     if (!this.appliesTo(call) || !mayRepeat(call, failure)) return "none";
     if (call.retry !== undefined) {
-      const requestedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, limits.RETRY_AFTER_MS_MAX);
+      const requestedMs = Math.min(
+        failure.assessment?.retryAfterMs ?? 0,
+        limits.RETRY_AFTER_MS_MAX,
+      );
       return computeBackoff(call.retry, tries, requestedMs);
     }
 
@@ -123,7 +126,11 @@ export class CallRetries {
     if (!this.hasDefaultRetries(call, failure)) return "none";
     const name = getServiceName(call);
     const { of: callType } = call.defaultRetries ?? {};
-    if (callType !== "effect" && this.exhaustedServices.has(name) && (tries === 1 || callType === "undo"))
+    if (
+      callType !== "effect" &&
+      this.exhaustedServices.has(name) &&
+      (tries === 1 || callType === "undo")
+    )
       return "exhausted";
 
     const requestedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, DEFAULT_BACKOFF_MS_MAX);
@@ -158,7 +165,11 @@ function mayRepeat(call: EffectCall, failure: CallFailure): boolean {
   return keyReport.keyUse !== "used";
 }
 
-function computeBackoff(retry: RetryOptions, tries: number, requestedMs: number): number | "exhausted" {
+function computeBackoff(
+  retry: RetryOptions,
+  tries: number,
+  requestedMs: number,
+): number | "exhausted" {
   const { attempts = OUTAGE_ATTEMPTS, backoffMs = OUTAGE_BACKOFF_MS } = retry;
   if (tries >= attempts) return "exhausted";
   const exponentialMs = Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs * 2 ** (tries - 1));

@@ -89,7 +89,11 @@ export class UndoWork {
    * because the call has no final outcome or the undos have begun.
    * @param match the call's record, if it has one
    */
-  stopsAt(call: EffectCall, invoke: ReachedCall["invoke"], match: RecordedEffect | string): boolean {
+  stopsAt(
+    call: EffectCall,
+    invoke: ReachedCall["invoke"],
+    match: RecordedEffect | string,
+  ): boolean {
     if (!this.hasBegun && typeof match !== "string") {
       this.reached.set(match.n, { call, invoke });
       if (this.missing.delete(match.n) && this.missing.size === 0) this.allReached.resolve();

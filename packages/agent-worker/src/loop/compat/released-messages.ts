@@ -110,7 +110,10 @@ const truncateToTokens = (text: string, tokensMax: number): string =>
  * The messages before the events: what is known about the user, the summary, and a note if earlier
  * messages are missing.
  */
-function renderOpening({ summary, isCut }: History, { room, userFacts = {} }: Reader): RenderedEvent {
+function renderOpening(
+  { summary, isCut }: History,
+  { room, userFacts = {} }: Reader,
+): RenderedEvent {
   const factEntries = Object.keys(userFacts)
     .sort()
     .map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]);
@@ -189,7 +192,12 @@ function renderEntry(
       : [rendered];
   }
   const isAnswer = type === "step" && next?.type === "ended" && next.text === "completed";
-  if (isAnswer && before?.task === entry.task && before.step === step && isReadersRound(before, reader))
+  if (
+    isAnswer &&
+    before?.task === entry.task &&
+    before.step === step &&
+    isReadersRound(before, reader)
+  )
     return [];
   // An answer to the user, a question in the chat, or an answer in the history that a chat client
   // has sent.

@@ -25,11 +25,16 @@ export function withinBudget(
   const otherTokens = options.prompt.flatMap(({ content }) =>
     typeof content === "string" ? [countTokens(content)] : content.map(countPart),
   );
-  const remainingTokens = Math.max(0, tokensMax - otherTokens.reduce((sum, tokens) => sum + tokens, 0));
+  const remainingTokens = Math.max(
+    0,
+    tokensMax - otherTokens.reduce((sum, tokens) => sum + tokens, 0),
+  );
   const fittedContents = truncateResults(contents, remainingTokens);
   const truncatedByPart = new Map(
     results.flatMap((part, i) =>
-      fittedContents[i] === contents[i] ? [] : [[part, fittedContents[i] as OutputContent] as const],
+      fittedContents[i] === contents[i]
+        ? []
+        : [[part, fittedContents[i] as OutputContent] as const],
     ),
   );
   if (truncatedByPart.size === 0) return options;

@@ -119,7 +119,9 @@ export class RoundRequests {
     const call = {
       kind: "model" as const,
       name: "generate",
-      ...(this.ports.identifiesByParts ? this.identifyByParts(toolsOver) : this.identifyByWholeInput(toolsOver)),
+      ...(this.ports.identifiesByParts
+        ? this.identifyByParts(toolsOver)
+        : this.identifyByWholeInput(toolsOver)),
       sent: () => this.buildInput(this.fitRounds(), toolsOver),
       isRepair: rounds.at(-1)?.reply !== undefined,
       // Each round is an effect of its own.
@@ -226,9 +228,13 @@ export class RoundRequests {
 
   private async countBudget(): Promise<Budget> {
     const { system = "", prompt, messages } = this.baseRequest;
-    const promptTokens = messages === undefined ? countTokens(prompt) : countMessageTokens(messages);
+    const promptTokens =
+      messages === undefined ? countTokens(prompt) : countMessageTokens(messages);
     const tools = await Promise.all(this.specs.map(describeTool));
-    const fixed = tools.reduce((sum, { tokens }) => sum + tokens, promptTokens + countTokens(system));
+    const fixed = tools.reduce(
+      (sum, { tokens }) => sum + tokens,
+      promptTokens + countTokens(system),
+    );
     return { fixed, resultTokens: Math.max(0, this.tokensMax - promptTokens) };
   }
 }

@@ -103,7 +103,8 @@ export class CoordinatorDirectory {
         cancel = clock.schedule(Math.min(leftMs, PACE_MS_MIN), poll);
       };
       let cancel = clock.schedule(usualMs + PACE_MS_MIN, poll);
-      const elected = (leader: string): void => (leader === coordinator ? undefined : retry(leader));
+      const elected = (leader: string): void =>
+        leader === coordinator ? undefined : retry(leader);
       this.electionListeners.add(elected);
       return () => {
         cancel();

@@ -235,7 +235,11 @@ export class LeaderLink implements Proposer {
    * The batch was rejected because of a command in it. Each command is sent by itself, so that only
    * the faulty one gets the error.
    */
-  private async split(batch: readonly PendingCommand[], code: string, message: string): Promise<void> {
+  private async split(
+    batch: readonly PendingCommand[],
+    code: string,
+    message: string,
+  ): Promise<void> {
     const [first, ...others] = batch;
     if (first !== undefined && others.length === 0) {
       this.options.log.error({ code, command: first.command.type }, message);

@@ -39,7 +39,9 @@ export function transcriptSource(
       clock,
       withinMs: STEP_REQUEST_MS,
       whom: pinnedCoordinator === undefined ? directory.createRotation() : () => pinnedCoordinator,
-      ...(pinnedCoordinator === undefined && { silence: directory.silenceOfLeader(clock, workMs, 0) }),
+      ...(pinnedCoordinator === undefined && {
+        silence: directory.silenceOfLeader(clock, workMs, 0),
+      }),
       ask: async (coordinator) => {
         const answer = await bus.request(
           directory.subjects.read(coordinator),

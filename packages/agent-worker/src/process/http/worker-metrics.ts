@@ -127,7 +127,11 @@ export class PrometheusMetrics implements WorkerMetrics {
       "Steps that wait in the mailboxes of this worker's actors.",
       () => this.queuedMessages,
     );
-    registerGauge("triad_worker_in_flight", "Steps that run in this worker.", () => this.stepsInFlight);
+    registerGauge(
+      "triad_worker_in_flight",
+      "Steps that run in this worker.",
+      () => this.stepsInFlight,
+    );
     registerGauge("triad_worker_threads", "Threads that run steps.", readings.threads);
     registerGauge(
       "triad_worker_busy_ratio",
@@ -135,12 +139,15 @@ export class PrometheusMetrics implements WorkerMetrics {
       readings.busyRatio,
     );
     registerGauge("triad_worker_agents", "Agents that this worker hosts.", readings.agents);
-    this.withDeprecatedAlias("triad_worker_state_bytes", "triad_agent_state_bytes", (name, helpSuffix) =>
-      registerGauge(
-        name,
-        `Memory that the threads use for their agents' triples and transcripts.${helpSuffix}`,
-        readings.stateBytes,
-      ),
+    this.withDeprecatedAlias(
+      "triad_worker_state_bytes",
+      "triad_agent_state_bytes",
+      (name, helpSuffix) =>
+        registerGauge(
+          name,
+          `Memory that the threads use for their agents' triples and transcripts.${helpSuffix}`,
+          readings.stateBytes,
+        ),
     );
     registerGauge(
       "triad_event_loop_lag_seconds",
@@ -202,7 +209,10 @@ export class PrometheusMetrics implements WorkerMetrics {
   ): readonly [T, T] {
     return [
       make(name, ""),
-      make(deprecatedName, ` Deprecated: use ${name}; coordinators use this name for another metric.`),
+      make(
+        deprecatedName,
+        ` Deprecated: use ${name}; coordinators use this name for another metric.`,
+      ),
     ];
   }
 

@@ -59,7 +59,9 @@ function rewriteStatement(
     const namespace = `Object.setPrototypeOf({ default: ${moduleVariable}, ...${moduleVariable} }, Object(${moduleVariable}))`;
     // Without `esModuleInterop`, tsc lets code call a namespace: `import * as dayjs from "dayjs"`.
     if (imported === "*")
-      return readsDefault ? namespace : `typeof ${moduleVariable} === "function" ? ${moduleVariable} : ${namespace}`;
+      return readsDefault
+        ? namespace
+        : `typeof ${moduleVariable} === "function" ? ${moduleVariable} : ${namespace}`;
     if (imported !== "default") return `${moduleVariable}[${quote(imported)}]`;
     if (options.hasNodeInterop || readsDefault) return moduleVariable;
     return `${moduleVariable}?.__esModule && "default" in ${moduleVariable} ? ${moduleVariable}.default : ${moduleVariable}`;

@@ -81,7 +81,9 @@ export class ProjectLoader {
       for (const specifier of [...imports.map((one) => one.specifier), ...lazyImports])
         this.readAhead(specifier, url);
     }
-    return [...this.modules.values(), ...this.versionOnlyFiles.values()].filter(({ url }) => isAuthors(url));
+    return [...this.modules.values(), ...this.versionOnlyFiles.values()].filter(({ url }) =>
+      isAuthors(url),
+    );
   }
 
   private readAhead(specifier: string, parentUrl: string): void {
@@ -97,7 +99,11 @@ export class ProjectLoader {
       if (!(error instanceof Error) || getProblem(error) === undefined) throw error;
       // The team may never import this file. If it does, that import fails in the same way.
       if (url !== undefined)
-        this.versionOnlyFiles.set(url, { url, format: "broken", source: readSource(fileURLToPath(url)) });
+        this.versionOnlyFiles.set(url, {
+          url,
+          format: "broken",
+          source: readSource(fileURLToPath(url)),
+        });
     }
   }
 

@@ -13,7 +13,10 @@ export function runsAsWritten(url: string, syntax: ModuleSyntax): boolean {
   const path = fileURLToPath(url);
   if (syntax.needsCompiler || /\.[jt]sx$/.test(path)) return false;
   if (detectFormat(url) === "commonjs")
-    return !syntax.hasModuleSyntax && !syntax.calledImports.some((name) => needsBundlerResolution(name, path));
+    return (
+      !syntax.hasModuleSyntax &&
+      !syntax.calledImports.some((name) => needsBundlerResolution(name, path))
+    );
   if (readDeclaredFormat(path) === "commonjs" || syntax.commonJsNames.length > 0) return false;
   return syntax.imports.every((statement) => canLink(statement, path, syntax));
 }

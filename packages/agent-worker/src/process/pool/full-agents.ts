@@ -27,7 +27,11 @@ export class FullAgents {
   }
 
   /** Call this for each command that records an effect of a step. */
-  recorded(command: EffectCommand, step: HeldStep, workerSteps: ReadonlyMap<number, HeldStep>): void {
+  recorded(
+    command: EffectCommand,
+    step: HeldStep,
+    workerSteps: ReadonlyMap<number, HeldStep>,
+  ): void {
     const { agent } = step.dispatch;
     if (!this.watched.has(agent)) return;
     if (command.type === "EffectDone") {

@@ -165,7 +165,9 @@ export class ThreadSlot {
   recallSteps(): readonly number[] {
     if (this.phase.kind !== "ready") return [];
     const lastBegun = Atomics.exchange(this.phase.begun, 0, this.lastSeq);
-    const fences = [...this.stepsByFence].filter(([, { seq }]) => seq > lastBegun).map(([fence]) => fence);
+    const fences = [...this.stepsByFence]
+      .filter(([, { seq }]) => seq > lastBegun)
+      .map(([fence]) => fence);
     for (const fence of fences) this.stepsByFence.delete(fence);
     return fences;
   }
@@ -256,7 +258,8 @@ export class ThreadSlot {
     if ("controller" in phase) {
       phase.channel.send({ kind: "stop" });
       phase.channel.close();
-      if (graceMs > 0) await Promise.race([this.threadExit, sleep(graceMs, undefined, { ref: false })]);
+      if (graceMs > 0)
+        await Promise.race([this.threadExit, sleep(graceMs, undefined, { ref: false })]);
       phase.controller.abort();
     }
     await this.threadExit;

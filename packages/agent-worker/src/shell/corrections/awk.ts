@@ -63,7 +63,9 @@ export const correctAwk: Correction = async (args, run) => {
   const begin = builtinAssignments
     .map((one) => `BEGIN {${one.replace(/\\?"/g, '\\"').replace("=", '="')}"}\n`)
     .join("");
-  const options = assignments.filter((one) => !builtinAssignments.includes(one)).flatMap((one) => ["-v", one]);
+  const options = assignments
+    .filter((one) => !builtinAssignments.includes(one))
+    .flatMap((one) => ["-v", one]);
   const files = positionals.map((file) => (file === "-" ? "/dev/stdin" : file));
   const result = await run.runOriginal([
     ...options,

@@ -35,8 +35,13 @@ export const correctJq: Correction = async (args, run) => {
   if (result.stderr.includes(NOT_ONE_VALUE)) refuseInterpolation(run);
   // Detect long integers of the input that have lost precision as doubles.
   const outputNumbers = new Set(result.stdout.match(/(?<![\d.])\d{16,}/g));
-  const inputNumbers = outputNumbers.size === 0 ? [] : (readInputs(run).match(/(?<![\d."])\d{16,}/g) ?? []);
-  if (inputNumbers.some((digits) => !outputNumbers.has(digits) && outputNumbers.has(String(Number(digits)))))
+  const inputNumbers =
+    outputNumbers.size === 0 ? [] : (readInputs(run).match(/(?<![\d."])\d{16,}/g) ?? []);
+  if (
+    inputNumbers.some(
+      (digits) => !outputNumbers.has(digits) && outputNumbers.has(String(Number(digits))),
+    )
+  )
     run.refuse(`this ${run.name} rounds numbers of more than 15 digits. Use python3`);
   return result;
 };

@@ -83,7 +83,9 @@ export class TurnLoop {
       ...answered().map((event) => createEntry(event, event.text)),
     ];
     // The rest is for the tools, and for their results in this step.
-    const historyTokensMax = Math.floor((getContextTokens(definition) - countTokens(instructions)) / 2);
+    const historyTokensMax = Math.floor(
+      (getContextTokens(definition) - countTokens(instructions)) / 2,
+    );
     // If the agent has fallbacks, it is not known yet which model will read the messages.
     const model =
       definition.fallbacks === undefined && definition.model !== undefined

@@ -222,7 +222,11 @@ export class TurnModels {
     const picked = other === undefined ? undefined : { model: other, price, ...options };
     const modelInfo = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
     return createRecordedModel(
-      { provider: modelInfo.provider, modelId: modelInfo.modelId, supportedUrls: modelInfo.supportedUrls },
+      {
+        provider: modelInfo.provider,
+        modelId: modelInfo.modelId,
+        supportedUrls: modelInfo.supportedUrls,
+      },
       {
         ...this.modelPorts,
         label: getModelLabel(chosen),

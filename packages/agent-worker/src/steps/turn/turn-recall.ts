@@ -57,7 +57,8 @@ export async function recall(
     const textsWithSpeakers = messages.map(({ by, text }) => `${by}: ${text}`);
     return isEmpty
       ? []
-      : (await scoreByEmbedding(query, toEmbeddableTexts(messages), byVectors, textsWithSpeakers)).cosines;
+      : (await scoreByEmbedding(query, toEmbeddableTexts(messages), byVectors, textsWithSpeakers))
+          .cosines;
   };
   return memory.recall(dispatch, { query, k, cosinesOf });
 }

@@ -115,8 +115,10 @@ export class TurnView {
   gather(): Promise<void> | undefined {
     const { dispatch, definition, memory } = this.ports;
     if (definition.model === undefined) return undefined;
-    const needsOlderEvents = this.unloadedEventCount > 0 && spoken(memory.atHand(dispatch)).length < this.eventsMax;
-    if (!needsOlderEvents && this.listEventsToShowInFull().every(({ body }) => body === undefined)) return undefined;
+    const needsOlderEvents =
+      this.unloadedEventCount > 0 && spoken(memory.atHand(dispatch)).length < this.eventsMax;
+    if (!needsOlderEvents && this.listEventsToShowInFull().every(({ body }) => body === undefined))
+      return undefined;
     const warnOfLoadError = (error: unknown): void =>
       this.ports.warn(
         `a part of the conversation could not be loaded, so the model does not see it: ${String(error)}`,
@@ -186,7 +188,10 @@ export class TurnView {
     const prompt = this.prompt({ transcript: ABOVE, ...values }, options);
     const events = this.visibleEvents.filter(({ seq }) => seq <= upTo);
     const budget = this.computeBudget(values, options);
-    const remainingTokens = Math.min(budget.textTokens, this.promptTokens(options) - countTokens(prompt));
+    const remainingTokens = Math.min(
+      budget.textTokens,
+      this.promptTokens(options) - countTokens(prompt),
+    );
     const handedOn = this.budgetHandoff(options, budget);
     const { shown, leftOut, note } = chooseNewest(
       events.map(toViewEvent),
@@ -216,7 +221,8 @@ export class TurnView {
         ? [{ role: "user", content: `${by}: ${this.escapeSpeakerText(text)}` }]
         : [{ role: "assistant", content: text }];
     });
-    const omissionNote: ModelMessage[] = note === undefined ? [] : [{ role: "user", content: note }];
+    const omissionNote: ModelMessage[] =
+      note === undefined ? [] : [{ role: "user", content: note }];
     const { report } = this;
     if (report !== undefined) {
       const textTokens = shown.reduce((sum, { text }) => sum + countTokens(text), 0);
@@ -332,7 +338,9 @@ export class TurnView {
   private budgetHandoff(options: PromptOptions, budget: Budget): HandedOn | undefined {
     const { handoffEvents: handedOn } = this;
     if (handedOn.length === 0) return undefined;
-    const tokensMax = this.hasExplicitTextBudget(options) ? budget.textTokens : budget.handedOnTokens;
+    const tokensMax = this.hasExplicitTextBudget(options)
+      ? budget.textTokens
+      : budget.handedOnTokens;
     return { seqs: handedOn.map(({ seq }) => seq), tokensMax };
   }
 

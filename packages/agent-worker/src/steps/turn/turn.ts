@@ -473,7 +473,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   async read(source: TranscriptEvent | FileView | string): Promise<never> {
     const { memory } = this.dependencies;
     // The type follows from the argument.
-    if (typeof source !== "string" && "text" in source) return (await memory.textOf(source)) as never;
+    if (typeof source !== "string" && "text" in source)
+      return (await memory.textOf(source)) as never;
     return (await this.storedFiles.stream(
       this.dispatch,
       typeof source === "string" ? source : source.id,
@@ -482,10 +483,12 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   async generate(callOptions: GenerateOptions = {}): Promise<never> {
     const { tools: agentTools, workspace } = this.definition;
-    const tools = workspace === undefined ? agentTools : withWorkspaceTools(agentTools ?? {}, this.definition);
+    const tools =
+      workspace === undefined ? agentTools : withWorkspaceTools(agentTools ?? {}, this.definition);
     const options = tools === undefined ? callOptions : { tools, ...callOptions };
-    return this.generateWith(this.withJudgeSchema(this.loop?.withDefaults(options) ?? options), () =>
-      this.prompt(options.values, options),
+    return this.generateWith(
+      this.withJudgeSchema(this.loop?.withDefaults(options) ?? options),
+      () => this.prompt(options.values, options),
     );
   }
 

@@ -77,7 +77,8 @@ export function modelOfAnswers(
     const findEntry = (sought: RequestKey): Entry | undefined =>
       entries.find((entry) => isSameRequest(entry, sought)) ??
       entries.find((entry) => isSameRequest(normalize(entry), normalize(sought)));
-    const match = findEntry(question) ?? (buildLegacyRequest && findEntry(toRequestKey(buildLegacyRequest())));
+    const match =
+      findEntry(question) ?? (buildLegacyRequest && findEntry(toRequestKey(buildLegacyRequest())));
     if (match !== undefined) return entryToAnswer(match);
     // While answers are recorded, a request that differs only in a note gets its own.
     if (!process.env[RECORD]) {
@@ -151,7 +152,8 @@ function findWithoutNotes(entries: readonly Entry[], sought: RequestKey): Entry 
   const [identity, words] = [identify(sought), listWords(sought)];
   const countOtherWords = (entry: Entry): number => {
     const entryWords = listWords(entry);
-    return [...entryWords, ...words].filter((word) => entryWords.has(word) !== words.has(word)).length;
+    return [...entryWords, ...words].filter((word) => entryWords.has(word) !== words.has(word))
+      .length;
   };
   return entries
     .filter((entry) => identify(entry) === identity)

@@ -119,7 +119,9 @@ function makeDataDir(dataDir: string): void {
 async function coordinate(flags: CoordinatorFlags): Promise<number> {
   const dataDir = parsePathFlag("--data-dir", flags.dataDir);
   const clusterFile =
-    flags.clusterFile === undefined ? undefined : parsePathFlag("--cluster-file", flags.clusterFile);
+    flags.clusterFile === undefined
+      ? undefined
+      : parsePathFlag("--cluster-file", flags.clusterFile);
   if (clusterFile === undefined && flags.join !== true)
     throw new TriadError(
       "TRIAD_USAGE",

@@ -76,23 +76,33 @@ export async function runCoordinatorsRemove(
     flags.nats === undefined &&
     (await managedFiles(flags)) !== undefined
   )
-    return runMembershipChange(flags, `removing ${id}`, (members, say) => members.remove(id, force, say));
+    return runMembershipChange(flags, `removing ${id}`, (members, say) =>
+      members.remove(id, force, say),
+    );
   const client = await connectCluster(flags);
   report(await client.removeCoordinator(id, { force }), flags.json === true);
   await client.close();
   return EXIT.done;
 }
 
-export async function runScaleCoordinators(countText: string, flags: ManagedFlags): Promise<number> {
+export async function runScaleCoordinators(
+  countText: string,
+  flags: ManagedFlags,
+): Promise<number> {
   const count = parseWhole(countText, 1, limits.COORDINATORS_MAX);
   if (!count.ok) throw new TriadError("TRIAD_USAGE", `scale coordinators: N ${count.problem}`);
-  return runMembershipChange(flags, `scaling to ${count.value} coordinators`, async (members, say, client) => {
-    let view = await client.coordinators();
-    while (view.coordinators.length < count.value) view = (await members.add(undefined, say)).view;
-    while (view.coordinators.length > count.value)
-      view = await members.remove(chooseCoordinatorToRemove(view), false, say);
-    return view;
-  });
+  return runMembershipChange(
+    flags,
+    `scaling to ${count.value} coordinators`,
+    async (members, say, client) => {
+      let view = await client.coordinators();
+      while (view.coordinators.length < count.value)
+        view = (await members.add(undefined, say)).view;
+      while (view.coordinators.length > count.value)
+        view = await members.remove(chooseCoordinatorToRemove(view), false, say);
+      return view;
+    },
+  );
 }
 
 /**
@@ -110,7 +120,11 @@ type Change = (
   client: TriadClient,
 ) => Promise<ClusterMembersView>;
 
-async function runMembershipChange(flags: ManagedFlags, title: string, run: Change): Promise<number> {
+async function runMembershipChange(
+  flags: ManagedFlags,
+  title: string,
+  run: Change,
+): Promise<number> {
   const files = await managedFiles(flags);
   if (files === undefined) {
     throw new TriadError(

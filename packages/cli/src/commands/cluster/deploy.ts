@@ -47,9 +47,13 @@ export interface DeployFlags {
   readonly json?: boolean;
 }
 
-export async function runDeploy(teamArgument: string | undefined, flags: DeployFlags): Promise<number> {
+export async function runDeploy(
+  teamArgument: string | undefined,
+  flags: DeployFlags,
+): Promise<number> {
   const parsedShare = flags.share === undefined ? undefined : parsePart(flags.share);
-  if (parsedShare?.ok === false) throw new TriadError("TRIAD_USAGE", `--share ${parsedShare.problem}`);
+  if (parsedShare?.ok === false)
+    throw new TriadError("TRIAD_USAGE", `--share ${parsedShare.problem}`);
   checkCombination(teamArgument, flags);
   const layers = {
     flags: { dataDir: flags.dataDir, team: teamArgument, skipModelCheck: flags.skipModelCheck },
@@ -65,7 +69,9 @@ export async function runDeploy(teamArgument: string | undefined, flags: DeployF
   if (flags.check === true) {
     // Only `triad up` records its team file, and --url may name another cluster.
     const isUp = flags.url === undefined && findSupervisor(files) !== undefined;
-    const team = isUp ? chooseTeamFile(readPlan(files), explicitTeamFile) : (config.team ?? resolve("team.ts"));
+    const team = isUp
+      ? chooseTeamFile(readPlan(files), explicitTeamFile)
+      : (config.team ?? resolve("team.ts"));
     return runCheck(requireFile(team), files, flags);
   }
 
@@ -77,14 +83,19 @@ export async function runDeploy(teamArgument: string | undefined, flags: DeployF
   const trafficShare = parsedShare?.value;
   const plan = readPlan(files);
   // A share without a team file changes the share of the running canary.
-  const canary = explicitTeamFile === undefined && trafficShare !== undefined ? plan.next : undefined;
+  const canary =
+    explicitTeamFile === undefined && trafficShare !== undefined ? plan.next : undefined;
   let check: CheckReport | undefined;
   if (flags.back === true) {
     await withProgress("returning to the previous version", (say) =>
       rollBack({ files, client, say }),
     );
   } else if (canary !== undefined && trafficShare !== undefined) {
-    const next = { ...canary, workers: countWorkersForShare(plan, trafficShare), share: trafficShare };
+    const next = {
+      ...canary,
+      workers: countWorkersForShare(plan, trafficShare),
+      share: trafficShare,
+    };
     await withProgress("deploying", (say) => deploy({ files, client, say }, next));
   } else {
     const { kept: teamCode, defaults } = await checkTeamWithDefaults(

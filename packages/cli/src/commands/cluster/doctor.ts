@@ -37,7 +37,11 @@ export interface DoctorFlags {
 
 export async function runDoctor(flags: DoctorFlags): Promise<number> {
   const { json: asJson, ...settingFlags } = flags;
-  const layers = { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) };
+  const layers = {
+    flags: settingFlags,
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
   const settings = resolveSettings({ nats, dataDir, url, http, host, coordinators }, layers);
   const files = new ClusterFiles(settings.dataDir);
   const localState = readLocalState(files, settings.url);
@@ -146,7 +150,11 @@ async function checkCluster(
   let probes = await Promise.all(urls.map((one) => lookAt(one, token)));
   // If the user named only one coordinator, it knows the addresses of the others.
   const [firstProbe] = probes;
-  if (probes.length === 1 && firstProbe?.view !== undefined && firstProbe.view.coordinators.length > 1)
+  if (
+    probes.length === 1 &&
+    firstProbe?.view !== undefined &&
+    firstProbe.view.coordinators.length > 1
+  )
     probes = await Promise.all(firstProbe.view.coordinators.map((one) => lookAt(one.http, token)));
   if (!running && probes.every(({ problem: silent }) => silent !== undefined) && !named)
     return [

@@ -42,7 +42,11 @@ export async function runRestart(
   const { json: asJson, fromHere, ...settingFlags } = flags;
   if (flags.team !== undefined && fromHere !== true)
     throw new TriadError("TRIAD_USAGE", "--team goes only with --from-here");
-  const layers = { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) };
+  const layers = {
+    flags: settingFlags,
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
   const settings = resolveSettings({ dataDir, drain }, layers);
   const files = new ClusterFiles(settings.dataDir);
   const children = listRestartable(files);

@@ -54,7 +54,9 @@ export async function runStatus(
       : view.leader
         ? await client.versions().catch(warnUnavailable("versions of the team"))
         : undefined;
-  const schedules = view.leader ? await client.schedules().catch(warnUnavailable("schedules")) : undefined;
+  const schedules = view.leader
+    ? await client.schedules().catch(warnUnavailable("schedules"))
+    : undefined;
   const failingSchedules = schedules?.filter(({ lastError }) => lastError !== undefined) ?? [];
   if (flags.json === true) {
     json({

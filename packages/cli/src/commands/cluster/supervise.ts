@@ -220,7 +220,9 @@ function setWorkers(
   const all = supervisor.active("worker");
   const workerGroups = workersOf(plan);
   for (const target of workerGroups) {
-    const active = all.filter(({ group, pool }) => group === target.version && pool === target.pool);
+    const active = all.filter(
+      ({ group, pool }) => group === target.version && pool === target.pool,
+    );
     for (let n = active.length; n < target.workers; n++)
       supervisor.add(
         workerChild(plan, files, freeWorkerId(new Set([...supervisor.names, ...retired])), target),

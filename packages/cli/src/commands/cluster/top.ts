@@ -48,7 +48,11 @@ function parseInterval(text: string | undefined): number {
 }
 
 /** Reads the cluster twice, because rates need two samples. */
-async function printOnce(poller: ClusterPoller, intervalMs: number, asJson: boolean): Promise<number> {
+async function printOnce(
+  poller: ClusterPoller,
+  intervalMs: number,
+  asJson: boolean,
+): Promise<number> {
   const before = await poller.look();
   await new Promise((resolve) => setTimeout(resolve, intervalMs));
   const model = topModel(before, await poller.look());

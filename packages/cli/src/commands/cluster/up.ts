@@ -89,8 +89,14 @@ export async function runUp(flags: UpFlags): Promise<number> {
         (say) => launch(plan, files, { token, signal: interrupted.signal, say }),
       );
       if (plan.identity.coordinators.length < targetCoordinators) {
-        plan = await withProgress(`adding coordinators until there are ${targetCoordinators}`, (say) =>
-          addCoordinators(targetCoordinators, plan, files, { token, signal: interrupted.signal, say }),
+        plan = await withProgress(
+          `adding coordinators until there are ${targetCoordinators}`,
+          (say) =>
+            addCoordinators(targetCoordinators, plan, files, {
+              token,
+              signal: interrupted.signal,
+              say,
+            }),
         );
         launched = { ...launched, state: readState(files.stateFile) ?? launched.state };
       }
@@ -129,7 +135,9 @@ export async function runUp(flags: UpFlags): Promise<number> {
   const endReason = await followCluster(plan, files, { token, signal: interrupted.signal });
   if (endReason === "interrupted") {
     let abortedSteps = 0;
-    await withProgress("stopping", (say) => stopCluster(files, say, (steps) => (abortedSteps = steps)));
+    await withProgress("stopping", (say) =>
+      stopCluster(files, say, (steps) => (abortedSteps = steps)),
+    );
     noteCut(abortedSteps, DRAIN_MS);
     return EXIT.done;
   }
@@ -161,7 +169,11 @@ interface Settings extends UpSettings {
 
 async function readSettings(flags: UpFlags): Promise<Settings> {
   const { detach: _detach, json: _json, from, ...settingFlags } = flags;
-  const layers = { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) };
+  const layers = {
+    flags: settingFlags,
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
   const {
     team,
     host,

@@ -83,7 +83,9 @@ async function work(flags: WorkerFlags): Promise<number> {
   if (share?.ok === false) throw new TriadError("TRIAD_USAGE", `--share ${share.problem}`);
   // A supervised worker runs the code that was stored at its deployment, even if the files have
   // changed since.
-  const deployedVersion = isSupervised("worker") ? readKept(process.env[CODE_FILE] ?? "") : undefined;
+  const deployedVersion = isSupervised("worker")
+    ? readKept(process.env[CODE_FILE] ?? "")
+    : undefined;
   const { runWorkerProcess } = await import("@triad/agent-worker/main");
   const options = {
     nats: await withOwnCredentials(settings.nats, "worker"),

@@ -55,7 +55,9 @@ export async function runBackup(path: string, flags: BackupFlags): Promise<numbe
   const copied =
     folder === undefined
       ? undefined
-      : await withProgress(`copying files to ${folder}`, () => copyUploadedFiles(file, origin, folder));
+      : await withProgress(`copying files to ${folder}`, () =>
+          copyUploadedFiles(file, origin, folder),
+        );
   if (keyFile !== undefined) await copyKey(file, keyFile, flags);
   else if (flags.json !== true) note(WITHOUT_KEY);
   if (copied === undefined && flags.json !== true) note(WITHOUT_FILES);
@@ -117,7 +119,11 @@ async function resolveOrigin(flags: BackupFlags): Promise<Origin> {
   return { from: pathOf("--from", flags.from) };
 }
 
-async function copyUploadedFiles(file: string, origin: Origin, folder: string): Promise<CheckedFiles> {
+async function copyUploadedFiles(
+  file: string,
+  origin: Origin,
+  folder: string,
+): Promise<CheckedFiles> {
   const { backUpFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import(
     "@triad/coordinator/backup"
   );

@@ -59,7 +59,8 @@ export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
   const filter = { usedBefore, space: flags.space };
   const matches = await client.chats.countOld(filter);
   const totals = await client.chats.countOld({ ...filter, usedBefore: END_OF_TIME });
-  const countStaying = (removed: number): number => Math.max(0, totals.chats + totals.open - removed);
+  const countStaying = (removed: number): number =>
+    Math.max(0, totals.chats + totals.open - removed);
   const unused = `not used for ${age.value.words}`;
   const open = matches.open === 0 ? "" : `; ${matches.open} more with open tasks will stay`;
   const summary = `found ${plural(matches.chats, "chat")} last used before ${usedBefore.toISOString()}, so ${unused}${open}; in all, ${plural(countStaying(matches.chats), "chat")} will stay`;

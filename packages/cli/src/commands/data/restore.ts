@@ -28,7 +28,11 @@ export async function runRestore(path: string, flags: RestoreFlags): Promise<num
     contextKey === undefined ? undefined : readKeyFile(pathOf("--context-key", contextKey));
   const file = pathOf("FILE", path);
   const folder = findFilesFolder(filesFlag);
-  const layers = { flags: settingFlags, env: process.env, file: await readConfigFile(process.cwd()) };
+  const layers = {
+    flags: settingFlags,
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
   const settings = resolveSettings({ dataDir, coordinators }, layers);
   const files = new ClusterFiles(settings.dataDir);
   const { readBackup } = await import("@triad/coordinator/backup");

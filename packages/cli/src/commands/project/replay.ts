@@ -105,14 +105,18 @@ async function fetchRecordings(
       "no completed or failed task was found, so there is nothing to replay",
     );
   const tooLarge: string[] = [];
-  const recordings = await mapWithProgressBar(`reading ${plural(tasks.length, "task")}`, tasks, 2, (task) =>
-    read(task).catch((error: unknown) => {
-      const { code } = error as { readonly code?: string };
-      if (code === "TRIAD_BODY_TOO_LARGE") tooLarge.push(task);
-      // Retention may have removed it since it was listed.
-      else if (code !== "TRIAD_TASK_NOT_FOUND") throw error;
-      return undefined;
-    }),
+  const recordings = await mapWithProgressBar(
+    `reading ${plural(tasks.length, "task")}`,
+    tasks,
+    2,
+    (task) =>
+      read(task).catch((error: unknown) => {
+        const { code } = error as { readonly code?: string };
+        if (code === "TRIAD_BODY_TOO_LARGE") tooLarge.push(task);
+        // Retention may have removed it since it was listed.
+        else if (code !== "TRIAD_TASK_NOT_FOUND") throw error;
+        return undefined;
+      }),
   );
   return { recordings: recordings.filter((past) => past !== undefined), tooLarge };
 }

@@ -77,7 +77,9 @@ export async function runTasksList(flags: ListFlags): Promise<number> {
   const questions = rows.flatMap(rowQuestions);
   for (const { task, waiting, isOnly } of questions.slice(0, QUESTIONS_SHOWN)) {
     const [question = "", ...instructions] = questionLines(task, waiting, isOnly);
-    data(["", clip(question, Math.min(windowColumns(), QUESTION_COLUMNS)), ...instructions].join("\n"));
+    data(
+      ["", clip(question, Math.min(windowColumns(), QUESTION_COLUMNS)), ...instructions].join("\n"),
+    );
   }
   if (questions.length > QUESTIONS_SHOWN)
     data(`\n${plural(questions.length - QUESTIONS_SHOWN, "more question")}: ${hint("questions")}`);
@@ -138,7 +140,10 @@ export async function runConversationsList(flags: Omit<ListFlags, "status">): Pr
   const latestTasks = [...latest.values()];
   if (flags.json === true) {
     json({
-      conversations: latestTasks.map((row) => ({ conversation: row.conversation, latestTask: row })),
+      conversations: latestTasks.map((row) => ({
+        conversation: row.conversation,
+        latestTask: row,
+      })),
     });
     return EXIT.done;
   }

@@ -46,7 +46,8 @@ export async function runTasksResolve(
   if (id === undefined || effectNumber === undefined)
     throw createUsageError("give a task id and the number of its effect, or --all");
   const n = parseIntegerArgument("N", effectNumber, 1);
-  const member = flags.member === undefined ? undefined : parseIntegerArgument("--member", flags.member, 0);
+  const member =
+    flags.member === undefined ? undefined : parseIntegerArgument("--member", flags.member, 0);
   const resolution = done === undefined ? decision : { done: parseValue(done) };
   const client = await connectCluster(flags);
   const questionFields = {

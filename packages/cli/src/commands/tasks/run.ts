@@ -55,7 +55,8 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
     );
   const name = file === "-" ? "stdin" : file;
   const { batch: inputBatch, checkTeamLimits } = await checkBatch(name, await readInput(file));
-  const batch = out === undefined || flags.fresh === true ? inputBatch : numberedAsBegun(out, inputBatch);
+  const batch =
+    out === undefined || flags.fresh === true ? inputBatch : numberedAsBegun(out, inputBatch);
   if (batch.sameId !== undefined) note(shown(`warning: ${batch.sameId}; both run`));
   for (const warning of inputBatch.warnings.slice(0, PROBLEMS_SHOWN_MAX))
     note(shown(`warning: ${warning}; it runs as a task`));
@@ -179,7 +180,11 @@ async function runWithProgress(
  * Adds to the error how many lines have a result. A retryable error means that the cluster accepted
  * nothing for the whole retry time: it is reported as unreachable.
  */
-function addProgressToError(error: unknown, counts: Readonly<BatchCounts> | undefined, batch: Batch): unknown {
+function addProgressToError(
+  error: unknown,
+  counts: Readonly<BatchCounts> | undefined,
+  batch: Batch,
+): unknown {
   if (!(error instanceof TriadError)) return error;
   const done = counts === undefined ? 0 : doneOf(counts);
   const code = error.retryable ? "TRIAD_CLUSTER_UNREACHABLE" : error.code;

@@ -64,7 +64,9 @@ async function fetchStepDetails(
  */
 function addStepDetails(task: TaskView, details: readonly ShownStep[]): object {
   const steps = task.steps.map((step) => {
-    const stepDetails = details.filter(({ n }) => n <= step.n && n >= (step.joined?.from ?? step.n));
+    const stepDetails = details.filter(
+      ({ n }) => n <= step.n && n >= (step.joined?.from ?? step.n),
+    );
     if (stepDetails.every(({ effects }) => effects === undefined)) return step;
     return {
       ...step,

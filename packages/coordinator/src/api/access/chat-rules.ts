@@ -21,7 +21,12 @@ export const notForUsers = (what: string): TriadError =>
  *   its caller acts
  */
 export function checkNamed({ user }: Caller, requestedUser: unknown): void {
-  if (user !== undefined && typeof requestedUser === "string" && requestedUser !== "" && requestedUser !== user)
+  if (
+    user !== undefined &&
+    typeof requestedUser === "string" &&
+    requestedUser !== "" &&
+    requestedUser !== user
+  )
     throw notForUsers("naming another user");
 }
 
@@ -43,7 +48,8 @@ export function checkSpeakers(
     user === undefined
       ? undefined
       : chatMessages.find(({ by }) => by !== "user" && by !== "assistant");
-  if (forbiddenMessage !== undefined) throw notForUsers(`messages with the role "${forbiddenMessage.by}"`);
+  if (forbiddenMessage !== undefined)
+    throw notForUsers(`messages with the role "${forbiddenMessage.by}"`);
 }
 
 export const mayAsk = ({ chat }: Caller, agent: string): boolean =>
@@ -91,7 +97,9 @@ const VISIBLE_FIELDS: ReadonlySet<string> = new Set<keyof TaskView>([
 /** An end user sees their message, its answer and its questions, but no steps, facts or costs. */
 export function redactTaskView({ user }: Caller, task: TaskView): TaskView {
   if (user === undefined) return task;
-  const visibleFields = Object.fromEntries(Object.entries(task).filter(([name]) => VISIBLE_FIELDS.has(name)));
+  const visibleFields = Object.fromEntries(
+    Object.entries(task).filter(([name]) => VISIBLE_FIELDS.has(name)),
+  );
   const error = task.error && { error: { code: task.error.code, message: task.error.message } };
   const outage = task.outage && { outage: hideServices(task.outage) };
   const waitingFor = task.waitingFor?.filter(({ answeredBy }) => answeredBy !== "staff");

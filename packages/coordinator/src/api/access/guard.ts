@@ -112,7 +112,10 @@ export class Guard {
    * @param mcpLoopbackUrls for a request to the MCP server: URLs that may be a token's audience
    * @throws TriadError TRIAD_UNAUTHORIZED, and those of `SignIn.callerOf`
    */
-  async callerOf(authorization: string | undefined, mcpLoopbackUrls?: readonly string[]): Promise<Caller> {
+  async callerOf(
+    authorization: string | undefined,
+    mcpLoopbackUrls?: readonly string[],
+  ): Promise<Caller> {
     const secret = BEARER.exec(authorization ?? "")?.[1];
     const digest = secret === undefined ? undefined : digestOfSecret(secret);
     // Digests have a fixed length, so the time of the comparison reveals neither the token nor its

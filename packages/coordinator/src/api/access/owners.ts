@@ -32,7 +32,8 @@ export function reaches({ space, user }: Person, resource: Resource): boolean {
   if (user === undefined) return true;
   if ("conversation" in resource)
     return (
-      spaceOf(resource.conversation) === space && resource.conversation.startsWith(buildUserTag(space, user))
+      spaceOf(resource.conversation) === space &&
+      resource.conversation.startsWith(buildUserTag(space, user))
     );
   if ("file" in resource)
     return spaceOf(resource.file) === space && ownsFile(resource.state, user, resource.file);

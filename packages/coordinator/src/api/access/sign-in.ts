@@ -174,7 +174,10 @@ export class SignIn {
   private async discover(): Promise<Discovery> {
     const { issuer, clientId, scope } = this.options;
     const url = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
-    const response = await fetch(url, { signal: AbortSignal.timeout(PROVIDER_TIMEOUT_MS), redirect: "error" });
+    const response = await fetch(url, {
+      signal: AbortSignal.timeout(PROVIDER_TIMEOUT_MS),
+      redirect: "error",
+    });
     if (!response.ok) throw new Error(`${url} answered ${response.status}`);
     const parsed = configuration.safeParse(await response.json());
     if (!parsed.success) throw new Error(`${url} is not the configuration of a provider`);
@@ -232,7 +235,8 @@ export class SignIn {
    * with an unknown key, are returned unchanged.
    */
   private mapProviderError(error: unknown): unknown {
-    const isProviderFailure = !(error instanceof errors.JOSEError) || PROVIDER_FAILED.has(error.code);
+    const isProviderFailure =
+      !(error instanceof errors.JOSEError) || PROVIDER_FAILED.has(error.code);
     return isProviderFailure ? this.unavailable(error) : error;
   }
 
@@ -266,7 +270,9 @@ function toAuthError(error: unknown): unknown {
  * Rule I3. If no claim names the client that got the token, this client must be its only audience.
  */
 function wasIssuedTo(client: string, claims: JWTPayload): boolean {
-  const clientIds = CLIENT_CLAIMS.map((claim) => claims[claim]).filter((value) => value !== undefined);
+  const clientIds = CLIENT_CLAIMS.map((claim) => claims[claim]).filter(
+    (value) => value !== undefined,
+  );
   return (clientIds.length > 0 ? clientIds : [claims.aud].flat()).every((one) => one === client);
 }
 

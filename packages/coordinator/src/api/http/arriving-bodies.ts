@@ -50,7 +50,10 @@ export function limitArrivingBodies(
     for (const { raw } of [request, reply]) finished(raw, release);
     return {
       add(bytes) {
-        const arrivals = bySpace.get(space) ?? { bytes: 0, reading: new Semaphore(READ_AT_ONCE_BYTES) };
+        const arrivals = bySpace.get(space) ?? {
+          bytes: 0,
+          reading: new Semaphore(READ_AT_ONCE_BYTES),
+        };
         if (!hasShare(arrivals.bytes, total, bytesMax)) return undefined;
         bySpace.set(space, arrivals);
         arrivals.bytes += bytes;

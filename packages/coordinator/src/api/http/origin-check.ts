@@ -69,7 +69,12 @@ export function originCheck({ secured, trusted }: OriginRules): (caller: Caller)
         `The Host header names ${quoted(host)}, which is not this machine. ${ADVICE}`,
       ); // Follows O2.
     }
-    if (SAFE.has(method) || origin === undefined || origins.has(origin) || isSameOrigin(origin, host))
+    if (
+      SAFE.has(method) ||
+      origin === undefined ||
+      origins.has(origin) ||
+      isSameOrigin(origin, host)
+    )
       return; // Follows O1.
     throw new TriadError(
       "TRIAD_ORIGIN_REFUSED",

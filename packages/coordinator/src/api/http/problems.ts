@@ -57,7 +57,9 @@ const EXPECTED = /^Invalid input: expected (\w+), received (\w+)$/;
 function wrongType(message: string): string {
   const [, expected, received] = EXPECTED.exec(message) ?? [];
   if (expected === undefined || received === undefined) return message;
-  return received === "undefined" ? MISSING : `must be ${withArticle(expected)}, not ${withArticle(received)}`;
+  return received === "undefined"
+    ? MISSING
+    : `must be ${withArticle(expected)}, not ${withArticle(received)}`;
 }
 
 function withArticle(type: string): string {

@@ -87,7 +87,8 @@ export class StaticFiles {
     }
     const accepted = String(request.headers["accept-encoding"] ?? "");
     const encoding = ENCODINGS.find(
-      ({ name: encoding }) => file.encoded[encoding] !== undefined && acceptsEncoding(accepted, encoding),
+      ({ name: encoding }) =>
+        file.encoded[encoding] !== undefined && acceptsEncoding(accepted, encoding),
     )?.name;
     if (encoding !== undefined) reply.header("content-encoding", encoding);
     void reply.send((encoding && file.encoded[encoding]) ?? file.plain);

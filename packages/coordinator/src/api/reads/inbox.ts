@@ -77,7 +77,9 @@ export class Inbox {
     // Yields to the event loop now and then, so that a long scan does not block the coordinator.
     const pace = new Pace();
     let indexLookups = 0;
-    for (const task of root === undefined ? this.index.open.of(space) : this.listWithSubagents(root)) {
+    for (const task of root === undefined
+      ? this.index.open.of(space)
+      : this.listWithSubagents(root)) {
       if (!task.isAsking || (space !== "" && spaceOf(task.id) !== space)) continue;
       for (const question of task.questions ?? this.readQuestions(task)) {
         if (stop !== undefined && !isInGroup(question, stop)) continue;
@@ -86,9 +88,13 @@ export class Inbox {
         counts.set(asker, (counts.get(asker) ?? 0) + 1);
         if ((agent ?? asker) !== asker || (bound !== undefined && compareEntries(bound, entry) < 0))
           continue;
-        if ((after === "" || toSortKey(entry) > after) && candidates.push(entry) > 2 * limit) sortAndTrim();
+        if ((after === "" || toSortKey(entry) > after) && candidates.push(entry) > 2 * limit)
+          sortAndTrim();
       }
-      if ((task.questions === undefined || ++indexLookups % LOOKS_PER_READ === 0) && pace.shouldYield())
+      if (
+        (task.questions === undefined || ++indexLookups % LOOKS_PER_READ === 0) &&
+        pace.shouldYield()
+      )
         await pace.yield();
     }
     sortAndTrim();

@@ -142,7 +142,9 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
   private onLive(event: LiveEvent): void {
     if (!isForStream(event)) return;
     const nowMs = this.ports.clock.monotonicMs();
-    this.pendingEvents = this.pendingEvents.filter((held) => nowMs - held.atMs <= limits.LIVE_EVENTS_MS);
+    this.pendingEvents = this.pendingEvents.filter(
+      (held) => nowMs - held.atMs <= limits.LIVE_EVENTS_MS,
+    );
     if (this.pendingEvents.length >= limits.LIVE_EVENTS_MAX) return;
     this.pendingEvents.push({ event, atMs: nowMs });
     this.release();

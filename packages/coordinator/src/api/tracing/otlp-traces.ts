@@ -122,7 +122,10 @@ export class OtlpTraces {
  * Reports the first of several failures in a row. OpenTelemetry itself would drop the spans
  * silently.
  */
-function withFailureWarning(exporter: OTLPTraceExporter, warn: (message: string) => void): SpanExporter {
+function withFailureWarning(
+  exporter: OTLPTraceExporter,
+  warn: (message: string) => void,
+): SpanExporter {
   let isDown = false;
   return {
     export: (spans, done) =>

@@ -125,7 +125,9 @@ export async function taskTrace(
         hasRequests: content?.hasRoom,
       });
       first ??= work;
-      calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, deriveSpanId, content));
+      calls.push(
+        ...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, deriveSpanId, content),
+      );
       if (pace.shouldYield()) await pace.yield();
     }
     if (
@@ -240,7 +242,13 @@ function workSpans(
         effect,
         endMs,
         parentContext,
-        deriveSpanId("effect", task.id, effect.inCheck === true ? CHECK_STEP : n, effect.member, effect.n),
+        deriveSpanId(
+          "effect",
+          task.id,
+          effect.inCheck === true ? CHECK_STEP : n,
+          effect.member,
+          effect.n,
+        ),
         content,
       ),
     ),
@@ -275,7 +283,8 @@ function effectSpan(
       : operation === "execute_tool"
         ? { "gen_ai.tool.name": name.slice(TOOL_PREFIX.length) }
         : {};
-  const targetName = callAttributes["gen_ai.request.model"] ?? callAttributes["gen_ai.tool.name"] ?? "";
+  const targetName =
+    callAttributes["gen_ai.request.model"] ?? callAttributes["gen_ai.tool.name"] ?? "";
   return [
     {
       ...parentContext,

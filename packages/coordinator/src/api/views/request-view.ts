@@ -42,7 +42,8 @@ export async function requestView(
   const { settings = {}, tools = [], messages: inSetup } = readFields(setup);
   const recordedMessages = messagesJson === undefined ? inSetup : readFields(messagesJson).messages;
   // Messages from `prepareStep` can't be derived from the transcript, so they are recorded.
-  if (recordedMessages !== undefined) return { instructions, tools, settings, messages: recordedMessages };
+  if (recordedMessages !== undefined)
+    return { instructions, tools, settings, messages: recordedMessages };
   const entries: DecodedEvent[] = [];
   const pace = new Pace();
   const hidden = new HiddenEvents(selection.task);

@@ -84,13 +84,18 @@ function listUntestedAgents(state: StateReader, { current, trial }: RolloutRecor
 /**
  * Sums up over all agents. There may be ten thousand, so it yields to the event loop in between.
  */
-async function sumFiguresByVersion(state: StateReader): Promise<ReadonlyMap<string, VersionFigures>> {
+async function sumFiguresByVersion(
+  state: StateReader,
+): Promise<ReadonlyMap<string, VersionFigures>> {
   const sums = new Map<string, VersionFigures>();
   const pace = new Pace();
   for (const name of state.team()?.agents ?? []) {
     for (const agentFigures of state.agent(name)?.versions ?? []) {
       const sum = sums.get(agentFigures.version);
-      sums.set(agentFigures.version, sum === undefined ? agentFigures : addFigures(sum, agentFigures));
+      sums.set(
+        agentFigures.version,
+        sum === undefined ? agentFigures : addFigures(sum, agentFigures),
+      );
     }
     if (pace.shouldYield(0)) await pace.yield();
   }

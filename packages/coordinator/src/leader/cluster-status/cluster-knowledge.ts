@@ -98,17 +98,23 @@ export class ClusterKnowledge {
   heartbeat({ worker, lagMs, busyRatio }: Heartbeat): void {
     this.workerLoads.set(worker, { lagMs, busyRatio, atMs: this.ports.clock.monotonicMs() });
     const oldest = this.workerLoads.keys().next();
-    if (this.workerLoads.size > WORKER_LOADS_MAX && !oldest.done) this.workerLoads.delete(oldest.value);
+    if (this.workerLoads.size > WORKER_LOADS_MAX && !oldest.done)
+      this.workerLoads.delete(oldest.value);
   }
 
   health(): HealthView {
     const nowMs = this.ports.clock.monotonicMs();
     const localStatus = this.ports.own();
     const statuses = [localStatus, ...this.listPeerStatuses().map(([, { status }]) => status)];
-    const freshLoads = [...this.workerLoads].filter(([, { atMs }]) => nowMs - atMs <= STATUS_FRESH_MS);
+    const freshLoads = [...this.workerLoads].filter(
+      ([, { atMs }]) => nowMs - atMs <= STATUS_FRESH_MS,
+    );
     return {
       checks: Object.fromEntries(
-        statuses.map(({ id, checkIndex, checkHash }) => [id, { index: checkIndex, hash: checkHash }]),
+        statuses.map(({ id, checkIndex, checkHash }) => [
+          id,
+          { index: checkIndex, hash: checkHash },
+        ]),
       ),
       lagMs: Object.fromEntries(freshLoads.map(([worker, { lagMs }]) => [worker, lagMs])),
     };
@@ -146,7 +152,11 @@ export class ClusterKnowledge {
     for (const [id, { status }] of this.listPeerStatuses()) {
       const { checkIndex, checkHash } = status;
       const localHash = checkIndex > 0 ? ownChecks.get(checkIndex) : undefined;
-      if (localHash === undefined || localHash === checkHash || this.differedAt.get(id) === checkIndex)
+      if (
+        localHash === undefined ||
+        localHash === checkHash ||
+        this.differedAt.get(id) === checkIndex
+      )
         continue;
       this.differedAt.set(id, checkIndex);
       differenceCount++;

@@ -49,7 +49,9 @@ export class ClusterTime {
   hear(id: string, clockMs: number): void {
     this.#peerOffsetsMs.set(id, clockMs - this.#clock.monotonicMs());
     const members = new Set(this.#members().map((member) => member.id));
-    for (const formerMember of [...this.#peerOffsetsMs.keys()].filter((known) => !members.has(known)))
+    for (const formerMember of [...this.#peerOffsetsMs.keys()].filter(
+      (known) => !members.has(known),
+    ))
       this.#peerOffsetsMs.delete(formerMember);
     const localOffsetMs = this.#clock.wallMs() - this.#clock.monotonicMs();
     // Of an even number, the earlier one of the two in the middle. A clock that is behind removes
@@ -63,7 +65,8 @@ export class ClusterTime {
     const [ownMs, nowMs] = [this.#clock.wallMs(), this.#clock.monotonicMs()];
     const offsetMs = ownMs - this.#chooseTime(ownMs);
     this.#skewedSinceMs = offsetMs === 0 ? undefined : (this.#skewedSinceMs ?? nowMs);
-    const isSkewed = this.#skewedSinceMs !== undefined && nowMs - this.#skewedSinceMs >= REPORT_AFTER_MS;
+    const isSkewed =
+      this.#skewedSinceMs !== undefined && nowMs - this.#skewedSinceMs >= REPORT_AFTER_MS;
     if (isSkewed === this.#isReported) return;
     this.#isReported = isSkewed;
     this.#onSkewChanged(offsetMs);

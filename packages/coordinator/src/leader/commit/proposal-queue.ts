@@ -165,7 +165,8 @@ export class ProposalQueue {
       { waitedMs, atMs },
     ];
     const newTasks = this.getAdmittedTasks();
-    const newTaskInterval = NEW_TASK_EVERY[atMs - this.burstSinceMs > BURST_MS_MAX ? "overload" : "burst"];
+    const newTaskInterval =
+      NEW_TASK_EVERY[atMs - this.burstSinceMs > BURST_MS_MAX ? "overload" : "burst"];
     for (let taken = 1; taken <= BATCH_COMMANDS_MAX; taken++) {
       const isNewTasksTurn = taken % newTaskInterval === 0;
       const next =

@@ -24,7 +24,8 @@ export function buildAgentInputFields(
   // A note is a journal record that is not a call. This one stores the input as the agent parsed
   // it.
   const { fromStep, note } = agentStep.task.handoffs === 0 ? {} : findSource(tx, agentStep);
-  const handoffInput = fromStep === undefined ? undefined : readPassedInput(tx, agentStep.task.id, fromStep);
+  const handoffInput =
+    fromStep === undefined ? undefined : readPassedInput(tx, agentStep.task.id, fromStep);
   return {
     ...(handoffInput ?? buildInputFields(taskInput)),
     ...(note?.outcome?.kind === "returned" && { parsedInput: note.outcome }),
@@ -44,7 +45,9 @@ function findSource(
     if (!keepsInput) break;
 
     isNextStepSameAgent = earlierStep?.agent === agent;
-    const note = isNextStepSameAgent ? tx.effects(task.id, n, 0).findLast(isParsedInput) : undefined;
+    const note = isNextStepSameAgent
+      ? tx.effects(task.id, n, 0).findLast(isParsedInput)
+      : undefined;
     if (note !== undefined) return { ...(JSON.parse(note.input ?? "{}") as InputSource), note };
   }
   return {};

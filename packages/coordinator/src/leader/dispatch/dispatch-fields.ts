@@ -118,10 +118,16 @@ export function buildOutageFields({
   endedWaits = [],
 }: Member): Pick<DispatchBody, "pastWaits"> {
   if (outage === undefined && endedWaits.length === 0) return {};
-  const brokenModelField = outage?.brokenModel === undefined ? {} : { brokenModel: outage.brokenModel };
+  const brokenModelField =
+    outage?.brokenModel === undefined ? {} : { brokenModel: outage.brokenModel };
   const suspicionsField = outage?.suspicions && { suspicions: outage.suspicions };
   return {
-    pastWaits: { isProbe: outage !== undefined, ended: [...endedWaits], ...brokenModelField, ...suspicionsField },
+    pastWaits: {
+      isProbe: outage !== undefined,
+      ended: [...endedWaits],
+      ...brokenModelField,
+      ...suspicionsField,
+    },
   };
 }
 

@@ -278,7 +278,9 @@ export class Dispatcher {
     const previousChat = this.transcripts.getSentChat(worker, token, conversation);
     const sent = { fence, task: id, openedAt: task.openedAt };
     this.transcripts.noteChat(worker, token, conversation, sent, estimateKeptBytes(request));
-    return this.chatCachingWorkers.get(worker) === token && !this.sent.has(fence) ? previousChat : undefined;
+    return this.chatCachingWorkers.get(worker) === token && !this.sent.has(fence)
+      ? previousChat
+      : undefined;
   }
 
   /**

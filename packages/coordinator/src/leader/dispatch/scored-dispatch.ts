@@ -60,7 +60,8 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
       if (!isAgentsDeed(effect) || isQuestionOutcome(effect.outcome) || effect.undoes !== undefined)
         continue;
       const call = describeCall(agent, effect, scoredResultLengthMax);
-      remainingLength -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
+      remainingLength -=
+        call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
       if (remainingLength >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
     }
   }

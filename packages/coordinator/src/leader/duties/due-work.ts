@@ -57,5 +57,7 @@ export function listDueCommands(
           ],
   );
   const hasFinishedBackoff = step.members.some((member) => isBackoffOver(member, at));
-  return hasFinishedBackoff ? [...waitTimeouts, { type: "StartTask", task, assign: [] }] : waitTimeouts;
+  return hasFinishedBackoff
+    ? [...waitTimeouts, { type: "StartTask", task, assign: [] }]
+    : waitTimeouts;
 }

@@ -171,7 +171,9 @@ export class LeaderDuties {
       wanted.experiment === true && storedConfig.experiment !== true && tx.team() === undefined;
     if (
       this.configuring ||
-      (retentionMs === storedConfig.retentionMs && keyTtlMs === storedConfig.keyTtlMs && !experiment)
+      (retentionMs === storedConfig.retentionMs &&
+        keyTtlMs === storedConfig.keyTtlMs &&
+        !experiment)
     )
       return;
     this.configuring = true;
@@ -294,7 +296,8 @@ export class LeaderDuties {
   /** See {@link reviewTeamRefusal}. */
   reviewTeamRefusal(sender: string, refusal: CommandResult): CommandResult {
     const { state, clock } = this.ports;
-    const isAlive = (worker: string): boolean => this.workerWatch.isAlive(worker, clock.monotonicMs());
+    const isAlive = (worker: string): boolean =>
+      this.workerWatch.isAlive(worker, clock.monotonicMs());
     const send = (command: Command): void => this.proposeOwnCommand(command);
     return reviewTeamRefusal({ state, isAlive, send }, sender, refusal);
   }

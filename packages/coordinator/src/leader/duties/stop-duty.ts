@@ -53,7 +53,8 @@ export class StopDuty {
     for (const { step, member, n } of index.open.stops.get(id) ?? []) {
       const effect = state.effect(id, step, member, n);
       const stoppedMember = task?.step?.members[member];
-      if (!task || !effect || !stoppedMember || !hasOtherCode(state, task, stoppedMember, effect)) continue;
+      if (!task || !effect || !stoppedMember || !hasOtherCode(state, task, stoppedMember, effect))
+        continue;
 
       propose({
         type: "EffectResolved",
@@ -80,7 +81,12 @@ function hasOtherCode(
   member: Member,
   { stop, fence, startedAt = 0 }: EffectRecord,
 ): boolean {
-  const { own: preferredWorkers, others: fallbackWorkers } = selectWorkers(state, member.agent ?? "", task, member);
+  const { own: preferredWorkers, others: fallbackWorkers } = selectWorkers(
+    state,
+    member.agent ?? "",
+    task,
+    member,
+  );
   if (preferredWorkers.length === 0) return false;
 
   // A version does not cover the files that its code reads, so a restart of all workers counts too.
@@ -90,7 +96,9 @@ function hasOtherCode(
   if (areAllNew) return true;
 
   // A busy version may pass the step on to the one that has stopped it. That must not loop.
-  const hasOtherVersion = preferredWorkers.every((worker) => getWorkerVersion(state, worker) !== stop?.version);
+  const hasOtherVersion = preferredWorkers.every(
+    (worker) => getWorkerVersion(state, worker) !== stop?.version,
+  );
   const isNewerRollout = (state.rollout()?.since ?? 0) > startedAt;
   return hasOtherVersion && (isNewerRollout || fallbackWorkers.length === 0);
 }

@@ -145,7 +145,8 @@ export class MemberChanges {
     const { members } = this.ports.directory.applied;
     const existingMember = members.find((member) => member.node === node);
     if (existingMember?.http === http) return undefined;
-    if (existingMember !== undefined) return { kind: "address", raftId: existingMember.raftId, http };
+    if (existingMember !== undefined)
+      return { kind: "address", raftId: existingMember.raftId, http };
     if (members.some((member) => member.id === id)) {
       throw new TriadError(
         "TRIAD_COORDINATOR_EXISTS",

@@ -73,7 +73,9 @@ export class MembersClient implements MembersApi {
       ask: async (coordinator) => {
         tries++;
         const response =
-          coordinator === self ? await handleLocally(request) : await forward(coordinator, request, TRY_MS);
+          coordinator === self
+            ? await handleLocally(request)
+            : await forward(coordinator, request, TRY_MS);
         const isDone =
           tries > 1 &&
           wasMember &&

@@ -200,8 +200,10 @@ export class ModelSlots {
     const needed =
       this.reservedTokens + this.countRequiredTokens(next && this.findCall(next.item).tokens);
     return (
-      Math.max(this.callBucket.waitMs(perMinute), this.tokenBucket.waitMs(tokensPerMinute, needed)) ||
-      Number.POSITIVE_INFINITY
+      Math.max(
+        this.callBucket.waitMs(perMinute),
+        this.tokenBucket.waitMs(tokensPerMinute, needed),
+      ) || Number.POSITIVE_INFINITY
     );
   }
 

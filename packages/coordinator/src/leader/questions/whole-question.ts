@@ -25,7 +25,9 @@ export function restoreQuestion(
     question,
     ...(argumentsText && approves && { approves: { ...approves, arguments: argumentsText } }),
     ...(argumentsText &&
-      answer?.tool && { answer: { ...answer, tool: { ...answer.tool, arguments: argumentsText } } }),
+      answer?.tool && {
+        answer: { ...answer, tool: { ...answer.tool, arguments: argumentsText } },
+      }),
   };
 }
 

@@ -140,7 +140,13 @@ export class AgentChooser {
 
     // 4. Otherwise the step may still go to another agent with the same job.
     if (routed.agent === best.agent)
-      routed = chooseWithinJob(tx, routed, { ...request, exclude: excludedAgents }, candidates, jobs);
+      routed = chooseWithinJob(
+        tx,
+        routed,
+        { ...request, exclude: excludedAgents },
+        candidates,
+        jobs,
+      );
     return { routed: keepFirstDecision(tx, member, routed), candidates };
   }
 
@@ -312,7 +318,9 @@ function routeAvoiding(
     candidates,
     settings,
   );
-  return "refused" in preferredChoice && avoided.length > 0 ? route(request, candidates, settings) : preferredChoice;
+  return "refused" in preferredChoice && avoided.length > 0
+    ? route(request, candidates, settings)
+    : preferredChoice;
 }
 
 /** The routing agent's step comes between the incumbent's last answer and this step. */

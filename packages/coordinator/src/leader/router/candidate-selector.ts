@@ -75,8 +75,12 @@ export class CandidateSelector {
       };
     const capable = listCapableAgents(tx, skills, asker);
     const countSlots = directory.countSlots(tx);
-    const incumbentManifest = text.incumbent === null ? undefined : tx.agent(text.incumbent)?.manifest;
-    const incumbent = incumbentManifest?.internal || incumbentManifest?.isChat || incumbentManifest?.hasInput ? null : text.incumbent;
+    const incumbentManifest =
+      text.incumbent === null ? undefined : tx.agent(text.incumbent)?.manifest;
+    const incumbent =
+      incumbentManifest?.internal || incumbentManifest?.isChat || incumbentManifest?.hasInput
+        ? null
+        : text.incumbent;
     const hasCapacity = (name: string): boolean =>
       load.countAgentSteps(name, NO_PICKS) < countSlots(tx.agent(name));
     const shortlisted = this.shortlist.selectAgents(capable, incumbent, hasCapacity);

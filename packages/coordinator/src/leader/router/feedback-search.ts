@@ -89,7 +89,10 @@ function loadFeedback(tx: StateReader, agent: string): AgentFeedback {
   return { embedded, right: countPositive(lessons) };
 }
 
-function selectNearest(queryVector: Int8Array, lessons: readonly Embedding[]): ReadonlySet<Embedding> {
+function selectNearest(
+  queryVector: Int8Array,
+  lessons: readonly Embedding[],
+): ReadonlySet<Embedding> {
   if (lessons.length <= limits.NEAR_LESSONS_MAX) return new Set(lessons);
   const topDimensions = [...queryVector.keys()]
     .sort((a, b) => Math.abs(queryVector[b]!) - Math.abs(queryVector[a]!))

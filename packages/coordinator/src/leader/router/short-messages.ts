@@ -80,7 +80,10 @@ function isBareGreeting(input: string): boolean {
 
 /** "By e-mail" is only a reply. "I lost my card" is short too, but has a subject of its own. */
 export function isBareReply(input: string, { textKind, confidence = 0 }: RoutingDecision): boolean {
-  return textKind === "reply" && (confidence < CLEAR_CONFIDENCE_MIN || countWords(input) <= TERSE_WORDS_MAX);
+  return (
+    textKind === "reply" &&
+    (confidence < CLEAR_CONFIDENCE_MIN || countWords(input) <= TERSE_WORDS_MAX)
+  );
 }
 
 /**
@@ -100,7 +103,9 @@ export function addContext(
   if (!detectsShortMessages(tx, defaults)) return text;
   const earlierTasks = listRecentTasks(tx, conversation, position);
   if (earlierTasks.length === 0) return text;
-  const nonReplyTasks = earlierTasks.filter(({ id }) => tx.step(id, 1)?.routing.textKind !== "reply");
+  const nonReplyTasks = earlierTasks.filter(
+    ({ id }) => tx.step(id, 1)?.routing.textKind !== "reply",
+  );
   if (nonReplyTasks.length > 0 && nonReplyTasks.every((task) => wasGuessed(tx, task))) {
     const withoutContext = { ...text, incumbent: null, lastTurn: null };
     // A name or a number says no more than the greeting did, so it stays with the agent.

@@ -34,7 +34,8 @@ export class UnreadTexts {
     // Only a choice that was made by a text has a confidence.
     if (pick.routing.confidence === undefined) return undefined;
     this.isUnreadByTask.set(pick.task, !isReadByModel(tx) && isUnread(tx, pick));
-    if (this.isUnreadByTask.size > WINDOW) this.isUnreadByTask.delete(this.isUnreadByTask.keys().next().value!);
+    if (this.isUnreadByTask.size > WINDOW)
+      this.isUnreadByTask.delete(this.isUnreadByTask.keys().next().value!);
     const unread = [...this.isUnreadByTask.values()].filter(Boolean).length;
     const hasWarned = this.summary !== undefined;
     const warns = unread >= (hasWarned ? ENDS_BELOW : WARNS_FROM);

@@ -79,7 +79,8 @@ export class ChunkStore {
    * chunks finds it again.
    */
   remove(hash: string): void {
-    if (!this.pendingWrites.has(hash) && this.exists(hash)) this.options.disk.remove(this.getPath(hash));
+    if (!this.pendingWrites.has(hash) && this.exists(hash))
+      this.options.disk.remove(this.getPath(hash));
   }
 
   /** The folders that contain chunks. */

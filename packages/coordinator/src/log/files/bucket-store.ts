@@ -98,7 +98,8 @@ class BucketStore implements ObjectStore {
     const Parts: CompletedPart[] = [];
     let filled = 0;
     const uploadPart = async (): Promise<string> => {
-      const UploadId = this.multipartUploadIds.get(location.Key) ?? (await this.beginMultipartUpload(location));
+      const UploadId =
+        this.multipartUploadIds.get(location.Key) ?? (await this.beginMultipartUpload(location));
       const PartNumber = Parts.length + 1;
       const { ETag } = await this.s3.uploadPart({
         ...location,
@@ -172,7 +173,10 @@ class BucketStore implements ObjectStore {
    * In a bucket with versioning, a deletion without a version only hides the bytes behind a marker.
    * Returns whether there was an object.
    */
-  private async deleteVersions(location: ObjectLocation, options: RequestOptions): Promise<boolean> {
+  private async deleteVersions(
+    location: ObjectLocation,
+    options: RequestOptions,
+  ): Promise<boolean> {
     for (let deleted = 0; deleted < VERSIONS_MAX; deleted++) {
       const newest = await this.findNewestVersion(location, options);
       if (newest === "none") return deleted > 0;

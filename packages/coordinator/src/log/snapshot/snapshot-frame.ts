@@ -125,7 +125,10 @@ export function decodeSnapshotFrame(
   const kind = KINDS[bytes.readUInt8(5) - 1];
   if (bytes.readUInt32LE(0) !== MAGIC || bytes.readUInt8(4) !== VERSION || kind === undefined)
     return undefined;
-  if (bytes.readUInt32LE(CRC_OFFSET) !== computeCrc(bytes) || bytes.readUInt32LE(8) !== expected.cluster)
+  if (
+    bytes.readUInt32LE(CRC_OFFSET) !== computeCrc(bytes) ||
+    bytes.readUInt32LE(8) !== expected.cluster
+  )
     return undefined;
   if (Number(bytes.readBigUInt64LE(20)) !== expected.to) return undefined;
   const digest = bytes.subarray(HEADER_BYTES, HEADER_BYTES + DIGEST_BYTES);
@@ -158,13 +161,17 @@ function parseBody(
       const isValid = Object.values(fields).every(
         (value) => Number.isSafeInteger(value) && value > 0,
       );
-      return confState === undefined || !isValid ? undefined : { kind, digest, ...fields, confState };
+      return confState === undefined || !isValid
+        ? undefined
+        : { kind, digest, ...fields, confState };
     }
     case "want": {
       if (body.length !== 17) return undefined;
       const [offset, until] = [readU64(0), readU64(1)];
       const isValid = Number.isSafeInteger(offset) && Number.isSafeInteger(until);
-      return isValid ? { kind, digest, offset, until, rewind: body.readUInt8(16) === 1 } : undefined;
+      return isValid
+        ? { kind, digest, offset, until, rewind: body.readUInt8(16) === 1 }
+        : undefined;
     }
     case "chunk": {
       if (body.length < 9) return undefined;

@@ -110,7 +110,11 @@ export class SnapshotReceiver {
       this.#deliverToRaft(from, offer, snapshot);
       return;
     }
-    if (activeTransfer?.checking || (activeTransfer !== undefined && offer.term < activeTransfer.offer.term)) return;
+    if (
+      activeTransfer?.checking ||
+      (activeTransfer !== undefined && offer.term < activeTransfer.offer.term)
+    )
+      return;
     this.#abortTransfer();
     this.#completeSnapshot = undefined;
     const image = this.#options.inbox.open(offer.digest, snapshot);
@@ -133,11 +137,7 @@ export class SnapshotReceiver {
 
   #handleChunk({ digest, offset, data }: Extract<SnapshotFrame, { kind: "chunk" }>): void {
     const transfer = this.#transfer;
-    if (
-      transfer === undefined ||
-      transfer.checking ||
-      !sameDigest(transfer.offer.digest, digest)
-    )
+    if (transfer === undefined || transfer.checking || !sameDigest(transfer.offer.digest, digest))
       return;
     const { image, offer } = transfer;
     if (offset !== image.offset || offset + data.length > offer.bytes) return;
@@ -145,7 +145,8 @@ export class SnapshotReceiver {
     image.append(data);
     if (image.offset >= offer.bytes) this.#verifyImage(transfer);
     // Asks when half of the window is left, so that the sender always has something to send.
-    else if (transfer.asked - image.offset <= WINDOW_BYTES / 2) this.#requestWindow(transfer, false);
+    else if (transfer.asked - image.offset <= WINDOW_BYTES / 2)
+      this.#requestWindow(transfer, false);
   }
 
   /** @param rewind makes the sender resend everything after the bytes that have arrived */

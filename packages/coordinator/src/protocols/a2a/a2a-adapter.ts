@@ -76,7 +76,8 @@ async function serve(
   const isV03 = V03_METHODS.has(method);
   const createView = (task: string): ShownTask =>
     new ShownTask(session, isV03, task, getBaseAddress(request));
-  const findTaskId = async (): Promise<string> => (await session.find(readParams(taskIdSchema, params).id)).id;
+  const findTaskId = async (): Promise<string> =>
+    (await session.find(readParams(taskIdSchema, params).id)).id;
   switch (V03_METHODS.get(method) ?? method) {
     case "SendMessage": {
       // `complaint` is set if the message was an invalid answer to a question, and says why.
@@ -84,7 +85,10 @@ async function serve(
       // A blocking request drains the stream, until the task ends or asks a question.
       if (waits) for await (const _part of session.follow(task, signal));
       if (waits) await session.cancelIfLeft(call, "a2a", task);
-      return createView(task).event("task", createView(task).whole(await session.standing(task), complaint));
+      return createView(task).event(
+        "task",
+        createView(task).whole(await session.standing(task), complaint),
+      );
     }
     case "SendStreamingMessage": {
       const { task, answered, complaint } = await takeMessage(session, params, readSender(request));

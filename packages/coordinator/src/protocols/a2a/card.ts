@@ -66,7 +66,9 @@ export function cardOf(request: FastifyRequest, session: Session, isV03: boolean
   const pathWithQuery = agent === undefined ? "/a2a" : `/a2a?agent=${agent}`;
   const url =
     getBaseAddress(request) +
-    (readAgentParam(request) === undefined ? pathWithQuery : `/agents/${encodeURIComponent(agent ?? "")}/a2a`);
+    (readAgentParam(request) === undefined
+      ? pathWithQuery
+      : `/agents/${encodeURIComponent(agent ?? "")}/a2a`);
   const agentDescription = agent === undefined ? undefined : agents[0]?.description;
   const description =
     agentDescription ??
@@ -125,7 +127,10 @@ function buildSecurity({ needsKey, signIn }: AdapterPorts, isV03: boolean): obje
   }
   const securitySchemes = Object.fromEntries(authMethods.map(([name, scheme]) => [name, scheme]));
   if (isV03)
-    return { securitySchemes, security: authMethods.map(([name, , scopes]) => ({ [name]: scopes })) };
+    return {
+      securitySchemes,
+      security: authMethods.map(([name, , scopes]) => ({ [name]: scopes })),
+    };
   return {
     securitySchemes,
     securityRequirements: authMethods.map(([name, , list]) => ({ schemes: { [name]: { list } } })),

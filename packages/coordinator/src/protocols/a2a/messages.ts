@@ -66,14 +66,19 @@ export async function takeMessage(
   params: unknown,
   { agent, user: headerUser }: Sender,
 ): Promise<Taken> {
-  const { message, configuration: config, metadata: requestMetadata } = readParams(sendParamsSchema, params);
+  const {
+    message,
+    configuration: config,
+    metadata: requestMetadata,
+  } = readParams(sendParamsSchema, params);
   if (config?.taskPushNotificationConfig || config?.pushNotificationConfig) throw noPush();
   const waits = config?.returnImmediately !== true && config?.blocking !== false;
   const { messageId, taskId, contextId } = message;
   const mergedMetadata = { ...requestMetadata, ...message.metadata };
   checkNamed(session.caller, mergedMetadata["user"]);
   const user =
-    headerUser ?? z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(mergedMetadata["user"]).data;
+    headerUser ??
+    z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(mergedMetadata["user"]).data;
   if (taskId)
     return {
       ...(await answerQuestion(session, taskId, message, session.digest("a2a", messageId), user)),
@@ -99,7 +104,10 @@ export async function takeMessage(
     state.request(computeDigest(name)) === undefined &&
     findTasksByDigest(state, computeDigest()).at(-1)?.user === name;
   const userScope = user === undefined || hasLegacyDigest(user) ? [] : [user];
-  const [key, digest] = [session.digest("a2a", messageId, ...userScope), computeDigest(...userScope)];
+  const [key, digest] = [
+    session.digest("a2a", messageId, ...userScope),
+    computeDigest(...userScope),
+  ];
   // Metadata becomes a fact of the conversation. An end user may not set facts, so their metadata
   // does not count as one if it only names the `user`.
   const isFact = (name: string): boolean => name !== "user" || session.caller.user === undefined;
@@ -119,9 +127,17 @@ export async function takeMessage(
           ...(Object.keys(facts).length === 0 ? {} : { facts }),
           ...(observations.length === 0 ? {} : { observations }),
         };
-  const submitRequest = { ...baseRequest, ...extras, ...(user === undefined ? {} : { user }), idempotencyKey: key };
+  const submitRequest = {
+    ...baseRequest,
+    ...extras,
+    ...(user === undefined ? {} : { user }),
+    idempotencyKey: key,
+  };
   // `chat` is the digest without the user, so a retry that omits the user finds the task too.
-  return { task: await session.open(submitRequest, { digest, chat: computeDigest(), repeats: true }), waits };
+  return {
+    task: await session.open(submitRequest, { digest, chat: computeDigest(), repeats: true }),
+    waits,
+  };
 }
 
 /** Whether the conversation has an open question that its next message would answer. */

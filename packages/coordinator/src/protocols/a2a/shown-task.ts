@@ -88,7 +88,9 @@ export class ShownTask {
     const { output } = snapshot;
     return this.buildTask(
       this.describeStatus(snapshot, complaint),
-      output === undefined ? [] : [this.buildArtifact(output), ...this.buildFileArtifacts(snapshot)],
+      output === undefined
+        ? []
+        : [this.buildArtifact(output), ...this.buildFileArtifacts(snapshot)],
     );
   }
 
@@ -165,7 +167,9 @@ export class ShownTask {
     if (!DATA_PART_TYPES.includes(part.type)) return;
     const id = "id" in part ? part.id : crypto.randomUUID();
     yield this.buildStatusUpdate(
-      this.buildStatus("working", `${this.ids.taskId}-${part.type}-${id}`, [this.buildPart("data", part)]),
+      this.buildStatus("working", `${this.ids.taskId}-${part.type}-${id}`, [
+        this.buildPart("data", part),
+      ]),
       false,
     );
   }
@@ -219,7 +223,8 @@ export class ShownTask {
         ...this.buildStatus("working", `${id}-staff`, [this.buildPart("text", WAITS_FOR_REVIEWER)]),
         timestamp,
       };
-    const reasonText = error === null ? refusal && snapshot.output : `${error.code}: ${error.message}`;
+    const reasonText =
+      error === null ? refusal && snapshot.output : `${error.code}: ${error.message}`;
     const reason = reasonText === undefined ? [] : [this.buildPart("text", reasonText)];
     return { ...this.buildStatus(stateOf(snapshot), `${id}-end`, reason), timestamp };
   }

@@ -52,7 +52,11 @@ const query = z.object({
   includeArtifacts: z.boolean().default(false),
 });
 
-export async function listTasks(session: Session, params: unknown, baseUrl: string): Promise<object> {
+export async function listTasks(
+  session: Session,
+  params: unknown,
+  baseUrl: string,
+): Promise<object> {
   const {
     contextId,
     status,
@@ -63,7 +67,8 @@ export async function listTasks(session: Session, params: unknown, baseUrl: stri
   } = readParams(query, params);
   const { state } = session.ports;
   session.needs("read", "Listing tasks");
-  const [, earlierCount = "0", lastAt = "0", lastId = "", batchCursor = pageToken] = TOKEN.exec(pageToken) ?? [];
+  const [, earlierCount = "0", lastAt = "0", lastId = "", batchCursor = pageToken] =
+    TOKEN.exec(pageToken) ?? [];
   const { found: batch, next } = await readBatch(session, contextId, status, batchCursor);
   const matching = batch
     .map((task) => ({
@@ -98,7 +103,10 @@ export async function listTasks(session: Session, params: unknown, baseUrl: stri
   const nextBatchToken = next === undefined ? "" : `${totalSize} 0  ${next}`;
   return {
     tasks,
-    nextPageToken: last === undefined ? nextBatchToken : `${earlierCount} ${last.at} ${last.task.id} ${batchCursor}`,
+    nextPageToken:
+      last === undefined
+        ? nextBatchToken
+        : `${earlierCount} ${last.at} ${last.task.id} ${batchCursor}`,
     pageSize,
     totalSize,
   };

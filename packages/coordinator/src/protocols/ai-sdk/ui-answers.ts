@@ -85,7 +85,9 @@ export class UiAnswers {
     const { session, user } = this;
     const { state } = session.ports;
     let hasAnswered = false;
-    for (const match of this.match(this.request.messages, (task) => listOpenQuestions(state, task))) {
+    for (const match of this.match(this.request.messages, (task) =>
+      listOpenQuestions(state, task),
+    )) {
       const isUsable = match.given.kind !== "error" || isBrowserCall(state, match.question);
       if (
         isUsable &&

@@ -45,7 +45,9 @@ export function gotAnswer(
     if (effect?.outcome?.kind !== "returned") return false;
     const { value, body } = effect.outcome;
     const parsedAnswer = parseChatText(effect, text);
-    return body === undefined ? value === parsedAnswer : body.ref === sha256(Buffer.from(parsedAnswer));
+    return body === undefined
+      ? value === parsedAnswer
+      : body.ref === sha256(Buffer.from(parsedAnswer));
   } catch (error) {
     if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return false;
     throw error;

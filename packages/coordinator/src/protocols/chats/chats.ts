@@ -105,7 +105,8 @@ export class ChatMessage {
     this.digests = new ChatDigests(request, ports.sha256);
     this.lastAnswerIndex = messages.findLastIndex(({ by }) => by === "assistant");
     const legacyDigest = this.digests.wholeByKey();
-    const digest = ports.state.request(legacyDigest) !== undefined ? legacyDigest : this.digests.whole();
+    const digest =
+      ports.state.request(legacyDigest) !== undefined ? legacyDigest : this.digests.whole();
     const chat = this.digests.chat(messages, after);
     this.sender = {
       digest,
@@ -157,7 +158,10 @@ export class ChatMessage {
     if (request.after !== undefined) return this.follow(request.after);
     const isRepeatedIn = (task: TaskRecord): boolean =>
       sender.repeats === true && listAnswerIds(state, task).includes(answerId.whole);
-    const earlier = findEarlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswerIndex);
+    const earlier = findEarlierTask(
+      { state, request, digests, isRepeatedIn },
+      this.lastAnswerIndex,
+    );
     return (await this.continueUnfinished(earlier)) ?? this.answerOrOpen(earlier);
   }
 
@@ -174,7 +178,10 @@ export class ChatMessage {
     if (unfinished === undefined) return undefined;
     const question = findQuestion(ports.state, unfinished);
     const openBefore = listOpenAsked(ports.state, unfinished);
-    const task = await this.continueConversation(unfinished, Math.max(previous, this.lastAnswerIndex));
+    const task = await this.continueConversation(
+      unfinished,
+      Math.max(previous, this.lastAnswerIndex),
+    );
     // The conversation has taken the message as the answer to a question with `inChat`.
     if (task === unfinished.id && question !== undefined)
       return toAnsweredTask(unfinished, findAnswered(ports.state, openBefore) ?? question);

@@ -60,7 +60,8 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
     );
   const currentMatches = findTasksByDigest(state, digests.chat(history));
   const isNamedInHeaders = inHeaders.chat !== undefined || inHeaders.user !== undefined;
-  if (isNamedInHeaders && currentMatches.length > 0) return choose(currentMatches, resolveChatNames(request));
+  if (isNamedInHeaders && currentMatches.length > 0)
+    return choose(currentMatches, resolveChatNames(request));
   // The older digests (`chatByKey`) include neither system messages nor headers, so the system
   // messages are compared here.
   const needsSameSystem = inBody.chat === undefined && !isPersonal(caller, inBody);
@@ -102,7 +103,9 @@ function chooseTask(
   const repeated = candidates.findLast(({ task }) => isRepeatedIn(task));
   if (repeated !== undefined) return repeated;
   // Follows E3.
-  const withSameSystem = preferTasks(candidates, ({ task }) => hasSystemMessages(state, task, history));
+  const withSameSystem = preferTasks(candidates, ({ task }) =>
+    hasSystemMessages(state, task, history),
+  );
   const remaining = preferTasks(withSameSystem, ({ question }) => question?.isOpen === true);
   return remaining.length === 1 ? remaining[0] : undefined;
 }

@@ -161,7 +161,14 @@ export function locateUserMessages(
       ? observations.findLastIndex((one) => one.by === "history")
       : observation;
     const end = chatMessages.length - observations.length + position + 1;
-    const messageFiles = chatMessages.slice(isJoined ? 0 : end - 1, end).flatMap(({ files = [] }) => files);
-    return [{ observation, files: attached.flatMap((file, n) => (messageFiles.includes(file) ? [n] : [])) }];
+    const messageFiles = chatMessages
+      .slice(isJoined ? 0 : end - 1, end)
+      .flatMap(({ files = [] }) => files);
+    return [
+      {
+        observation,
+        files: attached.flatMap((file, n) => (messageFiles.includes(file) ? [n] : [])),
+      },
+    ];
   });
 }

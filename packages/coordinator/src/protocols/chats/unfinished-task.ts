@@ -42,7 +42,11 @@ export async function findUnfinishedTask(
     .slice(previous + 1)
     .flatMap(({ by, text }) => (by === "assistant" ? [text] : []));
   // Follows F3.
-  return removeWhitespace(await readTaskText(ports, task)).startsWith(removeWhitespace(displayedTexts.join(""))) ? task : undefined;
+  return removeWhitespace(await readTaskText(ports, task)).startsWith(
+    removeWhitespace(displayedTexts.join("")),
+  )
+    ? task
+    : undefined;
 }
 
 const removeWhitespace = (text: string): string => text.replaceAll(/\s+/g, "");

@@ -16,7 +16,8 @@ export function listSeenTexts(
   const opening = chatMessages
     .slice(0, -1)
     .findLastIndex(({ by, text }) => by === "user" && text === input);
-  const assistantMessages = opening < 0 ? [] : chatMessages.slice(opening).filter(({ by }) => by === "assistant");
+  const assistantMessages =
+    opening < 0 ? [] : chatMessages.slice(opening).filter(({ by }) => by === "assistant");
   return assistantMessages
     .flatMap(({ text }) => text.split("\n\n"))
     .filter((paragraph) => paragraph.trim() !== "");
@@ -45,15 +46,27 @@ export async function* withoutRepetition(
     ) {
       const { length, mayGoOn } = findRepetition(text, unmatchedParagraphs);
       const mustBuffer = isText && mayGoOn;
-      const from = Math.max(length, text.startsWith(askingStep.before) ? askingStep.before.length : 0);
+      const from = Math.max(
+        length,
+        text.startsWith(askingStep.before) ? askingStep.before.length : 0,
+      );
       if (!mustBuffer)
-        yield* askingStep.shown.next([from === 0 ? text : askingStep.before + text.slice(from)], true);
+        yield* askingStep.shown.next(
+          [from === 0 ? text : askingStep.before + text.slice(from)],
+          true,
+        );
     }
     if (askingStep === undefined || !isText) yield part;
     if (part.type === "question")
-      unmatchedParagraphs = unmatchedParagraphs.filter((paragraph) => !part.text.split("\n\n").includes(paragraph));
+      unmatchedParagraphs = unmatchedParagraphs.filter(
+        (paragraph) => !part.text.split("\n\n").includes(paragraph),
+      );
     if (part.type === "stepEnd")
-      [unmatchedParagraphs, text, askingStep] = [findRepetition(text, unmatchedParagraphs).left, "", undefined];
+      [unmatchedParagraphs, text, askingStep] = [
+        findRepetition(text, unmatchedParagraphs).left,
+        "",
+        undefined,
+      ];
     if (part.type === "answer" && part.id === answeredQuestionId)
       askingStep = { before: text, shown: new ShownStep(part.step, text) };
   }

@@ -34,7 +34,10 @@ const fields = z.object({
   required: z.array(z.string()).optional(),
 });
 
-export function formOf({ text, choices, schema }: Question, validationError: string | undefined): object {
+export function formOf(
+  { text, choices, schema }: Question,
+  validationError: string | undefined,
+): object {
   const asText = {
     type: "string",
     enum: choices,

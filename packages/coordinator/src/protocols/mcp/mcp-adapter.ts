@@ -95,7 +95,10 @@ class Exchange {
     const first = messages.next();
     try {
       const firstOutcome = await Promise.race([this.toolStarted.promise, first]);
-      if (firstOutcome === "begun" || (firstOutcome.done !== true && "method" in firstOutcome.value))
+      if (
+        firstOutcome === "begun" ||
+        (firstOutcome.done !== true && "method" in firstOutcome.value)
+      )
         return await sendEvents(call, toEventLines(first, messages)); // Follows M1.
       if (rpc.method === "initialize") void reply.header(SESSION_HEADER, crypto.randomUUID());
       void reply.code((await response).status);
@@ -144,8 +147,9 @@ class Exchange {
   private async callTool({ mcpReq }: ServerContext): Promise<CallToolResult> {
     const { call, session, rpc } = this;
     const { headers } = call.request;
-    const elicitation = withElicitation.safeParse(mcpReq.envelope).data?.[CLIENT_CAPABILITIES_META_KEY]
-      .elicitation;
+    const elicitation = withElicitation.safeParse(mcpReq.envelope).data?.[
+      CLIENT_CAPABILITIES_META_KEY
+    ].elicitation;
     const run = await beginCall(session, rpc.params, {
       signal: call.signal,
       hasLeft: call.hasLeft,

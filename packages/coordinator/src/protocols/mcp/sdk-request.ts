@@ -20,7 +20,13 @@ export interface SdkRequest {
 
 const NEWEST_VERSION = "2026-07-28";
 const HEADER_MISMATCH_CODE = -32_020;
-const FORWARDED_HEADERS = ["accept", "content-type", "mcp-protocol-version", "mcp-method", "mcp-name"];
+const FORWARDED_HEADERS = [
+  "accept",
+  "content-type",
+  "mcp-protocol-version",
+  "mcp-method",
+  "mcp-name",
+];
 
 const commonParamsSchema = z.looseObject({
   name: z.string().optional(),
@@ -34,7 +40,9 @@ export function sdkRequest(
   isStrict: boolean,
 ): SdkRequest {
   const headers = Object.fromEntries(
-    FORWARDED_HEADERS.flatMap((name) => (incomingHeaders[name] === undefined ? [] : [[name, String(incomingHeaders[name])]])),
+    FORWARDED_HEADERS.flatMap((name) =>
+      incomingHeaders[name] === undefined ? [] : [[name, String(incomingHeaders[name])]],
+    ),
   );
   const { _meta: meta, ...params } = readParams(commonParamsSchema, rpc.params);
   const mcpHeaders = {
@@ -63,8 +71,14 @@ function fillMissingFields(
   meta: Readonly<Record<string, unknown>>,
   requestedVersion?: string,
 ): SdkRequest {
-  const { [VERSION]: _version, [CAPABILITIES]: capabilities = {}, [CLIENT]: _client, ...otherMeta } = meta;
-  const isOlder = requestedVersion === undefined || SUPPORTED_PROTOCOL_VERSIONS.includes(requestedVersion);
+  const {
+    [VERSION]: _version,
+    [CAPABILITIES]: capabilities = {},
+    [CLIENT]: _client,
+    ...otherMeta
+  } = meta;
+  const isOlder =
+    requestedVersion === undefined || SUPPORTED_PROTOCOL_VERSIONS.includes(requestedVersion);
   const headers = {
     accept: "application/json, text/event-stream",
     "content-type": "application/json",
@@ -80,7 +94,10 @@ function fillMissingFields(
       capabilities: {},
       clientInfo: { name: "", version: "" },
     });
-  if (method !== "server/discover" && (isOlder || (method === "ping" && requestedVersion === NEWEST_VERSION)))
+  if (
+    method !== "server/discover" &&
+    (isOlder || (method === "ping" && requestedVersion === NEWEST_VERSION))
+  )
     return request({ _meta: otherMeta });
   const version = isOlder ? NEWEST_VERSION : requestedVersion;
   const name =

@@ -76,7 +76,8 @@ const TOOLS: Readonly<
     };
     const apiKeyDigest = session.digest("mcp", submitRequest, key);
     // A call in a conversation may be repeated with another API key.
-    const isShared = Boolean(conversation) && session.ports.state.request(apiKeyDigest) === undefined;
+    const isShared =
+      Boolean(conversation) && session.ports.state.request(apiKeyDigest) === undefined;
     const digest = isShared ? session.sharedDigest("mcp", submitRequest, key) : apiKeyDigest;
     // Many clients cancel a call after a timeout, and their model then calls again. The earlier
     // task is looked up so that the result can warn of repeated tool calls.

@@ -52,7 +52,8 @@ export function readEarlierResponses(ports: AdapterPorts, task: string): readonl
   const responseCount = listAnswerIds(state, reads.found(task)).length + 1;
   const texts = Array.from(
     { length: responseCount },
-    (_, answerCount) => state.request(computeResponseKey(ports, task, answerCount))?.tasks.at(-1)?.shown ?? "",
+    (_, answerCount) =>
+      state.request(computeResponseKey(ports, task, answerCount))?.tasks.at(-1)?.shown ?? "",
   );
   return [
     { by: "user", text: state.input(task)?.input ?? "" },

@@ -160,7 +160,10 @@ class OpenAiAdapter {
       after === undefined || task.answered === undefined
         ? said
         : [...readEarlierResponses(this.ports, task.task), ...said];
-    const response = write(answerParts(this.streamParts(task, history, signal), task.answered), task);
+    const response = write(
+      answerParts(this.streamParts(task, history, signal), task.answered),
+      task,
+    );
     const sent = await (response instanceof Promise ? response : sendEvents(call, response));
     if (sent) return sent;
     // The client has not received the whole response. `left` records that, so that an equal request

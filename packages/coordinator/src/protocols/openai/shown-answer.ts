@@ -25,7 +25,10 @@ export type AnswerParts = AsyncGenerator<AnyPart, AnswerEnd | undefined>;
  * @param answeredQuestionId if the request answered a question, only what came after it
  * @throws TaskFailed
  */
-export async function* answerParts(parts: AsyncIterable<AnyPart>, answeredQuestionId?: string): AnswerParts {
+export async function* answerParts(
+  parts: AsyncIterable<AnyPart>,
+  answeredQuestionId?: string,
+): AnswerParts {
   const openQuestions = new Map<string, QuestionPart>();
   let belongsToRequest = answeredQuestionId === undefined;
   let earlierUsage = NO_USAGE;

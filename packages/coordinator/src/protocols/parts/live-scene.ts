@@ -40,7 +40,9 @@ export function buildLiveScene(
   // Provider-executed calls are shown from the live output only until the model's response is
   // recorded, because the record has them at their correct positions.
   const providerCalls = (
-    isLikeSdk(uiDetail) && recorded.every((item) => Object(item).name === USAGE_DATA) ? live.parts : []
+    isLikeSdk(uiDetail) && recorded.every((item) => Object(item).name === USAGE_DATA)
+      ? live.parts
+      : []
   )
     .flatMap((part) => (part.type === "providerCall" ? part.parts : []))
     .flatMap((part) => showProviderPart(part, step));

@@ -79,7 +79,10 @@ function listAllOpenQuestions(state: StateReader, task: TaskRecord): readonly Qu
 }
 
 /** Whether "yes" lets a tool run, here or at a remote agent. */
-export function isApproval(state: StateReader, { task, asked: step, member, n }: Question): boolean {
+export function isApproval(
+  state: StateReader,
+  { task, asked: step, member, n }: Question,
+): boolean {
   const effect = state.effect(task, step, member, n);
   return effect !== undefined && kindOf(effect) === "approval";
 }

@@ -114,7 +114,8 @@ export class Session {
   /** The settings of the team's version that runs this task, or else of the current version. */
   team(task?: TaskRecord): Pick<TeamManifest, "description" | "cancelOnDisconnect"> {
     const { state } = this.ports;
-    const taskVersion = task === undefined ? undefined : state.version(chooseVersion(state, task) ?? "");
+    const taskVersion =
+      task === undefined ? undefined : state.version(chooseVersion(state, task) ?? "");
     return (taskVersion ?? state.version(state.rollout()?.current ?? ""))?.team ?? {};
   }
 
@@ -182,7 +183,10 @@ export class Session {
       ...(sender === undefined ? {} : { sender }),
     };
     const { task, commitIndex } = await commands.submit(
-      { ...(continuesConversation ? authorized : inSpaceOf(caller, authorized)), ...contextOfCaller(caller) },
+      {
+        ...(continuesConversation ? authorized : inSpaceOf(caller, authorized)),
+        ...contextOfCaller(caller),
+      },
       submitOptions,
     );
     await reads.applied(commitIndex);

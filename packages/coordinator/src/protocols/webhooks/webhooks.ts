@@ -235,7 +235,10 @@ export class Webhooks {
         ...login,
         ...signedHeaders(receiver.keys, id, clock.wallMs(), body),
       };
-      const signal = AbortSignal.any([this.stopping.signal, AbortSignal.timeout(RESPONSE_TIMEOUT_MS)]);
+      const signal = AbortSignal.any([
+        this.stopping.signal,
+        AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
+      ]);
       const response = await fetch(url, {
         method: "POST",
         headers,

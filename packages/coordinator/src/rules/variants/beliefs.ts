@@ -78,10 +78,17 @@ export function advanced(beliefs: readonly Belief[]): readonly number[] {
       const { count } = belief.evidence;
       const neighbourWeight = computeNeighbourWeight(belief);
       // The prior pulls the gain towards 0. It fades as the neighbours' evidence grows.
-      const priorWeight = PRIOR_WEIGHT * (1 - neighbourWeight / NEIGHBOUR_WEIGHT_MAX) * (1 - neighbourWeight / NEIGHBOUR_WEIGHT_MAX);
+      const priorWeight =
+        PRIOR_WEIGHT *
+        (1 - neighbourWeight / NEIGHBOUR_WEIGHT_MAX) *
+        (1 - neighbourWeight / NEIGHBOUR_WEIGHT_MAX);
       const measuredTerm = count === 0 ? 0 : count * (means[k]! - baselineSum / totalCount);
-      const neighbourTerm = neighbourWeight === 0 ? 0 : (neighbourWeight * belief.neighbours[1]) / belief.neighbours[0];
-      return gain + ALPHA * ((measuredTerm + neighbourTerm) / (count + neighbourWeight + priorWeight) - gain);
+      const neighbourTerm =
+        neighbourWeight === 0 ? 0 : (neighbourWeight * belief.neighbours[1]) / belief.neighbours[0];
+      return (
+        gain +
+        ALPHA * ((measuredTerm + neighbourTerm) / (count + neighbourWeight + priorWeight) - gain)
+      );
     });
   }
   return gains;
@@ -99,7 +106,9 @@ export function sharesOf(beliefs: readonly Belief[]): readonly number[] {
   const leastScored = running.filter(({ evidence }) => evidence.count === fewest);
   return beliefs.map((belief, k) => {
     if (belief.isStopped) return 0;
-    const reservedShare = (k === 0 ? RESERVED_SHARE : 0) + (leastScored.includes(belief) ? RESERVED_SHARE / leastScored.length : 0);
+    const reservedShare =
+      (k === 0 ? RESERVED_SHARE : 0) +
+      (leastScored.includes(belief) ? RESERVED_SHARE / leastScored.length : 0);
     return reservedShare + ((1 - 2 * RESERVED_SHARE) * chances[running.indexOf(belief)]!) / total;
   });
 }

@@ -33,7 +33,8 @@ export function harmOf(
   { scoreMin }: Pick<VariantsManifest, "scoreMin">,
 ): string | undefined {
   const baseline = latest(baselineScores);
-  const zSquaredMin = variantScores.count <= WINDOW / 2 ? Z_SQUARED_MIN.atFirst : Z_SQUARED_MIN.later;
+  const zSquaredMin =
+    variantScores.count <= WINDOW / 2 ? Z_SQUARED_MIN.atFirst : Z_SQUARED_MIN.later;
   const isSignificant = (gap: number, variance: number): boolean =>
     gap > 0 && gap * gap > zSquaredMin * variance;
   for (const size of WINDOWS) {
@@ -48,7 +49,9 @@ export function harmOf(
       return `${summary}, and the last ${baseline.count} with the prompt as written ${rounded(meanOf(baseline))}`;
     if (
       scoreMin !== undefined &&
-      (recent.count === WINDOW ? mean < scoreMin : isSignificant(scoreMin - mean, varianceOfMean(recent)))
+      (recent.count === WINDOW
+        ? mean < scoreMin
+        : isSignificant(scoreMin - mean, varianceOfMean(recent)))
     )
       return `${summary}, and scoreMin is ${scoreMin}`;
   }

@@ -110,7 +110,9 @@ export function QualityLines({ points }: { readonly points: AgentHistoryView["po
                     const estimate = point.skills[skill];
                     return (
                       <td key={skill} class="num">
-                        {estimate === undefined ? "" : `${number(estimate.quality)} (${estimate.samples})`}
+                        {estimate === undefined
+                          ? ""
+                          : `${number(estimate.quality)} (${estimate.samples})`}
                       </td>
                     );
                   })}

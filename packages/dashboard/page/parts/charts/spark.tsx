@@ -52,7 +52,8 @@ function Plot({ samples, series, unit }: Omit<SparkProps, "label">) {
   const endAt = samples.at(-1)?.at ?? 0;
   const toX = ({ at }: Sample): number => 100 - (100 * (endAt - at)) / (minutes * 60_000);
   const toY = (value: number): number => 98 - (90 * value) / Math.max(1, peak ?? 0);
-  const hoveredSample = hoverX === undefined ? undefined : samples.find((one) => toX(one) >= hoverX);
+  const hoveredSample =
+    hoverX === undefined ? undefined : samples.find((one) => toX(one) >= hoverX);
   const describe = (sample: Sample): string => {
     const values = series.map(({ name, of }) => {
       const value = of(sample);
@@ -79,7 +80,9 @@ function Plot({ samples, series, unit }: Omit<SparkProps, "label">) {
           const line = `M${samplesWithValue.map((one) => `${toX(one)} ${toY(of(one) ?? 0)}`).join("L")}`;
           return (
             <g key={name} class={isFaint ? "is-faint" : ""}>
-              {isFaint ? null : <path class="spark-area" d={`${line}V98H${toX(samplesWithValue[0])}Z`} />}
+              {isFaint ? null : (
+                <path class="spark-area" d={`${line}V98H${toX(samplesWithValue[0])}Z`} />
+              )}
               <path d={line} />
             </g>
           );

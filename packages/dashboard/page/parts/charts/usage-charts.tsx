@@ -32,8 +32,10 @@ function Chart({ name, measure, series, note }: ChartProps) {
       <figcaption>
         <h2>{title}</h2>
         <span class="quiet">
-          {hoveredBar ? `${daysPerBar === 1 ? "" : "week from "}${formatDay(hoveredBar.day)}` : "in all"}:{" "}
-          {format(sum(legendSums))}
+          {hoveredBar
+            ? `${daysPerBar === 1 ? "" : "week from "}${formatDay(hoveredBar.day)}`
+            : "in all"}
+          : {format(sum(legendSums))}
         </span>
       </figcaption>
       <div class="usage-plot" aria-hidden="true" onPointerLeave={() => setHoveredIndex(-1)}>

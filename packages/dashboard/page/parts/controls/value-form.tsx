@@ -27,7 +27,11 @@ function Field({ field, text, isOpen, type }: FieldProps) {
     onInput: (event: Event) => type((event.currentTarget as HTMLInputElement).value),
   };
   const changeHint =
-    initialValue === undefined || text === field.text ? "" : isLong ? "changed" : `was ${field.text}`;
+    initialValue === undefined || text === field.text
+      ? ""
+      : isLong
+        ? "changed"
+        : `was ${field.text}`;
   return (
     <div class="form-field">
       <label for={id} dir="auto">

@@ -60,7 +60,8 @@ export function HealthPage({
   const isCurrent = useStore(freshness, (fresh) => fresh !== "old");
   const health = useHealth();
   if (view === undefined || health === undefined) {
-    if (connection.state !== "lost" || connection.error === undefined) return <Loading what="the cluster" />;
+    if (connection.state !== "lost" || connection.error === undefined)
+      return <Loading what="the cluster" />;
     return <Failed error={connection.error} note="The page keeps trying." />;
   }
   return (

@@ -52,5 +52,9 @@ export function useAnswer<T>(path: string | undefined, version: unknown = 0): Qu
   }, [path]);
   useEffect(() => reread.current?.want(), [path, version]);
   const stateForPath = state?.path === path ? state : undefined;
-  return { value: stateForPath?.value, error: stateForPath?.error, again: () => reread.current?.want() };
+  return {
+    value: stateForPath?.value,
+    error: stateForPath?.error,
+    again: () => reread.current?.want(),
+  };
 }

@@ -127,7 +127,13 @@ function useWholeQuestion({ task, waiting: listed }: Asked): {
 }
 
 /** What is asked, and all that belongs to it. @param label the id for the question's title */
-function QuestionText({ waiting, label }: { readonly waiting: WaitingView; readonly label: string }) {
+function QuestionText({
+  waiting,
+  label,
+}: {
+  readonly waiting: WaitingView;
+  readonly label: string;
+}) {
   const { agent, question, error, change, stop, tool } = waiting;
   const {
     title,

@@ -77,7 +77,8 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
   const list = useRef<HTMLUListElement>(null);
   const openByKey = new Map(open.map((asked) => [nameOf(asked), asked]));
   for (const [name, asked] of openByKey)
-    if (visibleQuestions.current.has(name) || visibleQuestions.current.size < SHOWN_MAX) visibleQuestions.current.set(name, asked);
+    if (visibleQuestions.current.has(name) || visibleQuestions.current.size < SHOWN_MAX)
+      visibleQuestions.current.set(name, asked);
   if (visibleQuestions.current.size === 0) return null;
   const unlistedKeys = [...visibleQuestions.current.keys()].filter((name) => !openByKey.has(name));
   const remove = (): void => {
@@ -103,7 +104,10 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
         <p>
           <button type="button" onClick={remove}>
             Remove{" "}
-            {plural(unlistedKeys.length, isPart ? "answered or less urgent question" : "answered question")}
+            {plural(
+              unlistedKeys.length,
+              isPart ? "answered or less urgent question" : "answered question",
+            )}
           </button>
         </p>
       )}

@@ -97,7 +97,9 @@ export function ModelCall({
 }) {
   const { messages: sent, response, settings } = call;
   const earlyEndWarning = response && describeEarlyEnd(response);
-  const previousMessages = [before?.messages ?? [], before?.response?.message ?? []].flat().map(formatMessage);
+  const previousMessages = [before?.messages ?? [], before?.response?.message ?? []]
+    .flat()
+    .map(formatMessage);
   const firstNew = sent.findIndex((one, i) => formatMessage(one) !== previousMessages[i]);
   const collapsedCount = Math.max(
     0,

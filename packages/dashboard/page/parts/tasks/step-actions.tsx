@@ -62,7 +62,11 @@ function TimeBar({ action, times }: { readonly action: StepAction; readonly time
 }
 
 /** Links to a called task. */
-function SubagentLink({ call: { task, conversation, status, costUsd } }: { readonly call: CalledView }) {
+function SubagentLink({
+  call: { task, conversation, status, costUsd },
+}: {
+  readonly call: CalledView;
+}) {
   return (
     <p class="quiet">
       <a href={hrefs.conversation(conversation, task)}>{shortId(task)}</a> · {status}
@@ -165,7 +169,8 @@ export function StepActions({ times }: { readonly times: StepTimes }) {
   return (
     <ol class="step-actions">
       {times.actions.map((action) => {
-        const [tone, stateLabel] = "effect" in action ? describeState(action.effect) : STATES.failed;
+        const [tone, stateLabel] =
+          "effect" in action ? describeState(action.effect) : STATES.failed;
         return (
           <li key={action.key}>
             <p class="action-head">

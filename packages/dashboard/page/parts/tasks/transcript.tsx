@@ -26,7 +26,9 @@ export const EVENTS_SHOWN = 60;
 /** @param round without its text if that is the step's output, which follows */
 export function Round({ round, label }: { readonly round: RoundWords; readonly label: string }) {
   const { text, calls, reply, remarks = [], thoughts, sources = [] } = round;
-  const uniqueSources = new Map(sources.map(({ url = "", title = url }) => [url || title, { url, title }]));
+  const uniqueSources = new Map(
+    sources.map(({ url = "", title = url }) => [url || title, { url, title }]),
+  );
   return (
     <>
       {thoughts === undefined ? null : (
@@ -172,7 +174,9 @@ function Pages({
     <nav class="field-line" aria-label="Pages of the transcript">
       {eventsLeftOut === 0 ? null : renderPageButton("First", EVENTS_SHOWN + 1)}
       {eventsLeftOut === 0 ? null : renderPageButton("Earlier", eventsLeftOut + 1)}
-      {isLatest ? null : renderPageButton("Later", eventsLeftOut + events.length + EVENTS_SHOWN + 1)}
+      {isLatest
+        ? null
+        : renderPageButton("Later", eventsLeftOut + events.length + EVENTS_SHOWN + 1)}
       {isLatest ? null : renderPageButton("Latest", undefined)}
       <span class="quiet">{plural(eventsLeftOut, "earlier event")}</span>
     </nav>

@@ -15,7 +15,11 @@ const REVOKE_AFTER_MS = 60_000;
 /**
  * Fetches the file into an object URL. The token is no cookie, so a plain link would be rejected.
  */
-async function fetchObjectUrl({ id }: FileView, type: string, signal?: AbortSignal): Promise<string> {
+async function fetchObjectUrl(
+  { id }: FileView,
+  type: string,
+  signal?: AbortSignal,
+): Promise<string> {
   const response = await request(
     `/v1/files/${encodeURIComponent(id)}`,
     signal === undefined ? {} : { signal },

@@ -71,7 +71,9 @@ export async function chooseFileForms(
   const newestIds = ids.slice(
     Math.max(0, Math.ceil(ids.length / limits.FILES_MAX) - 2) * limits.FILES_MAX,
   ); // F1
-  const firstMentions = newestIds.map((id) => mentions.find(({ file }) => file.id === id) as FileMention); // F2
+  const firstMentions = newestIds.map(
+    (id) => mentions.find(({ file }) => file.id === id) as FileMention,
+  ); // F2
   const selectedFiles = await Promise.all(
     firstMentions.map(async (mention) => ({
       ...mention,
@@ -97,7 +99,12 @@ export async function chooseFileForms(
         files.reader === "ifCut" &&
         mentions.findLast((other) => other.file.name === file.name)?.file.id === file.id;
       partBuilders.set(mention, (canRead) =>
-        createTextParts(text, next, reading, canRead ? (canReadByName ? file.name : file.id) : undefined),
+        createTextParts(
+          text,
+          next,
+          reading,
+          canRead ? (canReadByName ? file.name : file.id) : undefined,
+        ),
       );
       sent.push({ file, message, form: "text", bytes: text.length });
       isCut ||= next !== undefined;
@@ -178,7 +185,8 @@ async function fitBytes(chosen: readonly SelectedFile[], files: ShownFiles): Pro
     if (countBytes(entry.reading) <= remainingBytes) remainingBytes -= countBytes(entry.reading);
     else {
       const reading =
-        (await unlessGone(entry.file, files, files.reading(entry.file.id, true))) ?? unreadable(GONE);
+        (await unlessGone(entry.file, files, files.reading(entry.file.id, true))) ??
+        unreadable(GONE);
       entry.reading =
         reading.kind === "text"
           ? reading
@@ -243,7 +251,13 @@ async function createBinaryParts(
   reading: Exclude<Reading, TextReading>,
   files: ShownFiles,
 ): Promise<readonly Part[]> {
-  const toFilePart = ({ type, base64 }: { readonly type: string; readonly base64: string }): Part => ({
+  const toFilePart = ({
+    type,
+    base64,
+  }: {
+    readonly type: string;
+    readonly base64: string;
+  }): Part => ({
     type: "file",
     mediaType: type,
     filename: file.name,

@@ -50,7 +50,8 @@ function withoutFiles(
   const texts = output.value.map((item) => {
     if (item.type === "text") return item.text;
     if (item.type !== "file") return "";
-    if (!isSupportedType(item.mediaType)) return `[a file of type ${item.mediaType}, which can't be shown]`;
+    if (!isSupportedType(item.mediaType))
+      return `[a file of type ${item.mediaType}, which can't be shown]`;
     files.push(item);
     return `[file ${files.length}: see the next message]`;
   });

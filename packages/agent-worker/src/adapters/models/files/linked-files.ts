@@ -37,7 +37,10 @@ export const linkedFiles: LanguageModelMiddleware = {
     const supportedUrls = await model.supportedUrls;
     const prompt = params.prompt.map((message) =>
       message.role === "user"
-        ? { ...message, content: message.content.flatMap((part) => splitAtLinks(part, supportedUrls)) }
+        ? {
+            ...message,
+            content: message.content.flatMap((part) => splitAtLinks(part, supportedUrls)),
+          }
         : message,
     );
     return { ...params, prompt };

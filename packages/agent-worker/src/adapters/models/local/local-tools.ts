@@ -61,7 +61,8 @@ function toGrammar(
     const message = `tool "${tool}": a local model does not support schemas with $ref or allOf, or deeper than ${DEPTH_MAX} levels`;
     throw new TriadError("TRIAD_STEP_INVALID", message);
   }
-  const descriptionField = schema.description === undefined ? {} : { description: schema.description };
+  const descriptionField =
+    schema.description === undefined ? {} : { description: schema.description };
   const convertChild = (part: JsonSchema | boolean): Readonly<Record<string, unknown>> =>
     toGrammar(part, tool, depth + 1);
   if (schema.const !== undefined) return { const: schema.const, ...descriptionField };
@@ -80,7 +81,10 @@ function toGrammar(
   }
   if (schema.type === "array")
     return { type: "array", items: convertChild(schema.items ?? true), ...descriptionField };
-  return { ...(schema.type === undefined ? ANY_SCALAR : { type: schema.type }), ...descriptionField };
+  return {
+    ...(schema.type === undefined ? ANY_SCALAR : { type: schema.type }),
+    ...descriptionField,
+  };
 }
 
 /** The model's calls, each checked by the schema of its tool (T1). */

@@ -90,7 +90,11 @@ interface Replacement {
   readonly blocksActions: boolean;
 }
 
-const REWORDABLE_KINDS: ReadonlySet<KindName | undefined> = new Set(["model", "agent", "question"] as const);
+const REWORDABLE_KINDS: ReadonlySet<KindName | undefined> = new Set([
+  "model",
+  "agent",
+  "question",
+] as const);
 const ALL = Number.POSITIVE_INFINITY;
 const NEW = Number.POSITIVE_INFINITY;
 
@@ -130,7 +134,9 @@ export class ChangedCalls {
   mayMatchByWords(record: RecordedEffect): boolean {
     const { history, answers } = this.parts;
     const isCovered =
-      REWORDABLE_KINDS.has(record.kind) && record.after !== undefined && history.isOfOtherCode(record);
+      REWORDABLE_KINDS.has(record.kind) &&
+      record.after !== undefined &&
+      history.isOfOtherCode(record);
     if (!isCovered || !isUsable(record)) return true;
 
     // After "redo" there are no tentative matches, but a reworded call still keeps its result.
@@ -263,7 +269,8 @@ export class ChangedCalls {
 
     const candidates = this.listCandidatesAtPosition(current, input.sought.isWorded ? ALL : 1);
     const fromOtherVersions = candidates.filter((record) => history.isOfOtherCode(record));
-    const reworded = call.signal === undefined ? findReworded(fromOtherVersions, input.sought) : undefined;
+    const reworded =
+      call.signal === undefined ? findReworded(fromOtherVersions, input.sought) : undefined;
     const recorded = reworded ?? candidates[0];
     if (recorded === undefined) return undefined;
 
@@ -332,7 +339,9 @@ export class ChangedCalls {
     if (ahead === undefined) return false;
 
     const isAction = call.kind === "effect" && call.readOnly !== true;
-    const candidates = isAction ? this.listCandidatesAtPosition(current, ALL) : this.listCandidates(call);
+    const candidates = isAction
+      ? this.listCandidatesAtPosition(current, ALL)
+      : this.listCandidates(call);
     const usedRecords = candidates.filter((record) => record.n < n && history.isFollowed(record));
     for (const record of usedRecords) {
       const isHere = positions.isAtPosition(record, position);
@@ -361,20 +370,26 @@ export class ChangedCalls {
   }
 
   private listCandidates(call: EffectCall): readonly RecordedEffect[] {
-    return [...this.parts.history.listFree(call.kind)].filter((record) => this.mayBeSameCall(record, call));
+    return [...this.parts.history.listFree(call.kind)].filter((record) =>
+      this.mayBeSameCall(record, call),
+    );
   }
 
   /**
    * Lists the candidates at the call's position, without reading the records of later positions.
    */
-  private listCandidatesAtPosition({ call, position }: CurrentCall, countMax: number): readonly RecordedEffect[] {
+  private listCandidatesAtPosition(
+    { call, position }: CurrentCall,
+    countMax: number,
+  ): readonly RecordedEffect[] {
     const { history, positions } = this.parts;
     const candidates: RecordedEffect[] = [];
     if (history.findAhead() === undefined) return candidates;
 
     for (const record of history.listFree(call.kind)) {
       if (candidates.length === countMax || (record.after ?? 0) > positions.replayedSeqMax) break;
-      if (this.mayBeSameCall(record, call) && positions.isAtPosition(record, position)) candidates.push(record);
+      if (this.mayBeSameCall(record, call) && positions.isAtPosition(record, position))
+        candidates.push(record);
     }
     return candidates;
   }
@@ -403,7 +418,9 @@ export class ChangedCalls {
       return isStrictlyGuarded && history.isEdited && !isReadForWrite;
     }
     return (
-      isSameName && REWORDABLE_KINDS.has(call.kind) && (isStrictlyGuarded || history.isOfOtherCode(record))
+      isSameName &&
+      REWORDABLE_KINDS.has(call.kind) &&
+      (isStrictlyGuarded || history.isOfOtherCode(record))
     );
   }
 }

@@ -148,7 +148,9 @@ export class CodeChanges {
 
     const match = this.changedCalls.review(current, candidate);
     const wrongMatch =
-      typeof candidate === "string" && match === candidate && this.changedCalls.findTentativeMatch(current);
+      typeof candidate === "string" &&
+      match === candidate &&
+      this.changedCalls.findTentativeMatch(current);
     if (wrongMatch) this.draws.noteReclaimed(wrongMatch.recorded, drawn);
     const draws = this.draws.noteCall(match, position, drawn);
 

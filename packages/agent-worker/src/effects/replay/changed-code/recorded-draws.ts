@@ -148,7 +148,8 @@ export class RecordedDraws {
   private findAtPosition(): RecordedRun | undefined {
     if (!this.parts.history.isEdited) return undefined;
     const run =
-      this.findRemainingRun((one) => this.isAtCurrentPosition(one)) ?? this.findRemainingRun((one) => this.mayTakeEarly(one));
+      this.findRemainingRun((one) => this.isAtCurrentPosition(one)) ??
+      this.findRemainingRun((one) => this.mayTakeEarly(one));
     if (run === undefined) return undefined;
 
     this.hasDiverged = true;
@@ -178,7 +179,9 @@ export class RecordedDraws {
     const after = positions.seqMax;
     const currentRun = fresh.at(-1);
     const continuesRun =
-      currentRun?.path === path && currentRun.after === after && currentRun.from + currentRun.count === index;
+      currentRun?.path === path &&
+      currentRun.after === after &&
+      currentRun.from + currentRun.count === index;
     if (continuesRun) fresh[fresh.length - 1] = { ...currentRun, count: currentRun.count + 1 };
     else if (this.runCount++ < STEP_RUNS_MAX) fresh.push({ path, from: index, count: 1, after });
     return { path, index };

@@ -76,11 +76,14 @@ export class ReplayProgress {
 
   constructor(records: readonly RecordedEffect[], parts: ProgressParts) {
     const { dispatch, version } = parts;
-    const isOfThisVersion = ({ like }: RecordedEffect): boolean => compareVersion(like, version) === "same";
+    const isOfThisVersion = ({ like }: RecordedEffect): boolean =>
+      compareVersion(like, version) === "same";
     const calls = records.every(isOfThisVersion) ? [] : records.filter(isCallOfCode);
     calls.sort((a, b) => a.n - b.n);
     const path = omitAddedCalls(calls, dispatch.lastSuspension?.effects ?? 0);
-    const expected = omitAbandonedCalls(path, dispatch.attempt).filter((one) => !isOfThisVersion(one));
+    const expected = omitAbandonedCalls(path, dispatch.attempt).filter(
+      (one) => !isOfThisVersion(one),
+    );
     this.parts = parts;
     this.path = new Set(path);
     this.expected = new Set(expected);
@@ -88,7 +91,11 @@ export class ReplayProgress {
 
     // After a rollback, the version's own last wait counts, unless a write has followed it.
     const lastWriteAfter = findMaxAfter(path.filter(isWrite));
-    const lastAfter = Math.max(lastWriteAfter, findMaxAfter(path.filter(isWait)), this.seqAtSuspension);
+    const lastAfter = Math.max(
+      lastWriteAfter,
+      findMaxAfter(path.filter(isWait)),
+      this.seqAtSuspension,
+    );
     const isLast = (wait: RecordedEffect): boolean =>
       (wait.seq ?? 0) > (isOfThisVersion(wait) ? lastWriteAfter : lastAfter);
     this.lastWaits = new Set(path.filter((one) => isWait(one) && isLast(one)));
@@ -197,7 +204,9 @@ export class ReplayProgress {
   /** The code has claimed a record that was made after this one had ended. */
   private isPassed(record: RecordedEffect): boolean {
     const { seq, after = 0 } = record;
-    return seq !== undefined && isUsable(record) ? seq <= this.reachedPosition : after < this.reachedPosition;
+    return seq !== undefined && isUsable(record)
+      ? seq <= this.reachedPosition
+      : after < this.reachedPosition;
   }
 
   /** An added read or model call has a new result too, but the step was not waiting for it. */

@@ -92,7 +92,8 @@ export class WriteGuard {
     }
 
     const sameWrite = this.findSameWrite(current);
-    if (sameWrite !== undefined && answers.covers("keep", current)) return this.keep(current, sameWrite);
+    if (sameWrite !== undefined && answers.covers("keep", current))
+      return this.keep(current, sameWrite);
     if (answers.covers("redo", current)) return this.redo(current);
 
     const recorded = sameWrite ?? stop.recorded ?? this.findRemoved();
@@ -119,7 +120,8 @@ export class WriteGuard {
     }
 
     findings.owned.add(match.n);
-    const hasUnclaimedRecords = progress.findAhead() !== undefined || this.findRemoved() !== undefined;
+    const hasUnclaimedRecords =
+      progress.findAhead() !== undefined || this.findRemoved() !== undefined;
     return hasUnclaimedRecords && isUsable(match);
   }
 

@@ -33,7 +33,9 @@ export function watchFormattedTimes(): void {
   const { prototype } = Intl.DateTimeFormat;
   const descriptor = Object.getOwnPropertyDescriptor(prototype, "format");
   if (descriptor?.get === undefined) return;
-  const getFormat = descriptor.get as (this: Intl.DateTimeFormat) => (date?: Date | number) => string;
+  const getFormat = descriptor.get as (
+    this: Intl.DateTimeFormat,
+  ) => (date?: Date | number) => string;
   Object.defineProperty(prototype, "format", {
     ...descriptor,
     get(this: Intl.DateTimeFormat) {

@@ -96,16 +96,26 @@ function isScaled(value: number, since: number): boolean {
   return latestFractions.some(({ number, before }) => {
     if (before < since) return false;
     const magnitude = 10 ** (digits - 1);
-    const scaledValues = [number * 10 * magnitude, number * 100 * magnitude, magnitude + number * 9 * magnitude];
+    const scaledValues = [
+      number * 10 * magnitude,
+      number * 100 * magnitude,
+      magnitude + number * 9 * magnitude,
+    ];
     return scaledValues.some((scaled) => Math.abs(Math.floor(scaled) - value) <= 1);
   });
 }
 
 function listDigitsSince(since: number): string {
   if (digitsCache.since !== since || digitsCache.until !== drawCount) {
-    const recentNumbers = numbers.filter(({ number, before }) => before >= since && drawIndexByValue.has(number));
+    const recentNumbers = numbers.filter(
+      ({ number, before }) => before >= since && drawIndexByValue.has(number),
+    );
     for (const one of recentNumbers) one.text ??= `${one.number.toString(36)} ${one.number}`;
-    digitsCache = { since, until: drawCount, text: recentNumbers.map(({ text }) => text).join(" ") };
+    digitsCache = {
+      since,
+      until: drawCount,
+      text: recentNumbers.map(({ text }) => text).join(" "),
+    };
   }
   return digitsCache.text;
 }
@@ -125,11 +135,16 @@ function rememberValue<R extends string | number>(value: R): R {
     latestFractions.push({ number: value, before: drawCount }) > SCALED_KEPT
   )
     latestFractions.shift();
-  if (typeof value === "number" && numbers.push({ number: value, before: drawCount }) > DIGIT_SOURCES_KEPT)
+  if (
+    typeof value === "number" &&
+    numbers.push({ number: value, before: drawCount }) > DIGIT_SOURCES_KEPT
+  )
     numbers.shift();
   drawIndexByValue.set(value, drawCount++);
   // Old values are removed in batches, because finding a map's first key gets slower with each
   // deletion.
-  if (drawIndexByValue.size >= 2 * VALUES_KEPT) for (const old of [...drawIndexByValue.keys()].slice(0, VALUES_KEPT)) drawIndexByValue.delete(old);
+  if (drawIndexByValue.size >= 2 * VALUES_KEPT)
+    for (const old of [...drawIndexByValue.keys()].slice(0, VALUES_KEPT))
+      drawIndexByValue.delete(old);
   return value;
 }

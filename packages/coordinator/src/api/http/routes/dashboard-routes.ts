@@ -89,7 +89,11 @@ export function registerDashboardRoutes(
         );
       }
       const policy = contentSecurityPolicy(options?.origins ?? [], signIn?.origins);
-      reply.headers({ ...SECURITY_HEADERS, "content-security-policy": policy, "cache-control": CACHE_REVALIDATE });
+      reply.headers({
+        ...SECURITY_HEADERS,
+        "content-security-policy": policy,
+        "cache-control": CACHE_REVALIDATE,
+      });
       page.send("index.html", request, reply);
       return reply;
     },

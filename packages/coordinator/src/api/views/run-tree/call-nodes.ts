@@ -157,7 +157,11 @@ function describeModelCall(effect: EffectRecord, result: string | undefined): De
   const requestedModel = modelName(effect.input) ?? "model";
   const output = result === undefined ? undefined : shownValue(result);
   if (output === undefined)
-    return { kind: "model", name: requestedModel, text: result === undefined ? "" : "(a large answer)" };
+    return {
+      kind: "model",
+      name: requestedModel,
+      text: result === undefined ? "" : "(a large answer)",
+    };
   const { fallback, isSummary } = answerNotes(output);
   return {
     kind: "model",

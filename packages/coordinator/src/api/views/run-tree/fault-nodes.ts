@@ -62,7 +62,9 @@ export function markKeptCalls(nodes: readonly TreeNode[]): readonly TreeNode[] {
   return nodes.map((node) => {
     if (node.kind === "crash") {
       const savedCount = nodes.filter((call) => endedBeforeCrash(call, node.startedAt)).length;
-      return savedCount === 0 ? node : { ...node, note: `${plural(savedCount, "call")} not repeated` };
+      return savedCount === 0
+        ? node
+        : { ...node, note: `${plural(savedCount, "call")} not repeated` };
     }
     return endedBeforeCrash(node, lastCrash.startedAt)
       ? { ...node, afterCrash: node.afterCrash ?? "kept" }
@@ -75,7 +77,9 @@ export const hasEndedAttempt = (
   { attempt: effectAttempt, outcome }: EffectRecord,
   { attempt, error }: FailureRecord,
 ): boolean =>
-  effectAttempt === attempt && outcome?.kind === "threw" && error.message.includes(outcome.error.message);
+  effectAttempt === attempt &&
+  outcome?.kind === "threw" &&
+  error.message.includes(outcome.error.message);
 
 /**
  * @param effects the effects of the attempt's step. If one of them has ended the attempt, the

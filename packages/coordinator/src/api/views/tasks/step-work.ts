@@ -110,7 +110,12 @@ export async function stepWork(
   let last = after + limit;
   for (const { effect, member, inCheck, callState } of listed) {
     if (effect.n > last) break;
-    const view = await effectView(await loadParts(effect, budget, readBody), member, budget, readBody);
+    const view = await effectView(
+      await loadParts(effect, budget, readBody),
+      member,
+      budget,
+      readBody,
+    );
     const request = hasRequests
       ? await requestView(history, task.conversation, effect, readBody)
       : undefined;
@@ -319,7 +324,10 @@ export function answerNotes(output: Json | undefined): Pick<EffectView, "fallbac
 export function usageOf(output: Json): { readonly usage?: Usage } {
   const { tokensIn, tokensOut, costUsd = 0, usage } = asRecord(output);
   const { inputTokens, outputTokens } = asRecord(usage);
-  const [inputCount, outputCount] = [readTokenCount(tokensIn ?? inputTokens), readTokenCount(tokensOut ?? outputTokens)];
+  const [inputCount, outputCount] = [
+    readTokenCount(tokensIn ?? inputTokens),
+    readTokenCount(tokensOut ?? outputTokens),
+  ];
   if (inputCount === undefined || outputCount === undefined) return {};
   return {
     usage: {

@@ -38,7 +38,8 @@ export class TaskSteps {
     let isCacheable = true;
     for (let stepsRead = steps.at(-1)?.n ?? 0; stepsRead < task.steps; task = current()) {
       const fence = task.steps >= ROUNDS_MIN ? this.fenceAt(task.id, task.steps) : undefined;
-      isCacheable &&= stepsRead === 0 || steps.at(-1)?.fences[0] === this.fenceAt(task.id, stepsRead);
+      isCacheable &&=
+        stepsRead === 0 || steps.at(-1)?.fences[0] === this.fenceAt(task.id, stepsRead);
       steps = joinRounds([
         ...steps,
         ...(await this.negotiations.agreed(task.id, await stepsOf(this.state, task, stepsRead))),

@@ -101,7 +101,8 @@ export async function stepsOf(
     const step = state.step(task.id, n);
     if (step === undefined) continue;
     steps.push(step);
-    if (pace.shouldYield(typeof step.output === "string" ? step.output.length : 0)) await pace.yield();
+    if (pace.shouldYield(typeof step.output === "string" ? step.output.length : 0))
+      await pace.yield();
   }
   return steps;
 }

@@ -104,7 +104,8 @@ export class EntrySource {
         data: record.payload,
       };
       bytes += encodedEntryBytes(view);
-      if (bytes > remainingBytes && (hasEarlierEntries || entries.length > 0)) return { entries, full: true };
+      if (bytes > remainingBytes && (hasEarlierEntries || entries.length > 0))
+        return { entries, full: true };
       // Copied, so that a small entry does not keep a whole read buffer in memory.
       entries.push({ ...view, data: record.payload.slice() });
     }

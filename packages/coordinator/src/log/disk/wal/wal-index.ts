@@ -59,7 +59,8 @@ export class TermRuns {
     const term = this.term(index);
     if (term === undefined) return false;
     let droppedRuns = 0;
-    while ((this.#runs[droppedRuns + 1]?.first ?? Number.MAX_SAFE_INTEGER) <= index + 1) droppedRuns++;
+    while ((this.#runs[droppedRuns + 1]?.first ?? Number.MAX_SAFE_INTEGER) <= index + 1)
+      droppedRuns++;
     this.#runs = this.#runs.slice(droppedRuns);
     this.#baseIndex = index;
     this.#baseTerm = term;

@@ -95,7 +95,11 @@ export class LogLayout {
         baseIndex !== undefined &&
         baseIndex <= request.upTo &&
         number <= this.#hardStateSegment;
-      if (canCutHere && lastIndex - baseIndex >= request.tailEntries && remainingBytes >= request.tailBytes)
+      if (
+        canCutHere &&
+        lastIndex - baseIndex >= request.tailEntries &&
+        remainingBytes >= request.tailBytes
+      )
         best = { segment: number, baseIndex };
       remainingBytes -= bytes;
     }

@@ -153,7 +153,11 @@ class Recovery {
       if (decoded.kind !== "record" || reason !== undefined) {
         const clean = decoded.kind === "blank" && batch.length === 0;
         if (!clean)
-          this.#chainBreak ??= { segment, offset, reason: reason ?? "empty space instead of a record" };
+          this.#chainBreak ??= {
+            segment,
+            offset,
+            reason: reason ?? "empty space instead of a record",
+          };
         return acceptedOffset;
       }
       batch.push({ record: decoded.record, offset, previous: decoded.previous });
@@ -201,10 +205,15 @@ class Recovery {
     const first = batch[0]!.record;
     const endMarker = batch.at(-1)!;
     // In a `batch` record, `index` is the batch's number and `term` the seq of its first record.
-    const isNextBatch = this.#acceptsAnyBatchNumber || endMarker.record.index === this.end.batch + 1;
+    const isNextBatch =
+      this.#acceptsAnyBatchNumber || endMarker.record.index === this.end.batch + 1;
     this.#acceptsAnyBatchNumber = false;
     if (endMarker.record.term !== first.seq || !isNextBatch) {
-      throw corruptLog(this.path(segment), endMarker.offset, "the end mark belongs to another batch");
+      throw corruptLog(
+        this.path(segment),
+        endMarker.offset,
+        "the end mark belongs to another batch",
+      );
     }
     for (const { record, offset, previous } of batch) {
       if (record.type === "cut") this.firstKept = record.index;
@@ -229,7 +238,10 @@ class Recovery {
         continue;
       }
       if (proof.sees(decoded.record)) {
-        const chainBreak = this.#chainBreak ?? { ...this.end, reason: "a batch that was synced is missing" };
+        const chainBreak = this.#chainBreak ?? {
+          ...this.end,
+          reason: "a batch that was synced is missing",
+        };
         throw corruptLog(
           this.path(chainBreak.segment),
           chainBreak.offset,

@@ -212,7 +212,8 @@ export class SegmentWriter {
       });
     }
     const firstRetainedSegment = restart === undefined ? cut : segment;
-    if (firstRetainedSegment !== undefined) encoder.add(plainRecord("cut", 0, 0, firstRetainedSegment));
+    if (firstRetainedSegment !== undefined)
+      encoder.add(plainRecord("cut", 0, 0, firstRetainedSegment));
   }
 
   /**

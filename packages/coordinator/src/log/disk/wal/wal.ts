@@ -305,7 +305,10 @@ export class WriteAheadLog implements DurableLog {
    */
   prepareCut(index: number): void {
     if (this.#failure !== undefined || this.#finishClose !== undefined) return;
-    if (this.#layout.hasCutPointFrom(index) || this.#queuedWrites.some((step) => step.beginsSegment))
+    if (
+      this.#layout.hasCutPointFrom(index) ||
+      this.#queuedWrites.some((step) => step.beginsSegment)
+    )
       return;
     this.#queuedWrites.push({ ...SEAL, beginsSegment: true, done: () => undefined });
     this.#writeNextBatch();
@@ -376,7 +379,11 @@ export class WriteAheadLog implements DurableLog {
   }
 
   #writeNextBatch(): void {
-    if (this.#flushingWrites !== undefined || this.#queuedWrites.length === 0 || this.#failure !== undefined)
+    if (
+      this.#flushingWrites !== undefined ||
+      this.#queuedWrites.length === 0 ||
+      this.#failure !== undefined
+    )
       return;
     const batch = this.#queuedWrites;
     this.#queuedWrites = [];
@@ -444,7 +451,11 @@ export class WriteAheadLog implements DurableLog {
     const batches = this.#batchCount;
     this.#cancelSeal = this.#options.schedule?.(SEAL_MS, () => {
       this.#cancelSeal = undefined;
-      if (this.#failure !== undefined || this.#finishClose !== undefined || this.#flushingWrites !== undefined)
+      if (
+        this.#failure !== undefined ||
+        this.#finishClose !== undefined ||
+        this.#flushingWrites !== undefined
+      )
         return;
       if (this.#batchCount !== batches) this.#scheduleSeal();
       else {

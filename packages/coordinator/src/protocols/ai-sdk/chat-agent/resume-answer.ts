@@ -25,7 +25,9 @@ export async function findContinuation(
   originalTask: TaskRecord | undefined,
 ): Promise<TaskRecord | undefined> {
   const latest = chat.latest();
-  const later = originalTask ? latest.filter(({ place }) => place > originalTask.place) : latest.slice(-1);
+  const later = originalTask
+    ? latest.filter(({ place }) => place > originalTask.place)
+    : latest.slice(-1);
   for (const task of later.toReversed()) {
     if (task.isForChatAgent && (await readLastUserMessageId(ports, task)) === userMessageId) {
       return task;
@@ -34,7 +36,10 @@ export async function findContinuation(
   return undefined;
 }
 
-async function readLastUserMessageId(ports: PartPorts, task: TaskRecord): Promise<string | undefined> {
+async function readLastUserMessageId(
+  ports: PartPorts,
+  task: TaskRecord,
+): Promise<string | undefined> {
   for await (const { id, role } of readMessagesBackwards(ports, task)) {
     if (role === "user") {
       return id;

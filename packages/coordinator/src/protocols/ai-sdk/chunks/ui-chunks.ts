@@ -261,7 +261,8 @@ export class UiChunks {
 
   /** Ends the open text part or reasoning part. */
   *endText(): Generator<UIMessageChunk> {
-    if (this.openReasoningId !== undefined) yield { type: "reasoning-end", id: this.openReasoningId };
+    if (this.openReasoningId !== undefined)
+      yield { type: "reasoning-end", id: this.openReasoningId };
     this.openReasoningId = undefined;
     if (this.openTextId !== undefined) yield { type: "text-end", id: this.openTextId };
     this.openTextId = undefined;

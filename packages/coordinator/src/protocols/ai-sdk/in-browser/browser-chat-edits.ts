@@ -23,17 +23,25 @@ export class BrowserChatEdits {
   /** The known messages that have changed, each with the task of its earlier version. */
   private readonly edited: ReadonlyMap<SentMessage, string>;
 
-  constructor(ports: AdapterPorts, chat: BrowserChat, user: string | undefined, request: UiRequest) {
+  constructor(
+    ports: AdapterPorts,
+    chat: BrowserChat,
+    user: string | undefined,
+    request: UiRequest,
+  ) {
     const { state } = ports;
     this.ports = ports;
     this.request = request;
     this.toKey = ({ id }) => chat.digestOfMessage(user, id);
-    const userMessages = request.messages.filter(({ role }) => role === "user").slice(-COMPARED_MAX);
+    const userMessages = request.messages
+      .filter(({ role }) => role === "user")
+      .slice(-COMPARED_MAX);
     // Some clients give all their messages the same id. Edits can't be detected then.
     const hasIds = new Set(userMessages.map(({ id }) => id)).size === userMessages.length;
     this.edited = new Map(
       (hasIds ? userMessages : []).flatMap((message) => {
-        const { task = "", shown: recordedHash } = state.request(this.toKey(message))?.tasks.at(-1) ?? {};
+        const { task = "", shown: recordedHash } =
+          state.request(this.toKey(message))?.tasks.at(-1) ?? {};
         return recordedHash === undefined || isSameMessage(state, task, recordedHash, message)
           ? []
           : [[message, task]];

@@ -79,7 +79,9 @@ export class ChatEvents {
       const taskEvents = this.byTask.get(task) ?? { message: [], answer: [] };
       const isGuardrailVerdict =
         type === "ended" ? text === REFUSED : type === "round" && REWRITE.test(text);
-      (type === "opened" || isGuardrailVerdict ? taskEvents.message : taskEvents.answer).push(event);
+      (type === "opened" || isGuardrailVerdict ? taskEvents.message : taskEvents.answer).push(
+        event,
+      );
       this.byTask.set(task, taskEvents);
     }
   }

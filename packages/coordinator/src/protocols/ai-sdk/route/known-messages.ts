@@ -50,9 +50,13 @@ export async function findRoutePosition(
   const known: (KnownMessage | undefined)[] = messages.map(() => undefined);
   const pace = new Pace();
   let isEdit = false;
-  for (const task of [...shownBranch.values(), ...otherBranchTasks].filter((one) => chat.shows(one))) {
+  for (const task of [...shownBranch.values(), ...otherBranchTasks].filter((one) =>
+    chat.shows(one),
+  )) {
     const { replies = [] } = readChatMessage(state, task.id);
-    const replyMessages = replies.map(({ message, form, text }) => decodeMessageForm(message, form, text));
+    const replyMessages = replies.map(({ message, form, text }) =>
+      decodeMessageForm(message, form, text),
+    );
     for (const [n, original] of [readUserMessage(state, task.id), ...replyMessages].entries()) {
       const at = positions.get(original.id) ?? -1;
       const sent = messages[at];
@@ -77,7 +81,8 @@ export async function findRoutePosition(
   // Only matching ids decide what a message may answer or cancel. Matching texts only decide what
   // the model reads.
   const visibleTasks = [...shownBranch.values()].filter((task) => chat.shows(task));
-  const matches = newest === undefined ? await matchByContent(state, visibleTasks, messages) : known;
+  const matches =
+    newest === undefined ? await matchByContent(state, visibleTasks, messages) : known;
   return { known: matches, repeated: undefined, after, isEdit, isNext };
 }
 

@@ -54,7 +54,10 @@ export async function planShape(
   const { kept: keptSeqs, rest: toAppend } = alignItems(items, events);
   await keepSummaries(ports, events, keptSeqs, toAppend);
   const hidden = listHiddenRanges(events, keptSeqs);
-  const bytes = toAppend.reduce((sum, item) => sum + ("seq" in item ? countEventBytes(item) : 0), 0);
+  const bytes = toAppend.reduce(
+    (sum, item) => sum + ("seq" in item ? countEventBytes(item) : 0),
+    0,
+  );
   if (
     Math.max(toAppend.length, hidden.length) > limits.SHAPED_EVENTS_MAX ||
     bytes > limits.SHAPED_BYTES_MAX
@@ -92,7 +95,11 @@ function alignItems(
   for (const item of items) {
     if (!("seq" in item)) break;
     const id = events.identify(item);
-    while (next < visibleEvents.length && events.identify(visibleEvents[next] as EventRecord) !== id) next++;
+    while (
+      next < visibleEvents.length &&
+      events.identify(visibleEvents[next] as EventRecord) !== id
+    )
+      next++;
     const match = visibleEvents[next++];
     if (match === undefined) break;
     kept.add(match.seq);

@@ -126,7 +126,8 @@ export class WantedHistory {
       const isPending = task.phase !== "ended" && task.conversation === after?.conversation;
       if (isSame) this.includedTasks.message.add(task.id);
       if (isSame && isPending && taskEvents === undefined) this.includedTasks.answer.add(task.id);
-      if (isSame && taskEvents?.message[0]?.type === "opened") this.addEvents(task, taskEvents.message);
+      if (isSame && taskEvents?.message[0]?.type === "opened")
+        this.addEvents(task, taskEvents.message);
       else if (!isSame || !(isPending || task.refusal === "input"))
         this.addUserMessage(message as SentMessage, taskEvents?.message[0]);
 
@@ -225,14 +226,17 @@ export class WantedHistory {
       );
     const intactRounds = rounds.filter(
       ({ calls, text }) =>
-        keepsEvents && calls.every(({ toolCallId }) => unchangedCallIds.has(toolCallId)) && texts.has(text),
+        keepsEvents &&
+        calls.every(({ toolCallId }) => unchangedCallIds.has(toolCallId)) &&
+        texts.has(text),
     );
     const ending = task.status === "completed" ? events.slice(-2) : [];
     const output =
       ending[0]?.type === "step"
         ? condense(joinTextParts(await readMessages(this.ports, ending[0])))
         : undefined;
-    if (output !== undefined && readText(parts).includes(output)) this.includedTasks.answer.add(task.id);
+    if (output !== undefined && readText(parts).includes(output))
+      this.includedTasks.answer.add(task.id);
 
     const roundTexts = intactRounds.map(({ text }) => text);
     for (const message of answer) {

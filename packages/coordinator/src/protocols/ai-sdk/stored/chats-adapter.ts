@@ -54,7 +54,9 @@ const PAGE_MAX = 100;
  */
 const LONG_POLL_MS = 25_000;
 
-const userQuery = z.strictObject({ user: z.string().min(1).max(limits.NAME_LENGTH_MAX).optional() });
+const userQuery = z.strictObject({
+  user: z.string().min(1).max(limits.NAME_LENGTH_MAX).optional(),
+});
 const limit = z.coerce.number().int().min(1).max(PAGE_MAX).default(50);
 const listQuery = userQuery.extend({
   limit,
@@ -201,10 +203,16 @@ async function changeChat(ports: AdapterPorts, { request }: AdapterCall): Promis
   const head = message === undefined ? undefined : chat.find(message)?.task.id;
   if (message !== undefined && head === undefined)
     throw new TriadError("TRIAD_BAD_REQUEST", "`head` is no message of this chat.");
-  const changedFields = Object.entries({ ...fields, title: fields.title?.toWellFormed(), head }).filter(
-    ([, value]) => value !== undefined,
-  );
-  await ports.commands.write({ type: "ChangeChat", chat: chat.key, ...Object.fromEntries(changedFields) });
+  const changedFields = Object.entries({
+    ...fields,
+    title: fields.title?.toWellFormed(),
+    head,
+  }).filter(([, value]) => value !== undefined);
+  await ports.commands.write({
+    type: "ChangeChat",
+    chat: chat.key,
+    ...Object.fromEntries(changedFields),
+  });
   return toChatView(chat.found());
 }
 

@@ -36,7 +36,8 @@ export function addressFiles(
 /** Returns the key of the grant's chat. @throws TriadError TRIAD_UNAUTHORIZED */
 export function verifyGrant({ sign, clock }: Ports, grant: string, file: string): string {
   // A grant is `chatKey.expiry.signature`. `sign` returns a signature for each configured key.
-  const [, key = "", untilMs, signature] = /^([0-9a-f]{64})\.(\d+)\.([0-9a-f]{64})$/.exec(grant) ?? [];
+  const [, key = "", untilMs, signature] =
+    /^([0-9a-f]{64})\.(\d+)\.([0-9a-f]{64})$/.exec(grant) ?? [];
   const validSignatures = sign(`${key}.${untilMs} ${file}`);
   const isSigned =
     signature !== undefined &&

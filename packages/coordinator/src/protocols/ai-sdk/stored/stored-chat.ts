@@ -229,7 +229,9 @@ export class StoredChat {
   find(id: string): FoundMessage | undefined {
     const taskId = parseAnswerId(id);
     const namedTask = taskId === undefined ? undefined : this.task(taskId);
-    for (const tasks of namedTask === undefined ? [this.path(this.head()), this.tasks()] : [[namedTask]]) {
+    for (const tasks of namedTask === undefined
+      ? [this.path(this.head()), this.tasks()]
+      : [[namedTask]]) {
       for (const task of tasks) {
         const found = this.findIn(task, id);
         if (found !== undefined && this.shows(task)) return found;

@@ -114,8 +114,10 @@ export class StoredMessage {
     this.chat = chat;
     this.asked = asked;
     this.head = chat.head();
-    const storedMessage = asked.route === undefined ? this.findLast(last?.id ?? messageId) : undefined;
-    const isSame = storedMessage !== undefined && (last === undefined || chat.isUnchanged(storedMessage, last));
+    const storedMessage =
+      asked.route === undefined ? this.findLast(last?.id ?? messageId) : undefined;
+    const isSame =
+      storedMessage !== undefined && (last === undefined || chat.isUnchanged(storedMessage, last));
     const replaced = isRegenerate || messageId === undefined ? undefined : chat.find(messageId);
     this.named = replaced ?? (isRegenerate || !isSame ? storedMessage : undefined);
     this.repeated = isSame && storedMessage.reply === undefined ? storedMessage.task : undefined;
@@ -282,7 +284,11 @@ export class StoredMessage {
     const { task: reusedTask, notice } = planRegeneration(state, tries);
     if (reusedTask !== undefined)
       return this.showAgain(reusedTask, notice ?? readChatMessage(state, reusedTask).notice);
-    return this.open(this.findPositionBefore({ task }), tryDigest ?? tries.map(({ id }) => id).join(), notice);
+    return this.open(
+      this.findPositionBefore({ task }),
+      tryDigest ?? tries.map(({ id }) => id).join(),
+      notice,
+    );
   }
 
   protected async showAgain(task: string, notice: string | undefined): Promise<Taken> {
@@ -322,7 +328,10 @@ export class StoredMessage {
       ...(plan && { shape: plan.shape }),
     };
     const steers =
-      continuesBranch && route?.isNext !== false && after.phase !== "ended" && isInstructed(state, after);
+      continuesBranch &&
+      route?.isNext !== false &&
+      after.phase !== "ended" &&
+      isInstructed(state, after);
     const target = continuesBranch
       ? { conversation: after.conversation, ...(steers ? { whenBusy: "steer" as const } : {}) }
       : {};

@@ -37,7 +37,9 @@ async function takeFromRoute(
   request: UiRequest & { readonly route: RouteRequest },
 ): Promise<Taken> {
   const message = new RouteMessage(ports, caller, chat, request);
-  const resolveTask = chat.defaults().routeOwnsHistory ? takeWithRouteHistory : takeWithTriadHistory;
+  const resolveTask = chat.defaults().routeOwnsHistory
+    ? takeWithRouteHistory
+    : takeWithTriadHistory;
   const result = await resolveTask(message);
   return result === "startOver" ? takeFromRoute(ports, caller, chat, request) : result;
 }

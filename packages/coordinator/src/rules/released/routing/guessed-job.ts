@@ -59,7 +59,9 @@ function listSameJob(
   const jobs = guessSharedJobs(candidates.flatMap(({ agent }) => tx.agent(agent)?.manifest ?? []));
   if (routedManifest === undefined || routedCandidate === undefined || !jobs.has(name)) return [];
   return candidates.filter(({ agent, affinity }) => {
-    const isNear = declaresJob(routedManifest) || Math.abs(routedCandidate.affinity - affinity) < NAME_AFFINITY_MIN;
+    const isNear =
+      declaresJob(routedManifest) ||
+      Math.abs(routedCandidate.affinity - affinity) < NAME_AFFINITY_MIN;
     return isNear && jobs.get(agent) === jobs.get(name);
   });
 }

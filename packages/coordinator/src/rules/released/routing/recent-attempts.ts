@@ -31,7 +31,9 @@ export function addAttempt(
   attempt: RecentAttempt,
 ): readonly RecentAttempt[] {
   // Customer 0 stands for all anonymous tasks, and has no limit.
-  const customerAttempts = attempts.filter(([, customer]) => customer !== 0 && customer === attempt[1]);
+  const customerAttempts = attempts.filter(
+    ([, customer]) => customer !== 0 && customer === attempt[1],
+  );
   const replaced = customerAttempts.length < CUSTOMER_MAX ? undefined : customerAttempts[0];
   return [...attempts.filter((one) => one !== replaced), attempt].slice(-ATTEMPTS_KEPT);
 }

@@ -44,7 +44,11 @@ export function noteCallOutcome(
    * @param failedInput the digest of the input by which a later retry is recognized. It is empty if
    * any input counts, and undefined if the failure was already retried
    */
-  const recordOutcome = (called: CallTarget, error: string | undefined, failedInput?: string): void => {
+  const recordOutcome = (
+    called: CallTarget,
+    error: string | undefined,
+    failedInput?: string,
+  ): void => {
     if (command.isCustomersFault !== true)
       app.emit({ kind: "callEnded", task, target: called, hasFailed: error !== undefined });
     if (error === undefined) return;
@@ -92,7 +96,8 @@ function countRetry(
   target: CallTarget,
   digestInput: () => string,
 ): void {
-  const { failedInput } = app.tx.task(id)?.failedCalls?.find((call) => hasTarget(call, target)) ?? {};
+  const { failedInput } =
+    app.tx.task(id)?.failedCalls?.find((call) => hasTarget(call, target)) ?? {};
   if (failedInput === undefined || (failedInput !== "" && failedInput !== digestInput())) return;
   updateFailedCalls(app, id, (calls) =>
     calls.map((call) => {

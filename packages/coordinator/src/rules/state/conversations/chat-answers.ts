@@ -42,7 +42,12 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
     // Recorded together with its question, because "four" alone means nothing to a later reader.
     const questionEffect = app.tx.effect(answers.task, answers.step, answers.member, answers.n);
     const agent = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
-    const eventFields = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
+    const eventFields = {
+      type: "observed",
+      task: answers.task,
+      step: answers.step,
+      facts: {},
+    } as const;
     const withQuestion = app.append(conversation, {
       ...eventFields,
       by: agent,

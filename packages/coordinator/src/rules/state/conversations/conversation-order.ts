@@ -50,7 +50,9 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
  */
 export function getOpenStatus(tx: StateReader, { id, step }: TaskRecord): "running" | "waiting" {
   if (step === null) return "running";
-  const isSuspended = step.members.some(({ state, awaits }) => state === "parked" && awaits !== true);
+  const isSuspended = step.members.some(
+    ({ state, awaits }) => state === "parked" && awaits !== true,
+  );
   return isSuspended || listStepQuestions(tx, id, step).length > 0 ? "waiting" : "running";
 }
 
@@ -63,7 +65,9 @@ export function findWakeTime(task: TaskRecord): number | undefined {
     ({ state, awaits }) => state === "parked" && awaits !== true,
   );
   const wakeTimes = suspendedMembers.flatMap((member) => member.sleepsUntil ?? []);
-  return wakeTimes.length === 0 || wakeTimes.length < suspendedMembers.length ? undefined : Math.min(...wakeTimes);
+  return wakeTimes.length === 0 || wakeTimes.length < suspendedMembers.length
+    ? undefined
+    : Math.min(...wakeTimes);
 }
 
 /** Whether the task has a question for a person. */

@@ -120,7 +120,8 @@ function changeFeedback(
   tx.put(keys.lessons(agent), after);
   const remainingTexts = new Set(listTexts(after));
   for (const old of listTexts(before)) {
-    const isKept = remainingTexts.has(old) || [...remainingTexts].some((other) => isSameVector(old, other));
+    const isKept =
+      remainingTexts.has(old) || [...remainingTexts].some((other) => isSameVector(old, other));
     if (!isKept) removeVector(app, agent, old);
   }
   const vector = findModelVector(tx, task);

@@ -141,7 +141,9 @@ export function learnQuality(
   });
   const learner = getLearner(app, task);
   const update = (stats: SkillStatistics, share: number): SkillStatistics =>
-    acceptedRating ? learner.observeQuality(acceptedRating.fadeEarlierRatings(stats), share, quality) : stats;
+    acceptedRating
+      ? learner.observeQuality(acceptedRating.fadeEarlierRatings(stats), share, quality)
+      : stats;
   updateSkills(app, name, requires, update, { ...versionFigures, ...acceptedRating?.agentFields });
 }
 
@@ -177,7 +179,8 @@ function addVersionFigures(
     judged: (previousSums?.judged ?? 0) + judgedCount,
     quality: (previousSums?.quality ?? 0) + quality,
   };
-  if (previousSums !== undefined) return { versions: before.map((one) => (one === previousSums ? sums : one)) };
+  if (previousSums !== undefined)
+    return { versions: before.map((one) => (one === previousSums ? sums : one)) };
   return { versions: [...before, sums].slice(-limits.VERSION_FIGURES_KEPT) };
 }
 

@@ -49,7 +49,9 @@ export class SkillIndex {
 
     const agentsWithTextInput = publicAgents.filter(({ hasInput }) => !hasInput);
     this.needsName = agentsWithTextInput.length === 0 && publicAgents.length > 1;
-    this.defaultCandidates = (agentsWithTextInput.length > 0 ? agentsWithTextInput : publicAgents).map(({ name }) => name);
+    this.defaultCandidates = (
+      agentsWithTextInput.length > 0 ? agentsWithTextInput : publicAgents
+    ).map(({ name }) => name);
   }
 
   /**

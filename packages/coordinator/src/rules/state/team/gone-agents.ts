@@ -78,7 +78,10 @@ function failIfGone(app: Application, id: string, removedAgents: readonly string
   const needsRouting = task.step.members.some((member) => member.agent === null);
   const error =
     orphanedMember !== undefined
-      ? { code: "TRIAD_AGENT_UNKNOWN", message: `agent "${orphanedMember.agent}" is no longer in the team` }
+      ? {
+          code: "TRIAD_AGENT_UNKNOWN",
+          message: `agent "${orphanedMember.agent}" is no longer in the team`,
+        }
       : needsRouting
         ? checkRequirements(app, task, task.step.requires)
         : undefined;

@@ -100,7 +100,11 @@ export function dropExtras(app: Application, gone: readonly string[]): void {
   const goneNames = new Set(gone);
   const remainingExtras = extras.filter((name) => !goneNames.has(name));
   const agents = team.agents.filter((name) => !goneNames.has(name));
-  app.tx.put(keys.team, { ...rest, agents, ...(remainingExtras.length === 0 ? {} : { extras: remainingExtras }) });
+  app.tx.put(keys.team, {
+    ...rest,
+    agents,
+    ...(remainingExtras.length === 0 ? {} : { extras: remainingExtras }),
+  });
   removeAgents(app, gone);
 }
 

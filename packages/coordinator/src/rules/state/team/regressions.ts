@@ -27,7 +27,12 @@ export function findRegression(tx: StateReader, agent: string): Regression | und
   const { current, known: knownVersions = [] } = tx.rollout() ?? {};
   const figures = tx.agent(agent)?.versions ?? [];
   const currentFigures = figures.find(({ version }) => version === current);
-  if (knownVersions.length < 2 || currentFigures === undefined || currentFigures.failures < FAILURES_MIN) return undefined;
+  if (
+    knownVersions.length < 2 ||
+    currentFigures === undefined ||
+    currentFigures.failures < FAILURES_MIN
+  )
+    return undefined;
 
   const earlierFigures = figures.findLast((one) => one !== currentFigures);
   const earlierRate = earlierFigures === undefined ? 0 : getFailureRate(earlierFigures);

@@ -138,7 +138,9 @@ export function noteVersionFailure(
   if (hasAgent(tx, before, agent)) {
     // The repeat decides (T3). The agent's pool may have no worker of the previous version left.
     const { own: workers } = selectWorkers(tx, agent, task, memberToRepeat);
-    return workers.some((worker) => getWorkerVersion(tx, worker) === before) ? memberToRepeat : undefined;
+    return workers.some((worker) => getWorkerVersion(tx, worker) === before)
+      ? memberToRepeat
+      : undefined;
   }
 
   if (!willRetry) countFailure(app, task, trialFailure);

@@ -238,7 +238,10 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
   if (outgoingVersion !== undefined) {
     saveAgents(app, outgoingVersion.id, outgoingVersion.agents);
     // A record of feature level 3 lacks `entry`, the agent that gets new conversations.
-    tx.put(keys.version(outgoingVersion.id), { ...outgoingVersion, entry: tx.team()?.entry ?? null });
+    tx.put(keys.version(outgoingVersion.id), {
+      ...outgoingVersion,
+      entry: tx.team()?.entry ?? null,
+    });
   }
   for (const name of tx.version(version.id)?.agents ?? [])
     tx.remove(keys.versionAgent(version.id, name));
@@ -257,7 +260,10 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
   // tasks.
   const isFullRollback = version.id === rollout?.before && share === 1;
   const before =
-    stableVersion !== undefined && !isFullRollback && stableVersion !== version.id && running.has(stableVersion)
+    stableVersion !== undefined &&
+    !isFullRollback &&
+    stableVersion !== version.id &&
+    running.has(stableVersion)
       ? stableVersion
       : undefined;
   tx.put(keys.rollout, {
@@ -282,7 +288,8 @@ function listExtraAgents(tx: Transaction, { id, manifest }: NewVersion): readonl
   for (const other of tx.versions()) {
     if (other.id === id) continue;
     for (const name of other.agents) {
-      const agent = declaredNames.has(name) || extras.has(name) ? undefined : tx.versionAgent(other.id, name);
+      const agent =
+        declaredNames.has(name) || extras.has(name) ? undefined : tx.versionAgent(other.id, name);
       if (agent !== undefined && agent.manifest.scores === undefined) extras.set(name, agent);
     }
   }

@@ -81,9 +81,13 @@ export async function compareHistory(
         sent !== undefined && digest !== undefined && !isSameMessage(state, task.id, digest, sent)
       );
     };
-    const originals: readonly OriginalMessage[] = [...taskMessages, ...imported.map(({ shown }) => JSON.parse(shown))];
+    const originals: readonly OriginalMessage[] = [
+      ...taskMessages,
+      ...imported.map(({ shown }) => JSON.parse(shown)),
+    ];
     // Follows H1.
-    if (editedTaskIds.has(chat.parentOf(task)?.id) || originals.some(hasChanged)) editedTaskIds.add(task.id);
+    if (editedTaskIds.has(chat.parentOf(task)?.id) || originals.some(hasChanged))
+      editedTaskIds.add(task.id);
     // If a task ended before any agent ran, the history that it imported never reached the
     // conversation. Such a task does not match, so that the history is imported again.
     else if (chat.shows(task) && !(endedBeforeAnyAgent(task) && imported.length > 0))
@@ -94,7 +98,9 @@ export async function compareHistory(
 
   // Follows H2.
   const last = messages.length - 1;
-  const lastMatchIndex = messages.findLastIndex((_message, at) => at < last && matchingTasks.has(at));
+  const lastMatchIndex = messages.findLastIndex(
+    (_message, at) => at < last && matchingTasks.has(at),
+  );
   const isEdit = editedTaskIds.has(chat.head()?.id);
   const repeated = matchingTasks.get(last);
   // If the route has cut the history down to the last answer, there is no user message to compare.

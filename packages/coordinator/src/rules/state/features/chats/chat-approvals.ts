@@ -65,14 +65,19 @@ export function applyChatApproval(
   task: TaskRecord,
   command: ChatApproval,
 ): CommandResult {
-  return command.action === "ask" ? registerApproval(app, command) : consumeApproval(app, task, command);
+  return command.action === "ask"
+    ? registerApproval(app, command)
+    : consumeApproval(app, task, command);
 }
 
 /**
  * `key` is the hash that identifies the approval. `call` is a digest of the tool and its input, and
  * `effect` is the input digest under which the call would be recorded.
  */
-function registerApproval(app: Application, { task, key, call, effect }: ChatApproval): CommandResult {
+function registerApproval(
+  app: Application,
+  { task, key, call, effect }: ChatApproval,
+): CommandResult {
   const all = listApprovals(app.tx, task);
   const before = all.find((one) => one.effect === effect);
   if (before === undefined && all.length >= CHAT_APPROVALS_MAX) {
@@ -126,7 +131,11 @@ function findOutcome(
 }
 
 /** Whether a later request of the asking chat no longer had the question, as after Regenerate. */
-function wasDropped(tx: StateReader, { asker, asked }: ApprovalMatch, approvingTask: TaskRecord): boolean {
+function wasDropped(
+  tx: StateReader,
+  { asker, asked }: ApprovalMatch,
+  approvingTask: TaskRecord,
+): boolean {
   const { conversation } = asker;
   const last =
     approvingTask.conversation === conversation

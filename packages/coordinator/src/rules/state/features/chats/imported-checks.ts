@@ -54,7 +54,8 @@ export function applyImportVerdicts(
       // The key is dropped, because the same text may later be the reply to another message.
       if (isAfterRefusedMessage && events.some(({ by }) => by === "assistant"))
         return { shown, events: events.filter(({ by }) => by !== "assistant") };
-      const rewrite = needsCheck && rewritten?.find(({ observation }) => observation === observationIndex);
+      const rewrite =
+        needsCheck && rewritten?.find(({ observation }) => observation === observationIndex);
       return { ...message, events: events.map((event) => applyRewrite(event, rewrite)) };
     }),
   };

@@ -21,7 +21,9 @@ export const isLinkedFile = ({ type, url, mediaType }: UiMessagePart): boolean =
   mediaType.length <= limits.NAME_LENGTH_MAX;
 
 /** Encodes the linked files as the field `messages` of the event of a user's message. */
-export function encodeLinkedFiles(uiParts: readonly UiMessagePart[]): { readonly messages?: string } {
+export function encodeLinkedFiles(uiParts: readonly UiMessagePart[]): {
+  readonly messages?: string;
+} {
   const parts = uiParts.filter(isLinkedFile).map(({ url, mediaType, filename }) => ({
     type: "file" as const,
     mediaType: String(mediaType),

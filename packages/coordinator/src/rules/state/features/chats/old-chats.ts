@@ -47,7 +47,8 @@ export function followChatRetention(app: Application): void {
   const appliesToIdleChats =
     keepMs < Number.MAX_SAFE_INTEGER &&
     listServingSettings(tx).every((settings) => getDefaults(settings).removesRestingChats);
-  if (before?.keepMs === keepMs && (before.reachesAllFrom !== undefined) === appliesToIdleChats) return;
+  if (before?.keepMs === keepMs && (before.reachesAllFrom !== undefined) === appliesToIdleChats)
+    return;
   if (!appliesToIdleChats || before === undefined || tx.first(keys.chats, 1).size === 0) {
     putRetention(app, { keepMs, earlier: [], ...(appliesToIdleChats && { reachesAllFrom: at }) });
     return;

@@ -102,7 +102,10 @@ function addLateEvents(
       !isRemoved(event),
   );
   const range: EventRange = [upTo + 1, last];
-  return { hidden: [...hidden, range], appended: [...appended, ...eventsToCopy.map(({ seq }) => seq)] };
+  return {
+    hidden: [...hidden, range],
+    appended: [...appended, ...eventsToCopy.map(({ seq }) => seq)],
+  };
 }
 
 /** A text that a guardrail has refused leaves an empty event, so that it is not checked again. */

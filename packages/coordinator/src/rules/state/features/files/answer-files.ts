@@ -60,7 +60,10 @@ export function addAnswerFiles<T extends TaskRecord>(
   const remainingFileSteps = (task.fileSteps ?? []).filter(([name]) =>
     remainingFiles.some((file) => file.name === name),
   );
-  const fileSteps = [...remainingFileSteps, ...files.map(({ name }) => [name, task.steps + 1] as const)];
+  const fileSteps = [
+    ...remainingFileSteps,
+    ...files.map(({ name }) => [name, task.steps + 1] as const),
+  ];
   return outputFiles.length > limits.FILES_MAX ? undefined : { ...task, outputFiles, fileSteps };
 }
 

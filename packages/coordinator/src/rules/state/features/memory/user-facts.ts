@@ -257,7 +257,11 @@ export function walkNotes(
         });
     }
   }
-  return { left: noteNumber, earlier: encodeFactsToRestore(factsToRestore), lasting: [...keptNames] };
+  return {
+    left: noteNumber,
+    earlier: encodeFactsToRestore(factsToRestore),
+    lasting: [...keptNames],
+  };
 }
 
 /**

@@ -122,7 +122,8 @@ function ensureVersionScores({ tx, seq }: Application, version: string): number 
   const existingScores = tx.versionScores(version);
   if (existingScores !== undefined) return existingScores.since;
   const keysOfKnownVersions = new Set<string>(tx.rollout()?.known.map(keys.versionScores));
-  for (const key of tx.list(keys.versionScores("")).keys()) if (!keysOfKnownVersions.has(key)) tx.remove(key);
+  for (const key of tx.list(keys.versionScores("")).keys())
+    if (!keysOfKnownVersions.has(key)) tx.remove(key);
   tx.put(keys.versionScores(version), { since: seq, scores: [] });
   return seq;
 }

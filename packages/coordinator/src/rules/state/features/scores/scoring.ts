@@ -48,7 +48,9 @@ export function handleTaskEnded(app: Application, id: string, lastEventSeq: numb
     return;
   }
   beginTitle(app, task, () =>
-    hasScoringCapacity(app, task) ? openScoringTask(app, task, TITLE_TASK, lastEventSeq).task : undefined,
+    hasScoringCapacity(app, task)
+      ? openScoringTask(app, task, TITLE_TASK, lastEventSeq).task
+      : undefined,
   );
   // `share` is the sampling rate. The hash is of the conversation, so all its tasks are scored or
   // none.

@@ -36,7 +36,8 @@ export function getCalledState(
   if (callerState === "undoing") return "undoing";
   const ownState = getOwnState(called);
   const { step } = called.parent as ParentRecord;
-  if (ownState !== "active" || (callerState === "active" && caller.step?.n === step)) return ownState;
+  if (ownState !== "active" || (callerState === "active" && caller.step?.n === step))
+    return ownState;
   return keepsCalledWork(caller, step) ? "stopped" : "undoing";
 }
 

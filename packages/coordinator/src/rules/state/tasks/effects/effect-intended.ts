@@ -262,5 +262,8 @@ function refuseMismatch(before: EffectRecord, command: EffectIntended): CommandR
     before.name === command.name
       ? `"${before.name}" with another input`
       : `"${before.name}", not "${command.name}"`;
-  return refuseCommand("TRIAD_EFFECT_MISMATCH", `effect ${command.n} of this step was ${recordedCall}`);
+  return refuseCommand(
+    "TRIAD_EFFECT_MISMATCH",
+    `effect ${command.n} of this step was ${recordedCall}`,
+  );
 }

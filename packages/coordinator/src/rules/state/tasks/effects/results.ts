@@ -104,7 +104,8 @@ function chooseSeq(
   rangeStart: number,
 ): number {
   const rangeEnd = rangeStart + SEQS_APART;
-  if (fanOut === undefined || fanOut.lastSeq > rangeEnd) return computeNextSeq(tx, address, rangeStart);
+  if (fanOut === undefined || fanOut.lastSeq > rangeEnd)
+    return computeNextSeq(tx, address, rangeStart);
   return Math.min(rangeEnd, Math.max(rangeStart, fanOut.lastSeq) + 1);
 }
 

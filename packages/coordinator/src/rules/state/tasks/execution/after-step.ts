@@ -103,7 +103,12 @@ export function handOff(
   }
   const pickedAgent = picks.find((pick) => pick.task === task.id)?.agent;
   const isRouted = step.members[0]?.alternatives !== undefined;
-  countHandOff(app, task, conversation.lastAgent, isRouted ? pickedAgent : (next.to ?? pickedAgent));
+  countHandOff(
+    app,
+    task,
+    conversation.lastAgent,
+    isRouted ? pickedAgent : (next.to ?? pickedAgent),
+  );
   app.putTask(
     assignPicks(app, reuseStepRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
   );
@@ -117,7 +122,12 @@ function createHandoffStep(
   joins: true | undefined,
 ): OpenStep {
   const requiredSkills = to === undefined ? (requires ?? null) : null;
-  const step = createStep(task.steps + 1, requiredSkills, to ?? null, joins ? 1 : countMembers(task));
+  const step = createStep(
+    task.steps + 1,
+    requiredSkills,
+    to ?? null,
+    joins ? 1 : countMembers(task),
+  );
   if (joins) return { ...step, joins };
   if (to === undefined)
     return listJobAgents(tx, task, requiredSkills).length > 0 ? { ...step, askedBy: from } : step;
@@ -222,7 +232,8 @@ function yieldToSteeringTask(
   if (steeringTask === undefined) return false;
   const asksForNobody = steeringTask.to === undefined && isForAnybody(steeringTask);
   const { outputFiles, steered = [] } = task;
-  for (const file of outputFiles ?? []) noteFileOwner(app, conversation.id, steeringTask.user, file);
+  for (const file of outputFiles ?? [])
+    noteFileOwner(app, conversation.id, steeringTask.user, file);
   app.putTask({
     ...steeringTask,
     ...(asksForNobody && inheritReceiver(app, task, next)),

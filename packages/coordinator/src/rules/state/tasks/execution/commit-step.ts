@@ -78,7 +78,12 @@ export function commitStep(
   const team = tx.team();
   const storedConversation = tx.conversation(task.conversation);
   const { agent, routing } = member;
-  if (team === undefined || storedConversation === undefined || agent === null || routing === null) {
+  if (
+    team === undefined ||
+    storedConversation === undefined ||
+    agent === null ||
+    routing === null
+  ) {
     throw new Error(
       `task ${task.id}: a step is committed without team, conversation or assignment`,
     );

@@ -102,8 +102,11 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   // 3. Retry. A version's fault costs the step no attempt (`forgiven`).
   const retriesOnOldVersion = isVersionAtFault && !isStranded;
   if (retriesOnOldVersion || willRetry) {
-    const counted = retriesOnOldVersion ? earlierAttempts : [...earlierAttempts, listCauses(app.tx, command)];
-    const retried = memberForOldVersion ?? (command.mayBeTransient ? excuseTrialFailure(member) : member);
+    const counted = retriesOnOldVersion
+      ? earlierAttempts
+      : [...earlierAttempts, listCauses(app.tx, command)];
+    const retried =
+      memberForOldVersion ?? (command.mayBeTransient ? excuseTrialFailure(member) : member);
     const waiting: Member = {
       ...keepCountedAttempts(clearOutage(retried), counted),
       state: "waiting",

@@ -229,7 +229,9 @@ function checkJoiner(
   if (by === undefined) return undefined;
   if ("to" in by) {
     const whyUnreachable = checkReachable(app.tx, by.to, "user");
-    return whyUnreachable === undefined ? undefined : refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable);
+    return whyUnreachable === undefined
+      ? undefined
+      : refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable);
   }
   const skillError = findUnknownSkills(by.requires, skills);
   if (skillError !== undefined)

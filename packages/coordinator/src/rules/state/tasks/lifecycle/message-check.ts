@@ -156,6 +156,11 @@ function refuseMessage(
       ...eventFields,
     },
   );
-  const refused: TaskRecord = { ...announcedTask, steps: record.n, firstAgent: agent, refusal: "input" };
+  const refused: TaskRecord = {
+    ...announcedTask,
+    steps: record.n,
+    firstAgent: agent,
+    refusal: "input",
+  };
   endTask(app, refused, getConversation(app, task), "completed", { output, picks: command.assign });
 }

@@ -108,7 +108,11 @@ export function reopenTask(
   };
   // The task's end has added the failed step's usage. The step's next end adds it again.
   const refundedTask = refundTask(open, sumStepUsage(app.tx, task.id, failedStep) ?? NO_USAGE);
-  return resumeTask(app, app.announce(refundedTask, { event: "retried", step: open.steps + 1 }), picks);
+  return resumeTask(
+    app,
+    app.announce(refundedTask, { event: "retried", step: open.steps + 1 }),
+    picks,
+  );
 }
 
 /**

@@ -111,7 +111,8 @@ function occupyConversation(
 ): ConversationRecord {
   const waiting =
     before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
-  const conversation = waiting?.phase === "open" ? reportOpenStep(app, before, waiting, "waits") : before;
+  const conversation =
+    waiting?.phase === "open" ? reportOpenStep(app, before, waiting, "waits") : before;
   return { ...conversation, busy: task };
 }
 
@@ -204,7 +205,12 @@ export function endTask(
   const conversation =
     ending.isUndone === true || isHeldByGuardrail(before)
       ? conversationBefore
-      : reportOpenStep(app, conversationBefore, before, status === "completed" ? "committed" : "stopped");
+      : reportOpenStep(
+          app,
+          conversationBefore,
+          before,
+          status === "completed" ? "committed" : "stopped",
+        );
   const undoes = status !== "completed" && ending.keepsWork !== true;
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
     return;
@@ -274,7 +280,8 @@ export function continueUndo(
   picks: readonly Assignment[],
 ): void {
   applyStepUndone(app, before, (task, { status, error, step, from: earliestUndoneStep = step }) => {
-    const retryStep = earliestUndoneStep === null ? null : chooseRetryStep(app, task, earliestUndoneStep);
+    const retryStep =
+      earliestUndoneStep === null ? null : chooseRetryStep(app, task, earliestUndoneStep);
     const ending = {
       picks,
       isUndone: true as const,
@@ -322,7 +329,8 @@ function leaveConversation(
   const text = describeEnd(task, ending.error);
   // After a completed task, a note about calls would come between the answer and the `ended` event.
   // So the next step to start reports any remaining changes.
-  const withCallReport = task.status === "completed" ? before : reportEarlyEnd(app, before, task, ending);
+  const withCallReport =
+    task.status === "completed" ? before : reportEarlyEnd(app, before, task, ending);
   const conversation = app.append(
     { ...withCallReport, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },

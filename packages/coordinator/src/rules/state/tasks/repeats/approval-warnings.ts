@@ -61,7 +61,11 @@ export function indexCallOfTool(app: Application, newCall: PlacedEffect): void {
 }
 
 /** Lists a new approval, and returns it with its warnings. */
-export function indexApproval(app: Application, newApproval: PlacedEffect, digest: string): EffectRecord {
+export function indexApproval(
+  app: Application,
+  newApproval: PlacedEffect,
+  digest: string,
+): EffectRecord {
   const { tx } = app;
   const root = findRootTask(tx, newApproval.task);
   const addTo = (list: string): readonly PlacedEffect[] => {
@@ -74,8 +78,13 @@ export function indexApproval(app: Application, newApproval: PlacedEffect, diges
   const holder = findKeyHolder(tx, newApproval, readEqualCallsOfChat(tx, root, digest));
   // The approval of another try of the same call has no `toolCall`, and its arguments are fixed.
   const isNewCall = newApproval.effect.toolCall !== undefined;
-  const effect = isNewCall ? proposeEdit(newApproval.effect, holder?.effect.edit) : newApproval.effect;
-  return { ...addWarnings(app, root, { ...newApproval, effect }), ...(isAskedTwice && { isAskedTwice }) };
+  const effect = isNewCall
+    ? proposeEdit(newApproval.effect, holder?.effect.edit)
+    : newApproval.effect;
+  return {
+    ...addWarnings(app, root, { ...newApproval, effect }),
+    ...(isAskedTwice && { isAskedTwice }),
+  };
 }
 
 /**
@@ -141,8 +150,17 @@ export function updateOpenApprovals(
  */
 function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEffect): EffectRecord {
   const { tx } = app;
-  const { earlierCalls: _earlier, recent: _recent, promisedKeys, ...approval } = openApproval.effect;
-  const equalCalls = readEqualCallsOfChat(tx, root, (approval.edit ?? approval.equality)?.digest ?? "");
+  const {
+    earlierCalls: _earlier,
+    recent: _recent,
+    promisedKeys,
+    ...approval
+  } = openApproval.effect;
+  const equalCalls = readEqualCallsOfChat(
+    tx,
+    root,
+    (approval.edit ?? approval.equality)?.digest ?? "",
+  );
   const usesPromisedKey = (call: ListedCall): boolean =>
     usesKey(call) && listKeys(app, call).some((key) => promisedKeys?.includes(key));
   const callWithSameKey =
@@ -160,7 +178,10 @@ function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEff
     .sort(compareStarts)
     .filter((call, i, all) => call === callWithSameKey || i >= all.length - CALLS_SHOWN);
   // A repeat of a tool with `effect: false` takes over one key after the other.
-  const keys = [...(promisedKeys ?? []), ...(callWithSameKey ? listKeys(app, callWithSameKey) : [])];
+  const keys = [
+    ...(promisedKeys ?? []),
+    ...(callWithSameKey ? listKeys(app, callWithSameKey) : []),
+  ];
   if (calls.length === 0) return approval;
 
   // With older `defaults`, the question keeps its wording and lists no recent calls, unless
@@ -173,7 +194,9 @@ function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEff
     ...(keys.length > 0 && { promisedKeys: [...new Set(keys)] }),
     ...(callsInEffect.length > 0 && { earlierCalls: callsInEffect.map(toEarlierCall) }),
     recent: {
-      calls: calls.map((call) => toRecentCall(call, call === callWithSameKey, callsInEffect.includes(call))),
+      calls: calls.map((call) =>
+        toRecentCall(call, call === callWithSameKey, callsInEffect.includes(call)),
+      ),
       isInQuestion: listsRecentCalls || approval.edit !== undefined || calls.some(isRisky),
     },
   };

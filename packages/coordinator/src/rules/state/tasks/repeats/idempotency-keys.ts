@@ -74,7 +74,8 @@ export function chooseKey(
   const holder = findKeyHolder(app.tx, newCall, candidates);
   if (holder !== undefined) return takeOverKey(app, newCall, holder);
 
-  const callUsingKey = findKeyBorrower(app.tx, newCall, candidates) ?? findPromisedCall(app, newCall, candidates);
+  const callUsingKey =
+    findKeyBorrower(app.tx, newCall, candidates) ?? findPromisedCall(app, newCall, candidates);
   if (callUsingKey === undefined) return effect;
   const sharing: EffectRecord = { ...effect, key: getKey(app, callUsingKey), sharesKey: true };
   return shareKey(app, { ...newCall, effect: sharing }, callUsingKey);

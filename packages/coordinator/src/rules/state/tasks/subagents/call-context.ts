@@ -111,7 +111,10 @@ function readCallerFacts(
   const callerFacts = Object.fromEntries(
     Object.entries(view.facts()).map(([name, { value }]) => [name, value]),
   );
-  return { ...omitUserFacts(tx, caller, callerFacts), ...omitCallerFacts(tx, caller, view, recalled) };
+  return {
+    ...omitUserFacts(tx, caller, callerFacts),
+    ...omitCallerFacts(tx, caller, view, recalled),
+  };
 }
 
 function omitCallerFacts(
@@ -125,7 +128,9 @@ function omitCallerFacts(
   return omitUserFacts(
     tx,
     caller,
-    Object.fromEntries(Object.entries(recalled).filter(([name]) => !Object.hasOwn(callerFacts, name))),
+    Object.fromEntries(
+      Object.entries(recalled).filter(([name]) => !Object.hasOwn(callerFacts, name)),
+    ),
   );
 }
 
@@ -135,7 +140,9 @@ function omitCallerFacts(
  */
 function omitUserFacts(tx: StateReader, caller: TaskRecord, facts: FactsDelta): FactsDelta {
   const userFactNames = listUserFactNames(tx, caller, facts);
-  return Object.fromEntries(Object.entries(facts).filter(([name]) => !userFactNames.includes(name)));
+  return Object.fromEntries(
+    Object.entries(facts).filter(([name]) => !userFactNames.includes(name)),
+  );
 }
 
 function toSharedFacts(values: FactsDelta): SharedFactsRecord {

@@ -48,7 +48,8 @@ export function collectCallerMessages(
         : `${event.text}… [only the beginning of ${body.bytes} bytes is shown]`;
     if ((text === "" && files === undefined) || type === "ended") continue;
     bytesLeft -= utf8Length(text) + utf8Length(messages ?? "");
-    if (bytesLeft < 0 || copiedMessages.length >= limits.OBSERVATIONS_MAX - 1) return [omissionNote, ...copiedMessages];
+    if (bytesLeft < 0 || copiedMessages.length >= limits.OBSERVATIONS_MAX - 1)
+      return [omissionNote, ...copiedMessages];
     copiedMessages.unshift({
       by,
       text,

@@ -176,5 +176,10 @@ function detachEvent(event: TranscriptEvent): readonly CopiedEvent[] {
   if (event.body !== undefined) return portableMessages.length === messages.length ? [event] : [];
   return portableMessages.length === 0
     ? []
-    : [{ ...event, text: encodeRound(portableMessages.map(({ model: _, ...message }) => message)) }];
+    : [
+        {
+          ...event,
+          text: encodeRound(portableMessages.map(({ model: _, ...message }) => message)),
+        },
+      ];
 }

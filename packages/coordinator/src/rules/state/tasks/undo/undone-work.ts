@@ -132,7 +132,9 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
   });
   if (toUndo.length === 0 && allEffects.some(isExternalCall)) return undefined;
   const revertedNames = new Set(toUndo.flatMap(({ effect }) => listFactNames(effect)));
-  const remainingEffects = allEffects.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
+  const remainingEffects = allEffects.filter(
+    (effect) => !canUndo(tx, effect) && effect.undone !== true,
+  );
   return {
     n,
     sees: toUndo[0]?.sees,
@@ -188,7 +190,12 @@ function walkFacts(
       else changedLater.add(name);
     }
   }
-  return { ...progress, left: changeNumber, earlier: [...valuesToRestore], touched: [...changedLater] };
+  return {
+    ...progress,
+    left: changeNumber,
+    earlier: [...valuesToRestore],
+    touched: [...changedLater],
+  };
 }
 
 /** The values to restore. Null deletes a fact: it had no value, or that value was undone too. */
@@ -201,7 +208,8 @@ function collectEarlierFacts(
   const valuesToRestore = new Map(walk.earlier);
   // Another task may have changed facts since the walk began. Those stay as they are.
   for (let changeNumber = factChanges; changeNumber > walk.from; changeNumber--)
-    for (const [name] of readFactChange(tx, id, changeNumber)?.before ?? []) valuesToRestore.delete(name);
+    for (const [name] of readFactChange(tx, id, changeNumber)?.before ?? [])
+      valuesToRestore.delete(name);
   return new Map(
     [...valuesToRestore].map(([name, fact]) => [
       name,

@@ -106,7 +106,13 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
  * idempotency key.
  */
 function markAsFailed(effect: EffectRecord): EffectRecord {
-  const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...withoutKeyHistory } = effect;
+  const {
+    doubt: _doubt,
+    isWatchDoubt: _watch,
+    keyUse: _use,
+    writes: _writes,
+    ...withoutKeyHistory
+  } = effect;
   // `isSpent` means that the call has no retries left.
   return { ...withoutKeyHistory, isSpent: true, errorKind: "final" };
 }

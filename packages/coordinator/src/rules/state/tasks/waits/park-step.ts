@@ -182,7 +182,8 @@ export function resumeStep(
   // delay.
   const resumesAtOnce =
     mustRepeatCall || newResults.some(({ call }) => call === undefined) || !awaitsSubagents;
-  const delayMs = REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, address).count / EFFECTS_PER_DELAY);
+  const delayMs =
+    REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, address).count / EFFECTS_PER_DELAY);
   const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
   const next: Member = resumesAtOnce ? ready : { ...ready, awaits: true, retryAt: replayAt };
   resumeTask(app, replaceMember(task, next), picks);

@@ -33,7 +33,9 @@ export function describeStop(
   const excerptStart = Math.max(0, countCommonPrefix(recordedInput, newInput) - LEAD_LENGTH);
   const paragraphs = [command.question ?? ""];
   if (recorded)
-    paragraphs.push(`Recorded (effect ${n}): ${recorded.name} ${excerpt(recordedInput, excerptStart)}`);
+    paragraphs.push(
+      `Recorded (effect ${n}): ${recorded.name} ${excerpt(recordedInput, excerptStart)}`,
+    );
   if (call) paragraphs.push(`Now: ${call.name} ${excerpt(newInput, excerptStart)}`);
 
   // `group` is a fingerprint of the cause. Stops get the same one if the same edit has caused them,
