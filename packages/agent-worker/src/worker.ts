@@ -41,7 +41,7 @@ import { CoordinatorDirectory, discoverCluster } from "./process/cluster/coordin
 import { LeaderLink } from "./process/cluster/leader-link.ts";
 import { ModelQueue } from "./process/cluster/model-queue.ts";
 import { TextSharer } from "./process/cluster/text-sharer.ts";
-import { transcriptSource } from "./process/cluster/transcript-source.ts";
+import { createTranscriptReader } from "./process/cluster/transcript-source.ts";
 import type { WorkerHealth } from "./process/http/worker-http.ts";
 import { serveWorkerHttp, type WorkerHttp } from "./process/http/worker-http.ts";
 import { PrometheusMetrics } from "./process/http/worker-metrics.ts";
@@ -215,7 +215,7 @@ async function start(
     soon: endOfTurn,
   });
   closers.push(() => modelQueue.close());
-  wiring.connect(pool, transcriptSource(bus, PROCESS_CLOCK, directory), modelQueue);
+  wiring.connect(pool, createTranscriptReader(bus, PROCESS_CLOCK, directory), modelQueue);
   const http = await startHttpServer(options, metrics, directory, () => ({
     // A worker that waits for its cluster is healthy. One whose NATS credentials keep being
     // rejected is not, because only a restart brings new ones.

@@ -404,8 +404,8 @@ describe("triad up refuses", () => {
   });
 
   it("to start while another `up` is starting the cluster", async () => {
-    const { takeUpLock } = await import("../src/cluster/up-lock.ts");
-    using _held = takeUpLock(files.lockFile);
+    const { acquireDataDirLock } = await import("../src/cluster/up-lock.ts");
+    using _held = acquireDataDirLock(files.lockFile);
     const ran = await triad(...upArgs());
     expect([ran.code, ran.err]).toEqual([
       1,

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { ClusterFiles } from "../src/cluster/cluster-files.ts";
 import { type OneProcessOptions, startOneProcess } from "../src/cluster/one-process.ts";
 import { type RestoreRequest, restoreCluster } from "../src/cluster/restored-cluster.ts";
-import { takeUpLock } from "../src/cluster/up-lock.ts";
+import { acquireDataDirLock } from "../src/cluster/up-lock.ts";
 import { identityOf } from "../src/processes/process-identity.ts";
 import { writeState } from "../src/supervisor/state-file.ts";
 
@@ -31,7 +31,7 @@ it("triad dev keeps the state file of a running cluster, and releases its own lo
 it("a second restore keeps the work and the lock of the first", async () => {
   const files = createDataDir();
   const staging = join(files.dataDir, "restoring");
-  using _lock = takeUpLock(files.lockFile);
+  using _lock = acquireDataDirLock(files.lockFile);
   mkdirSync(staging);
 
   await expect(restoreCluster(files, {} as RestoreRequest)).rejects.toMatchObject(IN_USE);

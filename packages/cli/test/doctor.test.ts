@@ -15,7 +15,7 @@ import { NatsServer } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ClusterFiles, mintIdentity } from "../src/cluster/cluster-files.ts";
 import { checkServers, judgeServer } from "../src/doctor/bus.ts";
-import { type CoordinatorLook, judgeCluster, lookAt } from "../src/doctor/cluster.ts";
+import { type CoordinatorProbe, judgeCluster, lookAt } from "../src/doctor/cluster.ts";
 import { checkDisk, judgeDisk, percentile } from "../src/doctor/disk.ts";
 import { type Finding, sizeText } from "../src/doctor/finding.ts";
 import { checkPorts, judgeClock, judgeMemory, judgeOpenFiles } from "../src/doctor/machine.ts";
@@ -240,7 +240,7 @@ const view = (more: Partial<ClusterView> = {}): ClusterView => ({
   tasks: { running: 0, completed: 0, failed: 0 },
   ...more,
 });
-const look = (id: string, more: Partial<CoordinatorLook> = {}): CoordinatorLook => ({
+const look = (id: string, more: Partial<CoordinatorProbe> = {}): CoordinatorProbe => ({
   http: `http://${id}`,
   view: view(),
   version: "1.0.0",
@@ -250,7 +250,7 @@ const look = (id: string, more: Partial<CoordinatorLook> = {}): CoordinatorLook 
 const { view: _, ...silent } = look("c3", { problem: "ECONNREFUSED" });
 
 describe("the doctor's check of a cluster", () => {
-  const worst = (looks: readonly CoordinatorLook[]): string[] =>
+  const worst = (looks: readonly CoordinatorProbe[]): string[] =>
     short(judgeCluster(looks)).filter((line) => !line.endsWith(" ok"));
 
   it("reports a healthy cluster as ok", () => {
@@ -263,8 +263,8 @@ describe("the doctor's check of a cluster", () => {
   });
 
   it("finds each kind of problem", () => {
-    const with3 = (third: CoordinatorLook): CoordinatorLook[] => [look("c1"), look("c2"), third];
-    const seen = (more: Partial<ClusterView>): CoordinatorLook[] =>
+    const with3 = (third: CoordinatorProbe): CoordinatorProbe[] => [look("c1"), look("c2"), third];
+    const seen = (more: Partial<ClusterView>): CoordinatorProbe[] =>
       ["c1", "c2", "c3"].map((id) => look(id, { view: view(more) }));
     expect(worst(with3(silent))).toEqual(["cluster warn"]);
     expect(worst([look("c1"), silent, silent])).toEqual(["cluster fail"]);

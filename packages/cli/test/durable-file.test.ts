@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { writeWhole } from "../src/files/durable-file.ts";
+import { writeFileAtomically } from "../src/files/durable-file.ts";
 
 const MODULE = join(import.meta.dirname, "..", "src", "files", "durable-file.ts");
 
@@ -13,13 +13,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-describe("writeWhole", () => {
+describe("writeFileAtomically", () => {
   it("keeps the old file if there is not enough space for the new one", () => {
     const file = join(folder, "a.json");
-    writeWhole(file, "before", { sync: true });
+    writeFileAtomically(file, "before", { sync: true });
     // A limit on the file size simulates a full disk: the first write stores what fits, and the
     // next one fails.
-    const text = `const { writeWhole } = await import(${JSON.stringify(MODULE)}); writeWhole(${JSON.stringify(file)}, "x".repeat(4096), { sync: false });`;
+    const text = `const { writeFileAtomically } = await import(${JSON.stringify(MODULE)}); writeFileAtomically(${JSON.stringify(file)}, "x".repeat(4096), { sync: false });`;
     const script = `trap '' XFSZ; ulimit -f 1; exec "$0" --input-type=module --eval "$1"`;
     const ran = spawnSync("bash", ["-c", script, process.execPath, text], {
       encoding: "utf8",
@@ -33,7 +33,7 @@ describe("writeWhole", () => {
 
   it("leaves no temporary file if it fails", () => {
     mkdirSync(join(folder, "b"));
-    expect(() => writeWhole(join(folder, "b"), "x", { sync: false })).toThrow();
+    expect(() => writeFileAtomically(join(folder, "b"), "x", { sync: false })).toThrow();
     expect(readdirSync(folder)).toEqual(["b"]);
   });
 });

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { unheldLevel } from "../src/commands/project/dev.ts";
+import { warnOfIgnoredHoldLevel } from "../src/commands/project/dev.ts";
 import { loadEnvFile, loadNamedEnvFiles, unreadEnvFile } from "../src/settings/env-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-env-"));
@@ -83,5 +83,7 @@ it.each([
   [{ TRIAD_HOLD_LEVEL: "0" }, { holdLevel: true }, []],
   [{}, {}, []],
 ])("triad dev says whether it ignores a held level: %j, %j", (env, config, said) => {
-  expect(unheldLevel({ env, file: config }).map((line) => line.split(":")[0])).toEqual(said);
+  expect(warnOfIgnoredHoldLevel({ env, file: config }).map((line) => line.split(":")[0])).toEqual(
+    said,
+  );
 });

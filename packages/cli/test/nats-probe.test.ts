@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
-import { probeNats, shownNatsUrl } from "../src/nats/nats-probe.ts";
+import { probeNats, redactNatsUrl } from "../src/nats/nats-probe.ts";
 import { chooseNatsPort, findNatsServer } from "../src/nats/nats-server.ts";
 import { portFree, portServed } from "../src/nats/ports.ts";
 import { eventually } from "./eventually.ts";
@@ -107,6 +107,6 @@ describe("the nats-server that `up` starts", () => {
   });
 
   it("has an address that is shown without credentials", () => {
-    expect(shownNatsUrl("nats://anna:secret@a:4222")).toBe("nats://a:4222");
+    expect(redactNatsUrl("nats://anna:secret@a:4222")).toBe("nats://a:4222");
   });
 });

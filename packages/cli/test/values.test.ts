@@ -6,7 +6,7 @@ import {
   parseHttpUrl,
   parseNatsUrl,
   parseRequirement,
-  parseWhole,
+  parseIntegerInRange,
 } from "../src/settings/values.ts";
 
 const readOf = <T>(parsed: { ok: true; value: T } | { ok: false; problem: string }): T | string =>
@@ -98,9 +98,9 @@ describe("a requirement", () => {
 
 describe("a number or an address", () => {
   it("is refused if it is not a whole number in its range", () => {
-    expect(parseWhole("7", 1, 9)).toEqual({ ok: true, value: 7 });
+    expect(parseIntegerInRange("7", 1, 9)).toEqual({ ok: true, value: 7 });
     for (const word of ["", "three", "0", "10", "-1", "1.0", "0x1", "1e0", " 1", "١"])
-      expect(parseWhole(word, 1, 9).ok, word).toBe(false);
+      expect(parseIntegerInRange(word, 1, 9).ok, word).toBe(false);
   });
 
   it("is refused if it is no valid address, without repeating a password", () => {

@@ -5,7 +5,7 @@
 import { type ErrorCode, TriadError, untilStopped, withUniqueKeys } from "@triad/protocol";
 import { pino } from "pino";
 import type { CoordinatorOptions } from "./config.ts";
-import { namedStoreError } from "./log/disk/state-check.ts";
+import { translateStoreError } from "./log/disk/state-check.ts";
 import { stateFolder } from "./log/disk/state-folder.ts";
 import { startCoordinator } from "./node.ts";
 
@@ -37,7 +37,7 @@ export async function runCoordinatorProcess(options: CoordinatorOptions): Promis
     pino.destination({ sync: true }),
   );
   const end = (error: Error, unnamed: ErrorCode): void => {
-    const named = namedStoreError(stateFolder(options.dataDir), error);
+    const named = translateStoreError(stateFolder(options.dataDir), error);
     const code = named instanceof TriadError ? named.code : unnamed;
     log.fatal(
       { code, error: named instanceof Error ? named.message : error.message, stack: error.stack },

@@ -40,7 +40,7 @@ export const coordinators: Coordinators = new Coordinators(baseUrl);
 export const tokenWanted: Store<string | undefined> = new Store<string | undefined>(undefined);
 
 /** Shows the sign-in form. The first reason is kept, because more rejected requests follow it. */
-export function keepOut(why: string): void {
+export function requireSignIn(why: string): void {
   if (tokenWanted.value === undefined) tokenWanted.set(why);
 }
 
@@ -106,7 +106,7 @@ async function fetchWithFailover<T>(
       lastError = result.refused;
       if (lastError.status === 401) {
         if (await renewed(sentToken)) continue;
-        keepOut(
+        requireSignIn(
           sentToken === undefined
             ? ""
             : hasSignedIn()

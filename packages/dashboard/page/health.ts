@@ -228,7 +228,7 @@ export const sumSamples = (samples: readonly Sample[], of: (sample: Sample) => n
  * Tasks that need a person, apart from the questions that the page shows. `samples` covers the last
  * ten minutes.
  */
-export function tasksInNeed(
+export function listTaskProblems(
   { sample, cluster }: OverviewView,
   samples: readonly Sample[],
 ): readonly Need[] {

@@ -13,7 +13,7 @@ import type {
 } from "@triad/protocol/words";
 import { coordinators, RequestError, tokenWanted } from "./cluster.ts";
 import { eventsOf } from "./event-source.ts";
-import { learnReader } from "./reader.ts";
+import { loadCurrentUser } from "./reader.ts";
 import { joined, SAMPLES_KEPT } from "./samples.ts";
 import { Store } from "./store.ts";
 
@@ -129,7 +129,7 @@ export async function followCluster(): Promise<void> {
     // coordinators that don't answer.
     let streamSource = coordinators.current;
     let error: RequestError | undefined;
-    void learnReader();
+    void loadCurrentUser();
     try {
       const { signal } = new AbortController();
       for await (const event of eventsOf("/v1/events?brief=true", {

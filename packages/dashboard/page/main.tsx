@@ -2,16 +2,16 @@
 import "./styles/page.css";
 import { render } from "preact";
 import { App } from "./app.tsx";
-import { keepOut } from "./cluster.ts";
+import { requireSignIn } from "./cluster.ts";
 import { followCluster } from "./live.ts";
 import { followQuestions } from "./open-questions.ts";
 import { sendNotices } from "./parts/frame/notices.tsx";
-import { comeBack } from "./session.ts";
+import { completeSignIn } from "./session.ts";
 
 const container = document.getElementById("page");
 if (container === null) throw new Error("index.html has no #page");
-await comeBack().catch((error: unknown) =>
-  keepOut(error instanceof Error ? error.message : String(error)),
+await completeSignIn().catch((error: unknown) =>
+  requireSignIn(error instanceof Error ? error.message : String(error)),
 );
 container.textContent = "";
 render(<App />, container);

@@ -3,7 +3,7 @@
  * only the actions that those permissions allow.
  */
 import type { CallerIdentity, Right } from "@triad/protocol/words";
-import { ask, keepOut, RequestError } from "./cluster.ts";
+import { ask, requireSignIn, RequestError } from "./cluster.ts";
 import { Store, useStore } from "./store.ts";
 
 /** Undefined until `/v1/me` has responded. */
@@ -17,15 +17,15 @@ export const reader: Store<CallerIdentity | undefined> = new Store<CallerIdentit
  */
 const ANYBODY: CallerIdentity = { who: "", can: ["operate"] };
 
-export async function learnReader(): Promise<void> {
+export async function loadCurrentUser(): Promise<void> {
   if (reader.value !== undefined && reader.value !== ANYBODY) return;
   try {
     const me = await ask<CallerIdentity>("/v1/me");
     if (me.user === undefined) reader.set(me);
-    else keepOut(`The dashboard needs the right "read", which ${me.who} lacks.`);
+    else requireSignIn(`The dashboard needs the right "read", which ${me.who} lacks.`);
   } catch (error) {
     const status = error instanceof RequestError ? error.status : 0;
-    if (status === 403) keepOut(error instanceof Error ? error.message : "");
+    if (status === 403) requireSignIn(error instanceof Error ? error.message : "");
     else if (status !== 401) reader.set(ANYBODY);
   }
 }

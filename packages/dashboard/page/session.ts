@@ -89,7 +89,7 @@ function redirectTo(url: string, parameters: Readonly<Record<string, string>>): 
  * Handles the OAuth callback, if this page load is one. The check of `state` prevents login CSRF.
  * @throws Error that says why the user is not signed in
  */
-export async function comeBack(): Promise<void> {
+export async function completeSignIn(): Promise<void> {
   const callbackParams = new URLSearchParams(location.search);
   const state = callbackParams.get("state");
   if (state === null) return;

@@ -121,7 +121,7 @@ export function withUpdates(rows: Rows, updates: readonly TaskRow[], filter: Fil
 }
 
 /** Moves the waiting tasks to the top of the list. */
-export function letIn(rows: Rows): Rows {
+export function showNewTasks(rows: Rows): Rows {
   return { ...rows, shown: [...rows.waiting, ...rows.shown], waiting: [] };
 }
 
@@ -151,7 +151,7 @@ export function withPage(
 }
 
 /** Adds updates to the buffer, keeping the latest of each task and at most WAITING_MAX. */
-export function heardMore(
+export function bufferUpdates(
   bufferedUpdates: ReadonlyMap<string, TaskRow>,
   updates: readonly TaskRow[],
 ): ReadonlyMap<string, TaskRow> {

@@ -44,7 +44,11 @@ function rankAgents(rows: readonly AgentDay[]): readonly string[] {
     .map(({ agent }) => agent);
 }
 
-export function arrangeUsage(rows: readonly AgentDay[], days: number, now: number): UsageSeries {
+export function buildUsageSeries(
+  rows: readonly AgentDay[],
+  days: number,
+  now: number,
+): UsageSeries {
   const ranked = rankAgents(rows);
   const agents = ranked.length > AGENTS_MAX + 1 ? ranked.slice(0, AGENTS_MAX) : ranked;
   const otherAgents = ranked.length - agents.length;

@@ -11,7 +11,7 @@ import {
   faultsOf,
   healthOf,
   isCompared,
-  tasksInNeed,
+  listTaskProblems,
   unreachable,
 } from "../page/health.ts";
 
@@ -81,7 +81,7 @@ function overview(
 }
 
 const keysOf = (view: OverviewView, samples: readonly Sample[] = []): readonly string[] =>
-  [...faultsOf(view), ...tasksInNeed(view, samples)].map(({ key }) => key);
+  [...faultsOf(view), ...listTaskProblems(view, samples)].map(({ key }) => key);
 
 describe("the health of a cluster", () => {
   it("is described in one sentence", () => {

@@ -7,8 +7,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   fits,
-  heardMore,
-  letIn,
+  bufferUpdates,
+  showNewTasks,
   NO_ROWS,
   type Rows,
   withPage,
@@ -55,7 +55,7 @@ describe("the rows of the task list", () => {
             .map((n) => `t-${n}`)
             .sort(),
         );
-        const all = letIn(after);
+        const all = showNewTasks(after);
         expect(new Set(ids(all.shown)).size).toBe(all.shown.length);
         expect(all.waiting).toEqual([]);
       }),
@@ -71,7 +71,7 @@ describe("the rows of the task list", () => {
   });
 
   it("keep news that arrived while a page was being loaded", () => {
-    const heard = heardMore(new Map([["t-1", rowOf(1)]]), [rowOf(1, "completed"), rowOf(9)]);
+    const heard = bufferUpdates(new Map([["t-1", rowOf(1)]]), [rowOf(1, "completed"), rowOf(9)]);
     const rows = withPage(NO_ROWS, [rowOf(2), rowOf(1)], true, [...heard.values()], ALL);
     expect(rows.shown.map(({ status }) => status)).toEqual(["running", "completed"]);
     expect(ids(rows.waiting)).toEqual(["t-9"]);
@@ -105,12 +105,12 @@ describe("the rows of the task list", () => {
       isBehind: false,
       waiting: { length: 500 },
     });
-    expect(letIn(withUpdates(listOf([]), many, ALL))).toMatchObject({
+    expect(showNewTasks(withUpdates(listOf([]), many, ALL))).toMatchObject({
       isBehind: true,
       shown: { length: 500 },
     });
     expect(
-      withPage(NO_ROWS, [], true, [...heardMore(new Map(), many).values()], ALL).isBehind,
+      withPage(NO_ROWS, [], true, [...bufferUpdates(new Map(), many).values()], ALL).isBehind,
     ).toBe(true);
   });
 

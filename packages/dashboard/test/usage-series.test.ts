@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { arrangeUsage, findAxisTop } from "../page/usage-series.ts";
+import { buildUsageSeries, findAxisTop } from "../page/usage-series.ts";
 
 const NOW = Date.parse("2027-03-31T12:00:00Z");
 const createRow = (daysAgo: number, agent: string, tasks: number, costUsd = 0) => {
@@ -13,14 +13,14 @@ it.each([
   [365, 53],
 ])("%d days have %d bars, which lose no task", (days, count) => {
   const rows = [createRow(0, "a", 2), createRow(days - 1, "b", 3)];
-  const { bars } = arrangeUsage(rows, days, NOW);
+  const { bars } = buildUsageSeries(rows, days, NOW);
   expect(bars).toHaveLength(count);
   expect(bars.flatMap(({ parts }) => parts).reduce((sum, { tasks }) => sum + tasks, 0)).toBe(5);
 });
 
 it("names the busiest and the most expensive agents, and sums up the others", () => {
   const busy = Array.from({ length: 40 }, (_, n) => createRow(0, `agent${n}`, n + 1));
-  const series = arrangeUsage([...busy, createRow(0, "expensive", 1, 9)], 7, NOW);
+  const series = buildUsageSeries([...busy, createRow(0, "expensive", 1, 9)], 7, NOW);
   expect(series.agents.slice(0, 2)).toEqual(["expensive", "agent39"]);
   expect([series.otherAgents, series.totals.at(-1)?.tasks]).toEqual([35, (35 * 36) / 2]);
 });

@@ -187,7 +187,7 @@ const clerk = (name: string, examples: readonly string[]): AgentConfig =>
     name,
     prompt,
     examples,
-    step: (turn) => turn.finish({ output: name, facts: { askedOf: name } }),
+    step: (turn) => turn.finish({ output: name, facts: { toQuestionProps: name } }),
   });
 
 const reciter: AgentConfig = defineAgent({

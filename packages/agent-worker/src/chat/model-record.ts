@@ -76,7 +76,7 @@ export const listStreamParts = ({ stream = [], content }: ModelRecord): readonly
   stream.map((part) => (typeof part === "number" ? (content[part] as Part) : part));
 
 /** A model of the specification `v2` has plain numbers. */
-export function countTokensOf({ usage }: ModelRecord): TokenCounts {
+export function readRecordedTokenCounts({ usage }: ModelRecord): TokenCounts {
   const { inputTokens, outputTokens, cachedInputTokens = 0 } = Object(usage);
   return {
     tokensIn: Number(inputTokens?.total ?? inputTokens) || 0,

@@ -5,7 +5,7 @@ import { serveJob } from "../subprocess/serve-job.ts";
 import { documentText, whyUnreadable } from "./document-text.ts";
 
 async function converted({ of, bytes }: Conversion): Promise<Converted> {
-  if (of === "picture") return (await import("./picture.ts")).picturesOf(bytes);
+  if (of === "picture") return (await import("./picture.ts")).convertToPictures(bytes);
   const text = await documentText(of, bytes);
   const { textLengthMax } = CONVERSION;
   if (text.length <= textLengthMax) return { kind: "text", text };

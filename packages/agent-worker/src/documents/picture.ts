@@ -22,7 +22,7 @@ const scaleDown = (picture: Sharp, height: number = sideMax): Sharp =>
   picture.resize({ width: sideMax, height, fit: "inside", withoutEnlargement: true });
 
 /** Returns one picture, or several for a multi-page TIFF or a very tall picture. */
-export async function picturesOf(bytes: Uint8Array): Promise<Converted> {
+export async function convertToPictures(bytes: Uint8Array): Promise<Converted> {
   const { default: sharp } = await import("sharp");
   if (isHeic(bytes)) {
     const { width, height, data } = await (await import("heic-decode")).default({ buffer: bytes });

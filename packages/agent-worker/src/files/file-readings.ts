@@ -8,7 +8,7 @@
 import { PICTURE_TYPES } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
 import { CONVERSION, type Conversion, type Converted, MIB } from "./conversion.ts";
-import { encodingOf, isUndecided } from "./text-encoding.ts";
+import { detectTextEncoding, isUndecided } from "./text-encoding.ts";
 import { pageOf, type TextPage } from "./text-page.ts";
 
 export interface FilePart {
@@ -103,7 +103,7 @@ export async function pageAt(
   if (start + bytesMax < head.length || head.length === total)
     return pageOf(head.subarray(start), encoding, start, bytesMax);
   const { bytes } = await source.part(id, start);
-  const pageEncoding = isUndecided(head, encoding) ? await encodingOf(bytes) : undefined;
+  const pageEncoding = isUndecided(head, encoding) ? await detectTextEncoding(bytes) : undefined;
   return pageOf(bytes, pageEncoding ?? encoding, start, bytesMax);
 }
 
@@ -130,7 +130,7 @@ async function read(source: FileSource, id: string): Promise<Reading> {
     );
   // The stored type of a text in another encoding than UTF-8 can be anything.
   const isPlain = type === "text/plain";
-  const encoding = (await encodingOf(head)) ?? (isPlain ? "utf-8" : undefined);
+  const encoding = (await detectTextEncoding(head)) ?? (isPlain ? "utf-8" : undefined);
   if (encoding === undefined)
     return unreadable(
       `it is ${type === "application/octet-stream" ? "binary data of an unknown kind" : `of the type ${type}`}, and only texts, documents and pictures are shown to you`,

@@ -27,7 +27,7 @@ export const decoded = (bytes: Uint8Array, encoding: string): string =>
  * @param bytes the beginning of a file, or any piece that begins with a character
  * @returns a name for TextDecoder, or undefined if this is no text
  */
-export async function encodingOf(bytes: Uint8Array): Promise<string | undefined> {
+export async function detectTextEncoding(bytes: Uint8Array): Promise<string | undefined> {
   const start = Buffer.from(bytes.subarray(0, 3)).toString("hex");
   const [bomEncoding] = BYTE_ORDER_MARKS.find(([, hex]) => start.startsWith(hex)) ?? [];
   const encoding =

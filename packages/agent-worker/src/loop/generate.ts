@@ -13,7 +13,7 @@ import type { Generated, GeneratedToolCall, GenerateOptions } from "../authoring
 import { mayHaveHappened } from "../effects/outcome/unknown-outcome.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
 import type { Model, ModelRequest } from "../model.ts";
-import { callModel, type GenerationPorts, type ModelOrder } from "../models/call-model.ts";
+import { callModel, type GenerationPorts, type ModelInvocation } from "../models/call-model.ts";
 import { type RoundRequest, RoundRequests } from "../models/compat/round-requests.ts";
 import { assertHasText } from "../models/early-end.ts";
 import { addFileReader, type ReadableFileList } from "../models/file-reader.ts";
@@ -174,7 +174,7 @@ async function requestResponse(
       // outcome.
       const mayRepeat = (error: unknown): boolean =>
         call.onDoubt === "sameKey" || !mayHaveHappened(error);
-      const buildOrder = ({ keySuffix }: ModelTry, model: Model): ModelOrder => ({
+      const buildOrder = ({ keySuffix }: ModelTry, model: Model): ModelInvocation => ({
         request: {
           ...ports.settings,
           ...requestFor(model),

@@ -15,7 +15,12 @@ import type { AgentDefinition } from "../authoring/definition.ts";
 import type { Turn } from "../authoring/turn.ts";
 import { beforeNote } from "../core/index.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
-import { callModel, type GenerationPorts, isEmpty, type ModelOrder } from "../models/call-model.ts";
+import {
+  callModel,
+  type GenerationPorts,
+  isEmpty,
+  type ModelInvocation,
+} from "../models/call-model.ts";
 import { createFilterError } from "../models/early-end.ts";
 import type { ReadableFileList } from "../models/file-reader.ts";
 import { rotateModels } from "../models/model-list.ts";
@@ -25,7 +30,7 @@ import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts
 import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";
 import type { RoundContext, ToolSet } from "./round-context.ts";
 import { RouteCalls } from "./route-calls.ts";
-import { noteDynamicCalls, watchProviderCalls } from "./shown-calls.ts";
+import { listDynamicCalls, watchProviderCalls } from "./shown-calls.ts";
 import { SmallerRequests } from "./smaller-requests.ts";
 
 /** What is recorded beside the response. The names of the fields are stored. */
@@ -111,7 +116,7 @@ export async function callRoundModel(
       cut,
       why,
       keySuffix,
-    }: ModelTry<BuiltRequest>): Promise<ModelOrder> => {
+    }: ModelTry<BuiltRequest>): Promise<ModelInvocation> => {
       // `cut` is a smaller request, which is sent after the provider has rejected the whole one.
       const built = cut ?? (await requests.buildWhole(model.declared));
       const recordFields = {
@@ -180,7 +185,7 @@ async function createOrder(
   key: string,
   { turn, dispatch, agent, tools, ownTools, memberRound, loadHistory }: RoundCall,
   generation: GenerationPorts,
-): Promise<ModelOrder & Required<Pick<ModelOrder, "finish">>> {
+): Promise<ModelInvocation & Required<Pick<ModelInvocation, "finish">>> {
   const fileName =
     memberRound === undefined
       ? `answer-${dispatch.step}`
@@ -225,7 +230,7 @@ async function createOrder(
       const { text, toolCalls } = rename(received);
       return {
         ...(!isSummary && beforeNote(text) !== text && { isForged: true }),
-        ...noteDynamicCalls(toolCalls, tools),
+        ...listDynamicCalls(toolCalls, tools),
         ...(activeTools &&
           toolCalls.some(({ name }) => isToolSearch(tools[name])) && { searchable: activeTools }),
       };

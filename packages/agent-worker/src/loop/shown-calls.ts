@@ -11,7 +11,7 @@ import type { AnyLivePart } from "@triad/protocol/internal";
 import type { ToolSet } from "./round-context.ts";
 
 /** Lists the calls of dynamic tools, for the record of a response. */
-export function noteDynamicCalls(
+export function listDynamicCalls(
   calls: readonly ToolCall[],
   tools: ToolSet,
 ): { readonly dynamicCalls?: readonly string[] } {

@@ -53,7 +53,7 @@ export interface GenerationPorts extends ModelPorts {
 }
 
 /** A request to one model, with the options for streaming, checking and recording its response. */
-export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
+export interface ModelInvocation extends Omit<Asked, "onText" | "onPiece"> {
   readonly stream: boolean;
   /** Extra fields that are recorded together with the response. */
   readonly recorded?: object;
@@ -77,7 +77,7 @@ export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
 interface ModelCall<Cut> extends Omit<ListCall<Json, Cut>, "send"> {
   readonly tools: Readonly<Record<string, Tool>>;
   /** Builds the request for one model of the list. */
-  buildOrder(request: ModelTry<Cut>, model: Model): ModelOrder | Promise<ModelOrder>;
+  buildOrder(request: ModelTry<Cut>, model: Model): ModelInvocation | Promise<ModelInvocation>;
 }
 
 /** Returns the record of the response, which `decodeModelResponse` reads. */
@@ -201,7 +201,7 @@ function validateToolCalls(
 }
 
 interface PreparedRequest extends ReadableFileList, Pick<ShownFiles, "reader"> {
-  readonly order: ModelOrder;
+  readonly order: ModelInvocation;
   readonly tools: Readonly<Record<string, Tool>>;
 }
 
@@ -209,7 +209,7 @@ interface PreparedRequest extends ReadableFileList, Pick<ShownFiles, "reader"> {
  * Adds `read_file` to a request whose files may be cut, unless the author has a tool of that name.
  */
 function offerFileReader(
-  order: ModelOrder,
+  order: ModelInvocation,
   tools: PreparedRequest["tools"],
   { seesFiles }: Model,
   { files }: GenerationPorts,
@@ -256,7 +256,7 @@ function voidUnusableCall(call: ToolCall, { tools = [] }: ModelRequest, isCut: b
 
 async function streamResponse(
   model: Model,
-  order: ModelOrder,
+  order: ModelInvocation,
   { ports, hear: reportActivity, show }: ModelTry<unknown>,
   { ask, emit, settings }: GenerationPorts,
   meter: CallMeter,

@@ -57,7 +57,7 @@ export function identifyKey(
  * Whether a rate limit makes all calls with this key back off together. A call that backs off keeps
  * its worker, so one customer's calls could otherwise take the slots of all the others.
  */
-export const sharesPauses = (key: ModelKey | undefined): boolean =>
+export const sharesBackoff = (key: ModelKey | undefined): boolean =>
   key === undefined || (key.owner === "shared" && key.line === key.service);
 
 export const isCustomersFailure = (

@@ -24,7 +24,7 @@ import {
 import { markReached } from "../effects/retry/outages.ts";
 import type { Model } from "../model.ts";
 import { checkBudget } from "./ask-model.ts";
-import { type ModelKey, sharesPauses } from "./model-keys.ts";
+import { type ModelKey, sharesBackoff } from "./model-keys.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { ProbeRoute } from "./probe-route.ts";
 import { noteRouteWorks } from "./probes.ts";
@@ -123,7 +123,7 @@ export class ModelRetries<T, Cut> implements ModelState {
     // Only the last model of the list shares its backoff. Otherwise other calls would wait in this
     // model's queue, although their fallback is free.
     const getSharedBackoffMs = (error: unknown): number =>
-      model === call.models.at(-1) && sharesPauses(key) ? computeBackoffAfter(error, 0) : 0;
+      model === call.models.at(-1) && sharesBackoff(key) ? computeBackoffAfter(error, 0) : 0;
     this.probePorts = { ...ports, price, key, limits, getSharedBackoffMs };
     this.ports = {
       ...ports,
@@ -227,7 +227,7 @@ export class ModelRetries<T, Cut> implements ModelState {
     const { signal } = idleTimeout;
     const isFirstTry = !isProbe && this.error === undefined;
     const getSharedBackoffMs = (error: unknown): number => {
-      if (!sharesPauses(model.key)) return 0;
+      if (!sharesBackoff(model.key)) return 0;
       // A request that fails again may itself be at fault. So it makes other calls back off only if
       // probes fail too.
       const isSuspect = !isFirstTry && this.hasProbes && this.waiting !== "declined";

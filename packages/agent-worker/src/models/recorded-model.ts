@@ -20,7 +20,7 @@ import type { EffectCall } from "../effects/effect-call.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
 import { withoutFence } from "../tools/typed-answer.ts";
 import { type Billable, type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
-import { withinBudget } from "./compat/prompt-results.ts";
+import { truncatePromptResults } from "./compat/prompt-results.ts";
 import { askModels } from "./model-list.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { Candidate, ListedModel, ModelTry } from "./model-retries.ts";
@@ -139,7 +139,7 @@ async function callRecorded(
     current.setRoute(createTextRoute(loaded, mode === "stream", options));
     // A model that looks up recorded answers by their tool results needs the older way of cutting.
     const prompt = findsByResults
-      ? withinBudget(options, stepPorts.promptTokens).prompt
+      ? truncatePromptResults(options, stepPorts.promptTokens).prompt
       : parsedPrompt.fitted();
     const headers = { ...options.headers, "idempotency-key": key + keySuffix };
     const abortSignal =
@@ -240,7 +240,7 @@ function describeEffect(
       messages: parsedPrompt.garbled,
     };
   // Earlier releases identify a call by its whole prompt, and one of them may run this step too.
-  const text = stringifyWithBytes(withinBudget(options, ports.promptTokens).prompt);
+  const text = stringifyWithBytes(truncatePromptResults(options, ports.promptTokens).prompt);
   const messages = JSON.parse(text) as unknown;
   return { ...call, input: buildInput(messages), words: text, messages };
 }

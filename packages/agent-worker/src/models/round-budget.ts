@@ -59,11 +59,11 @@ export interface PlacedRound {
 }
 
 /** What the model gets of a round. It is the same object until the round is cut. */
-export interface ShownRound {
+export interface FittedRound {
   /** The same objects where a result is shown in full. */
   readonly results: readonly OutputContent[];
   /** The token limit for the model's response, if that is too long. See `truncateParts`. */
-  readonly responseLengthMax?: number;
+  readonly responseTokensMax?: number;
   readonly tokens: number;
 }
 
@@ -71,8 +71,8 @@ export interface ShownRound {
 export function fitRounds(
   placed: readonly PlacedRound[],
   tokensMax: number,
-): readonly (ShownRound | undefined)[] {
-  const fitted: (ShownRound | undefined)[] = [];
+): readonly (FittedRound | undefined)[] {
+  const fitted: (FittedRound | undefined)[] = [];
   let tokens = 0;
   for (const { round, fixed, resultTokens } of placed) {
     const tokenBudget =
@@ -91,7 +91,7 @@ export function fitRounds(
   const droppedCount = fitted.findIndex((round) => round !== undefined);
   if (droppedCount > 0 && firstWithResults !== -1)
     fitted[firstWithResults] = addOmissionNote(
-      fitted[firstWithResults] as ShownRound,
+      fitted[firstWithResults] as FittedRound,
       placed.slice(0, droppedCount),
     );
   return fitted;
@@ -99,7 +99,7 @@ export function fitRounds(
 
 /** Makes the cut of rule B2 in this file's header. Returns the tokens of the rounds that remain. */
 function compactRounds(
-  fitted: (ShownRound | undefined)[],
+  fitted: (FittedRound | undefined)[],
   placed: readonly PlacedRound[],
   tokenBudget: number,
 ): number {
@@ -110,12 +110,12 @@ function compactRounds(
   );
   let staysWhole = true;
   for (let i = fitted.length - 2; fitted[i] !== undefined; i--) {
-    const [before, { round }] = [fitted[i] as ShownRound, placed[i] as PlacedRound];
+    const [before, { round }] = [fitted[i] as FittedRound, placed[i] as PlacedRound];
     staysWhole &&= tokens + before.tokens <= tokenBudget * WHOLE_SHARE;
     const after = staysWhole
       ? before
-      : memoize(round, `brief ${before.responseLengthMax}`, () =>
-          measureRound(round, truncateToMinimum(round.results), before.responseLengthMax),
+      : memoize(round, `brief ${before.responseTokensMax}`, () =>
+          measureRound(round, truncateToMinimum(round.results), before.responseTokensMax),
         );
     if (tokens + after.tokens > keptMax) {
       fitted.fill(undefined, 0, i + 1);
@@ -127,15 +127,15 @@ function compactRounds(
   return tokens;
 }
 
-function fitNewestRound(round: SizedRound, tokenBudget: number, resultTokens: number): ShownRound {
+function fitNewestRound(round: SizedRound, tokenBudget: number, resultTokens: number): FittedRound {
   const usual = measureRound(round, truncateResults(round.results, resultTokens));
   if (usual.tokens <= tokenBudget) return usual;
-  const responseLengthMax = round.said > tokenBudget / 2 ? Math.floor(tokenBudget / 2) : undefined; // B4
+  const responseTokensMax = round.said > tokenBudget / 2 ? Math.floor(tokenBudget / 2) : undefined; // B4
   // Reserve room for the beginning of each result, which is shown even if the budget is used up.
   const minimumTokens = measureRound(
     round,
     truncateToMinimum(round.results),
-    responseLengthMax,
+    responseTokensMax,
   ).tokens;
   return measureRound(
     round,
@@ -143,27 +143,27 @@ function fitNewestRound(round: SizedRound, tokenBudget: number, resultTokens: nu
       round.results,
       Math.max(0, Math.min(resultTokens, tokenBudget - minimumTokens)),
     ),
-    responseLengthMax,
+    responseTokensMax,
   );
 }
 
 function measureRound(
   { said: responseTokens }: SizedRound,
   results: readonly OutputContent[],
-  responseLengthMax?: number,
-): ShownRound {
+  responseTokensMax?: number,
+): FittedRound {
   const tokens = results.reduce(
     (sum, result) => sum + countResultTokens(result),
-    responseLengthMax ?? responseTokens,
+    responseTokensMax ?? responseTokens,
   );
-  return { results, tokens, ...(responseLengthMax === undefined ? {} : { responseLengthMax }) };
+  return { results, tokens, ...(responseTokensMax === undefined ? {} : { responseTokensMax }) };
 }
 
 /**
  * Says which rounds were left out. The note is put into a tool result, because some providers
  * reject two messages of the same role in a row.
  */
-function addOmissionNote(fitted: ShownRound, dropped: readonly PlacedRound[]): ShownRound {
+function addOmissionNote(fitted: FittedRound, dropped: readonly PlacedRound[]): FittedRound {
   const droppedCount = dropped.length;
   return memoize(fitted, `after ${droppedCount}`, () => {
     const calls = describeDroppedCalls(dropped.flatMap(({ round }) => round.calls));
@@ -181,10 +181,10 @@ function addOmissionNote(fitted: ShownRound, dropped: readonly PlacedRound[]): S
   });
 }
 
-const versions = new WeakMap<object, Map<string, ShownRound>>();
+const versions = new WeakMap<object, Map<string, FittedRound>>();
 
-function memoize(owner: object, name: string, make: () => ShownRound): ShownRound {
-  const cache = versions.get(owner) ?? new Map<string, ShownRound>();
+function memoize(owner: object, name: string, make: () => FittedRound): FittedRound {
+  const cache = versions.get(owner) ?? new Map<string, FittedRound>();
   const version = cache.get(name) ?? make();
   versions.set(owner, cache.set(name, version));
   return version;

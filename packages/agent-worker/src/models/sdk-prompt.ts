@@ -21,7 +21,7 @@ import {
   fitRounds,
   type PlacedRound,
   type ResponsePart,
-  type ShownRound,
+  type FittedRound,
   type SizedRound,
   truncateParts,
 } from "./round-budget.ts";
@@ -237,22 +237,22 @@ function measureRound(
   return last.ends.round;
 }
 
-const truncationCache = new WeakMap<ShownRound, readonly KnownMessage[]>();
+const truncationCache = new WeakMap<FittedRound, readonly KnownMessage[]>();
 
 function truncateRound(
   messages: readonly KnownMessage[],
   round: SizedRound,
-  fitted: ShownRound,
+  fitted: FittedRound,
 ): readonly KnownMessage[] {
   const cached = truncationCache.get(fitted);
   if (cached !== undefined) return cached;
   let at = 0;
   const truncated = messages.map((known) => {
     const { copy } = known;
-    if (copy.role === "assistant" && fitted.responseLengthMax !== undefined)
+    if (copy.role === "assistant" && fitted.responseTokensMax !== undefined)
       return new KnownMessage({
         ...copy,
-        content: truncateParts(copy.content, fitted.responseLengthMax),
+        content: truncateParts(copy.content, fitted.responseTokensMax),
       });
     if (copy.role !== "tool") return known;
     const content = copy.content.map((part) => {

@@ -3,11 +3,11 @@
  * refused: then it fails, and none of its changes is kept.
  */
 import { Bash, type BashOptions, type ExecResult } from "just-bash";
-import { HOME, outputOf, type ShellEnd, type ShellOrder } from "../workspace/shell.ts";
+import { HOME, outputOf, type ShellEnd, type ShellRequest } from "../workspace/shell.ts";
 import { showEscapes } from "./escaped-bytes.ts";
 import { createScriptPlugin } from "./script-plugin.ts";
 import { ShellFiles } from "./shell-files.ts";
-import { createTools, findLacks } from "./shell-tools.ts";
+import { createTools, findUnsupportedErrors } from "./shell-tools.ts";
 
 const HIGH_LIMIT = 100_000_000;
 /** The limits of the process end a command. Those of just-bash would end it at 100,000 rows. */
@@ -25,7 +25,7 @@ const LIMITS: NonNullable<BashOptions["executionLimits"]> = {
 };
 
 export async function runCommand(
-  request: ShellOrder,
+  request: ShellRequest,
   read: (sha256: string) => Promise<Uint8Array>,
 ): Promise<ShellEnd> {
   let refusal: string | undefined;
@@ -68,7 +68,8 @@ export async function runCommand(
   const errors = result.stderr + (request.command.includes("2>&1") ? result.stdout : "");
   // A log that the command prints may have the errors of another shell.
   const isFromThisShell = (line: string): boolean => !inputs.some((input) => input.includes(line));
-  const unsupportedError = unsupportedErrors[0] ?? findLacks("bash", errors).find(isFromThisShell);
+  const unsupportedError =
+    unsupportedErrors[0] ?? findUnsupportedErrors("bash", errors).find(isFromThisShell);
   // A command with a fallback expects the failure.
   const isHandled =
     /\|\||\bif /.test(request.command) &&
@@ -80,7 +81,7 @@ export async function runCommand(
   return { ...output, exitCode: result.exitCode || 1, refusal };
 }
 
-function keepsAllFiles(before: ShellOrder, { files }: Pick<ShellEnd, "files">): boolean {
+function keepsAllFiles(before: ShellRequest, { files }: Pick<ShellEnd, "files">): boolean {
   const after = new Map(
     typeof files === "object" ? files.map(({ path, sha256 }) => [path, sha256]) : [],
   );

@@ -5,7 +5,7 @@
 import { hash, randomUUID } from "node:crypto";
 import { posix } from "node:path";
 import { type FileContent, type FsStat, InMemoryFs } from "just-bash";
-import { HOME, type ShellEnd, type ShellFile, type ShellOrder } from "../workspace/shell.ts";
+import { HOME, type ShellEnd, type ShellFile, type ShellRequest } from "../workspace/shell.ts";
 import { ESCAPED_MARK, escapeBytes, restoreBytes, toBuffer } from "./escaped-bytes.ts";
 import { PYTHON_FILE_BYTES_MAX, TOO_LARGE_FOR_PYTHON } from "./python-main.ts";
 import { toolRuns } from "./tool-run.ts";
@@ -23,14 +23,14 @@ const OUTPUTS = ["/dev/stdout", "/dev/stderr"];
 export const DATA_TOOLS: readonly string[] = ["jq", "yq", "xan", "rg", "html-to-markdown"];
 
 export class ShellFiles extends InMemoryFs {
-  private readonly request: ShellOrder;
+  private readonly request: ShellRequest;
   private readonly load: (sha256: string) => Promise<Uint8Array>;
   private readonly refuse: (why: string) => never;
   private readonly sizes: ReadonlyMap<string | undefined, number | undefined>;
   private readonly loaded = new Map<string, Uint8Array>();
   private readonly hardLinks = new Set<string>();
 
-  constructor(request: ShellOrder, load: ShellFiles["load"], refuse: ShellFiles["refuse"]) {
+  constructor(request: ShellRequest, load: ShellFiles["load"], refuse: ShellFiles["refuse"]) {
     super();
     this.request = request;
     this.load = load;

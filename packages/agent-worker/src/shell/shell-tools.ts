@@ -57,7 +57,7 @@ const UNSUPPORTED_ERROR =
   /command not found|(?:invalid|unrecognized|unknown) (?:option|predicate|function|command|date|suffix|number of|regular)|limit exceeded|invalid std\w+ accounting|too many (?:commands|iterations)|maximum .*(?:exceeded|depth)|not (?:supported|implemented|allowed in)|unsupported|unexpected token:|at line \d+:\d+|parse error at \d|error parsing regexp/i;
 
 /** The lines in which this tool says that it lacks something that the real one may have. */
-export function findLacks(tool: string, stderr: string): readonly string[] {
+export function findUnsupportedErrors(tool: string, stderr: string): readonly string[] {
   // A `trap` mostly removes temporary files, which go anyway.
   const lines = stderr.split("\n").filter((line) => !line.startsWith("bash: trap: "));
   return lines
@@ -124,7 +124,8 @@ async function runTool(
     run,
     () => CORRECTIONS[name]?.(args, run) ?? run.runOriginal(args),
   );
-  const unsupportedError = result.exitCode === 0 ? undefined : findLacks(name, result.stderr)[0];
+  const unsupportedError =
+    result.exitCode === 0 ? undefined : findUnsupportedErrors(name, result.stderr)[0];
   if (unsupportedError !== undefined) noteLack(unsupportedError);
   const mixesKinds = stdoutKind(result) === "bytes" && result.stderr !== "";
   return takesBytes || mixesKinds || run.devices.size > 0 ? escapeOutput(result, run) : result;

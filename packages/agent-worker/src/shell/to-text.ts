@@ -4,7 +4,7 @@ import type { CommandOutput } from "../authoring/workspace-types.ts";
 import { joinSections, readSections, whyUnreadable } from "../documents/document-text.ts";
 import type { Section } from "../documents/section.ts";
 import { Unreadable } from "../documents/unreadable.ts";
-import { encodingOf } from "../files/text-encoding.ts";
+import { detectTextEncoding } from "../files/text-encoding.ts";
 import { type Correction, fail, resolvePath } from "./tool-run.ts";
 
 /** Programs read the text, so the notes about it go to standard error. */
@@ -28,7 +28,7 @@ function listNotes(sections: readonly Section[]): string {
 export async function toText(bytes: Uint8Array, name: string | undefined): Promise<Output> {
   const start = Buffer.from(bytes.subarray(0, 4)).toString("latin1");
   if (start !== "%PDF" && start !== "PK\x03\x04") {
-    const encoding = await encodingOf(bytes);
+    const encoding = await detectTextEncoding(bytes);
     if (encoding === undefined)
       throw new Unreadable("it is no text, no PDF and no document of Office since 2007");
     const stderr = encoding.startsWith("utf-")

@@ -23,7 +23,7 @@ export type CosinesOf = (
  * @param feature begins the error's message
  * @throws TriadError TRIAD_USER_MISSING or TRIAD_STEP_INVALID
  */
-export function needsMemory({ user, userFacts }: Dispatch, feature: string): void {
+export function assertHasMemory({ user, userFacts }: Dispatch, feature: string): void {
   if (user === undefined)
     throw new TriadError("TRIAD_USER_MISSING", `${feature} needs a task with a \`user\``);
   if (userFacts === undefined)
@@ -32,7 +32,7 @@ export function needsMemory({ user, userFacts }: Dispatch, feature: string): voi
 
 /** Throws unless the tool `remember` may change the user's memory. The model reads the error. */
 export function needsToRemember(dispatch: Dispatch): void {
-  needsMemory(dispatch, "the tool `remember`");
+  assertHasMemory(dispatch, "the tool `remember`");
   if (dispatch.hasOthersAnswer === true)
     throw new Error(
       "Nothing was changed, because another person has answered in this task. The user can tell you again in a new message.",

@@ -13,7 +13,7 @@ const TASK_BEFORE = "task-before";
 const CONVERSATION = "conversation-of-a-test";
 
 /** Earlier messages come first, then the beginning of the task itself. */
-export function givenStep(
+export function buildInitialStep(
   { name: agent, instructed }: AgentDefinition,
   options: StepGiven,
 ): GivenStep {

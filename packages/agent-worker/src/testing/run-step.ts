@@ -29,7 +29,7 @@ import {
   watchVolatileValues,
 } from "../effects/replay/changed-input/volatile-values.ts";
 import type { StepOutcome } from "../ports.ts";
-import { givenStep } from "./given-transcript.ts";
+import { buildInitialStep } from "./given-transcript.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 import { differenceOf, replayed } from "./second-run.ts";
 import type { RoundRun, StepGiven, StepRun } from "./step-run.ts";
@@ -63,7 +63,7 @@ export async function runStepWith(
   watchVolatileValues();
   const attempt = new Attempt(adapters, team, options, definition.instructed === "rounds");
   const { cluster, mocks, warnings } = attempt.test;
-  placeStep(cluster.leader, givenStep(definition, options));
+  placeStep(cluster.leader, buildInitialStep(definition, options));
   const { dispatch, begin, outcome } = await attempt.run();
   const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
   attempt.test.reportMocks();

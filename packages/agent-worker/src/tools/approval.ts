@@ -18,13 +18,13 @@ import type { Tool, Turn } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { ASK_AGAIN } from "../effects/effect-call.ts";
 import { truncateToBytes } from "../effects/replay/effect-input.ts";
-import { askUntilFits } from "./ask-person.ts";
+import { askUntilValid } from "./ask-person.ts";
 import { digestCall } from "./equal-calls.ts";
 import { parseBySchema, stringifyInputSchema } from "./input-schema.ts";
 
 const CHOICES = ["yes", "no"];
 
-export interface WantedCall {
+export interface RequestedCall {
   readonly name: string;
   readonly tool: Tool;
   readonly input: unknown;
@@ -58,7 +58,7 @@ export class ToolRefused extends Error {
  * model's tool call
  * @throws ToolRefused
  */
-export async function requestApproval<T extends WantedCall>(
+export async function requestApproval<T extends RequestedCall>(
   use: T,
   { effects, stepTurn, isStaffTry }: QuestionPorts,
   isRepeat = false,
@@ -93,7 +93,7 @@ export async function requestApproval<T extends WantedCall>(
     },
   };
   const question = `May the tool "${name}" be called with ${preview}?`;
-  return (await askUntilFits(
+  return (await askUntilValid(
     question,
     questionOptions,
     (given) => readDecision(given, use, turn),
@@ -107,7 +107,7 @@ export async function requestApproval<T extends WantedCall>(
  * @throws ToolRefused
  */
 export async function applyApprovalRule(
-  use: WantedCall,
+  use: RequestedCall,
   decide: () => Promise<ApprovalVerdict>,
   effects: StepJournal,
 ): Promise<boolean> {
@@ -136,7 +136,7 @@ export async function applyApprovalRule(
  * @throws ToolRefused
  */
 export async function requestRetryApproval(
-  { onChanged: _, ...use }: WantedCall,
+  { onChanged: _, ...use }: RequestedCall,
   id: string,
   ports: QuestionPorts,
 ): Promise<void> {
@@ -165,7 +165,7 @@ function describeFixedInput(name: string, text: string): Pick<AnswerRules, "tool
  * validate them, and if the schema does not alter the arguments that the person leaves as they are.
  */
 async function describeEditableInput(
-  { name, tool, input, onChanged }: WantedCall,
+  { name, tool, input, onChanged }: RequestedCall,
   text: string,
   lengthMax: number,
 ): Promise<Pick<AnswerRules, "tool">> {
@@ -182,7 +182,7 @@ async function describeEditableInput(
     : { tool: { name, arguments: text, schema } };
 }
 
-async function readDecision(given: unknown, use: WantedCall, turn: LoopTurn): Promise<Checked> {
+async function readDecision(given: unknown, use: RequestedCall, turn: LoopTurn): Promise<Checked> {
   if (given === "yes") return { value: use };
   const reason = given === "no" ? "" : refusalReason(given)?.trim();
   if (reason !== undefined) {

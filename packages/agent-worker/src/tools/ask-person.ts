@@ -37,7 +37,7 @@ export async function askPerson(
     ...(id === undefined ? {} : { id }),
     ...(answer === undefined ? {} : { answer }),
   };
-  return askUntilFits(
+  return askUntilValid(
     text,
     questionOptions,
     (given) => validateAnswer(given, options, answer),
@@ -59,7 +59,7 @@ export function fitQuestion(text: string, allowsLargeValues: boolean): string {
 /**
  * Asks again and again until `read` accepts the answer, and returns the value that it makes of it.
  */
-export async function askUntilFits(
+export async function askUntilValid(
   text: string,
   questionOptions: Pick<
     EffectCall,

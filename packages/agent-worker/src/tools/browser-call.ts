@@ -4,7 +4,7 @@
  */
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
-import type { QuestionPorts, WantedCall } from "./approval.ts";
+import type { QuestionPorts, RequestedCall } from "./approval.ts";
 import { parseBySchema } from "./input-schema.ts";
 import { notCalled } from "./tool-question.ts";
 
@@ -13,7 +13,7 @@ import { notCalled } from "./tool-question.ts";
  * fit the schema, or if the user writes a message instead
  */
 export async function callInBrowser(
-  { name, tool, known: recordedInput, toolCallId, id }: WantedCall,
+  { name, tool, known: recordedInput, toolCallId, id }: RequestedCall,
   { effects, stepTurn }: QuestionPorts,
 ): Promise<unknown> {
   const question = `The page must run the tool "${name}".`;

@@ -6,7 +6,7 @@ import { type ModelLimits, TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effects/effect-call.ts";
 import type { CallEnd, SlotRequest } from "../ports.ts";
 
-export interface LinePorts {
+export interface RateLimitPorts {
   signal(): AbortSignal;
   /** Stops the step's clock until the returned function is called. */
   pause(): () => void;
@@ -33,7 +33,7 @@ const KEY_LENGTH_MAX = 200;
 export function createCallLimiter(
   name: string,
   options: unknown,
-  ports: LinePorts,
+  ports: RateLimitPorts,
 ): EffectCall["acquireSlot"] {
   const { key, ...limits } = validateLimits(name, options);
   const { turn: acquireSlot } = ports;

@@ -36,7 +36,7 @@ export interface CallPorts {
   pauseClock(): () => void;
 }
 
-export interface RemoteOrder {
+export interface RemoteRequest {
   readonly address: URL;
   readonly input: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -58,7 +58,7 @@ const INPUT_REQUIRED = "input-required";
 const OPEN_STATES: ReadonlySet<string> = new Set(["submitted", "working", INPUT_REQUIRED]);
 
 export class RemoteCall {
-  private readonly request: RemoteOrder;
+  private readonly request: RemoteRequest;
   private readonly ports: CallPorts;
   private link: Promise<RemoteAgent> | undefined;
   /** The ids (`mark`) of the answered questions. A task may go on showing one for a moment. */
@@ -67,7 +67,7 @@ export class RemoteCall {
   private effectCount = 0;
   private deadlineAt: number = Number.POSITIVE_INFINITY;
 
-  constructor(request: RemoteOrder, ports: CallPorts) {
+  constructor(request: RemoteRequest, ports: CallPorts) {
     this.request = request;
     this.ports = ports;
   }

@@ -3,7 +3,7 @@ import { type AnswerRules, type Json, limits, parsedJson, utf8Length } from "@tr
 import { wholeCharacters } from "../core/index.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import type { ElicitResult, ServerQuestion } from "../ports.ts";
-import { askUntilFits, fitQuestion } from "./ask-person.ts";
+import { askUntilValid, fitQuestion } from "./ask-person.ts";
 import { hasAnswer } from "./tool-question.ts";
 
 const DECLINE = "decline";
@@ -41,7 +41,7 @@ export async function askForServer(
     isExact: true,
     sharing,
   } as const;
-  return (await askUntilFits(
+  return (await askUntilValid(
     toQuestionText(message, journal.defaults?.allowsLargeValues),
     questionOptions,
     async (given) => ({ value: readAnswer(given, fields) }),

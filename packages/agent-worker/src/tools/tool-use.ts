@@ -8,15 +8,15 @@ import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import type { CallOrder, OrderedCall } from "../effects/journal/call-order.ts";
 import type { CallTimeouts } from "../effects/timeouts/call-timeouts.ts";
-import { requestRetryApproval, ToolRefused, type WantedCall } from "./approval.ts";
-import type { LinePorts } from "./call-limits.ts";
+import { requestRetryApproval, ToolRefused, type RequestedCall } from "./approval.ts";
+import type { RateLimitPorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";
 import type { ModelOutput } from "./model-output.ts";
 import type { CallObserver } from "./observe-call.ts";
 import type { ResultFilePorts } from "./result-files.ts";
 import type { ToolFacts } from "./tool-facts.ts";
 
-export interface ToolPorts extends LinePorts, ResultFilePorts {
+export interface ToolPorts extends RateLimitPorts, ResultFilePorts {
   readonly effects: StepJournal;
   readonly callTimeouts: CallTimeouts;
   readonly toolFacts: ToolFacts;
@@ -30,7 +30,7 @@ export interface ToolPorts extends LinePorts, ResultFilePorts {
   progress(toolCall: string, output: unknown): void;
 }
 
-export interface ToolUse extends WantedCall {
+export interface ToolUse extends RequestedCall {
   /** Options that the AI SDK passes to the tool with its input. */
   readonly options?: Partial<ToolCallOptions>;
   /** The policy for a call whose outcome is unknown. */

@@ -7,7 +7,7 @@ import { hash, randomUUID } from "node:crypto";
 import { messageOf } from "@triad/protocol";
 import type { Sandbox } from "../authoring/workspace-types.ts";
 import { mapInBatches } from "./in-batches.ts";
-import { outputOf, type Shell, type ShellEnd, type ShellFile, type ShellOrder } from "./shell.ts";
+import { outputOf, type Shell, type ShellEnd, type ShellFile, type ShellRequest } from "./shell.ts";
 import { foldersOf } from "./workspace-map.ts";
 
 const shellQuote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
@@ -69,7 +69,7 @@ class Folder {
     files: before,
     bytesMax,
     filesMax,
-  }: ShellOrder): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
+  }: ShellRequest): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
     // A line with `//`, which no path can contain, separates the outputs of the `find` commands.
     const listed = await this.must(
       `cd ${this.path} && ${FIND_EXPRESSIONS.map((test) => `find . ${test} && echo //`).join(" && ")}`,

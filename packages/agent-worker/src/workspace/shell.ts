@@ -13,7 +13,7 @@ export interface ShellFile {
   readonly size?: number;
 }
 
-export interface ShellOrder {
+export interface ShellRequest {
   readonly command: string;
   readonly files: readonly ShellFile[];
   /** The most new bytes, and the most paths, that the shell hands back. */
@@ -34,7 +34,7 @@ export interface ShellEnd extends CommandOutput {
 
 /** @param read gives the content that has this SHA-256 */
 export type Shell = (
-  order: ShellOrder,
+  order: ShellRequest,
   read: (sha256: string) => Promise<Uint8Array>,
   signal: AbortSignal,
 ) => Promise<ShellEnd>;

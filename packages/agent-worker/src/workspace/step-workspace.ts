@@ -17,7 +17,7 @@ import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
 import type { CommandRun, Workspace } from "../authoring/workspace-types.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import { journalOfRunningCall } from "../effects/journal/running-call.ts";
-import { encodingOf } from "../files/text-encoding.ts";
+import { detectTextEncoding } from "../files/text-encoding.ts";
 import { pageOf } from "../files/text-page.ts";
 import { getPageBytes, readPage } from "../models/file-reader.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
@@ -120,7 +120,7 @@ export class StepWorkspace implements Workspace {
         ? { from: 0, end: 0, text: "" }
         : readPage({ id, name: path, type, bytes }, from, readable);
     }
-    const encoding = await encodingOf(content);
+    const encoding = await detectTextEncoding(content);
     if (encoding === undefined)
       throw new Error(`${path} is no text. To see it, copy it out of its folder.`);
     return {

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { defineTestTeam } from "../../../../test/test-team.ts";
 import { readRunTree } from "../../../coordinator/src/api/views/run-tree/run-tree.ts";
 import type { AgentOptions, PickedModel, RequestSituation, TeamOptions } from "../../src/index.ts";
-import { identifyKey, sharesPauses } from "../../src/models/model-keys.ts";
+import { identifyKey, sharesBackoff } from "../../src/models/model-keys.ts";
 import { modelsIn } from "../../src/replay/allowance.ts";
 import { replayTask, runStep, testConversation } from "../../src/testing.ts";
 import { clusterOf, recorded } from "../support/replays.ts";
@@ -145,7 +145,7 @@ test("only the users of one key share a queue", () => {
     true,
     true,
   ]);
-  expect(sharesPauses(identify("ada", { limits }))).toBe(false);
+  expect(sharesBackoff(identify("ada", { limits }))).toBe(false);
 });
 
 describe("a control", () => {

@@ -1,7 +1,7 @@
 /** Texts in the encodings that spreadsheets and shells write. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { encodingOf } from "../../src/files/text-encoding.ts";
+import { detectTextEncoding } from "../../src/files/text-encoding.ts";
 import { pageOf } from "../../src/files/text-page.ts";
 
 const TABLE = "name;owes\r\nMüller;4711 €\r\n";
@@ -36,7 +36,7 @@ test.each([
   ["a table with a stray zero", Buffer.from(`${TABLE}\0`), `${TABLE}\0`],
   ["a log with colours", Buffer.from("\x1b[31mfailed\x1b[0m\n"), "\x1b[31mfailed\x1b[0m\n"],
 ])("%s is read", async (_name, bytes, text) => {
-  expect(pageOf(bytes, (await encodingOf(bytes)) ?? "", 0, 1_000)).toEqual({ text });
+  expect(pageOf(bytes, (await detectTextEncoding(bytes)) ?? "", 0, 1_000)).toEqual({ text });
 });
 
 test.each([
@@ -53,9 +53,9 @@ test.each([
   ["windows-1254", "Yılmaz;İzmir\nŞahin;Muğla"],
   ["windows-1257", "Kazlauskienė;Klaipėda\nPetrauskas;Šiauliai"],
 ])("a list of names in %s is recognized: %j", async (encoding, rows) => {
-  expect(await encodingOf(inCodePage(`name;city\n${`${rows}\n`.repeat(15)}`, encoding))).toBe(
-    encoding,
-  );
+  expect(
+    await detectTextEncoding(inCodePage(`name;city\n${`${rows}\n`.repeat(15)}`, encoding)),
+  ).toBe(encoding);
 });
 
 test("binary data is no text", async () => {
@@ -63,7 +63,7 @@ test("binary data is no text", async () => {
     Uint8Array.from({ length: 999 }, (_, i) => (i * 37) % 256),
     new Uint8Array(100),
   ])
-    expect(await encodingOf(bytes)).toBeUndefined();
+    expect(await detectTextEncoding(bytes)).toBeUndefined();
 });
 
 test("the pages of a text have each character once", () => {

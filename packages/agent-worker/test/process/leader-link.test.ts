@@ -20,7 +20,7 @@ import {
   discoverCluster,
 } from "../../src/process/cluster/coordinator-directory.ts";
 import { LeaderLink } from "../../src/process/cluster/leader-link.ts";
-import { transcriptSource } from "../../src/process/cluster/transcript-source.ts";
+import { createTranscriptReader } from "../../src/process/cluster/transcript-source.ts";
 import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";
 
@@ -311,7 +311,7 @@ describe("a slow leader", () => {
       after(clock, 2_000, () => ({ kind: "transcript", events: [] })),
     );
     const read = discoverCluster(bus, clock, undefined, new AbortController().signal).then(
-      (directory) => transcriptSource(bus, clock, directory).read("chat", 1, 2),
+      (directory) => createTranscriptReader(bus, clock, directory).read("chat", 1, 2),
     );
     await clock.advance(5_000);
     expect(await read).toEqual([]);

@@ -3,7 +3,7 @@ import { generateText, isStepCount, tool, toolSearch } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { defineTestTeam } from "../../../../test/test-team.ts";
-import { JournalRoom } from "../../src/effects/outcome/effect-outcome.ts";
+import { JournalBudget } from "../../src/effects/outcome/effect-outcome.ts";
 import { defineAgent, type InstructedAgentConfig, type Tool, type Turn } from "../../src/index.ts";
 import { type TestConversation, testConversation } from "../../src/testing.ts";
 import { compileQuery } from "../../src/tools/word-match.ts";
@@ -94,7 +94,7 @@ test("tools that are not active take no room from the history", async () => {
 
 test("a list that each round repeats is stored by its hash, although it would fit into the log", () => {
   const outcome = { kind: "returned", value: "x".repeat(10_000) } as const;
-  const room = new JournalRoom([]);
+  const room = new JournalBudget([]);
   expect([room.take(outcome).isLarge, room.take(outcome, true).isLarge]).toEqual([false, true]);
 });
 

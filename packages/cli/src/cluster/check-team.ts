@@ -10,7 +10,7 @@ import { isErrorCode, TriadError } from "@triad/protocol/words";
 import { TEAM_WARNING } from "../commands/cluster/check-team.ts";
 import { ENTRY_FILE } from "../compile-cache.ts";
 import { note } from "../terminal/output.ts";
-import type { KeptVersion } from "./kept-versions.ts";
+import type { StoredTeamVersion } from "./kept-versions.ts";
 
 /**
  * Loading a team file runs its code. A team that takes longer would block every worker thread too.
@@ -19,13 +19,13 @@ const TEAM_LOAD_MS = 30_000;
 /** Enough for the line that says what is wrong. */
 const TEAM_ERROR_CHARACTERS_MAX = 8_192;
 
-interface LoadedTeam extends Omit<KeptVersion, "team"> {
+interface LoadedTeam extends Omit<StoredTeamVersion, "team"> {
   readonly defaults?: DefaultsVersion;
   readonly warnings: readonly string[];
 }
 
 /** Prints the team's warnings. @throws TriadError with what is wrong with the team. */
-export async function checkTeam(team: string): Promise<KeptVersion> {
+export async function checkTeam(team: string): Promise<StoredTeamVersion> {
   return (await checkTeamWithDefaults(team)).kept;
 }
 
@@ -37,7 +37,7 @@ export async function checkTeam(team: string): Promise<KeptVersion> {
 export async function checkTeamWithDefaults(
   team: string,
   workerVariables?: readonly string[],
-): Promise<{ readonly kept: KeptVersion; readonly defaults: DefaultsVersion | undefined }> {
+): Promise<{ readonly kept: StoredTeamVersion; readonly defaults: DefaultsVersion | undefined }> {
   const { version, code, warnings, defaults } = await loadTeamInChildProcess(
     team,
     [],

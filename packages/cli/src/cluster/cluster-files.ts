@@ -12,7 +12,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isToken, mintId, NATS_ROLES, TriadError } from "@triad/protocol/words";
-import { readJson, writeWhole } from "../files/durable-file.ts";
+import { readJson, writeFileAtomically } from "../files/durable-file.ts";
 import { type NatsPasswords, natsConfig, natsUrlOf } from "../nats/nats-access.ts";
 
 const OWNER_ONLY = 0o600;
@@ -92,7 +92,9 @@ export class ClusterFiles {
   }
 
   writeIdentity(identity: ClusterIdentity): void {
-    writeWhole(this.clusterFile, `${JSON.stringify(identity, undefined, 1)}\n`, { sync: true });
+    writeFileAtomically(this.clusterFile, `${JSON.stringify(identity, undefined, 1)}\n`, {
+      sync: true,
+    });
   }
 
   get bootstrapped(): boolean {
@@ -105,7 +107,7 @@ export class ClusterFiles {
    */
   markBootstrapped(): void {
     if (!existsSync(this.clusterFile)) throw new Error(`${this.clusterFile} is gone`);
-    writeWhole(
+    writeFileAtomically(
       this.bootstrappedFile,
       "Every coordinator was ready once. Without this file, an empty store would be taken for a new one.\n",
       { sync: true },
@@ -140,17 +142,21 @@ export class ClusterFiles {
 
   /** For a nats-server without credentials; `up` uses `writeNats`. */
   writeNatsPort(port: number): void {
-    writeWhole(this.natsFile, `${JSON.stringify({ port })}\n`, { sync: false });
+    writeFileAtomically(this.natsFile, `${JSON.stringify({ port })}\n`, { sync: false });
   }
 
   /** The `url` in the file is for programs that use the client over NATS. */
   writeNats(cluster: string, port: number, passwords: NatsPasswords): void {
     const url = natsUrlOf(port, "owner", passwords);
-    writeWhole(this.natsFile, `${JSON.stringify({ port, url, passwords }, undefined, 1)}\n`, {
-      sync: false,
-      mode: OWNER_ONLY,
-    });
-    writeWhole(this.natsConfigFile, natsConfig(cluster, passwords), {
+    writeFileAtomically(
+      this.natsFile,
+      `${JSON.stringify({ port, url, passwords }, undefined, 1)}\n`,
+      {
+        sync: false,
+        mode: OWNER_ONLY,
+      },
+    );
+    writeFileAtomically(this.natsConfigFile, natsConfig(cluster, passwords), {
       sync: false,
       mode: OWNER_ONLY,
     });

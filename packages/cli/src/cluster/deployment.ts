@@ -27,7 +27,7 @@ const IDLE_MS = 2_000;
 /** Steps that run longer are not waited for. Later failures show up in the metrics. */
 const PROOF_MS_MAX = 30_000;
 
-export interface Deploying {
+export interface DeployContext {
   readonly files: ClusterFiles;
   readonly client: TriadClient;
   readonly say: Say;
@@ -40,7 +40,7 @@ export function findSupervisor(files: ClusterFiles): SupervisorState | undefined
 }
 
 /** Like `findSupervisor`, but throws if none runs. */
-export function supervisorOf(files: ClusterFiles): SupervisorState {
+export function requireRunningSupervisor(files: ClusterFiles): SupervisorState {
   const state = findSupervisor(files);
   if (state !== undefined) return state;
   throw new TriadError(
@@ -52,18 +52,18 @@ export function supervisorOf(files: ClusterFiles): SupervisorState {
 /** Writes the plan, and makes the supervisor read it. */
 function applyPlan(files: ClusterFiles, plan: ClusterPlan): void {
   writePlan(files, plan);
-  signal(supervisorOf(files).supervisor, "SIGHUP");
+  signal(requireRunningSupervisor(files).supervisor, "SIGHUP");
 }
 
 /**
  * Runs `next` as a canary beside the current version, or replaces that version if its share is 1.
  * Returns the version's name in the cluster.
  */
-export async function deploy(context: Deploying, next: NextVersion): Promise<string> {
+export async function deploy(context: DeployContext, next: NextVersion): Promise<string> {
   const { files, client } = context;
   const previousPlan = readPlan(files);
   if (previousPlan.next !== undefined && previousPlan.next.version !== next.version)
-    await removeNext(context, previousPlan);
+    await removeCanary(context, previousPlan);
   const plan = readPlan(files);
   applyPlan(files, { ...plan, next });
   try {
@@ -81,11 +81,11 @@ export async function deploy(context: Deploying, next: NextVersion): Promise<str
 }
 
 /** Removes the canary (`plan.next`). The version before it gets all tasks again. */
-export async function removeNext(context: Deploying, plan: ClusterPlan): Promise<void> {
+export async function removeCanary(context: DeployContext, plan: ClusterPlan): Promise<void> {
   const { next, ...rest } = plan;
   if (next === undefined) return;
   const { client, files } = context;
-  const stableWorkers = supervisorOf(files).children.filter(
+  const stableWorkers = requireRunningSupervisor(files).children.filter(
     ({ kind, group }) => kind === "worker" && group === plan.teamVersion,
   );
   const version = findRunningVersion(await client.cluster(), stableWorkers);
@@ -104,13 +104,13 @@ function findRunningVersion(
 
 /** D1. Resolves when all workers of the version are up. */
 async function waitForWorkers(
-  { files, client, say }: Deploying,
+  { files, client, say }: DeployContext,
   next: NextVersion,
 ): Promise<string> {
   const until = performance.now() + START_MS_MAX;
   const workerCount = countWorkers(readPlan(files), next);
   for (;;) {
-    const children = supervisorOf(files).children.filter(
+    const children = requireRunningSupervisor(files).children.filter(
       ({ kind, group }) => kind === "worker" && group === next.version,
     );
     const broken = children.find(
@@ -146,7 +146,7 @@ async function waitForWorkers(
  * D1. Resolves when the version has completed a step, had none to do for IDLE_MS, or still runs its
  * first steps after PROOF_MS_MAX.
  */
-async function waitForFirstStep({ client, say }: Deploying, version: string): Promise<void> {
+async function waitForFirstStep({ client, say }: DeployContext, version: string): Promise<void> {
   const sinceMs = performance.now();
   let idleSinceMs = sinceMs;
   for (;;) {
@@ -175,13 +175,13 @@ const describeRollback = (version: string, canary: VersionView | undefined): str
  * their steps have ended.
  */
 async function promote(
-  context: Deploying,
+  context: DeployContext,
   { team, version: teamVersion }: NextVersion,
   version: string,
 ): Promise<void> {
   const { files, client } = context;
   const { next: _next, ...plan } = readPlan(files);
-  const old = supervisorOf(files).children.filter(
+  const old = requireRunningSupervisor(files).children.filter(
     ({ kind, group }) => kind === "worker" && group !== teamVersion,
   );
   applyPlan(files, { ...plan, team, teamVersion });
@@ -189,8 +189,8 @@ async function promote(
 }
 
 /** Drains the workers of a version that is not wanted any more. */
-async function drainVersion({ files, client }: Deploying, group: string): Promise<void> {
-  const children = supervisorOf(files).children.filter(
+async function drainVersion({ files, client }: DeployContext, group: string): Promise<void> {
+  const children = requireRunningSupervisor(files).children.filter(
     (child) => child.kind === "worker" && child.group === group,
   );
   await drain(client, children, () => true);

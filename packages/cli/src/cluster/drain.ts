@@ -99,7 +99,7 @@ export async function awaitDrain(
 
 const formatSteps = (count: number): string => (count === 1 ? "1 step" : `${count} steps`);
 
-export function noteCut(cut: number, drainMs: number): void {
+export function warnOfAbortedSteps(cut: number, drainMs: number): void {
   if (cut === 0) return;
   note(
     `warning: cut ${formatSteps(cut)} after ${drainMs / 1_000} s. Their open calls are made again, and a model's provider may bill both. ` +

@@ -6,10 +6,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { TeamCode } from "@triad/agent-worker/team-file";
-import { readJson, writeWhole } from "../files/durable-file.ts";
+import { readJson, writeFileAtomically } from "../files/durable-file.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 
-export interface KeptVersion {
+export interface StoredTeamVersion {
   readonly version: string;
   /** Absolute path of the team file. */
   readonly team: string;
@@ -28,34 +28,34 @@ function order(files: ClusterFiles): readonly string[] {
 }
 
 const writeOrder = (files: ClusterFiles, versions: readonly string[]): void =>
-  writeWhole(orderFile(files), `${JSON.stringify(versions)}\n`, { sync: false });
+  writeFileAtomically(orderFile(files), `${JSON.stringify(versions)}\n`, { sync: false });
 
 /** Stores a version's code. Only the owner may read the file, because it is the user's source. */
-export function keepCode(files: ClusterFiles, kept: KeptVersion): void {
-  writeWhole(fileOf(files, kept.version), `${JSON.stringify(kept)}\n`, {
+export function storeVersionCode(files: ClusterFiles, kept: StoredTeamVersion): void {
+  writeFileAtomically(fileOf(files, kept.version), `${JSON.stringify(kept)}\n`, {
     sync: false,
     mode: 0o600,
   });
 }
 
 /** Makes this version the current one. */
-export function noteWanted(files: ClusterFiles, version: string): void {
+export function recordCurrentVersion(files: ClusterFiles, version: string): void {
   const all = [...order(files).filter((one) => one !== version), version];
   for (const old of all.slice(0, -KEPT)) rmSync(fileOf(files, old), { force: true });
   writeOrder(files, all.slice(-KEPT));
 }
 
 /** The version before this one. */
-export function versionBefore(files: ClusterFiles, version: string): KeptVersion | undefined {
+export function versionBefore(files: ClusterFiles, version: string): StoredTeamVersion | undefined {
   const all = order(files);
   const before = all[all.indexOf(version) - 1];
-  return before === undefined ? undefined : readKept(fileOf(files, before));
+  return before === undefined ? undefined : readStoredTeamVersion(fileOf(files, before));
 }
 
 /**
  * Removes `version` from the order after a return to the one before it, which is the latest now.
  */
-export function noteLeft(files: ClusterFiles, version: string): void {
+export function removeFromVersionHistory(files: ClusterFiles, version: string): void {
   writeOrder(
     files,
     order(files).filter((one) => one !== version),
@@ -64,9 +64,9 @@ export function noteLeft(files: ClusterFiles, version: string): void {
 
 export const codeFile: typeof fileOf = fileOf;
 
-export function readKept(file: string): KeptVersion | undefined {
+export function readStoredTeamVersion(file: string): StoredTeamVersion | undefined {
   const kept = readJson(file);
   return typeof kept === "object" && kept !== null && "code" in kept && "version" in kept
-    ? (kept as KeptVersion)
+    ? (kept as StoredTeamVersion)
     : undefined;
 }

@@ -4,7 +4,7 @@
  * because it may hold the credentials of an external nats-server.
  */
 import { DEFAULT_POOL, type NatsRole, TriadError } from "@triad/protocol/words";
-import { readJson, writeWhole } from "../files/durable-file.ts";
+import { readJson, writeFileAtomically } from "../files/durable-file.ts";
 import { type NatsPasswords, natsUrlOf } from "../nats/nats-access.ts";
 import type { ClusterFiles, ClusterIdentity } from "./cluster-files.ts";
 
@@ -73,7 +73,7 @@ export function natsUrlFor({ natsUrl, natsServer }: ClusterPlan, role: NatsRole)
 const OWNER_ONLY = 0o600;
 
 export function writePlan(files: ClusterFiles, plan: ClusterPlan): void {
-  writeWhole(files.planFile, `${JSON.stringify(plan, undefined, 1)}\n`, {
+  writeFileAtomically(files.planFile, `${JSON.stringify(plan, undefined, 1)}\n`, {
     sync: false,
     mode: OWNER_ONLY,
   });

@@ -5,7 +5,7 @@
 import { existsSync, statSync } from "node:fs";
 import { maxPayloadError, TriadError, takesFrames } from "@triad/protocol/words";
 import { mintPasswords } from "../nats/nats-access.ts";
-import { probeNats, shownNatsUrl } from "../nats/nats-probe.ts";
+import { probeNats, redactNatsUrl } from "../nats/nats-probe.ts";
 import { chooseNatsPort, findNatsServer } from "../nats/nats-server.ts";
 import { portFree } from "../nats/ports.ts";
 import { chatRules } from "../settings/chat-settings.ts";
@@ -16,7 +16,7 @@ import { callableHost, isLoopback, PORT_MAX, portOf } from "../settings/settings
 import { signInOptions } from "../settings/sign-in-settings.ts";
 import { checkTeam } from "./check-team.ts";
 import { type ClusterFiles, type ClusterIdentity, mintIdentity } from "./cluster-files.ts";
-import type { KeptVersion } from "./kept-versions.ts";
+import type { StoredTeamVersion } from "./kept-versions.ts";
 import type { ClusterPlan } from "./plan.ts";
 import { runningProcesses } from "./stop-cluster.ts";
 
@@ -45,7 +45,7 @@ export const HTTP_DEFAULT = 7070;
 export interface Checked {
   readonly plan: ClusterPlan;
   /** The team's code as loaded by the check. */
-  readonly kept: KeptVersion;
+  readonly kept: StoredTeamVersion;
 }
 
 /** Runs every check and returns the cluster's plan. Writes nothing. */
@@ -167,7 +167,7 @@ async function planNats(
   if (settings.nats !== undefined) {
     const { maxPayloadBytes } = await probeNats(settings.nats);
     if (!takesFrames({ max_payload: maxPayloadBytes }))
-      throw maxPayloadError(shownNatsUrl(settings.nats), maxPayloadBytes);
+      throw maxPayloadError(redactNatsUrl(settings.nats), maxPayloadBytes);
     return { natsUrl: settings.nats };
   }
   const binary = findNatsServer();

@@ -18,24 +18,24 @@ import { readState, type SupervisorState } from "../supervisor/state-file.ts";
 import { checkTeam } from "./check-team.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { readJoiners } from "./joiners.ts";
-import { keepCode, noteWanted } from "./kept-versions.ts";
+import { storeVersionCode, recordCurrentVersion } from "./kept-versions.ts";
 import { startSupervisor } from "./launch.ts";
 import { readPlan, writePlan } from "./plan.ts";
-import { takeUpLock } from "./up-lock.ts";
+import { acquireDataDirLock } from "./up-lock.ts";
 
 const POLL_MS = 50;
 
 /** @param team the team's file in this installation's project */
 export async function replaceSupervisor(files: ClusterFiles, team: string): Promise<void> {
-  using _lock = takeUpLock(files.lockFile);
+  using _lock = acquireDataDirLock(files.lockFile);
   const { supervisor, children } = readSteadyState(files);
   if (!existsSync(team))
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${team}`);
   // A setting that this command lacks, such as the API's token, must not get lost.
   for (const [name, value] of readEnvironment(supervisor.pid)) process.env[name] ??= value;
   const teamCode = await checkTeam(team);
-  keepCode(files, teamCode);
-  noteWanted(files, teamCode.version);
+  storeVersionCode(files, teamCode);
+  recordCurrentVersion(files, teamCode.version);
   const plan = { ...readPlan(files), team, teamVersion: teamCode.version };
 
   // SIGKILL, because any other signal would make the old supervisor stop its processes.

@@ -13,7 +13,7 @@ import { TriadError } from "@triad/protocol/words";
 import { syncFolder } from "../files/durable-file.ts";
 import { makeFolder } from "../files/make-folder.ts";
 import { type ClusterFiles, type ClusterIdentity, mintIdentity } from "./cluster-files.ts";
-import { takeUpLock } from "./up-lock.ts";
+import { acquireDataDirLock } from "./up-lock.ts";
 
 const RESTORING = "restoring";
 const HTTP_DEFAULT = "http://127.0.0.1:7070";
@@ -38,7 +38,7 @@ export async function restoreCluster(
   let ownsDirectory = false;
   try {
     makeFolder(files.dataDir);
-    using _lock = takeUpLock(files.lockFile);
+    using _lock = acquireDataDirLock(files.lockFile);
     assertEmpty(files);
     ownsDirectory = true;
     removeRemains(files);

@@ -5,7 +5,7 @@ import { makeDataFolder } from "../files/make-folder.ts";
 import { takeProcessLock } from "../processes/process-lock.ts";
 
 /** Takes the lock; disposing the returned value releases it. */
-export function takeUpLock(file: string): Disposable {
+export function acquireDataDirLock(file: string): Disposable {
   makeDataFolder(dirname(file));
   return takeProcessLock(file, (pid) => {
     const who =

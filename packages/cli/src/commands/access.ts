@@ -5,7 +5,7 @@
 import type { DeedView, KeyRequest, SpaceView } from "@triad/client";
 import { duration, KEY_RIGHTS, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
-import { type Parsed, parseAgeMs, parseWhole } from "../settings/values.ts";
+import { type Parsed, parseAgeMs, parseIntegerInRange } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note, table } from "../terminal/output.ts";
 
@@ -149,22 +149,26 @@ export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<n
       `--usd-per-month must be an amount such as 50, not "${usdPerMonth}"`,
     );
   const limits = {
-    ...(tasks === undefined ? {} : { tasks: unwrapFlag("--tasks", parseWhole(tasks, 0, 65_536)) }),
+    ...(tasks === undefined
+      ? {}
+      : { tasks: unwrapFlag("--tasks", parseIntegerInRange(tasks, 0, 65_536)) }),
     ...(activeTasks === undefined
       ? {}
-      : { activeTasks: unwrapFlag("--active-tasks", parseWhole(activeTasks, 0, 65_536)) }),
-    ...(steps === undefined ? {} : { steps: unwrapFlag("--steps", parseWhole(steps, 0, 65_536)) }),
+      : { activeTasks: unwrapFlag("--active-tasks", parseIntegerInRange(activeTasks, 0, 65_536)) }),
+    ...(steps === undefined
+      ? {}
+      : { steps: unwrapFlag("--steps", parseIntegerInRange(steps, 0, 65_536)) }),
     ...(tasksPerMinute === undefined
       ? {}
       : {
           tasksPerMinute: unwrapFlag(
             "--tasks-per-minute",
-            parseWhole(tasksPerMinute, 0, 1_000_000),
+            parseIntegerInRange(tasksPerMinute, 0, 1_000_000),
           ),
         }),
     ...(fileMib === undefined
       ? {}
-      : { fileMib: unwrapFlag("--file-mib", parseWhole(fileMib, 0, 1_000_000_000)) }),
+      : { fileMib: unwrapFlag("--file-mib", parseIntegerInRange(fileMib, 0, 1_000_000_000)) }),
     ...(usdPerMonth === undefined ? {} : { usdPerMonth: dollars }),
   };
   const space = await (await connectCluster(flags)).limitSpace(name, limits);

@@ -16,7 +16,7 @@ import {
   whole,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
-import { parseWhole } from "../settings/values.ts";
+import { parseIntegerInRange } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { hint } from "../terminal/hints.ts";
 import { data, json, note, styled, table } from "../terminal/output.ts";
@@ -29,7 +29,7 @@ interface Flags extends ClusterFlags, Omit<UsageFilter, "days"> {
 }
 
 function parseCount(flag: string, text: string, max: number): number {
-  const parsed = parseWhole(text, 1, max);
+  const parsed = parseIntegerInRange(text, 1, max);
   if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `${flag} ${parsed.problem}`);
   return parsed.value;
 }

@@ -4,7 +4,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { limits, messageOf, TriadError } from "@triad/protocol/words";
-import { type NatsInfo, probeOne, shownNatsUrl } from "../nats/nats-probe.ts";
+import { type NatsInfo, probeOne, redactNatsUrl } from "../nats/nats-probe.ts";
 import { findNatsServer } from "../nats/nats-server.ts";
 import { apiToken } from "../settings/configuration.ts";
 import { isLoopback } from "../settings/settings.ts";
@@ -34,7 +34,7 @@ async function checkServer(
   allAddresses: string,
   where: string,
 ): Promise<Finding[]> {
-  const shown = shownNatsUrl(address);
+  const shown = redactNatsUrl(address);
   try {
     let [info, rttMs] = await timeProbe(address, allAddresses);
     // Keeps the fastest of a few tries, because this process is busy while it starts.

@@ -17,7 +17,7 @@ import { type Finding, fail, ok, warn } from "./finding.ts";
 const PROBE_TIMEOUT_MS = 3_000;
 
 /** What one coordinator answered. */
-export interface CoordinatorLook {
+export interface CoordinatorProbe {
   readonly http: string;
   /** Absent: it did not answer, and `problem` says why. */
   readonly view?: ClusterView;
@@ -30,7 +30,7 @@ export interface CoordinatorLook {
   readonly clockMs?: { readonly least: number; readonly most: number };
 }
 
-export async function lookAt(http: string, token: string | undefined): Promise<CoordinatorLook> {
+export async function lookAt(http: string, token: string | undefined): Promise<CoordinatorProbe> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const get = (path: string): Promise<Response> =>
     fetch(`${http}${path}`, { headers, signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
@@ -82,7 +82,7 @@ function causeOf(error: unknown): unknown {
 
 const CHECK = "cluster";
 
-export function judgeCluster(probes: readonly CoordinatorLook[]): Finding[] {
+export function judgeCluster(probes: readonly CoordinatorProbe[]): Finding[] {
   const views = probes.flatMap(({ view }) => (view === undefined ? [] : [view]));
   const silent = probes.filter(({ view }) => view === undefined);
   if (probes.some(({ unauthorized }) => unauthorized === true))
@@ -121,7 +121,7 @@ export function judgeCluster(probes: readonly CoordinatorLook[]): Finding[] {
 }
 
 function judgeReach(
-  probes: readonly CoordinatorLook[],
+  probes: readonly CoordinatorProbe[],
   view: ClusterView,
   failures: string,
 ): Finding {
@@ -332,7 +332,7 @@ function judgeDefaults(view: ClusterView): Finding | undefined {
   return hint === undefined ? undefined : ok("defaults", hint);
 }
 
-function judgeRefusals(probes: readonly CoordinatorLook[]): readonly Finding[] {
+function judgeRefusals(probes: readonly CoordinatorProbe[]): readonly Finding[] {
   const refusals = probes.flatMap(({ http, view }) =>
     (view?.refuses ?? []).map((refusal) => ({ ...refusal, http })),
   );
@@ -341,7 +341,7 @@ function judgeRefusals(probes: readonly CoordinatorLook[]): readonly Finding[] {
   );
 }
 
-function judgeVersions(probes: readonly CoordinatorLook[]): Finding | undefined {
+function judgeVersions(probes: readonly CoordinatorProbe[]): Finding | undefined {
   const versions = [
     ...new Set(probes.flatMap(({ version }) => (version === undefined ? [] : [version]))),
   ];
@@ -362,7 +362,7 @@ function judgeVersions(probes: readonly CoordinatorLook[]): Finding | undefined 
 /** With a larger offset, deadlines are visibly early or late after a change of leader. */
 const CLOCK_OFFSET_MS = 2_000;
 
-function judgeClocks(probes: readonly CoordinatorLook[]): Finding | undefined {
+function judgeClocks(probes: readonly CoordinatorProbe[]): Finding | undefined {
   const offsets = probes.flatMap(({ http, clockMs }) =>
     clockMs === undefined ? [] : [{ http, ...clockMs }],
   );

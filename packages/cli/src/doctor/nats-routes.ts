@@ -4,7 +4,7 @@
  */
 import { DISCOVER_SUBJECT, decodeMessage, encodeMessage } from "@triad/protocol";
 import { connectNats, newInbox, ServerSearch } from "@triad/protocol/nats";
-import { shownNatsUrl } from "../nats/nats-probe.ts";
+import { redactNatsUrl } from "../nats/nats-probe.ts";
 import { type Finding, warn } from "./finding.ts";
 
 const CONNECT_MS = 2_000;
@@ -25,7 +25,7 @@ export async function reachedThrough(
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const entries = await Promise.all(
     servers.map(
-      async (server) => [shownNatsUrl(server), await discoverCoordinators(server, all)] as const,
+      async (server) => [redactNatsUrl(server), await discoverCoordinators(server, all)] as const,
     ),
   );
   return new Map(entries);

@@ -21,7 +21,7 @@ export interface WriteOptions {
   readonly mode?: number;
 }
 
-export function writeWhole(file: string, text: string, options: WriteOptions): void {
+export function writeFileAtomically(file: string, text: string, options: WriteOptions): void {
   const folder = dirname(file);
   makeFolder(folder);
   const beside = `${file}.${process.pid}.new`;

@@ -20,7 +20,7 @@ const PROBE_MS = 3_000;
 const ANSWER_CHARACTERS_MAX: number = 64 * 1024;
 
 /** The address without credentials. */
-export function shownNatsUrl(text: string): string {
+export function redactNatsUrl(text: string): string {
   return text
     .split(",")
     .map((part) => new URL(part.trim()))
@@ -59,7 +59,7 @@ export async function probeNats(address: string): Promise<NatsInfo> {
 export function probeOne(address: string, all: string = address): Promise<NatsInfo> {
   const url = new URL(address);
   const credentials = parseNatsAddress(all);
-  const redactedUrl = shownNatsUrl(url.href);
+  const redactedUrl = redactNatsUrl(url.href);
   const host = url.hostname.replace(/^\[|\]$/g, "");
   return new Promise((resolve, reject) => {
     let socket: Socket = connect({ host, port: Number(url.port || "4222") });

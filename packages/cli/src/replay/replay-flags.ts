@@ -12,7 +12,7 @@ import {
 } from "@triad/protocol/words";
 import { filterOf, type ListFlags } from "../commands/tasks/list.ts";
 import { utf8Of } from "../run/text-bytes.ts";
-import { parsePath, parseWhole } from "../settings/values.ts";
+import { parsePath, parseIntegerInRange } from "../settings/values.ts";
 
 export interface ReplayFlags extends Omit<ListFlags, "status" | "limit"> {
   readonly last?: string;
@@ -80,7 +80,7 @@ export function planOf(flags: ReplayFlags): ReplayPlan {
 }
 
 function parseIntegerFlag(flag: string, text: string, min: number, max: number): number {
-  const parsed = parseWhole(text, min, max);
+  const parsed = parseIntegerInRange(text, min, max);
   if (!parsed.ok) throw usage(`--${flag} ${parsed.problem}`);
   return parsed.value;
 }

@@ -11,7 +11,7 @@
 import { createHash } from "node:crypto";
 import type { SubmitRequest } from "@triad/client";
 import { longNumberIn, longNumberProblem, TriadError, toInputText } from "@triad/protocol/words";
-import { jsonLinesOf } from "./batch-forms.ts";
+import { convertToJsonLines } from "./batch-forms.ts";
 import { sortedJson } from "./sorted-json.ts";
 
 /** V8 and a small machine can hold this much. Larger files must be split. */
@@ -84,7 +84,7 @@ export function readBatch(
   check: BodyCheck,
   fields: readonly string[] = ["input"],
 ): Batch {
-  const { bytes, unit, delimiter, warnings = [] } = jsonLinesOf(name, file, fields);
+  const { bytes, unit, delimiter, warnings = [] } = convertToJsonLines(name, file, fields);
   const lines: BatchLine[] = [];
   const problems: string[] = [];
   const hash = createHash("sha256");

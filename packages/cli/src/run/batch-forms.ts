@@ -31,7 +31,11 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
  * `fields` are the fields of a task. If the file has none of the formats, throws TRIAD_USAGE and
  * says what to do.
  */
-export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly string[]): JsonLines {
+export function convertToJsonLines(
+  name: string,
+  file: Uint8Array,
+  fields: readonly string[],
+): JsonLines {
   const bytes = utf8Of(name, file);
   const start = bytes.findIndex((byte) => byte > 0x20);
   if (start < 0) return { bytes, unit: "line" };

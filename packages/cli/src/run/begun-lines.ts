@@ -24,7 +24,7 @@ export interface Begun {
  * The run's tasks in its order, each with its number in the results. Undefined if one is missing or
  * has changed.
  */
-export function begunLines(
+export function matchEarlierLines(
   out: string,
   header: Begun,
   batch: Batch,

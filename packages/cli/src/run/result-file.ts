@@ -16,7 +16,7 @@ import {
   statSync,
 } from "node:fs";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { writeWhole } from "../files/durable-file.ts";
+import { writeFileAtomically } from "../files/durable-file.ts";
 import { takeProcessLock } from "../processes/process-lock.ts";
 import type { Batch } from "./batch-file.ts";
 import { cutTornLine, LineAppender, readLines } from "./line-file.ts";
@@ -126,7 +126,7 @@ async function forgetFailed(
   readLines(out, (text) => {
     if (before.has(parseResult(text)?.line ?? 0)) completedLines.push(`${text}\n`);
   });
-  writeWhole(out, completedLines.join(""), { sync: true });
+  writeFileAtomically(out, completedLines.join(""), { sync: true });
 }
 
 /** A failed write ends the run; the next start resumes from the stored results. */

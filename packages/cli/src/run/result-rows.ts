@@ -8,7 +8,7 @@ import { pipeline } from "node:stream/promises";
 import { TriadError } from "@triad/protocol/words";
 import { CsvError, parse } from "csv-parse";
 
-export interface TableForm {
+export interface ResultTableFormat {
   /** In lower case. */
   readonly columns: readonly string[];
   readonly delimiter: string;
@@ -28,9 +28,9 @@ export const refused = (out: string, why: string): TriadError =>
  * @returns `wholeBytes`, the length of the complete rows. The caller truncates the file to it
  * @throws TriadError TRIAD_USAGE if a torn write can't explain the damage
  */
-export async function readRows(
+export async function readAndRepairRows(
   out: string,
-  { columns, delimiter, rowEnd }: TableForm,
+  { columns, delimiter, rowEnd }: ResultTableFormat,
   onRow: (cells: readonly string[]) => void,
 ): Promise<{ readonly wholeBytes: number }> {
   const { size } = statSync(out);

@@ -11,10 +11,10 @@
 import { open } from "node:fs/promises";
 import { END_STATUSES } from "@triad/protocol/words";
 import { stringify } from "csv-stringify/sync";
-import { writeWhole } from "../files/durable-file.ts";
+import { writeFileAtomically } from "../files/durable-file.ts";
 import type { Batch } from "./batch-file.ts";
 import type { LineResult } from "./result.ts";
-import { readRows, refused, type TableForm } from "./result-rows.ts";
+import { readAndRepairRows, refused, type ResultTableFormat } from "./result-rows.ts";
 
 const COLUMNS = [
   "line",
@@ -47,7 +47,7 @@ export class ResultTable {
   readonly #out: string;
   readonly #batch: Batch;
   /** T2: the format that the file has. */
-  #format: TableForm;
+  #format: ResultTableFormat;
   #linesByNumber: ReadonlyMap<number, Batch["lines"][number]> | undefined;
 
   constructor(out: string, batch: Batch) {
@@ -66,7 +66,7 @@ export class ResultTable {
     const { columns } = this.#format;
     const [lineAt, statusAt] = [columns.indexOf("line"), columns.indexOf("status")];
     const before = new Map<number, string>();
-    const { wholeBytes } = await readRows(this.#out, this.#format, (cells) => {
+    const { wholeBytes } = await readAndRepairRows(this.#out, this.#format, (cells) => {
       const [line, status] = [Number(cells[lineAt]), cells[statusAt] ?? ""];
       // A missing quote shifts the cells after it.
       if (!Number.isInteger(line) || line < 1 || !STATUSES.has(status)) {
@@ -84,20 +84,24 @@ export class ResultTable {
   /** Creates the table with only its header. */
   begin(): void {
     const { columns, rowEnd } = this.#format;
-    writeWhole(this.#out, `${BYTE_ORDER_MARK}${this.#formatRow(columns, false)}${rowEnd}`, {
-      sync: true,
-    });
+    writeFileAtomically(
+      this.#out,
+      `${BYTE_ORDER_MARK}${this.#formatRow(columns, false)}${rowEnd}`,
+      {
+        sync: true,
+      },
+    );
   }
 
   /** Keeps only the rows of these lines. */
   async keep(lines: ReadonlyMap<number, string>): Promise<void> {
     const { columns, rowEnd } = this.#format;
     const chunks = [BYTE_ORDER_MARK, this.#formatRow(columns, false), rowEnd];
-    await readRows(this.#out, this.#format, (cells) => {
+    await readAndRepairRows(this.#out, this.#format, (cells) => {
       if (lines.has(Number(cells[columns.indexOf("line")])))
         chunks.push(this.#formatRow(cells, false), rowEnd);
     });
-    writeWhole(this.#out, chunks.join(""), { sync: true });
+    writeFileAtomically(this.#out, chunks.join(""), { sync: true });
   }
 
   /** A result as a row without its final newline, which the appender adds. */
@@ -137,7 +141,7 @@ export class ResultTable {
    * Throws TRIAD_USAGE if the first row is not the header of a results table (R2 of
    * result-file.ts).
    */
-  async #readHeader(): Promise<TableForm> {
+  async #readHeader(): Promise<ResultTableFormat> {
     const handle = await open(this.#out);
     let first = "";
     try {

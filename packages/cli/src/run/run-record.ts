@@ -16,9 +16,9 @@
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { TriadError } from "@triad/protocol/words";
-import { writeWhole } from "../files/durable-file.ts";
+import { writeFileAtomically } from "../files/durable-file.ts";
 import type { Batch, BatchLine } from "./batch-file.ts";
-import { type Begun, begunLines } from "./begun-lines.ts";
+import { type Begun, matchEarlierLines } from "./begun-lines.ts";
 import { cutTornLine, LineAppender, readLines } from "./line-file.ts";
 import { sortedJson } from "./sorted-json.ts";
 
@@ -65,10 +65,10 @@ export const earlierRunOfInput = (batch: Batch): string => `input-${batch.writte
  * Gives the input's tasks the numbers that they had in the run's earlier starts (K4, K5). An input
  * that does not fit the record is returned unchanged, and openRecord rejects it.
  */
-export function numberedAsBegun(out: string, batch: Batch): Batch {
+export function restoreLineNumbers(out: string, batch: Batch): Batch {
   const file = recordFileOf(out);
   const header = existsSync(file) ? parseRecordFile(file).header : undefined;
-  const earlierLines = header && begunLines(out, header, batch);
+  const earlierLines = header && matchEarlierLines(out, header, batch);
   if (earlierLines === undefined) return batch;
   const earlierByOffset = new Map(
     earlierLines.map((line, i) => [line.start, { ...line, place: i + 1 }]),
@@ -106,7 +106,7 @@ export async function openRecord(out: string, batch: Batch): Promise<OpenRecord>
       buildHeader(run, batch, lines),
       ...[...tasks].map(([line, task]) => ({ line, task })),
     ];
-    writeWhole(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""), {
+    writeFileAtomically(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""), {
       sync: true,
     }); // K1, K5
   }

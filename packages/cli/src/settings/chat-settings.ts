@@ -6,7 +6,7 @@
 import type { CoordinatorOptions } from "@triad/coordinator/main";
 import { CHAT_TASKS_PER_MINUTE_DEFAULT, isToken } from "@triad/protocol/words";
 import { resolveSettings, type Setting } from "./configuration.ts";
-import { type Parsed, parseWhole } from "./values.ts";
+import { type Parsed, parseIntegerInRange } from "./values.ts";
 
 const agents: Setting<readonly string[]> = {
   flag: "TRIAD_CHAT_AGENTS",
@@ -21,7 +21,7 @@ const tasksPerMinute: Setting<number> = {
   env: "TRIAD_CHAT_TASKS_PER_MINUTE",
   key: "chatTasksPerMinute",
   fallback: CHAT_TASKS_PER_MINUTE_DEFAULT,
-  parse: (word) => parseWhole(word, 1, 1_000_000),
+  parse: (word) => parseIntegerInRange(word, 1, 1_000_000),
 };
 
 function parseAgents(text: string): Parsed<readonly string[]> {

@@ -8,7 +8,7 @@ import { chatRules } from "./chat-settings.ts";
 import { type Layers, readNextToken, resolveSettings, type Setting } from "./configuration.ts";
 import { mcpModelApproves, mcpStrict } from "./mcp-settings.ts";
 import { diskReserveBytes, parseSwitch, queueWait } from "./settings.ts";
-import { parseWhole } from "./values.ts";
+import { parseIntegerInRange } from "./values.ts";
 
 /** One day: unreferenced chunks are of no use after that. */
 const CHUNK_GRACE_MS_MAX = 86_400_000;
@@ -18,7 +18,7 @@ const chunkGraceMs: Setting<number, undefined> = {
   env: "TRIAD_CHUNK_GRACE_MS",
   key: "chunkGraceMs",
   fallback: undefined,
-  parse: (word) => parseWhole(word, 1_000, CHUNK_GRACE_MS_MAX),
+  parse: (word) => parseIntegerInRange(word, 1_000, CHUNK_GRACE_MS_MAX),
 };
 const onlyEnv = (
   env: string,
@@ -30,7 +30,7 @@ const onlyEnv = (
   env,
   key,
   fallback: undefined,
-  parse: (word) => parseWhole(word, low, high),
+  parse: (word) => parseIntegerInRange(word, low, high),
 });
 export const electionTimeoutMs: Setting<number, undefined> = onlyEnv(
   "TRIAD_ELECTION_TIMEOUT_MS",

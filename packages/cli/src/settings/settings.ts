@@ -16,7 +16,7 @@ import {
   parseLogLevel,
   parseNatsUrl,
   parsePath,
-  parseWhole,
+  parseIntegerInRange,
 } from "./values.ts";
 
 /** Set through the environment only. 0 keeps no reserve. */
@@ -25,7 +25,7 @@ export const diskReserveBytes: Setting<number, undefined> = {
   env: "TRIAD_DISK_RESERVE_BYTES",
   key: "diskReserveBytes",
   fallback: undefined,
-  parse: (word) => parseWhole(word, 0, 2 ** 48),
+  parse: (word) => parseIntegerInRange(word, 0, 2 ** 48),
 };
 
 /** With more coordinators, a majority costs more than it protects. */
@@ -71,14 +71,14 @@ export const coordinators: Setting<number, undefined> = optional({
   flag: "--coordinators",
   env: "TRIAD_COORDINATORS",
   key: "coordinators",
-  parse: (word) => parseWhole(word, 1, COORDINATORS_MAX),
+  parse: (word) => parseIntegerInRange(word, 1, COORDINATORS_MAX),
 });
 export const workers: Setting<number> = {
   flag: "--workers",
   env: "TRIAD_WORKERS",
   key: "workers",
   fallback: 2,
-  parse: (word) => parseWhole(word, 0, WORKERS_MAX),
+  parse: (word) => parseIntegerInRange(word, 0, WORKERS_MAX),
 };
 /** Workers of named pools, beside those of `workers`. */
 export const pools: Setting<Readonly<Record<string, number>>, undefined> = optional({
@@ -99,7 +99,7 @@ function parsePoolSizes(word: string): Parsed<Readonly<Record<string, number>>> 
       };
     if (pool === DEFAULT_POOL)
       return { ok: false, problem: "can't name the default pool: --workers sets its size" };
-    const size = parseWhole(count, 0, WORKERS_MAX);
+    const size = parseIntegerInRange(count, 0, WORKERS_MAX);
     if (!size.ok) return size;
     sizes.set(pool, size.value);
   }
@@ -110,13 +110,13 @@ export const threads: Setting<number, undefined> = optional({
   flag: "--threads",
   env: "TRIAD_THREADS",
   key: "threads",
-  parse: (word) => parseWhole(word, 1, THREADS_MAX),
+  parse: (word) => parseIntegerInRange(word, 1, THREADS_MAX),
 });
 export const http: Setting<number, undefined> = optional({
   flag: "--http",
   env: "TRIAD_HTTP",
   key: "http",
-  parse: (word) => parseWhole(word, 1, PORT_MAX),
+  parse: (word) => parseIntegerInRange(word, 1, PORT_MAX),
 });
 export const nats: Setting<string, undefined> = optional({
   flag: "--nats",

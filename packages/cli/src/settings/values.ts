@@ -11,7 +11,7 @@ export type Parsed<T> =
 const good = <T>(value: T): Parsed<T> => ({ ok: true, value });
 const bad = (problem: string): Parsed<never> => ({ ok: false, problem });
 
-export function parseWhole(word: string, min: number, max: number): Parsed<number> {
+export function parseIntegerInRange(word: string, min: number, max: number): Parsed<number> {
   const value = /^\d{1,15}$/.test(word) ? Number(word) : Number.NaN;
   return value >= min && value <= max
     ? good(value)
@@ -27,7 +27,7 @@ export function parseShare(word: string): Parsed<number> {
 }
 
 /** A part of the tasks, as `10%` or `0.1`: above 0 and at most 1. */
-export function parsePart(word: string): Parsed<number> {
+export function parseTrafficShare(word: string): Parsed<number> {
   const match = /^(\d{1,3}(?:\.\d{1,6})?)(%?)$/.exec(word);
   const value = match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);
   return value > 0 && value <= 1

@@ -3,7 +3,7 @@
 import { isToken, limits } from "@triad/protocol/words";
 import type { Setting } from "./configuration.ts";
 import { host, PORT_MAX } from "./settings.ts";
-import { parseWhole } from "./values.ts";
+import { parseIntegerInRange } from "./values.ts";
 
 export const workerHost: Setting<string> = {
   ...host,
@@ -16,7 +16,7 @@ export const workerPort: Setting<number> = {
   env: "TRIAD_WORKER_PORT",
   key: "workerPort",
   fallback: 0,
-  parse: (word) => parseWhole(word, 0, PORT_MAX),
+  parse: (word) => parseIntegerInRange(word, 0, PORT_MAX),
 };
 
 export const workerPools: Setting<readonly string[], undefined> = {

@@ -3,7 +3,7 @@
  * supervisor writes it, as a whole, at every change. It is not synced: after a power cut, none of
  * its processes run anyway.
  */
-import { readJson, writeWhole } from "../files/durable-file.ts";
+import { readJson, writeFileAtomically } from "../files/durable-file.ts";
 import type { ProcessIdentity } from "../processes/process-identity.ts";
 import type { ChildKind, Death } from "./child-spec.ts";
 
@@ -38,7 +38,7 @@ export interface SupervisorState {
 }
 
 export function writeState(file: string, state: SupervisorState): void {
-  writeWhole(file, `${JSON.stringify(state, undefined, 1)}\n`, { sync: false });
+  writeFileAtomically(file, `${JSON.stringify(state, undefined, 1)}\n`, { sync: false });
 }
 
 export function readState(file: string): SupervisorState | undefined {

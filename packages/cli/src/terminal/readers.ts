@@ -11,7 +11,7 @@
 let outlives = false;
 
 /** O1: call this in a process that others depend on. */
-export function outliveReaders(): void {
+export function ignoreStdoutErrors(): void {
   outlives = true;
 }
 

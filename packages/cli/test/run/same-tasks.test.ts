@@ -12,7 +12,7 @@ import { type Batch, readBatch } from "../../src/run/batch-file.ts";
 import type { BatchClient } from "../../src/run/batch-runner.ts";
 import { runOnStdout } from "../../src/run/earlier-run.ts";
 import { openResults } from "../../src/run/result-file.ts";
-import { earlierRunOfInput, lineKey, numberedAsBegun } from "../../src/run/run-record.ts";
+import { earlierRunOfInput, lineKey, restoreLineNumbers } from "../../src/run/run-record.ts";
 
 const read = (text: string): Batch =>
   readBatch("tasks.jsonl", new TextEncoder().encode(text), submitRefusal);
@@ -38,7 +38,7 @@ test.each(Object.entries(forms))(
     const begun = await openResults(out, first, false);
     await begun.append(JSON.stringify({ line: 2, task: "t", status: "completed" }));
     await begun.close();
-    const again = numberedAsBegun(out, read(text));
+    const again = restoreLineNumbers(out, read(text));
     const results = await openResults(out, again, false);
     await results.close();
     const keysOf = (batch: Batch): readonly string[] =>
@@ -54,7 +54,7 @@ test.each(Object.entries(forms))(
 
 test("its results keep the line numbers of its first start, and other tasks are refused", async () => {
   await (await openResults(out, read(forms["indented, with empty lines"]), false)).close();
-  expect(numberedAsBegun(out, first).lines.map(({ line }) => line)).toEqual([1, 4]);
+  expect(restoreLineNumbers(out, first).lines.map(({ line }) => line)).toEqual([1, 4]);
   await expect(openResults(out, read('{"input":"one"}\n{"input":"two"}'), false)).rejects.toThrow(
     "the input has changed",
   );
@@ -65,7 +65,7 @@ test("a batch that an earlier release began keeps its identity and its keys", as
     `${out}.run`,
     `${JSON.stringify({ version: 1, run: "r", input: first.writtenHash, lines: 2 })}\n`,
   );
-  const results = await openResults(out, numberedAsBegun(out, first), false);
+  const results = await openResults(out, restoreLineNumbers(out, first), false);
   await results.close();
   expect(results.run).toBe("r");
   // As that release computed it for this line.
@@ -100,7 +100,7 @@ const rows = (...ids: readonly string[]): Batch =>
 
 /** Starts the batch, gives each open line a result, and returns these lines as `ID:LINE`. */
 async function runOpen(input: Batch, file: string = out): Promise<readonly string[]> {
-  const batch = numberedAsBegun(file, input);
+  const batch = restoreLineNumbers(file, input);
   const results = await openResults(file, batch, false);
   const open = batch.lines
     .filter(({ line }) => !results.before.has(line))
@@ -126,7 +126,7 @@ test("lines that were under way keep their tasks and their keys when lines are a
   const begun = await openResults(out, before, false);
   await begun.accepted(1, "t-a");
   await begun.close();
-  const more = numberedAsBegun(out, rows("new", "a", "b"));
+  const more = restoreLineNumbers(out, rows("new", "a", "b"));
   await (await openResults(out, more, false)).close();
   const results = await openResults(out, more, false);
   await results.close();
@@ -151,7 +151,7 @@ test.each([
     const record = `${JSON.stringify({ version: 1, run: "r", input: rows("a", "c")[hash], lines: 2 })}\n`;
     writeFileSync(`${file}.run`, record);
     await expect(runOpen(rows("a", "b"), file)).rejects.toThrow("the input has changed");
-    expect(numberedAsBegun(file, rows("a", "c", "d")).lines.map(({ line }) => line)).toEqual([
+    expect(restoreLineNumbers(file, rows("a", "c", "d")).lines.map(({ line }) => line)).toEqual([
       1, 2, 3,
     ]);
     expect(await runOpen(rows("a", "b", "c"), file)).toEqual(["b:3"]);

@@ -3,7 +3,7 @@
  * data to a message from the browser: facts, and the chat's messages from before it used Triad.
  */
 import type { FactChanges } from "@triad/protocol/words";
-import { parsedChat } from "./chat-uploads.ts";
+import { parseChatBody } from "./chat-uploads.ts";
 
 /** Gets a copy of the request, so it may read the body. The browser has chosen the chat's `id`. */
 export type ChatCallback<Result> = (
@@ -38,7 +38,7 @@ export async function addToMessage(
   { request, user, body, hasChat }: PageRequest,
 ): Promise<string | undefined> {
   if (facts === undefined && importChat === undefined) return undefined;
-  const page = parsedChat(typeof body === "string" ? body : new TextDecoder().decode(body));
+  const page = parseChatBody(typeof body === "string" ? body : new TextDecoder().decode(body));
   const id = page?.["id"];
   // Pass such a body on unchanged. The coordinator reports what is wrong with it.
   if (typeof id !== "string") return undefined;

@@ -3,7 +3,7 @@
  * allows. Anybody can write that body, so it must not choose the user, set instructions, or name an
  * agent that is not allowed.
  */
-import { parsedChat } from "./chat-uploads.ts";
+import { parseChatBody } from "./chat-uploads.ts";
 
 /** The name by which a request leaves the choice of the agent to the team. */
 export const TEAM = "triad";
@@ -25,7 +25,7 @@ export function allowedBody(
     messageId,
     parentId,
     model = agents[0],
-  } = parsedChat(new TextDecoder().decode(bytes)) ?? {};
+  } = parseChatBody(new TextDecoder().decode(bytes)) ?? {};
   // If the body also has `messages`, then `message` is a custom field of the application.
   const message = messages === undefined || isStored ? last : undefined;
   const history = messages ?? (message !== undefined || isStored ? [] : undefined);

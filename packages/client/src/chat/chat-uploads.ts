@@ -25,7 +25,7 @@ export async function withFileIds(
   upload: (bytes: ArrayBuffer) => Promise<Response>,
 ): Promise<ArrayBuffer | string | Response> {
   const text = typeof body === "string" ? body : new TextDecoder().decode(body);
-  const request = text.includes(";base64,") ? parsedChat(text) : undefined;
+  const request = text.includes(";base64,") ? parseChatBody(text) : undefined;
   const messages = [
     request?.messages ?? [],
     request?.["message"] ?? [],
@@ -50,11 +50,11 @@ export async function withFileIds(
 }
 
 /** Returns nothing for a text that is no JSON. */
-export function parsedChat(
+export function parseChatBody(
   text: string,
 ): { readonly [field: string]: unknown; readonly messages?: unknown } | undefined {
   try {
-    return (JSON.parse(text) as ReturnType<typeof parsedChat> | null) ?? undefined;
+    return (JSON.parse(text) as ReturnType<typeof parseChatBody> | null) ?? undefined;
   } catch {
     // The caller rejects the body, or leaves that to the coordinator.
     return undefined;
@@ -81,7 +81,7 @@ async function sha256(bytes: ArrayBuffer): Promise<string> {
  * names and limits of tenants.
  */
 async function maskUploadError(response: Response): Promise<Response> {
-  const { error } = (parsedChat(await response.text()) ?? {}) as {
+  const { error } = (parseChatBody(await response.text()) ?? {}) as {
     readonly error?: { readonly code?: string };
   };
   const headers = { "triad-error-code": error?.code ?? "TRIAD_FILE_UNAVAILABLE" };

@@ -18,7 +18,7 @@ import type { NatsMessenger } from "../nats/messenger.ts";
 import { schedulePass } from "../passes.ts";
 import { NONE } from "../raft/types.ts";
 import { countTripleBytes } from "../rules/state/learning/triple-bytes.ts";
-import { noteLog } from "./log-maintenance.ts";
+import { updateLogGauges } from "./log-maintenance.ts";
 import type { Parts } from "./parts.ts";
 
 /**
@@ -100,7 +100,7 @@ export function startHeartbeat(
       metrics.leaderQueueSeconds.set(replica.queueMs / 1_000);
       if (appliedIndex !== weighedIndex) metrics.agentStateBytes.set(countTripleBytes(store));
       weighedIndex = appliedIndex;
-      noteLog(metrics, dataDir.log);
+      updateLogGauges(metrics, dataDir.log);
       metrics.disk.measured(disk.measure());
       disk
         .noteUse(clock.wallMs(), dataDir.log.bytes)

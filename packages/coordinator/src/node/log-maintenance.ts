@@ -236,7 +236,7 @@ async function install(
 }
 
 /** Updates the gauges of the log. */
-export function noteLog(metrics: Metrics, wal: WriteAheadLog): void {
+export function updateLogGauges(metrics: Metrics, wal: WriteAheadLog): void {
   metrics.logBytes.set(wal.bytes);
   metrics.logFirstIndex.set(wal.firstIndex());
 }

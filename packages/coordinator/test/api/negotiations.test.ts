@@ -36,7 +36,7 @@ const TEXTS = [
 ];
 const NAMES = Array.from({ length: 11 }, (_, i) => `agent-${i}`);
 
-type Said = readonly [agent: string, output: string];
+type PlainChatMessage = readonly [agent: string, output: string];
 
 function teamOf(more: Partial<TeamManifest["negotiation"]> = {}): TeamManifest {
   const { agents, negotiation } = manifest();
@@ -72,7 +72,7 @@ function commit(state: MemoryState, output: string, to: string): void {
   ).toBe("ok");
 }
 
-function played(steps: readonly Said[], team?: TeamManifest): MemoryState {
+function played(steps: readonly PlainChatMessage[], team?: TeamManifest): MemoryState {
   const state = started(steps[0]![0], team);
   for (const [i, [, output]] of steps.entries())
     commit(state, output, steps[i + 1]?.[0] ?? "agent-0");
@@ -99,7 +99,7 @@ function dispatched(state: MemoryState, agent: string): Float32Array {
 
 /** The definition of docs/internals/theory.md, in plain numbers and round by round. */
 function byDefinition(
-  steps: readonly Said[],
+  steps: readonly PlainChatMessage[],
   trustOf?: (agent: string) => number,
 ): readonly number[] {
   let team: { agent: string; c: number[]; e: number[] }[] = [];
@@ -146,7 +146,7 @@ const said = fc.array(fc.tuple(fc.constantFrom(...NAMES), fc.constantFrom(...TEX
   maxLength: 20,
   size: "max",
 });
-const inTurn = (count: number): readonly Said[] =>
+const inTurn = (count: number): readonly PlainChatMessage[] =>
   Array.from({ length: count }, (_, i) => [NAMES[i % 3]!, TEXTS[i % 4]!]);
 
 describe("the agreement of a step", () => {
@@ -276,7 +276,7 @@ describe("the context of a step", () => {
 it("an agent's profile is the mean evidence of its latest steps", async () => {
   const state = played([
     ["agent-0", TEXTS[1]!],
-    ...Array.from({ length: 8 }, (): Said => ["agent-0", TEXTS[0]!]),
+    ...Array.from({ length: 8 }, (): PlainChatMessage => ["agent-0", TEXTS[0]!]),
     ["agent-1", TEXTS[1]!],
     ["agent-1", TEXTS[2]!],
   ]);

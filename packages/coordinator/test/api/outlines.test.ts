@@ -1,7 +1,12 @@
 /** The timeline of a long loop reads each round once, and is the same as if it had read all. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { type Outline, Outlines, type Room, wholeRoom } from "../../src/api/views/outlines.ts";
+import {
+  type Outline,
+  Outlines,
+  type Room,
+  createStepBudget,
+} from "../../src/api/views/outlines.ts";
 import { Pace } from "../../src/api/views/pace.ts";
 import type {
   StepRecord,
@@ -63,7 +68,7 @@ class Loop {
     this.note("retried", 0);
   }
 
-  outline(room: Room = wholeRoom(), outlines = this.outlines): Promise<Outline> {
+  outline(room: Room = createStepBudget(), outlines = this.outlines): Promise<Outline> {
     return outlines.read(
       { id: "t", steps: this.steps.length, events: this.events.length } as TaskRecord,
       room,
@@ -71,7 +76,7 @@ class Loop {
     );
   }
 
-  fromScratch(room: Room = wholeRoom()): Promise<Outline> {
+  fromScratch(room: Room = createStepBudget()): Promise<Outline> {
     return this.outline(room, new Outlines(this.state));
   }
 }
@@ -114,8 +119,8 @@ it("is the same as one from scratch after any rounds, questions and undos, also 
         const paused = isDuringRead ? loop.outline() : undefined;
         loop[kind](count);
         await paused;
-        expect(await loop.outline({ ...wholeRoom(), shown })).toEqual(
-          await loop.fromScratch({ ...wholeRoom(), shown }),
+        expect(await loop.outline({ ...createStepBudget(), shown })).toEqual(
+          await loop.fromScratch({ ...createStepBudget(), shown }),
         );
       }
     }),

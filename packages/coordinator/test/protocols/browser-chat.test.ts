@@ -7,7 +7,7 @@ import { beforeEach, expect, it } from "vitest";
 import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
 import { BrowserChat } from "../../src/protocols/ai-sdk/in-browser/browser-chat.ts";
-import { isOwnTask, noteOpener } from "../../src/protocols/chats/own-task.ts";
+import { isOwnTask, recordTaskOpener } from "../../src/protocols/chats/own-task.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
 import { type MemoryState, openTask, ready, sha256 } from "../state/memory-state.ts";
 
@@ -64,7 +64,7 @@ it("lets nobody follow the task of another user, or of another person who has si
   ];
   write("named", "ada");
   write("signed", undefined);
-  for (const caller of [ada, bob]) await noteOpener(ports, caller, "signed");
+  for (const caller of [ada, bob]) await recordTaskOpener(ports, caller, "signed");
   const reaches = (task: string, caller: Caller, user?: string): boolean =>
     isOwnTask(ports, caller, user, state.task(task) as TaskRecord);
   expect([

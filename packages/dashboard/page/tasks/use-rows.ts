@@ -7,7 +7,14 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { onTasks } from "../live.ts";
 import { hrefs, parseRoute } from "../route.ts";
-import { type Filter, heardMore, NO_ROWS, type Rows, withPage, withUpdates } from "../task-rows.ts";
+import {
+  type Filter,
+  bufferUpdates,
+  NO_ROWS,
+  type Rows,
+  withPage,
+  withUpdates,
+} from "../task-rows.ts";
 import { formatMinimum } from "./ranking.ts";
 import { pathOf } from "./task-query.ts";
 
@@ -147,7 +154,7 @@ export function useRows(filter: Filter) {
     () =>
       onTasks((updates, more) => {
         const request = pendingRequest.current;
-        if (request !== undefined) request.heard = heardMore(request.heard, updates);
+        if (request !== undefined) request.heard = bufferUpdates(request.heard, updates);
         if (updates.length > 0) setRows((before) => withUpdates(before, updates, filter));
         if (!more) return;
         // The stream and the list have both just begun, so nobody has the mouse on a row yet.

@@ -20,7 +20,7 @@ import type { Sent } from "../parts/hooks/use-sending.ts";
 import { Answered } from "../parts/questions/answered.tsx";
 import { Question, refusalOf } from "../parts/questions/question.tsx";
 import { QuestionContext } from "../parts/questions/question-context.tsx";
-import { askedOf, Name, nameOf } from "../parts/questions/questions.tsx";
+import { toQuestionProps, Name, nameOf } from "../parts/questions/questions.tsx";
 import { Due } from "../parts/values/ago.tsx";
 import { Shape } from "../parts/values/status.tsx";
 import { summarizeQuestion } from "../question-text.ts";
@@ -210,7 +210,7 @@ function Inbox({
             </p>
             <Question
               key={nameOf(current)}
-              {...askedOf(current)}
+              {...toQuestionProps(current)}
               name={nameOf(current)}
               isListed={index >= 0}
               onSent={(sent) => addReceipt({ asked: current, sent })}

@@ -10,7 +10,7 @@ import {
   listFailingCalls,
   listWorkerCrashes,
   sumSamples,
-  tasksInNeed,
+  listTaskProblems,
 } from "../health.ts";
 import { ownSpace } from "../live.ts";
 import { AgentsToday, CostToday, useUsageToday } from "../parts/agents/agents-today.tsx";
@@ -59,7 +59,7 @@ function Attention({
       <h2 id="needs">Needs attention</h2>
       <Needs of={faultsOf(view)} />
       <UrgentQuestions />
-      <Needs of={[...listFailingCalls(view), ...crashes, ...tasksInNeed(view, samples)]} />
+      <Needs of={[...listFailingCalls(view), ...crashes, ...listTaskProblems(view, samples)]} />
       {error === undefined ? null : (
         <Failed error={error} note="Crashes of workers may be missing here." onRetry={again} />
       )}

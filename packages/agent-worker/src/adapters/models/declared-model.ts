@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { findLlamaPackage, installAdvice } from "./local/llama-package.ts";
-import { onnxLacks } from "./local/onnx-model.ts";
+import { findOnnxProblem } from "./local/onnx-model.ts";
 
 export interface ModelSurroundings {
   /** Relative paths start at the team file. */
@@ -68,7 +68,7 @@ export function modelLacks(text: string, { teamUrl, env }: ModelSurroundings): s
   if (model.kind !== "local") return undefined;
   const teamFile = fileURLToPath(teamUrl);
   const file = resolve(dirname(teamFile), model.name);
-  if (file.endsWith(".onnx")) return onnxLacks(file, teamFile);
+  if (file.endsWith(".onnx")) return findOnnxProblem(file, teamFile);
   if (!existsSync(file)) return `needs the file ${file}, which does not exist`;
   return findLlamaPackage(teamFile, file) === undefined
     ? `needs a package: ${installAdvice(teamFile)}`

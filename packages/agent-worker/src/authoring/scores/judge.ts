@@ -71,7 +71,7 @@ function fitRecord(task: ScoredTask, contextTokens: number): string {
 }
 
 /** A task without an answer is not judged. @param contextTokens absent with older defaults */
-export function judgeOf(question: string, contextTokens?: number): ScoreFunction {
+export function createJudge(question: string, contextTokens?: number): ScoreFunction {
   return async (task, { generate }) => {
     if (task.status !== "completed") return null;
     return (

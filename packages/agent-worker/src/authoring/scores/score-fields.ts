@@ -20,7 +20,7 @@ import { aFunction } from "../instructed-fields.ts";
 import { MODEL_FIELDS, type ModelFields, modelChange } from "../models/model-fields.ts";
 import { FREE, type Price } from "../models/price.ts";
 import type { Turn } from "../turn.ts";
-import { judgeOf } from "./judge.ts";
+import { createJudge } from "./judge.ts";
 import type { ScoreFunction } from "./score-types.ts";
 import { type ScoringTurn, scoringStep } from "./scoring-step.ts";
 
@@ -108,7 +108,7 @@ export function scoresOf(team: CheckedTeam): readonly ScoreDefinition[] {
       return {
         name,
         share,
-        score: scoreFunction ?? judgeOf(judge, tokens),
+        score: scoreFunction ?? createJudge(judge, tokens),
         ...modelChange(fields),
         settings,
       };

@@ -23,7 +23,7 @@ import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectRecorder } from "../../ports.ts";
 import { isPinned } from "../compat/unpinned-steps.ts";
 import type { EffectCall } from "../effect-call.ts";
-import { type JournalRoom, toRefusalError } from "../outcome/effect-outcome.ts";
+import { type JournalBudget, toRefusalError } from "../outcome/effect-outcome.ts";
 import type { ReadInput } from "../replay/effect-input.ts";
 import { COMMAND_BYTES } from "../step-command.ts";
 import { describeEnclosingTool, enclosingTool } from "./enclosing-tool.ts";
@@ -63,9 +63,9 @@ export class EffectLog {
   private readonly lastRecords = new Map<string, ToolRecord>();
   private readonly dispatch: Dispatch;
   private readonly recorder: EffectRecorder;
-  private readonly budget: JournalRoom;
+  private readonly budget: JournalBudget;
 
-  constructor(dispatch: Dispatch, recorder: EffectRecorder, budget: JournalRoom) {
+  constructor(dispatch: Dispatch, recorder: EffectRecorder, budget: JournalBudget) {
     this.dispatch = dispatch;
     this.recorder = recorder;
     this.budget = budget;

@@ -9,7 +9,7 @@ import { type Dispatch, type JournalEntry, limits, type Outage } from "@triad/pr
 import { isInputNote } from "@triad/protocol/internal";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../../core/index.ts";
 import { ASK_AGAIN, type EffectCall, type JournalPorts, never } from "../effect-call.ts";
-import { createOutcome, JournalRoom } from "../outcome/effect-outcome.ts";
+import { createOutcome, JournalBudget } from "../outcome/effect-outcome.ts";
 import { classifyRecord } from "../outcome/unknown-outcome.ts";
 import { CodeChanges } from "../replay/changed-code/code-changes.ts";
 import { DECISIONS_NOTE, isOperatorRecord } from "../replay/changed-code/operator-answers.ts";
@@ -92,7 +92,8 @@ export class StepStart {
     this.lastNumber = this.lastRecordedNumber;
     this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
     this.log =
-      root?.log ?? new EffectLog(dispatch, ports.recorder, new JournalRoom(dispatch.effects ?? []));
+      root?.log ??
+      new EffectLog(dispatch, ports.recorder, new JournalBudget(dispatch.effects ?? []));
     this.heldFailures = new HeldFailures(this.log);
     this.waits = new OpenWaits(this.activity, () => void this.suspend());
     this.inputNotes = root?.inputNotes ?? new InputNotes(this, scopeRecords);

@@ -158,7 +158,7 @@ export function toRefusalError(result: CommandResult): TriadError {
  * each effect, so that a long step can still store small results and references. No single outcome
  * may use more than INLINE_BODY_BYTES_MAX (128 KiB).
  */
-export class JournalRoom {
+export class JournalBudget {
   private usedBytes = 0;
   private effectCount = 0;
 
@@ -209,7 +209,7 @@ export class JournalRoom {
   /**
    * Like `take`, but charges nothing. This is for a failed try, whose record the next one replaces.
    */
-  takeTemporarily(outcome: EffectOutcome): ReturnType<JournalRoom["take"]> {
+  takeTemporarily(outcome: EffectOutcome): ReturnType<JournalBudget["take"]> {
     const { usedBytes: bytes, effectCount: count } = this;
     const taken = this.take(outcome);
     this.usedBytes = bytes;

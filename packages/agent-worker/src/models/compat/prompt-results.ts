@@ -15,7 +15,7 @@ import { truncateResults } from "../shown-text.ts";
 
 type Prompt = LanguageModelV4CallOptions["prompt"];
 
-export function withinBudget(
+export function truncatePromptResults(
   options: LanguageModelV4CallOptions,
   tokensMax: number,
 ): LanguageModelV4CallOptions {

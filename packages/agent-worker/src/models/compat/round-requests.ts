@@ -19,13 +19,18 @@ import {
   fitRounds,
   type PlacedRound,
   type ResponsePart,
-  type ShownRound,
+  type FittedRound,
   truncateParts,
 } from "../round-budget.ts";
 import type { ToolResult } from "../run-tools.ts";
 import { describeTool } from "../tool-size.ts";
 import { toSdkMessages } from "./round-messages.ts";
-import { identifyingRounds, readResults, truncateRounds, withResults } from "./tool-results.ts";
+import {
+  truncateRoundsForIdentity,
+  readResults,
+  truncateRounds,
+  withResults,
+} from "./tool-results.ts";
 
 export interface RoundRequest {
   readonly call: EffectCall;
@@ -47,7 +52,7 @@ export class RoundRequests {
   /** The request without its rounds, and then each round. */
   private readonly parts: [InputPart, ...InputPart[]];
   private readonly placed: PlacedRound[] = [];
-  private readonly truncated = new WeakMap<ShownRound, ToolRound>();
+  private readonly truncated = new WeakMap<FittedRound, ToolRound>();
   /** Computed after the first round, and again after a tool search. Most calls never need it. */
   private budget: Budget | undefined;
   private identifyingTokens: number | undefined;
@@ -158,7 +163,7 @@ export class RoundRequests {
       this.tokensMax - countTokens(messages === undefined ? prompt : JSON.stringify(messages)),
     );
     const input = this.buildInput(
-      identifyingRounds(this.rounds, this.identifyingTokens),
+      truncateRoundsForIdentity(this.rounds, this.identifyingTokens),
       toolsOver,
     );
     return {
@@ -260,10 +265,10 @@ function buildPlainParts({ text, calls }: ToolRound): readonly ResponsePart[] {
 const getResponseParts = (round: ToolRound): readonly ResponsePart[] =>
   (round.parts as readonly ResponsePart[] | undefined) ?? buildPlainParts(round);
 
-function truncateRound(round: ToolRound, { results, responseLengthMax }: ShownRound): ToolRound {
+function truncateRound(round: ToolRound, { results, responseTokensMax }: FittedRound): ToolRound {
   const truncated = withResults(round, results);
-  if (responseLengthMax === undefined) return truncated;
-  const [textPart, ...callParts] = truncateParts(buildPlainParts(round), responseLengthMax);
+  if (responseTokensMax === undefined) return truncated;
+  const [textPart, ...callParts] = truncateParts(buildPlainParts(round), responseTokensMax);
   return {
     ...truncated,
     text: textPart?.text ?? "",
@@ -273,6 +278,6 @@ function truncateRound(round: ToolRound, { results, responseLengthMax }: ShownRo
     })),
     ...(round.parts === undefined
       ? {}
-      : { parts: truncateParts(getResponseParts(round), responseLengthMax) as unknown as Json }),
+      : { parts: truncateParts(getResponseParts(round), responseTokensMax) as unknown as Json }),
   };
 }

@@ -32,7 +32,7 @@ export function truncateRounds(
  * The shortened results by which feature levels 0 to 2 identify a model call. They ignore a tool's
  * own version for the model, and must never change.
  */
-export function identifyingRounds(
+export function truncateRoundsForIdentity(
   rounds: readonly ToolRound[],
   tokensMax: number,
 ): readonly ToolRound[] {

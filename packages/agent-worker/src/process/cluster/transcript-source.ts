@@ -19,7 +19,7 @@ import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 const READ_MS = 5_000;
 const STEP_REQUEST_MS = 40_000;
 
-export function transcriptSource(
+export function createTranscriptReader(
   bus: Bus,
   clock: Clock,
   directory: CoordinatorDirectory,

@@ -42,7 +42,7 @@ import { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
 import { sha256 } from "../../sha256.ts";
 import { invalid } from "../../tools/arguments.ts";
 import { askPerson } from "../../tools/ask-person.ts";
-import { createCallLimiter, type LinePorts } from "../../tools/call-limits.ts";
+import { createCallLimiter, type RateLimitPorts } from "../../tools/call-limits.ts";
 import { OperatorTrialJournal } from "../../tools/operator-trial-journal.ts";
 import { sleep } from "../../tools/sleep.ts";
 import { waitForSignal } from "../../tools/wait-for-signal.ts";
@@ -370,7 +370,7 @@ export abstract class TurnBase {
   }
 
   /** What a call needs to wait in the queue of a rate limit. */
-  protected abstract get linePorts(): LinePorts;
+  protected abstract get linePorts(): RateLimitPorts;
 
   async effect<T>(
     name: string,

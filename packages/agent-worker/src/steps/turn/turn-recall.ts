@@ -12,7 +12,7 @@ import {
   type CosinesOf,
   findHits,
   type HitPosition,
-  needsMemory,
+  assertHasMemory,
   readHits,
 } from "../user-recall.ts";
 
@@ -73,7 +73,7 @@ async function recallOfUser(
   ports: RecallPorts,
 ): Promise<readonly Recalled[]> {
   const { dispatch, memory } = ports;
-  needsMemory(dispatch, 'turn.recall with `of: "user"`');
+  assertHasMemory(dispatch, 'turn.recall with `of: "user"`');
   markPrivate();
   const search = (): Promise<readonly HitPosition[]> =>
     findHits(memory.reader, dispatch, { query, k, cosinesOf });

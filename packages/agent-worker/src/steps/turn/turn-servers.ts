@@ -9,7 +9,7 @@ import type { McpServer, Tool } from "../../authoring/turn.ts";
 import type { EffectJournal } from "../../effects/journal/effect-journal.ts";
 import type { UsedServer } from "../../loop/round-context.ts";
 import type { McpLink } from "../../ports.ts";
-import { createCallLimiter, type LinePorts } from "../../tools/call-limits.ts";
+import { createCallLimiter, type RateLimitPorts } from "../../tools/call-limits.ts";
 import { askForServer } from "../../tools/server-question.ts";
 import { readTaskState } from "../task-end.ts";
 import type { TurnInTeam } from "./turn-dependencies.ts";
@@ -19,7 +19,7 @@ interface Ports {
   readonly definition: AgentDefinition;
   readonly dependencies: TurnInTeam;
   effects(): EffectJournal;
-  lines(): LinePorts;
+  lines(): RateLimitPorts;
   warn(message: string): void;
 }
 
@@ -29,7 +29,7 @@ const LOCK_AFTER_ABORT_MS = 10_000;
  * Takes a lock on a key. A step that was aborted may still need one, to renew an access token with
  * which it cancels its calls.
  */
-async function lockKey(key: string, lines: LinePorts): Promise<(() => void) | undefined> {
+async function lockKey(key: string, lines: RateLimitPorts): Promise<(() => void) | undefined> {
   const signal = lines.signal().aborted ? AbortSignal.timeout(LOCK_AFTER_ABORT_MS) : lines.signal();
   return createCallLimiter(key, { concurrency: 1 }, { ...lines, signal: () => signal })?.(signal);
 }

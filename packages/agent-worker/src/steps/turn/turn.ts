@@ -58,7 +58,7 @@ import { runChat } from "../../chat/run-chat.ts";
 import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { ReadableFiles } from "../../models/shown-files.ts";
 import { callAgent, fanOut } from "../../tools/agent-calls.ts";
-import type { LinePorts } from "../../tools/call-limits.ts";
+import type { RateLimitPorts } from "../../tools/call-limits.ts";
 import type { CallPorts } from "../../tools/remote-call.ts";
 import type { StepWorkspace } from "../../workspace/step-workspace.ts";
 import { factsOfHead, recordedHead } from "../../workspace/workspace-head.ts";
@@ -245,7 +245,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   /** What a call needs to wait in the queue of a rate limit. */
-  protected get linePorts(): LinePorts {
+  protected get linePorts(): RateLimitPorts {
     return this.models.modelPorts;
   }
 

@@ -31,7 +31,7 @@ import {
   retention,
 } from "../../settings/settings.ts";
 import { signInOptions } from "../../settings/sign-in-settings.ts";
-import { parsePath, parseWhole } from "../../settings/values.ts";
+import { parsePath, parseIntegerInRange } from "../../settings/values.ts";
 import { withFinalExit } from "../../terminal/exit-code.ts";
 
 export interface CoordinatorFlags {
@@ -69,7 +69,7 @@ const httpPort: Setting<number, undefined> = {
   env: "TRIAD_HTTP_PORT",
   key: "httpPort",
   fallback: undefined,
-  parse: (word) => parseWhole(word, 1, PORT_MAX),
+  parse: (word) => parseIntegerInRange(word, 1, PORT_MAX),
 };
 
 function parsePathFlag(flag: string, text: string): string {

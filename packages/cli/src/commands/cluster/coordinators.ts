@@ -10,7 +10,7 @@ import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
 import { isAlive } from "../../processes/process-identity.ts";
 import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { dataDir } from "../../settings/settings.ts";
-import { parseWhole } from "../../settings/values.ts";
+import { parseIntegerInRange } from "../../settings/values.ts";
 import { readState } from "../../supervisor/state-file.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json, note, styled, table } from "../../terminal/output.ts";
@@ -89,7 +89,7 @@ export async function runScaleCoordinators(
   countText: string,
   flags: ManagedFlags,
 ): Promise<number> {
-  const count = parseWhole(countText, 1, limits.COORDINATORS_MAX);
+  const count = parseIntegerInRange(countText, 1, limits.COORDINATORS_MAX);
   if (!count.ok) throw new TriadError("TRIAD_USAGE", `scale coordinators: N ${count.problem}`);
   return runMembershipChange(
     flags,

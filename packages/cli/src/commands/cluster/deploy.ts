@@ -9,27 +9,27 @@ import { getDefaults, TriadError } from "@triad/protocol";
 import { checkTeamWithDefaults } from "../../cluster/check-team.ts";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
 import {
-  type Deploying,
+  type DeployContext,
   deploy,
   findSupervisor,
-  removeNext,
-  supervisorOf,
+  removeCanary,
+  requireRunningSupervisor,
 } from "../../cluster/deployment.ts";
 import {
-  type KeptVersion,
-  keepCode,
-  noteLeft,
-  noteWanted,
+  type StoredTeamVersion,
+  storeVersionCode,
+  removeFromVersionHistory,
+  recordCurrentVersion,
   versionBefore,
 } from "../../cluster/kept-versions.ts";
 import { type ClusterPlan, readPlan } from "../../cluster/plan.ts";
-import { takeUpLock } from "../../cluster/up-lock.ts";
+import { acquireDataDirLock } from "../../cluster/up-lock.ts";
 import { connectCluster } from "../../connection/connect.ts";
 import { checkBeforeDeploying, runCheck } from "../../deploy-check/check-command.ts";
 import type { CheckReport } from "../../deploy-check/check-report.ts";
 import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import * as settings from "../../settings/settings.ts";
-import { parsePart } from "../../settings/values.ts";
+import { parseTrafficShare } from "../../settings/values.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json, note } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
@@ -51,7 +51,7 @@ export async function runDeploy(
   teamArgument: string | undefined,
   flags: DeployFlags,
 ): Promise<number> {
-  const parsedShare = flags.share === undefined ? undefined : parsePart(flags.share);
+  const parsedShare = flags.share === undefined ? undefined : parseTrafficShare(flags.share);
   if (parsedShare?.ok === false)
     throw new TriadError("TRIAD_USAGE", `--share ${parsedShare.problem}`);
   checkCombination(teamArgument, flags);
@@ -76,9 +76,9 @@ export async function runDeploy(
   }
 
   // These are the names of the environment variables that the workers get.
-  const { variables } = supervisorOf(files);
+  const { variables } = requireRunningSupervisor(files);
   // Only one command at a time may start or deploy to this data directory.
-  using _lock = takeUpLock(files.lockFile);
+  using _lock = acquireDataDirLock(files.lockFile);
   const client = await connectCluster({ dataDir: files.dataDir });
   const trafficShare = parsedShare?.value;
   const plan = readPlan(files);
@@ -151,29 +151,29 @@ function describeUntested(agents: readonly string[]): string {
 
 /** Stores the code for restarts and rollbacks, and deploys it unless it already runs. */
 async function deployNewCode(
-  context: Deploying,
-  teamCode: KeptVersion,
+  context: DeployContext,
+  teamCode: StoredTeamVersion,
   share: number,
   skipModelCheck: boolean,
 ): Promise<void> {
   const { files } = context;
   const plan = readPlan(files);
-  keepCode(files, teamCode);
+  storeVersionCode(files, teamCode);
   if (teamCode.version === plan.teamVersion) {
-    await removeNext(context, plan);
+    await removeCanary(context, plan);
     note(`version ${teamCode.version} of the team is already running`);
     return;
   }
   await deploy(context, { ...buildNextVersion(plan, teamCode, share), skipModelCheck });
-  noteWanted(files, teamCode.version);
+  recordCurrentVersion(files, teamCode.version);
 }
 
 /** Removes the canary if there is one. Otherwise deploys the previous version again. */
-async function rollBack(context: Deploying): Promise<void> {
+async function rollBack(context: DeployContext): Promise<void> {
   const { files } = context;
   const plan = readPlan(files);
   const abandonedVersion = plan.next?.version ?? plan.teamVersion;
-  if (plan.next !== undefined) await removeNext(context, plan);
+  if (plan.next !== undefined) await removeCanary(context, plan);
   else {
     const previousVersion =
       plan.teamVersion === undefined ? undefined : versionBefore(files, plan.teamVersion);
@@ -184,10 +184,14 @@ async function rollBack(context: Deploying): Promise<void> {
       );
     await deploy(context, buildNextVersion(plan, previousVersion, 1));
   }
-  if (abandonedVersion !== undefined) noteLeft(files, abandonedVersion);
+  if (abandonedVersion !== undefined) removeFromVersionHistory(files, abandonedVersion);
 }
 
-const buildNextVersion = (plan: ClusterPlan, { team, version }: KeptVersion, share: number) => ({
+const buildNextVersion = (
+  plan: ClusterPlan,
+  { team, version }: StoredTeamVersion,
+  share: number,
+) => ({
   team,
   version,
   share,

@@ -4,7 +4,7 @@
  */
 import { DRAIN_MS } from "@triad/protocol/words";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
-import { type Draining, drainWorkers, noteCut } from "../../cluster/drain.ts";
+import { type Draining, drainWorkers, warnOfAbortedSteps } from "../../cluster/drain.ts";
 import { readPlan, writePlan } from "../../cluster/plan.ts";
 import { runningProcesses, stopCluster } from "../../cluster/stop-cluster.ts";
 import { signal } from "../../processes/process-identity.ts";
@@ -35,7 +35,7 @@ export async function runDown(flags: {
       if (drainMs !== undefined) cut = await drainAll({ files, drainMs, say });
       ended = Math.max(running.length, await stopCluster(files, say, (steps) => (cut += steps)));
     });
-  noteCut(cut, drainMs ?? DRAIN_MS);
+  warnOfAbortedSteps(cut, drainMs ?? DRAIN_MS);
   if (asJson === true) json({ dataDir: files.dataDir, ended, cut });
   else
     data(

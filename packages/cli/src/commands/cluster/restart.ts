@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import { DRAIN_MS, SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
-import { type Draining, drainWorkers, noteCut } from "../../cluster/drain.ts";
+import { type Draining, drainWorkers, warnOfAbortedSteps } from "../../cluster/drain.ts";
 import { type ClusterPlan, readPlan } from "../../cluster/plan.ts";
 import { clusterView, coordinatorReady, isSendingSnapshot } from "../../cluster/readiness.ts";
 import { replaceSupervisor } from "../../cluster/replace-supervisor.ts";
@@ -75,7 +75,7 @@ export async function runRestart(
     },
   );
   const cut = restarted.reduce((sum, one) => sum + one.cut, 0);
-  noteCut(cut, drainMs);
+  warnOfAbortedSteps(cut, drainMs);
   if (asJson === true) json({ restarted: restarted.map(({ name, pid }) => ({ name, pid })), cut });
   else data(`restarted ${restarted.map(({ name, pid }) => `${name} (${pid})`).join(", ")}`);
   return EXIT.done;

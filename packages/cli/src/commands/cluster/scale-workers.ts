@@ -5,13 +5,13 @@
 import { existsSync } from "node:fs";
 import { DEFAULT_POOL, DRAIN_MS, getPool, isToken, TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
-import { type Draining, drainWorkers, noteCut } from "../../cluster/drain.ts";
+import { type Draining, drainWorkers, warnOfAbortedSteps } from "../../cluster/drain.ts";
 import { type ClusterPlan, getPoolSizes, readPlan, writePlan } from "../../cluster/plan.ts";
 import { clusterView } from "../../cluster/readiness.ts";
 import { isAlive, signal } from "../../processes/process-identity.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { dataDir, drain, WORKERS_MAX } from "../../settings/settings.ts";
-import { parseWhole } from "../../settings/values.ts";
+import { parseIntegerInRange } from "../../settings/values.ts";
 import { type ChildState, readState } from "../../supervisor/state-file.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json } from "../../terminal/output.ts";
@@ -30,7 +30,7 @@ export async function runScaleWorkers(
     readonly json?: boolean;
   },
 ): Promise<number> {
-  const count = parseWhole(countText, 0, WORKERS_MAX);
+  const count = parseIntegerInRange(countText, 0, WORKERS_MAX);
   if (!count.ok) throw new TriadError("TRIAD_USAGE", `scale workers: N ${count.problem}`);
   const { json: asJson, pool = DEFAULT_POOL, ...settingFlags } = flags;
   if (!isToken(pool))
@@ -70,7 +70,7 @@ export async function runScaleWorkers(
   const { workers, cut } = await withProgress(`scaling to ${count.value} workers`, (say) =>
     waitForPoolSize(plan, pool, { files, drainMs, say }),
   );
-  noteCut(cut, drainMs);
+  warnOfAbortedSteps(cut, drainMs);
   if (asJson === true)
     json({ workers: workers.map(({ name, process }) => ({ id: name, pid: process?.pid })), cut });
   else

@@ -31,7 +31,7 @@ import { readState } from "../../supervisor/state-file.ts";
 import { Supervisor } from "../../supervisor/supervisor.ts";
 import { EXIT, errorLine } from "../../terminal/exit-code.ts";
 import { data } from "../../terminal/output.ts";
-import { outliveReaders } from "../../terminal/readers.ts";
+import { ignoreStdoutErrors } from "../../terminal/readers.ts";
 
 const NATS_POLL_MS = 50;
 /** How often the processes are brought in line with the cluster's members. */
@@ -55,7 +55,7 @@ export async function runSupervise(flags: {
       `process ${previousState.supervisor.pid} already supervises ${files.dataDir}`,
     );
   provideContextKey(files.dataDir);
-  outliveReaders(); // stdout is a file: a full disk must not end the supervisor
+  ignoreStdoutErrors(); // stdout is a file: a full disk must not end the supervisor
   const log = (line: string): void => data(`${new Date().toISOString()} ${line}`);
   // The handlers must be set before the state file names this process, because its readers may
   // signal at once.

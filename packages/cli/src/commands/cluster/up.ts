@@ -6,8 +6,8 @@ import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { DRAIN_MS, TriadError } from "@triad/protocol/words";
 import { addCoordinators } from "../../cluster/add-coordinators.ts";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
-import { noteCut } from "../../cluster/drain.ts";
-import { keepCode, noteWanted } from "../../cluster/kept-versions.ts";
+import { warnOfAbortedSteps } from "../../cluster/drain.ts";
+import { storeVersionCode, recordCurrentVersion } from "../../cluster/kept-versions.ts";
 import { type Launched, launch } from "../../cluster/launch.ts";
 import { type ClusterPlan, countWorkers, natsUrlFor } from "../../cluster/plan.ts";
 import {
@@ -18,8 +18,8 @@ import {
   type UpSettings,
 } from "../../cluster/preflight.ts";
 import { stopCluster } from "../../cluster/stop-cluster.ts";
-import { takeUpLock } from "../../cluster/up-lock.ts";
-import { shownNatsUrl } from "../../nats/nats-probe.ts";
+import { acquireDataDirLock } from "../../cluster/up-lock.ts";
+import { redactNatsUrl } from "../../nats/nats-probe.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { unreadEnvFile } from "../../settings/env-file.ts";
 import * as settings from "../../settings/settings.ts";
@@ -27,7 +27,7 @@ import { readState, type SupervisorState } from "../../supervisor/state-file.ts"
 import { EXIT, errorLine, exitCodeOf } from "../../terminal/exit-code.ts";
 import { data, json, note } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
-import { outliveReaders } from "../../terminal/readers.ts";
+import { ignoreStdoutErrors } from "../../terminal/readers.ts";
 
 export interface UpFlags {
   readonly envFile?: readonly string[];
@@ -77,13 +77,13 @@ export async function runUp(flags: UpFlags): Promise<number> {
   using interrupted = trapSignals();
   let launched: Launched;
   {
-    using _lock = takeUpLock(files.lockFile);
+    using _lock = acquireDataDirLock(files.lockFile);
     // Must come before the `try`: its error handling stops the cluster, which may be another
     // command's.
     refuseRunning(files);
     try {
-      keepCode(files, teamCode);
-      noteWanted(files, teamCode.version);
+      storeVersionCode(files, teamCode);
+      recordCurrentVersion(files, teamCode.version);
       launched = await withProgress(
         `starting ${formatCount(plan.identity.coordinators.length, "coordinator")} and ${formatCount(countWorkers(plan), "worker")}`,
         (say) => launch(plan, files, { token, signal: interrupted.signal, say }),
@@ -115,7 +115,7 @@ export async function runUp(flags: UpFlags): Promise<number> {
   }
   // The supervisor runs on its own. If a closed stdout ended this process, nobody would stop the
   // cluster.
-  if (flags.detach !== true) outliveReaders();
+  if (flags.detach !== true) ignoreStdoutErrors();
   if (lostToken(files, token))
     note(
       "warning: this cluster required a token before, and now every user of this machine can use its API; set TRIAD_API_TOKEN to require one",
@@ -138,7 +138,7 @@ export async function runUp(flags: UpFlags): Promise<number> {
     await withProgress("stopping", (say) =>
       stopCluster(files, say, (steps) => (abortedSteps = steps)),
     );
-    noteCut(abortedSteps, DRAIN_MS);
+    warnOfAbortedSteps(abortedSteps, DRAIN_MS);
     return EXIT.done;
   }
   if (endReason === "down") return EXIT.done;
@@ -236,7 +236,7 @@ function readFolderSettings(
       `--from ${from} contains no data of \`triad dev\` or \`startTriad\``,
     );
   // Reports a process that uses the folder, before its port is reported as taken.
-  takeUpLock(files.lockFile)[Symbol.dispose]();
+  acquireDataDirLock(files.lockFile)[Symbol.dispose]();
   const port = settings.portOf(identity.coordinators[0]?.http ?? "");
   return {
     files,
@@ -258,7 +258,7 @@ function report(plan: ClusterPlan, files: ClusterFiles, state: SupervisorState):
   return {
     cluster: plan.identity.cluster,
     // The URL includes the credentials, so that programs can connect with it.
-    nats: plan.natsServer === undefined ? shownNatsUrl(plan.natsUrl) : natsUrlFor(plan, "owner"),
+    nats: plan.natsServer === undefined ? redactNatsUrl(plan.natsUrl) : natsUrlFor(plan, "owner"),
     http: plan.identity.coordinators.map(({ http }) => http),
     dataDir: files.dataDir,
     pids: {

@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { isToken, TriadError } from "@triad/protocol/words";
 import { CODE_FILE, isSupervised } from "../../cluster/cluster-children.ts";
-import { readKept } from "../../cluster/kept-versions.ts";
+import { readStoredTeamVersion } from "../../cluster/kept-versions.ts";
 import { withOwnCredentials } from "../../nats/own-credentials.ts";
 import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import {
@@ -17,7 +17,7 @@ import {
   team,
   threads,
 } from "../../settings/settings.ts";
-import { parsePart } from "../../settings/values.ts";
+import { parseTrafficShare } from "../../settings/values.ts";
 import { workerHost, workerPools, workerPort } from "../../settings/worker-settings.ts";
 import { supervisedExitCodeOf, withFinalExit } from "../../terminal/exit-code.ts";
 
@@ -79,12 +79,12 @@ async function work(flags: WorkerFlags): Promise<number> {
         `${flag} must consist of at most 64 letters, digits, - and _, not "${value}"`,
       );
   }
-  const share = flags.share === undefined ? undefined : parsePart(flags.share);
+  const share = flags.share === undefined ? undefined : parseTrafficShare(flags.share);
   if (share?.ok === false) throw new TriadError("TRIAD_USAGE", `--share ${share.problem}`);
   // A supervised worker runs the code that was stored at its deployment, even if the files have
   // changed since.
   const deployedVersion = isSupervised("worker")
-    ? readKept(process.env[CODE_FILE] ?? "")
+    ? readStoredTeamVersion(process.env[CODE_FILE] ?? "")
     : undefined;
   const { runWorkerProcess } = await import("@triad/agent-worker/main");
   const options = {

@@ -11,7 +11,7 @@ import {
   TriadError,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
-import { parseWhole } from "../../settings/values.ts";
+import { parseIntegerInRange } from "../../settings/values.ts";
 import { EXIT, type ExitCode } from "../../terminal/exit-code.ts";
 import { data, json, note, styled, table } from "../../terminal/output.ts";
 
@@ -35,7 +35,7 @@ export async function runConversationsShow(
     readonly json?: boolean;
   },
 ): Promise<number> {
-  const last = flags.last === undefined ? undefined : parseWhole(flags.last, 1, LAST_MAX);
+  const last = flags.last === undefined ? undefined : parseIntegerInRange(flags.last, 1, LAST_MAX);
   if (last?.ok === false)
     throw new TriadError("TRIAD_USAGE", `conversations show: --last ${last.problem}`);
   const client = await connectCluster(flags);

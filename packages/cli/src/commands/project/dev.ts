@@ -16,7 +16,7 @@ import { SourceWatch } from "../../files/source-watch.ts";
 import { type Layers, readConfigFile } from "../../settings/configuration.ts";
 import { loadEnvFile, loadNamedEnvFiles, unloadEnvFiles } from "../../settings/env-file.ts";
 import * as settings from "../../settings/settings.ts";
-import { parseWhole } from "../../settings/values.ts";
+import { parseIntegerInRange } from "../../settings/values.ts";
 import { feedOf, showTasks } from "../../tasks/dev-feed.ts";
 import { suggestDefaults } from "../../terminal/defaults-hint.ts";
 import { EXIT, errorLine } from "../../terminal/exit-code.ts";
@@ -49,7 +49,7 @@ export async function runDev(team: string | undefined, devFlags: DevFlags): Prom
   const isInspected = inspect === true || inspectPort !== undefined;
   const closeInspector = isInspected ? await openInspector(inspectPort) : undefined;
   for (const line of loadEnvFile(".env", process.env)) note(line);
-  for (const line of unheldLevel(layers)) note(line);
+  for (const line of warnOfIgnoredHoldLevel(layers)) note(line);
   const log = await createLogger(files.logFile("dev"));
   const onFatal = (error: Error): void => {
     note(errorLine(error));
@@ -94,7 +94,7 @@ export async function runDev(team: string | undefined, devFlags: DevFlags): Prom
  * to close it.
  */
 async function openInspector(portText: string = `${INSPECTOR_PORT}`): Promise<() => void> {
-  const port = parseWhole(portText, 0, settings.PORT_MAX);
+  const port = parseIntegerInRange(portText, 0, settings.PORT_MAX);
   if (!port.ok) {
     throw new TriadError("TRIAD_USAGE", `the debugger's port ${port.problem}`);
   }
@@ -115,7 +115,10 @@ async function openInspector(portText: string = `${INSPECTOR_PORT}`): Promise<()
  * Returns a warning if `holdLevel` is set, which `triad dev` ignores. For that reason, an invalid
  * value is no error here.
  */
-export function unheldLevel({ env, file }: Pick<Layers, "env" | "file">): readonly string[] {
+export function warnOfIgnoredHoldLevel({
+  env,
+  file,
+}: Pick<Layers, "env" | "file">): readonly string[] {
   const { env: variable, key, parse } = settings.holdLevel;
   const parsed = parse(String(env[variable] || file[key] || false));
   if (parsed.ok && !parsed.value) return [];

@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 import { draftExamples } from "@triad/agent-worker/team-file";
 import { limits } from "@triad/protocol";
 import { plural, TriadError } from "@triad/protocol/words";
-import { parseWhole } from "../../settings/values.ts";
+import { parseIntegerInRange } from "../../settings/values.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, table } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
@@ -40,7 +40,7 @@ export async function runExamples(file: string | undefined, flags: ExamplesFlags
     .flatMap((list) => list.split(","))
     .map((name) => name.trim());
   if (languages.includes("")) throw refuse("--language needs a name, such as German");
-  const count = parseWhole(
+  const count = parseIntegerInRange(
     flags.count ?? "8",
     1,
     Math.floor(limits.EXAMPLES_MAX / languages.length),

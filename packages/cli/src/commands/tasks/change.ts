@@ -13,7 +13,7 @@ import {
   withoutCalled,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
-import { parseWhole } from "../../settings/values.ts";
+import { parseIntegerInRange } from "../../settings/values.ts";
 import { EXIT, errorLine, exitCodeOf } from "../../terminal/exit-code.ts";
 import { data, json, note } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
@@ -65,7 +65,7 @@ export async function runTasksAnswer(
 
 function parseIntegerFlag(flag: string, text: string | undefined, min: number): number | undefined {
   if (text === undefined) return undefined;
-  const parsed = parseWhole(text, min, NUMBER_MAX);
+  const parsed = parseIntegerInRange(text, min, NUMBER_MAX);
   if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `tasks answer: ${flag} ${parsed.problem}`);
   return parsed.value;
 }

@@ -20,7 +20,7 @@ import {
   usd,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
-import { parseAgeMs, parseWhole } from "../../settings/values.ts";
+import { parseAgeMs, parseIntegerInRange } from "../../settings/values.ts";
 import { questionLines, rowQuestions } from "../../tasks/standstill.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { hint } from "../../terminal/hints.ts";
@@ -168,7 +168,7 @@ const formatAge = ({ openedAt, endedAt = openedAt }: TaskRow): string =>
   duration(Math.max(0, Date.now() - Date.parse(endedAt)));
 
 function parseLimit(command: string, text: string | undefined): number {
-  const limit = parseWhole(text ?? String(LIMIT_DEFAULT), 1, LIMIT_MAX);
+  const limit = parseIntegerInRange(text ?? String(LIMIT_DEFAULT), 1, LIMIT_MAX);
   if (!limit.ok) throw new TriadError("TRIAD_USAGE", `${command}: --limit ${limit.problem}`);
   return limit.value;
 }

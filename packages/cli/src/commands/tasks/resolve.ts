@@ -4,7 +4,7 @@
  */
 import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
 import { connectCluster } from "../../connection/connect.ts";
-import { parseWhole } from "../../settings/values.ts";
+import { parseIntegerInRange } from "../../settings/values.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json } from "../../terminal/output.ts";
 import { type ResolveAllFlags, resolveAll } from "./resolve-all.ts";
@@ -74,7 +74,7 @@ function checkFlagsForAll(effectNumber: string | undefined, flags: ResolveFlags)
 }
 
 function parseIntegerArgument(what: string, text: string, min: number): number {
-  const parsed = parseWhole(text, min, NUMBER_MAX);
+  const parsed = parseIntegerInRange(text, min, NUMBER_MAX);
   if (!parsed.ok) throw createUsageError(`${what} ${parsed.problem}`);
   return parsed.value;
 }

@@ -16,8 +16,8 @@ import { checkBatch } from "../../run/checked-batch.ts";
 import { runOnStdout } from "../../run/earlier-run.ts";
 import { openResults, type Results, resultsOnStdout } from "../../run/result-file.ts";
 import { isTable } from "../../run/result-table.ts";
-import { numberedAsBegun } from "../../run/run-record.ts";
-import { parseWhole } from "../../settings/values.ts";
+import { restoreLineNumbers } from "../../run/run-record.ts";
+import { parseIntegerInRange } from "../../settings/values.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { json, note, shown } from "../../terminal/output.ts";
 
@@ -36,7 +36,7 @@ export interface RunFlags extends ClusterFlags {
 }
 
 export async function runRun(file: string, flags: RunFlags): Promise<number> {
-  const concurrency = parseWhole(
+  const concurrency = parseIntegerInRange(
     flags.concurrency ?? String(CONCURRENCY_DEFAULT),
     1,
     CONCURRENCY_MAX,
@@ -56,7 +56,7 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
   const name = file === "-" ? "stdin" : file;
   const { batch: inputBatch, checkTeamLimits } = await checkBatch(name, await readInput(file));
   const batch =
-    out === undefined || flags.fresh === true ? inputBatch : numberedAsBegun(out, inputBatch);
+    out === undefined || flags.fresh === true ? inputBatch : restoreLineNumbers(out, inputBatch);
   if (batch.sameId !== undefined) note(shown(`warning: ${batch.sameId}; both run`));
   for (const warning of inputBatch.warnings.slice(0, PROBLEMS_SHOWN_MAX))
     note(shown(`warning: ${warning}; it runs as a task`));

@@ -10,7 +10,7 @@ import {
   limits,
   TriadError,
 } from "@triad/protocol/words";
-import { type Parsed, parseShare, parseWhole } from "../../settings/values.ts";
+import { type Parsed, parseShare, parseIntegerInRange } from "../../settings/values.ts";
 import { requirementsOf } from "./requirements.ts";
 
 export interface StrategyFlags {
@@ -42,7 +42,7 @@ export function strategyOf(flags: StrategyFlags): Pick<SubmitRequest, "strategy"
     throw usage(`--strategy must be single or ensemble, not "${flags.strategy}"`);
   const agents = unwrapFlag(
     "--agents",
-    parseWhole(flags.agents ?? String(limits.ENSEMBLE_DEFAULT), 1, limits.ENSEMBLE_MAX),
+    parseIntegerInRange(flags.agents ?? String(limits.ENSEMBLE_DEFAULT), 1, limits.ENSEMBLE_MAX),
   );
   const aggregate = aggregateNames().find((one) => one === (flags.aggregate ?? "weighted"));
   if (aggregate === undefined)
@@ -70,7 +70,7 @@ export function strategyOf(flags: StrategyFlags): Pick<SubmitRequest, "strategy"
       ...(flags.awaitAll === true ? { awaitAll: true } : {}),
       ...(flags.quorum === undefined
         ? {}
-        : { quorum: unwrapFlag("--quorum", parseWhole(flags.quorum, 1, agents)) }),
+        : { quorum: unwrapFlag("--quorum", parseIntegerInRange(flags.quorum, 1, agents)) }),
     },
   };
 }

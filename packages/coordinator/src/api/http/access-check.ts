@@ -148,7 +148,7 @@ export function addCallers(server: FastifyInstance): void {
  * Resolves the request's conversation id within the caller's tenant and, if the caller acts for an
  * end user, among that user's conversations.
  */
-export function inSpaceOf<T extends { readonly conversation?: string }>(
+export function scopeConversation<T extends { readonly conversation?: string }>(
   caller: Caller,
   body: T,
 ): T {

@@ -43,7 +43,7 @@ function readKeyHeader({ headers, raw }: FastifyRequest): string | undefined {
  * Adds the header's key to the body. Also throws TRIAD_BAD_REQUEST if header and body have
  * different keys.
  */
-export function withKeyOf<T extends { readonly idempotencyKey?: string }>(
+export function withIdempotencyKey<T extends { readonly idempotencyKey?: string }>(
   request: FastifyRequest,
   body: T,
 ): T {

@@ -31,7 +31,7 @@ export interface Room {
   read: number;
 }
 
-export const wholeRoom = (): Room => ({ shown: STEPS_MAX, read: STEPS_READ_MAX });
+export const createStepBudget = (): Room => ({ shown: STEPS_MAX, read: STEPS_READ_MAX });
 
 export interface Outline {
   /** The latest steps that fit, oldest first. */

@@ -85,7 +85,7 @@ export function checkState(
  * Converts lmdb errors that mean damage to TRIAD_STORE_CORRUPT, because lmdb's messages name
  * neither the file nor what to do.
  */
-export function namedStoreError(folder: string, error: unknown): unknown {
+export function translateStoreError(folder: string, error: unknown): unknown {
   const message = error instanceof Error ? error.message : "";
   return /^MDB_(?:CORRUPTED|PAGE_NOTFOUND|INVALID|PANIC|VERSION_MISMATCH|BAD_\w+)\b/.test(message)
     ? createCorruptError(folder, message)

@@ -17,7 +17,7 @@ import {
 } from "../session/json-rpc.ts";
 import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
-import { agentOf, cardOf, sendCard } from "./card.ts";
+import { agentOf, buildAgentCard, sendCard } from "./card.ts";
 import { A2A, errorInfo, noPush } from "./errors.ts";
 import { type Sender, takeMessage } from "./messages.ts";
 import { ShownTask } from "./shown-task.ts";
@@ -121,7 +121,7 @@ async function serve(
     case "ListTasks":
       return listTasks(session, params, getBaseAddress(request));
     case "GetExtendedAgentCard":
-      return cardOf(request, session, isV03);
+      return buildAgentCard(request, session, isV03);
     default:
       throw /pushNotificationConfig/i.test(method) ? noPush() : noMethod(method);
   }

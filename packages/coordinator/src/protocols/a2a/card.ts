@@ -44,7 +44,7 @@ export async function sendCard(
       if (error instanceof TriadError) return ANONYMOUS_CALLER;
       throw error;
     });
-  const card = cardOf(request, new Session(ports, caller), isV03);
+  const card = buildAgentCard(request, new Session(ports, caller), isV03);
   const etag = `"${ports.sha256(new TextEncoder().encode(JSON.stringify(card))).slice(0, 32)}"`;
   void reply.headers({ ...CACHE_HEADERS, etag });
   return request.headers["if-none-match"]?.includes(etag) === true ? reply.code(304).send() : card;
@@ -54,7 +54,7 @@ export async function sendCard(
  * Builds the card, in the format of 0.3 if `isV03` is set. Some 1.0 clients send no version and
  * therefore get the 0.3 card, so that card also lists the interfaces of both versions.
  */
-export function cardOf(request: FastifyRequest, session: Session, isV03: boolean): object {
+export function buildAgentCard(request: FastifyRequest, session: Session, isV03: boolean): object {
   const { state } = session.ports;
   const agent = agentOf(request);
   const agents = session.agents(agent);

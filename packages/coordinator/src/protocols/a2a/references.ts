@@ -9,7 +9,7 @@ import { markBeginning } from "../../api/views/whole-texts.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
 import { isUnchecked } from "../../rules/state/store/guardrail-state.ts";
 import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
-import type { Said } from "../chats/chat-request.ts";
+import type { PlainChatMessage } from "../chats/chat-request.ts";
 import type { Session } from "../session/session.ts";
 
 /** Skips the tasks of the message's own conversation, because the agent already knows them. */
@@ -17,7 +17,7 @@ export async function describeReferences(
   session: Session,
   taskIds: readonly string[],
   contextId: string | null | undefined,
-): Promise<readonly Said[]> {
+): Promise<readonly PlainChatMessage[]> {
   const { caller, ports } = session;
   const { state } = ports;
   const defaults = getRequestDefaults(state, contextId ?? undefined);

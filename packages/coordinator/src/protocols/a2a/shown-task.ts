@@ -13,7 +13,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { formatQuestion, waitsForReviewer } from "../parts/questions.ts";
 import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
 import { followTaskParts } from "../parts/task-parts.ts";
-import type { Session, Standing } from "../session/session.ts";
+import type { Session, TaskProgress } from "../session/session.ts";
 
 /**
  * A2A's state for a task without an open question. If such a task is `waiting`, for example in a
@@ -28,7 +28,7 @@ const STATES: Readonly<Record<TaskStatus, string>> = {
   expired: "failed",
   cancelled: "canceled",
 };
-export const stateOf = ({ task, question }: Standing): string =>
+export const stateOf = ({ task, question }: TaskProgress): string =>
   question !== undefined
     ? "input-required"
     : task.refusal === undefined
@@ -84,7 +84,7 @@ export class ShownTask {
    * Returns the complete A2A task, with its status and artifacts.
    * @param complaint why the last answer to the task's question was rejected
    */
-  whole(snapshot: Standing, complaint?: string): object {
+  whole(snapshot: TaskProgress, complaint?: string): object {
     const { output } = snapshot;
     return this.buildTask(
       this.describeStatus(snapshot, complaint),
@@ -174,7 +174,7 @@ export class ShownTask {
     );
   }
 
-  private buildFileArtifacts({ task, output }: Standing): readonly object[] {
+  private buildFileArtifacts({ task, output }: TaskProgress): readonly object[] {
     const toFilePart = ({ id, name, type }: FileView): object => {
       const url = `${this.baseUrl}/v1/files/${encodeURIComponent(id)}`;
       return this.isV03
@@ -199,7 +199,7 @@ export class ShownTask {
     };
   }
 
-  private describeStatus(snapshot: Standing, complaint?: string): object {
+  private describeStatus(snapshot: TaskProgress, complaint?: string): object {
     const { id, error, refusal } = snapshot.task;
     const timestamp = iso(updatedAt(this.session.ports.state, snapshot.task));
     const { question } = snapshot;

@@ -118,7 +118,7 @@ export class RequestTry {
  * @returns whether the client has abandoned its task. False if it has retried at another
  *   coordinator
  */
-export async function answerTry(
+export async function sendOrCancel(
   ports: AdapterPorts,
   call: AdapterCall,
   { task, tried: requestTry }: { readonly task: string; readonly tried: RequestTry | undefined },

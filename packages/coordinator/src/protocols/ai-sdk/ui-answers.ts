@@ -6,7 +6,7 @@
 import { cutWithMark, type Json, limits, TriadError } from "@triad/protocol";
 import { isUniqueCallId } from "@triad/protocol/internal";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
-import { waitsForPeople } from "../../rules/state/conversations/conversation-order.ts";
+import { waitsForOutsideEvent } from "../../rules/state/conversations/conversation-order.ts";
 import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
@@ -144,7 +144,10 @@ export class UiAnswers {
     const { session, user, request: asked } = this;
     const { state } = session.ports;
     const open = listOpenQuestions(state, task);
-    if (!open.some((question) => isBrowserCall(state, question)) || !waitsForPeople(state, task)) {
+    if (
+      !open.some((question) => isBrowserCall(state, question)) ||
+      !waitsForOutsideEvent(state, task)
+    ) {
       return false;
     }
     const sentCallIds = new Set(

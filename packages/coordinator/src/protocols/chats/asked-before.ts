@@ -10,9 +10,9 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sha256 } from "../../sha256.ts";
 import { type Question, toQuestion } from "../parts/questions.ts";
 import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
-import type { Said } from "./chat-request.ts";
+import type { PlainChatMessage } from "./chat-request.ts";
 
-export interface AskedBefore extends Question {
+export interface AskedQuestion extends Question {
   readonly isOpen: boolean;
 }
 
@@ -58,7 +58,7 @@ export function gotAnswer(
 export function* listQuestions(
   state: StateReader,
   { id, events }: TaskRecord,
-): Generator<[AskedBefore, EffectRecord]> {
+): Generator<[AskedQuestion, EffectRecord]> {
   for (let n = events; n > 0; n--) {
     const event = state.taskEvent(id, n);
     if (event?.event !== "waiting" || event.effect === undefined) continue;
@@ -85,10 +85,10 @@ export function* listQuestions(
 export function findQuestion(
   state: StateReader,
   task: TaskRecord,
-  message?: Said,
-): AskedBefore | undefined {
+  message?: PlainChatMessage,
+): AskedQuestion | undefined {
   const messageText = message === undefined ? undefined : normalizeText(message.text);
-  let latestClosed: AskedBefore | undefined;
+  let latestClosed: AskedQuestion | undefined;
   for (const [question, effect] of listQuestions(state, task)) {
     // Skips a question that the message does not show. Ids (`asks`) decide if the protocol has
     // them, and otherwise the text. Without a message the test is undefined, so nothing is skipped.
@@ -111,7 +111,7 @@ export function findQuestion(
 }
 
 /** The task's open questions, the latest first. */
-export const listOpenAsked = (state: StateReader, task: TaskRecord): readonly AskedBefore[] =>
+export const listOpenAsked = (state: StateReader, task: TaskRecord): readonly AskedQuestion[] =>
   [...listQuestions(state, task)].flatMap(([question]) => (question.isOpen ? question : []));
 
 /**
@@ -119,8 +119,8 @@ export const listOpenAsked = (state: StateReader, task: TaskRecord): readonly As
  */
 export function findAnswered(
   state: StateReader,
-  openBefore: readonly AskedBefore[],
-): AskedBefore | undefined {
+  openBefore: readonly AskedQuestion[],
+): AskedQuestion | undefined {
   return openBefore.findLast(({ task, asked: step, member, n }) => {
     const effect = state.effect(task, step, member, n);
     return effect?.answer?.inChat === true && effect.state !== "asked";

@@ -7,7 +7,7 @@ import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import { hideReviewerQuestions } from "../parts/reviewer-questions.ts";
 import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
 import type { UiDetail } from "../parts/ui-parts.ts";
-import type { Said } from "./chat-request.ts";
+import type { PlainChatMessage } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";
 import { listSeenTexts, withoutRepetition } from "./without-repetition.ts";
 
@@ -22,7 +22,7 @@ export function* createNoticeParts(notice: string | undefined): Generator<AnyPar
 export async function* followChatParts(
   ports: PartPorts,
   taken: ChatTask,
-  chatMessages: readonly Said[],
+  chatMessages: readonly PlainChatMessage[],
   signal: AbortSignal,
   page?: UiDetail,
 ): AsyncGenerator<AnyPart, void> {

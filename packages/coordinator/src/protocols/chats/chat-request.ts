@@ -23,7 +23,7 @@ import type { Sha256 } from "../../ports.ts";
 import type { ChatFile } from "./chat-files.ts";
 
 /** One message of a chat. `by` is `user`, `assistant`, `system` or another name. */
-export interface Said {
+export interface PlainChatMessage {
   readonly by: string;
   readonly text: string;
   /** The speaker's name, if the client sends one. It is only used to tell chats apart. */
@@ -47,7 +47,7 @@ export interface ChatRequest {
   /** The request's whole body. Two requests count as equal if their bodies are. */
   readonly body: unknown;
   /** The whole chat. The last message is by `user`. */
-  readonly said: readonly Said[];
+  readonly said: readonly PlainChatMessage[];
   /** The agent that answers. If absent, the router chooses. */
   readonly agent?: string | undefined;
   /** The facts that the application's server sets for a new task. */
@@ -71,7 +71,7 @@ export interface ChatRequest {
 }
 
 /** Whether the last message is the user's and has a text or files, as every request must. */
-export function endsWithUser(messages: readonly Said[]): boolean {
+export function endsWithUser(messages: readonly PlainChatMessage[]): boolean {
   const last = messages.at(-1);
   return last?.by === "user" && (last.text.trim() !== "" || last.files !== undefined);
 }
@@ -126,7 +126,7 @@ export class ChatDigests {
    * The digest of a chat up to a message. Clients change system messages, for example to insert the
    * time. So system messages count only if the chat has neither an id nor a known user.
    */
-  chat(messages: readonly Said[], after?: ChatRequest["after"]): string {
+  chat(messages: readonly PlainChatMessage[], after?: ChatRequest["after"]): string {
     const counted = this.hasIdOrUser ? omitSystemMessages(messages) : messages;
     const hashes = counted.flatMap(({ by, files = [] }, at) =>
       by === "user" ? files.map(({ hash }) => [at, hash]) : [],
@@ -145,12 +145,12 @@ export class ChatDigests {
   }
 
   /** The digest of the user's messages alone. */
-  asked(messages: readonly Said[]): string {
+  asked(messages: readonly PlainChatMessage[]): string {
     return this.hashWithOwner("asked", trimMessages(messages.filter(({ by }) => by === "user")));
   }
 
   /** The digest `chat` as feature level 2 computed it, without headers and system messages. */
-  chatByKey(messages: readonly Said[]): string {
+  chatByKey(messages: readonly PlainChatMessage[]): string {
     return this.hashWithApiKey(this.request.inBody, trimMessages(omitSystemMessages(messages)));
   }
 
@@ -183,7 +183,7 @@ export class ChatDigests {
   }
 }
 
-const omitSystemMessages = (messages: readonly Said[]): readonly Said[] =>
+const omitSystemMessages = (messages: readonly PlainChatMessage[]): readonly PlainChatMessage[] =>
   messages.filter(({ by }) => by !== "system");
-const trimMessages = (messages: readonly Said[]): readonly (readonly string[])[] =>
+const trimMessages = (messages: readonly PlainChatMessage[]): readonly (readonly string[])[] =>
   messages.map(({ by, text }) => [by, text.trim()]);

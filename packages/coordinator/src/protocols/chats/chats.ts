@@ -27,14 +27,19 @@ import type { AdapterPorts } from "../adapter-ports.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
 import {
-  type AskedBefore,
+  type AskedQuestion,
   findAnswered,
   findQuestion,
   gotAnswer,
   listOpenAsked,
 } from "./asked-before.ts";
 import { storeFiles } from "./chat-files.ts";
-import { ChatDigests, type ChatRequest, resolveChatNames, type Said } from "./chat-request.ts";
+import {
+  ChatDigests,
+  type ChatRequest,
+  resolveChatNames,
+  type PlainChatMessage,
+} from "./chat-request.ts";
 import { type Earlier, findEarlierTask, findTasksByDigest } from "./earlier-task.ts";
 import {
   filterSystemMessages,
@@ -44,7 +49,7 @@ import {
   readHistory,
   toObservations,
 } from "./history.ts";
-import { isOwnTask, noteOpener } from "./own-task.ts";
+import { isOwnTask, recordTaskOpener } from "./own-task.ts";
 import { planRegeneration } from "./regenerated.ts";
 import { findUnfinishedTask, isInstructed } from "./unfinished-task.ts";
 
@@ -253,7 +258,7 @@ export class ChatMessage {
     return [...new Set(texts)].join("\n");
   }
 
-  async answer(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
+  async answer(task: TaskRecord, question: AskedQuestion): Promise<ChatTask> {
     await this.session.note(this.sender.chat, task.id);
     if (!question.isOpen || this.hasAnswered(task)) return toAnsweredTask(task, question);
     if (this.request.said.at(-1)?.files !== undefined) return this.answerWithFiles(task, question);
@@ -270,7 +275,7 @@ export class ChatMessage {
    * An answer can't hold files, but a conversation can. So the message is submitted to the
    * conversation, which takes it as the answer if the question has `inChat`.
    */
-  private async answerWithFiles(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
+  private async answerWithFiles(task: TaskRecord, question: AskedQuestion): Promise<ChatTask> {
     const { task: asker, asked: step, member, n } = question;
     if (this.ports.state.effect(asker, step, member, n)?.answer?.inChat !== true)
       return { ...toAnsweredTask(task, question), complaint: TEXT_ONLY };
@@ -283,14 +288,14 @@ export class ChatMessage {
   /** @param unsent what was said before the messages of the request */
   private async open(
     earlier: TaskRecord | undefined,
-    unsent: () => Promise<readonly Said[]> = async () => [],
+    unsent: () => Promise<readonly PlainChatMessage[]> = async () => [],
   ): Promise<ChatTask> {
     const task = await this.continueConversation(earlier, this.lastAnswerIndex);
     return this.toChatTask(task ?? (await this.beginConversation(await unsent())));
   }
 
   /** Opens a task in a new conversation, which inherits the chat's idempotency keys (rule C6). */
-  private async beginConversation(unsent: readonly Said[]): Promise<string> {
+  private async beginConversation(unsent: readonly PlainChatMessage[]): Promise<string> {
     const id = this.digests.id();
     const latest = id === undefined ? undefined : findTasksByDigest(this.ports.state, id).at(-1);
     this.regenerates = latest?.id ?? this.regenerates;
@@ -342,7 +347,7 @@ export class ChatMessage {
 
   async submit(
     target: Pick<SubmitRequest, "conversation" | "whenBusy">,
-    history: readonly Said[],
+    history: readonly PlainChatMessage[],
     follows?: string,
     namesAgent = true,
   ): Promise<string> {
@@ -381,7 +386,7 @@ export class ChatMessage {
       imported: history.flatMap(({ imported }) => imported ?? []),
       serverFacts: this.request.facts,
     });
-    if (task !== follows) await noteOpener(this.ports, caller, task);
+    if (task !== follows) await recordTaskOpener(this.ports, caller, task);
     return task;
   }
 }
@@ -389,7 +394,7 @@ export class ChatMessage {
 /**
  * A task needs a text as its input. For a message without text, the names of its files are used.
  */
-export function getTaskInput(chatMessages: readonly Said[]): string {
+export function getTaskInput(chatMessages: readonly PlainChatMessage[]): string {
   const { text = "", files = [] } = chatMessages.at(-1) ?? {};
   return text.trim() === "" ? files.map(({ name }) => name).join(", ") : text;
 }
@@ -398,7 +403,7 @@ export function getTaskInput(chatMessages: readonly Said[]): string {
  * The result for a message that has answered a question. Repeating an answer changes nothing, so a
  * broken connection need not be recorded.
  */
-const toAnsweredTask = (task: TaskRecord, question: AskedBefore): ChatTask => ({
+const toAnsweredTask = (task: TaskRecord, question: AskedQuestion): ChatTask => ({
   task: task.id,
   answered: question.id,
   left: async () => undefined,

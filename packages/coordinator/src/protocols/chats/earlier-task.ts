@@ -12,21 +12,21 @@
 import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { type AskedBefore, findQuestion, isAnsweredWith } from "./asked-before.ts";
+import { type AskedQuestion, findQuestion, isAnsweredWith } from "./asked-before.ts";
 import {
   type ChatDigests,
   type ChatNames,
   type ChatRequest,
   isPersonal,
   resolveChatNames,
-  type Said,
+  type PlainChatMessage,
 } from "./chat-request.ts";
 import { hasSystemMessages } from "./history.ts";
 
 export interface Earlier {
   readonly task: TaskRecord;
   /** Set if the message was a question. */
-  readonly question?: AskedBefore;
+  readonly question?: AskedQuestion;
 }
 
 export interface Search {
@@ -83,7 +83,7 @@ export function findTasksByDigest(state: StateReader, digest: string): readonly 
 function filterMatching(
   state: StateReader,
   tasks: readonly TaskRecord[],
-  message: Said,
+  message: PlainChatMessage,
 ): readonly Earlier[] {
   return tasks.flatMap((task) => {
     if (isAnsweredWith(task, message.text)) return [{ task }];
@@ -96,7 +96,7 @@ function chooseTask(
   { state, request, isRepeatedIn }: Search,
   candidates: readonly Earlier[],
   names: ChatNames,
-  history: readonly Said[],
+  history: readonly PlainChatMessage[],
 ): Earlier | undefined {
   if (candidates.length <= 1 || names.chat !== undefined) return candidates.at(-1); // Follows E2.
   if (!isPersonal(request.caller, names)) return undefined;

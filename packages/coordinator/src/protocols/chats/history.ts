@@ -16,9 +16,9 @@ import { endedBeforeAnyAgent } from "../../rules/state/store/guardrail-state.ts"
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import type { ChatFile } from "./chat-files.ts";
-import type { Said } from "./chat-request.ts";
+import type { PlainChatMessage } from "./chat-request.ts";
 
-const toChatEntry = ({ by, text }: Observation): Said => ({ by, text });
+const toChatEntry = ({ by, text }: Observation): PlainChatMessage => ({ by, text });
 
 /** The tasks of a conversation up to this one, without those that ended before any agent ran. */
 function listTasksSeenByAgents(state: StateReader, last: TaskRecord): readonly TaskRecord[] {
@@ -32,8 +32,8 @@ function listTasksSeenByAgents(state: StateReader, last: TaskRecord): readonly T
 export async function readHistory(
   { state, readBody }: Pick<AdapterPorts, "state" | "readBody">,
   last: TaskRecord,
-): Promise<readonly Said[]> {
-  const newestFirst: Said[][] = [];
+): Promise<readonly PlainChatMessage[]> {
+  const newestFirst: PlainChatMessage[][] = [];
   let bytes = 0;
   for (const task of listTasksSeenByAgents(state, last).toReversed()) {
     // One task more than fits is read, so that the agent is told that messages are left out.
@@ -55,7 +55,10 @@ export async function readHistory(
  * If a task ended before any agent ran, the history that came with it never reached the
  * conversation. Returns that history.
  */
-export function findUnheardMessages(state: StateReader, task: TaskRecord): readonly Said[] {
+export function findUnheardMessages(
+  state: StateReader,
+  task: TaskRecord,
+): readonly PlainChatMessage[] {
   if (!endedBeforeAnyAgent(task)) return [];
   const { observations = [], imported = [] } = state.input(task.id) ?? {};
   return [
@@ -65,19 +68,23 @@ export function findUnheardMessages(state: StateReader, task: TaskRecord): reado
 }
 
 /** Wraps an imported message. Its text is empty, so that it does not also become an observation. */
-export function wrapImported(imported: ImportedMessage): Said & { readonly id: string } {
+export function wrapImported(
+  imported: ImportedMessage,
+): PlainChatMessage & { readonly id: string } {
   const { id, role } = JSON.parse(imported.shown) as { id: string; role: string };
   return { id, by: role, text: "", imported };
 }
 
-export const filterSystemMessages = (chatMessages: readonly Said[]): readonly Said[] =>
+export const filterSystemMessages = (
+  chatMessages: readonly PlainChatMessage[],
+): readonly PlainChatMessage[] =>
   chatMessages.filter(({ by, text }) => by === "system" && text.trim() !== "");
 
 /** Whether this chat's system messages are the latest ones that the task's conversation has got. */
 export function hasSystemMessages(
   state: StateReader,
   task: TaskRecord,
-  chatMessages: readonly Said[],
+  chatMessages: readonly PlainChatMessage[],
 ): boolean {
   const expected = filterSystemMessages(chatMessages);
   const systemMessages = filterSystemMessages(
@@ -95,7 +102,7 @@ export function hasSystemMessages(
 const NOTE_BYTES = 100;
 
 function withFiles(
-  { by, text, files = [] }: Said,
+  { by, text, files = [] }: PlainChatMessage,
   attached: ReadonlySet<string | undefined>,
 ): Observation {
   const notes = files.map(
@@ -112,7 +119,7 @@ function withFiles(
  * @param attached the files that the new task has
  */
 export function toObservations(
-  history: readonly Said[],
+  history: readonly PlainChatMessage[],
   inputBytes: number,
   attached: readonly ChatFile[],
   { combinedRequestBytesMax }: SizeLimits,
@@ -149,7 +156,7 @@ export function toObservations(
  * @param attached the files of the new task, in their order
  */
 export function locateUserMessages(
-  history: readonly Said[],
+  history: readonly PlainChatMessage[],
   observations: readonly Observation[],
   attached: readonly ChatFile[],
 ): readonly EarlierMessage[] {

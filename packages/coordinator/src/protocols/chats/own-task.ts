@@ -23,7 +23,11 @@ const readOpenerHash = (ports: AdapterPorts, task: string): string | undefined =
  * The user's hash goes into the table that deduplicates requests, whose field `shown` can hold any
  * string. Its flag for a disconnected client (`isLeft`) does not apply.
  */
-export async function noteOpener(ports: AdapterPorts, caller: Caller, task: string): Promise<void> {
+export async function recordTaskOpener(
+  ports: AdapterPorts,
+  caller: Caller,
+  task: string,
+): Promise<void> {
   if (caller.subject === undefined || readOpenerHash(ports, task) !== undefined) return;
   await ports.commands.write({
     type: "NoteRequest",

@@ -6,11 +6,11 @@
  */
 import type { AnyPart } from "@triad/protocol";
 import { ShownStep } from "../parts/shown-text.ts";
-import type { Said } from "./chat-request.ts";
+import type { PlainChatMessage } from "./chat-request.ts";
 
 /** The assistant's paragraphs that the chat shows for the task with this input. */
 export function listSeenTexts(
-  chatMessages: readonly Said[],
+  chatMessages: readonly PlainChatMessage[],
   input: string | undefined,
 ): readonly string[] {
   const opening = chatMessages

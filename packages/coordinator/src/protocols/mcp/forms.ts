@@ -54,7 +54,7 @@ export function formOf(
 }
 
 /** Undefined if the person gave no answer. To decline means "no" where that is a choice. */
-export function answerIn(
+export function readFormAnswer(
   { action, content }: FilledForm,
   { choices, schema }: Question,
 ): Json | undefined {

@@ -14,7 +14,7 @@ import { hasActed, RUNS_AGAIN } from "../chats/regenerated.ts";
 import { listOpenQuestions, type Question } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
-import { answerIn, type FilledForm, filledForm, formOf } from "./forms.ts";
+import { readFormAnswer, type FilledForm, filledForm, formOf } from "./forms.ts";
 import {
   answerInput,
   askInput,
@@ -170,7 +170,7 @@ async function submitForm(
   for (const question of listOpenQuestions(session.ports.state, task)) {
     const form = forms[question.id];
     if (form === undefined) continue;
-    const value = answerIn(form, question);
+    const value = readFormAnswer(form, question);
     if (value === undefined) return { task: task.id, was: "dismissed" };
     return {
       task: task.id,

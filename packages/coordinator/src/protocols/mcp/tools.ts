@@ -6,7 +6,7 @@ import { z } from "zod";
 import { endingOf } from "../../api/views/tasks/task-summary.ts";
 import { formatQuestion, isApproval, type Question, waitsForReviewer } from "../parts/questions.ts";
 import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
-import type { Session, ShownAgent, Standing } from "../session/session.ts";
+import type { Session, ShownAgent, TaskProgress } from "../session/session.ts";
 
 const task = z.string().describe("`task` of an earlier result.");
 
@@ -95,7 +95,7 @@ export const refusal = (text: string): object => ({ content: content(text), isEr
  */
 export function toolResult(
   session: Session,
-  snapshot: Standing,
+  snapshot: TaskProgress,
   isError: boolean,
   { complaint, notice }: Readonly<Record<"complaint" | "notice", string | undefined>>,
 ): object {
@@ -120,7 +120,7 @@ export function toolResult(
 
 function formatResultText(
   session: Session,
-  { task, question, output }: Standing,
+  { task, question, output }: TaskProgress,
   validationError: string | undefined,
 ): string {
   if (output !== undefined) return output;

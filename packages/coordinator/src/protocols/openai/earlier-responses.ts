@@ -13,7 +13,7 @@
  */
 import { encodeCanonical, limits } from "@triad/protocol";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import type { Said } from "../chats/chat-request.ts";
+import type { PlainChatMessage } from "../chats/chat-request.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 
 /**
@@ -28,7 +28,7 @@ const computeResponseKey = ({ sha256 }: AdapterPorts, task: string, answerCount:
  * the response is complete, so that its next request finds the text.
  * @param texts the response's messages before the question
  */
-export async function keepResponse(
+export async function storeResponseText(
   ports: AdapterPorts,
   task: string,
   answerCount: number,
@@ -47,7 +47,10 @@ export async function keepResponse(
 }
 
 /** Returns the task's input and its responses so far as chat messages. `by` is a message's role. */
-export function readEarlierResponses(ports: AdapterPorts, task: string): readonly Said[] {
+export function readEarlierResponses(
+  ports: AdapterPorts,
+  task: string,
+): readonly PlainChatMessage[] {
   const { state, reads } = ports;
   const responseCount = listAnswerIds(state, reads.found(task)).length + 1;
   const texts = Array.from(

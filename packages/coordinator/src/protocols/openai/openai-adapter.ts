@@ -11,13 +11,13 @@ import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protoco
 import { listCapableAgents } from "../../rules/state/learning/candidates.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { followChatParts } from "../chats/chat-parts.ts";
-import { type ChatRequest, readChatHeaders, type Said } from "../chats/chat-request.ts";
+import { type ChatRequest, readChatHeaders, type PlainChatMessage } from "../chats/chat-request.ts";
 import { type ChatTask, takeChat } from "../chats/chats.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { type About, createCompletion, streamCompletion } from "./chat-completions.ts";
-import { keepResponse, readEarlierResponses } from "./earlier-responses.ts";
+import { storeResponseText, readEarlierResponses } from "./earlier-responses.ts";
 import { sendOpenAiError, TaskFailed, toErrorBody, unfit } from "./errors.ts";
 import {
   type Asked,
@@ -107,7 +107,7 @@ class OpenAiAdapter {
         };
         const response = new Response(metadata, (file) => this.readImageAsBase64(file, call));
         const events = response.events(parts, (texts) =>
-          keepResponse(this.ports, task, answers, texts),
+          storeResponseText(this.ports, task, answers, texts),
         );
         return parsed.stream ? numberEvents(events) : awaitLastResponse(events);
       },
@@ -176,7 +176,7 @@ class OpenAiAdapter {
   /** If the user's answer was rejected, the reason is put before the repeated question. */
   private async *streamParts(
     task: ChatTask,
-    chatMessages: readonly Said[],
+    chatMessages: readonly PlainChatMessage[],
     signal: AbortSignal,
   ): AsyncGenerator<AnyPart, void> {
     const { complaint: rejection } = task;
@@ -201,7 +201,7 @@ function parseResponseId(id: string): ChatRequest["after"] {
   return { task, answers: answers === "0" ? undefined : Number(answers ?? 0) };
 }
 
-function readMessages(input: unknown): readonly Said[] {
+function readMessages(input: unknown): readonly PlainChatMessage[] {
   if (typeof input === "string") return [{ by: "user", text: input }];
   if (!Array.isArray(input)) throw unfit("input", "it must be a text or a list of messages");
   // Skips items that are not messages. Clients send those back from earlier responses.

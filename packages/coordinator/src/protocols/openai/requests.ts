@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import { isToken, limits, TriadError } from "@triad/protocol";
 import { quoted } from "../../api/http/problems.ts";
 import { type ChatFile, parseChatFile } from "../chats/chat-files.ts";
-import { endsWithUser, type Said } from "../chats/chat-request.ts";
+import { endsWithUser, type PlainChatMessage } from "../chats/chat-request.ts";
 import { unfit } from "./errors.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -16,7 +16,7 @@ export interface Asked {
   readonly model: string;
   /** If absent, the router chooses. */
   readonly agent?: string;
-  readonly said: readonly Said[];
+  readonly said: readonly PlainChatMessage[];
   readonly user?: string;
   readonly stream: boolean;
 }
@@ -81,7 +81,11 @@ export function refuseSideRequest(headers: IncomingHttpHeaders): void {
   throw new TriadError("TRIAD_BAD_REQUEST", message);
 }
 
-export function readRequestOptions(body: Fields, messages: readonly Said[], param: string): Asked {
+export function readRequestOptions(
+  body: Fields,
+  messages: readonly PlainChatMessage[],
+  param: string,
+): Asked {
   const { model, stream, user, safety_identifier: safetyIdentifier } = body;
   if (typeof model !== "string")
     throw unfit("model", "a name is missing, such as `triad` or `triad/AGENT`");
@@ -121,7 +125,7 @@ const ROLES: Readonly<Record<string, string>> = {
 };
 
 /** @param param the field that has the message, for errors */
-export function readMessage(message: unknown, param: string): Said {
+export function readMessage(message: unknown, param: string): PlainChatMessage {
   if (!isFields(message)) throw unfit(param, "it must be an object with `role` and `content`");
   const by = Object.entries(ROLES).find(([role]) => role === message["role"])?.[1];
   if (by === undefined)

@@ -4,7 +4,7 @@
  */
 import type { Emitted } from "./live-text.ts";
 import type { Recorded } from "./recorded-step.ts";
-import { type Happening, type Scene, withLive } from "./shown-text.ts";
+import { type NonTextPart, type Scene, withLive } from "./shown-text.ts";
 import { INPUT_DATA, isLikeSdk, showProviderPart, type UiDetail, USAGE_DATA } from "./ui-parts.ts";
 
 export function buildLiveScene(
@@ -23,7 +23,7 @@ export function buildLiveScene(
     : [{ type: "thoughts", text: live.thoughts, isWhole: false }];
   // A tool's streamed input is sent only until the calls themselves are recorded.
   const hasCalls = recorded.some((item) => typeof item !== "string" && "sharedId" in item);
-  const liveParts = live.parts.flatMap((part, i): readonly Happening[] => {
+  const liveParts = live.parts.flatMap((part, i): readonly NonTextPart[] => {
     const id = `live-${live.fence}-${live.skipped + i}`;
     if (part.type === "data") return [{ ...part, step, id, transient: true }];
     if (part.type === "input" && uiDetail === "route" && !hasCalls)

@@ -10,7 +10,7 @@ import type { AnyPart } from "@triad/protocol";
 import type { UiPart } from "./ui-parts.ts";
 
 /** A part of a step other than its text, such as a tool call or a question. */
-export type Happening = Extract<UiPart, { readonly id: string }>;
+export type NonTextPart = Extract<UiPart, { readonly id: string }>;
 /**
  * The model's reasoning, from its beginning. With `isWhole`, it is complete, so any further
  * reasoning that the reader has is retracted.
@@ -21,7 +21,7 @@ interface Thoughts {
   readonly isWhole: boolean;
 }
 /** A step's texts, reasoning and other parts, in order. */
-export type Scene = readonly (string | Thoughts | Happening)[];
+export type Scene = readonly (string | Thoughts | NonTextPart)[];
 
 /**
  * Puts what the running start has emitted into the recorded scene.
@@ -102,13 +102,13 @@ export class ShownStep {
     if (isOver && at < this.text.length) yield this.retract(at);
   }
 
-  private trackFailure({ id, error }: Extract<Happening, { type: "result" }>): void {
+  private trackFailure({ id, error }: Extract<NonTextPart, { type: "result" }>): void {
     if (this.isChatUi && error !== undefined) this.failedCalls.add(id);
     else this.failedCalls.delete(id);
   }
 
   /** Progress that comes late must not replace the result. */
-  private isNew(item: Happening): boolean {
+  private isNew(item: NonTextPart): boolean {
     if (item.type === "result" && this.failedCalls.has(item.id)) return item.error === undefined;
     return (
       !this.reported.has(`${item.type} ${item.id}`) &&

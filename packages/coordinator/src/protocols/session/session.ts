@@ -18,7 +18,7 @@ import { type Answerer, refuseAnswerer } from "../../api/access/answer-rights.ts
 import { authorizeRequest, mayAsk } from "../../api/access/chat-rules.ts";
 import { allows, type Caller } from "../../api/access/guard.ts";
 import { idOf, reached, reaches } from "../../api/access/owners.ts";
-import { inSpaceOf } from "../../api/http/access-check.ts";
+import { scopeConversation } from "../../api/http/access-check.ts";
 import { contextOfCaller } from "../../api/http/context-header.ts";
 import { quoted } from "../../api/http/problems.ts";
 import { wordOf } from "../../api/http/routes/effect-routes.ts";
@@ -37,7 +37,7 @@ import { listOpenQuestions, type Question, toQuestion } from "../parts/questions
 import { followTaskParts } from "../parts/task-parts.ts";
 
 /** A snapshot of a task. */
-export interface Standing {
+export interface TaskProgress {
   readonly task: TaskRecord;
   /** The first open question. */
   readonly question: Question | undefined;
@@ -184,7 +184,7 @@ export class Session {
     };
     const { task, commitIndex } = await commands.submit(
       {
-        ...(continuesConversation ? authorized : inSpaceOf(caller, authorized)),
+        ...(continuesConversation ? authorized : scopeConversation(caller, authorized)),
         ...contextOfCaller(caller),
       },
       submitOptions,
@@ -239,7 +239,7 @@ export class Session {
     return reached(this.caller, (await this.ports.reads.current()).found(idOf(this.caller, name)));
   }
 
-  async standing(id: string): Promise<Standing> {
+  async standing(id: string): Promise<TaskProgress> {
     const { reads, state, readBody } = this.ports;
     const task = reads.found(id);
     const [first] = listOpenQuestions(state, task);

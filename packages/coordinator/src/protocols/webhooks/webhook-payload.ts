@@ -9,7 +9,7 @@
 import { isSleep, limits, spaceOf, type TaskView, type WaitingView } from "@triad/protocol";
 import type { Reads } from "../../api/reads/reads.ts";
 import { streamEvent } from "../../api/views/tasks/task-event-view.ts";
-import { waitingOf } from "../../api/views/tasks/task-summary.ts";
+import { listWaitingViews } from "../../api/views/tasks/task-summary.ts";
 import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type {
@@ -83,7 +83,8 @@ async function buildTaskPayload(
     ...(isInputCut && { input: truncate(input) }),
     ...(cut.length > 0 && { cut, wholeAt: `/v1/tasks/${encodeURIComponent(taskId)}` }),
     // As in a list of tasks, a long question is shown only by its beginning.
-    ...(snapshot === undefined && task.waitingFor && { waitingFor: waitingOf(state, taskRecord) }),
+    ...(snapshot === undefined &&
+      task.waitingFor && { waitingFor: listWaitingViews(state, taskRecord) }),
     ...(space !== "" && { space }),
     ...(output !== undefined && { output: truncate(output) }),
     event,

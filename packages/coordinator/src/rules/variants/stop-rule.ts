@@ -27,7 +27,7 @@ const rounded = (value: number, scale = 100): number => Math.floor(value * scale
  * Returns the reason to stop a variant if its recent scores are significantly below the baseline's
  * (a one-sided z-test), or below `scoreMin`. The baseline is the agent without any variant.
  */
-export function harmOf(
+export function findScoreStopReason(
   variantScores: Evidence,
   baselineScores: Evidence,
   { scoreMin }: Pick<VariantsManifest, "scoreMin">,
@@ -62,7 +62,7 @@ export function harmOf(
  * Why this cost stops a variant, or undefined. A conversation that has not ended counts with what
  * it has cost so far.
  */
-export function excessOf(
+export function findCostStopReason(
   costUsd: number,
   conversations: number,
   { costUsdMax }: Pick<VariantsManifest, "costUsdMax">,

@@ -2,7 +2,12 @@
 import type { UsageReport } from "@triad/protocol/words";
 import { useMemo, useState } from "preact/hooks";
 import { plural, usd, whole } from "../../format.ts";
-import { arrangeUsage, findAxisTop, type Measure, type UsageSeries } from "../../usage-series.ts";
+import {
+  buildUsageSeries,
+  findAxisTop,
+  type Measure,
+  type UsageSeries,
+} from "../../usage-series.ts";
 
 const DATES_SHOWN = 5;
 
@@ -88,7 +93,7 @@ interface UsageChartsProps {
 
 export function UsageCharts({ report, days, isOfOneModel }: UsageChartsProps) {
   const { total, agentDays = [] } = report;
-  const series = useMemo(() => arrangeUsage(agentDays, days, Date.now()), [report, days]);
+  const series = useMemo(() => buildUsageSeries(agentDays, days, Date.now()), [report, days]);
   const hasNoPrices = total.costUsd === 0 && total.tokensIn + total.tokensOut > 0;
   return (
     <div class="halves">

@@ -35,7 +35,7 @@ export function Name() {
 }
 
 /** Converts a question of the API's list into the props of `Question`. */
-export function askedOf({
+export function toQuestionProps({
   task,
   conversation,
   input,
@@ -121,7 +121,7 @@ export function UrgentQuestions() {
   const more = total - questions.length;
   return (
     <>
-      <Questions of={questions.map(askedOf)} isPart={more > 0} />
+      <Questions of={questions.map(toQuestionProps)} isPart={more > 0} />
       {more > 0 ? (
         <p>
           <a href={hrefs.inbox()}>{plural(more, "more question")} in the inbox</a>

@@ -50,7 +50,7 @@ function findTokenizer(file: string): string | undefined {
  * Returns what is missing, as a phrase that follows the model's name in an error message. Undefined
  * if nothing is missing.
  */
-export function onnxLacks(file: string, teamFile: string): string | undefined {
+export function findOnnxProblem(file: string, teamFile: string): string | undefined {
   if (!existsSync(file)) return `needs the file ${file}, which does not exist`;
   if (findTokenizer(file) === undefined) return `needs its tokenizer.json in ${dirname(file)}`;
   if ([RUNTIME, TOKENIZERS].every((name) => findPackage(name, teamFile, file) !== undefined))
@@ -65,7 +65,7 @@ export async function onnxModel(
   threads: number = 1,
 ): Promise<Model> {
   const label = `local:${basename(file, ".onnx")}`;
-  const problem = onnxLacks(file, teamFile);
+  const problem = findOnnxProblem(file, teamFile);
   if (problem !== undefined)
     throw new TriadError("TRIAD_MODEL_NOT_INSTALLED", `${label} ${problem}`, { file });
   const throwModelError = (cause: unknown): never => {

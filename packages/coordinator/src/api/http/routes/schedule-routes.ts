@@ -7,7 +7,7 @@ import { z } from "zod";
 import { idOf } from "../../access/owners.ts";
 import type { ReadApi } from "../../reads/reads.ts";
 import type { CommandApi } from "../../requests/commands.ts";
-import { inSpaceOf } from "../access-check.ts";
+import { scopeConversation } from "../access-check.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import { refuseKeyWithoutId } from "../key-header.ts";
 import { idParamsSchema, scheduleFields } from "../shapes/requests.ts";
@@ -52,7 +52,7 @@ export function registerScheduleRoutes(
           {
             ...times,
             ...(times.id === undefined ? {} : { id: idOf(request.caller, times.id) }),
-            task: toSubmitRequest(inSpaceOf(request.caller, task)),
+            task: toSubmitRequest(scopeConversation(request.caller, task)),
           },
           request.caller,
         ),

@@ -7,7 +7,7 @@ import type { EffectRecord } from "../../../rules/state/records/effect-records.t
 import type { Member, TaskRecord } from "../../../rules/state/records/records.ts";
 import { withWholeTexts } from "../whole-texts.ts";
 import { type ReadBody, type StepQuery, stepWork } from "./step-work.ts";
-import { goesOnView, inputOf, waitingOf } from "./task-summary.ts";
+import { goesOnView, inputOf, listWaitingViews } from "./task-summary.ts";
 
 /** Undefined if the task has no such step, or the step is committed. */
 export async function openStepView(
@@ -38,7 +38,7 @@ export async function openStepView(
   const { input, waitingFor } = await withWholeTexts(
     (textOf) => ({
       input: inputOf(history, task, textOf),
-      waitingFor: waitingOf(history, task, (effect) =>
+      waitingFor: listWaitingViews(history, task, (effect) =>
         isOnPage(effect) ? restoreQuestion(effect, textOf) : effect,
       ),
     }),

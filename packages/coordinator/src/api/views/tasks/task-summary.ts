@@ -89,7 +89,7 @@ export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
  * @param restore for the view of a single task or step, which has whole questions and the changes
  *   of stops. They are too large for a list
  */
-export function waitingOf(
+export function listWaitingViews(
   state: StateReader,
   { id, step }: TaskRecord,
   restore?: (effect: EffectRecord) => EffectRecord,

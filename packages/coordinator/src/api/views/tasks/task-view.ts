@@ -14,7 +14,7 @@ import { Pace } from "../pace.ts";
 import type { TextOf } from "../whole-texts.ts";
 import { awaitedTasks } from "./called-tasks.ts";
 import type { Joined } from "./joined-rounds.ts";
-import { inputOf, taskSummary, waitingOf } from "./task-summary.ts";
+import { inputOf, taskSummary, listWaitingViews } from "./task-summary.ts";
 import { findOwnWait, listWaits, pickOutageAndSignals } from "./task-waits.ts";
 
 export function stepView(step: Joined<AgreedStep>, textOf: TextOf): StepView {
@@ -122,7 +122,7 @@ export function taskView(
   const input = inputOf(state, task, textOf);
   const waitingFor =
     task.status === "waiting" &&
-    waitingOf(state, task, (effect) => restoreQuestion(effect, textOf));
+    listWaitingViews(state, task, (effect) => restoreQuestion(effect, textOf));
   const output = task.output === null ? {} : { output: textOf(task.output) };
   // Newest first: if not all stored texts fit an answer, the latest ones are shown in full.
   const views = steps.toReversed().map((step) => stepView(step, textOf));

@@ -14,7 +14,7 @@ import {
 import type { UIMessage } from "ai";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
-import type { Said } from "../../chats/chat-request.ts";
+import type { PlainChatMessage } from "../../chats/chat-request.ts";
 import { wrapImported } from "../../chats/history.ts";
 
 interface FormPart {
@@ -33,14 +33,14 @@ interface Form {
 }
 
 /** A message of the history that was sent with a chat's first task. */
-export interface EarlierChatMessage extends Said {
+export interface EarlierChatMessage extends PlainChatMessage {
   readonly id: string;
 }
 
 /** @throws TriadError TRIAD_BODY_TOO_LARGE */
 export function encodeMessageForm(
   { parts, metadata }: Form,
-  { files = [] }: Said,
+  { files = [] }: PlainChatMessage,
   history: readonly EarlierChatMessage[],
   open?: readonly string[],
 ): string {

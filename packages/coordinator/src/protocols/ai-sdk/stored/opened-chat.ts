@@ -6,7 +6,7 @@
 import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { nextIteration } from "../../../api/views/pace.ts";
-import { waitsForPeople } from "../../../rules/state/conversations/conversation-order.ts";
+import { waitsForOutsideEvent } from "../../../rules/state/conversations/conversation-order.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
@@ -73,7 +73,7 @@ export async function readMessagePage(
   const running =
     head !== undefined &&
     head.phase !== "ended" &&
-    !(head.status === "waiting" && waitsForPeople(ports.state, head));
+    !(head.status === "waiting" && waitsForOutsideEvent(ports.state, head));
   const messages: UIMessage[] = [];
   const versions: MessagePage["versions"][number][] = [];
   const optionalFields: { next?: string; error?: string } = {};

@@ -23,12 +23,12 @@ import { readChatMessage } from "../../../rules/state/features/chats/chat-store.
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import {
-  type AskedBefore,
+  type AskedQuestion,
   findAnswered,
   listOpenAsked,
   listQuestions,
 } from "../../chats/asked-before.ts";
-import type { ChatRequest, Said } from "../../chats/chat-request.ts";
+import type { ChatRequest, PlainChatMessage } from "../../chats/chat-request.ts";
 import { ChatMessage, type ChatTask, getTaskInput, OVERTAKEN } from "../../chats/chats.ts";
 import { findTasksByDigest } from "../../chats/earlier-task.ts";
 import {
@@ -99,7 +99,7 @@ export class StoredMessage {
   /** The task that this very message has opened before. */
   private readonly repeated: TaskRecord | undefined;
   /** The same message, reduced to its text and files. */
-  private readonly said: Said;
+  private readonly said: PlainChatMessage;
 
   constructor(
     ports: AdapterPorts,
@@ -363,7 +363,7 @@ export class StoredMessage {
    * Returns what agents must be told before the new message: the system messages, which a server
    * may send with each request, if they have changed, and earlier messages that no agent has read.
    */
-  private listContextAfter(after: TaskRecord): readonly Said[] {
+  private listContextAfter(after: TaskRecord): readonly PlainChatMessage[] {
     const { state } = this.ports;
     const system = filterSystemMessages(this.asked.said);
     return [
@@ -373,7 +373,7 @@ export class StoredMessage {
   }
 
   /** Finds an open question of the task that the sender may answer. */
-  protected questionOf(task: TaskRecord | undefined): AskedBefore | undefined {
+  protected questionOf(task: TaskRecord | undefined): AskedQuestion | undefined {
     if (task === undefined || task.phase === "ended" || !this.chat.shows(task)) return undefined;
     const session = new Session(this.ports, this.caller);
     return [...listQuestions(this.ports.state, task)].find(
@@ -381,7 +381,7 @@ export class StoredMessage {
     )?.[0];
   }
 
-  private buildReply({ id: question }: AskedBefore): ChatReply {
+  private buildReply({ id: question }: AskedQuestion): ChatReply {
     const { sent, said } = this;
     const open =
       this.head &&
@@ -400,7 +400,7 @@ export class StoredMessage {
    * Answers the question with this message. The message is recorded first, so that a retry finds it
    * and never opens a task.
    */
-  protected async reply(task: TaskRecord, question: AskedBefore): Promise<Taken> {
+  protected async reply(task: TaskRecord, question: AskedQuestion): Promise<Taken> {
     const reply = this.buildReply(question);
     const { asks } = this.asked.said.findLast(({ by }) => by === "assistant") ?? {};
     // The chat UI still shows an earlier question, which somebody else has answered.

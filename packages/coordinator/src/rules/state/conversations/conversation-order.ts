@@ -17,7 +17,7 @@ import type { StateReader } from "../store/state-reader.ts";
  * Whether the task can do nothing until something outside happens: a person answers, a signal
  * arrives or a timer fires. That includes a task whose unfinished subagents all wait in this way.
  */
-export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): boolean {
+export function waitsForOutsideEvent(tx: StateReader, task: TaskRecord | undefined): boolean {
   if (task?.phase !== "open" || task.step === null) return false;
   const { id, step } = task;
   const unfinished = step.members.filter(({ state }) => state !== "finished");
@@ -37,7 +37,7 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
       // does not wait for a subagent in its second, so the caller still has work to do.
       if (subagentTask?.undoing?.mayAsk && task.undoing !== undefined && !task.undoing.mayAsk)
         return false;
-      if (!waitsForPeople(tx, subagentTask)) return false;
+      if (!waitsForOutsideEvent(tx, subagentTask)) return false;
       hasWaitingSubagent = true;
     }
     return hasWaitingSubagent;
@@ -77,5 +77,5 @@ export function isAsking(task: TaskRecord): boolean {
 
 /** Whether another task of the conversation may run now. */
 export function isFree(tx: StateReader, { busy: runningTaskId }: ConversationRecord): boolean {
-  return runningTaskId === null || waitsForPeople(tx, tx.task(runningTaskId));
+  return runningTaskId === null || waitsForOutsideEvent(tx, tx.task(runningTaskId));
 }

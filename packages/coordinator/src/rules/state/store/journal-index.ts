@@ -58,17 +58,17 @@ function removeNumber(numbers: readonly number[], n: number): readonly number[] 
 }
 
 /** Call this whenever an effect gets the state `asked`. */
-export function noteAsked(app: Application, address: JournalAddress, n: number): void {
+export function indexOpenWait(app: Application, address: JournalAddress, n: number): void {
   updateIndex(app, address, ({ asked }) => ({ asked: addNumber(asked, n) }));
 }
 
 /** The step's own worker has ended this sleep. */
-export function noteSleepEnded(app: Application, address: JournalAddress, n: number): void {
+export function unindexEndedSleep(app: Application, address: JournalAddress, n: number): void {
   updateIndex(app, address, ({ asked }) => ({ asked: removeNumber(asked, n) }));
 }
 
 /** Call this whenever a subagent call begins or is repeated. */
-export function noteCalling(app: Application, address: JournalAddress, n: number): void {
+export function indexOpenCall(app: Application, address: JournalAddress, n: number): void {
   updateIndex(app, address, ({ calling }) => (calling ? { calling: addNumber(calling, n) } : {}));
 }
 
@@ -88,7 +88,11 @@ export function noteResult(
 }
 
 /** Call this when the step is suspended. Results that this start has received are no longer new. */
-export function noteSuspended(app: Application, address: JournalAddress, member: Member): void {
+export function reindexUndeliveredResults(
+  app: Application,
+  address: JournalAddress,
+  member: Member,
+): void {
   updateIndex(app, address, () => ({
     news: readUndeliveredResults(app.tx, address, member).map(({ n }) => n),
   }));

@@ -24,7 +24,7 @@ import { keys } from "../records/keys.ts";
 import type { WorkerRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { canRunGuardrails } from "../store/guardrail-state.ts";
-import { noteHistory } from "../store/history.ts";
+import { appendClusterHistory } from "../store/history.ts";
 import { dropStaged, readStagedTeam } from "../store/staging.ts";
 import { findVersionByDigest, getWorkerVersion } from "../store/version-choice.ts";
 import { releaseLostSteps } from "./lost-steps.ts";
@@ -214,8 +214,8 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     ...checks,
   });
   if (before !== undefined && before.state !== "down")
-    noteHistory(app, { kind: "workerLost", of: id });
-  noteHistory(app, { kind: "workerUp", of: id });
+    appendClusterHistory(app, { kind: "workerLost", of: id });
+  appendClusterHistory(app, { kind: "workerUp", of: id });
   if (replacedVersion !== undefined) followReplacement(app, replacedVersion, version);
   followRollback(app);
   reconcileVersions(app);
@@ -241,7 +241,7 @@ export function applyWorkerLost(app: Application, command: WorkerLost): CommandR
     return { outcome: "duplicate" };
   const isLost = command.reason === "silent";
   app.tx.put(keys.worker(worker.id), { ...worker, state: "down", down: { at: app.at, isLost } });
-  noteHistory(app, { kind: isLost ? "workerLost" : "workerLeft", of: worker.id });
+  appendClusterHistory(app, { kind: isLost ? "workerLost" : "workerLeft", of: worker.id });
   app.emit({ kind: "worker", worker: worker.id });
   reconcileVersions(app);
   releaseLostSteps(app);

@@ -42,7 +42,7 @@ export function findRegression(tx: StateReader, agent: string): Regression | und
 }
 
 /** Call this when a failed attempt is counted. Views then need not read every agent. */
-export function noteRegression({ tx, at }: Application, agent: string): void {
+export function recordRegression({ tx, at }: Application, agent: string): void {
   const rollout = tx.rollout();
   if (rollout === undefined || findRegression(tx, agent) === undefined) return;
 

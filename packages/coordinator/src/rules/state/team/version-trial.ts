@@ -19,7 +19,7 @@ import type { Member, TaskRecord } from "../records/records.ts";
 import { listCountedFailures } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 import { isInGuardrailStep } from "../store/guardrail-state.ts";
-import { noteHistory } from "../store/history.ts";
+import { appendClusterHistory } from "../store/history.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import {
   findRootTask,
@@ -50,7 +50,7 @@ export function isVersionFailing(tx: StateReader, version: string): boolean {
 }
 
 /** Call this when a step has succeeded in any version, with the records from before its end. */
-export function noteVersionSuccess(
+export function recordVersionSuccess(
   app: Application,
   task: TaskRecord,
   member: Member,
@@ -105,7 +105,7 @@ function provesAgent(
  * the step (T2).
  * @param willRetry the step has another attempt
  */
-export function noteVersionFailure(
+export function recordVersionFailure(
   app: Application,
   task: TaskRecord,
   member: Member,
@@ -191,7 +191,7 @@ function countFailure(
       ? `its first ${failures} steps failed`
       : `${failures} steps failed in ${agents}`;
   const reason = `${summary}, the last one with ${cause}`;
-  noteHistory(app, { kind: "rolledBack", of: version });
+  appendClusterHistory(app, { kind: "rolledBack", of: version });
   setCurrentVersion(app, before, 1);
   const after = tx.rollout();
   if (after !== undefined)

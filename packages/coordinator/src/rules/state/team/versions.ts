@@ -19,7 +19,7 @@ import { holdRetention } from "../features/memory/memory-retention.ts";
 import { keys } from "../records/keys.ts";
 import type { VersionRecord } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
-import { noteRollout } from "../store/history.ts";
+import { recordRolloutInHistory } from "../store/history.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { getWorkerVersion } from "../store/version-choice.ts";
 import { dropExtras, type ExtraAgent, installTeam } from "./install-team.ts";
@@ -186,7 +186,7 @@ export function setCurrentVersion(app: Application, id: string, share: number): 
     holdRetention(app);
     const isAlone = rollout.before === undefined || !listRunningVersions(tx).has(rollout.before);
     tx.put(keys.rollout, { ...rollout, share: isAlone ? 1 : share, since: app.at });
-    if (tx.rollout()?.share !== rollout.share) noteRollout(app);
+    if (tx.rollout()?.share !== rollout.share) recordRolloutInHistory(app);
     app.emit({ kind: "team" });
     return true;
   }
@@ -276,7 +276,7 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
       ? {}
       : { takenBack: rollout.takenBack }),
   });
-  noteRollout(app);
+  recordRolloutInHistory(app);
   installTeam(app, version.manifest, version.digest, listExtraAgents(tx, version));
   app.emit({ kind: "team" });
 }
@@ -355,7 +355,7 @@ function dropVersion(app: Application, { id, agents }: VersionRecord): void {
   if (rollout?.before === id) {
     const { before: _before, trial: _trial, ...rest } = rollout;
     tx.put(keys.rollout, { ...rest, share: 1 });
-    if (rest.share < 1) noteRollout(app);
+    if (rest.share < 1) recordRolloutInHistory(app);
   }
   const remainingAgents = new Set(tx.versions().flatMap((version) => version.agents));
   dropExtras(

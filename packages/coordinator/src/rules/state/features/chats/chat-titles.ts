@@ -32,7 +32,11 @@ export function beginTitle(
  * Stores the output of an ended title task. If the model has failed, the title from the chat's
  * first words stays. A title that a person gave meanwhile stays too.
  */
-export function noteTitle(app: Application, { output }: TaskRecord, answeredTaskId: string): void {
+export function storeGeneratedTitle(
+  app: Application,
+  { output }: TaskRecord,
+  answeredTaskId: string,
+): void {
   const chat = findTaskChat(app.tx, app.tx.task(answeredTaskId));
   if (chat?.titledBy !== "pending") return;
   putChat(app, {

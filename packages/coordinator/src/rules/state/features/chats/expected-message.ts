@@ -26,7 +26,7 @@ export function resolveBeforeMessage(app: Application, command: EffectResolved):
  * Resumes the step that waits for this message. Call it when a task has opened, and when its input
  * guardrails have ended.
  */
-export function noteMessage(app: Application, id: string): void {
+export function resumeStepAwaitingMessage(app: Application, id: string): void {
   const { tx } = app;
   const message = tx.task(id);
   if (message === undefined || (isUnchecked(message) && message.phase !== "ended")) return;

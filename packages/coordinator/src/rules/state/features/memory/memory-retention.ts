@@ -21,7 +21,7 @@ import { readTeamSettings } from "../../store/version-choice.ts";
  * The retention of the stable version, not of a canary (R1). Undefined if that version has no
  * memory.
  */
-export function readProvenRetention(tx: StateReader): number | undefined {
+export function readStableRetention(tx: StateReader): number | undefined {
   const { share = 1, before } = tx.rollout() ?? {};
   return readTeamSettings(tx, share < 1 ? before : undefined).userRetentionMs;
 }
@@ -33,7 +33,7 @@ function listEarlierRetentions({ tx, at }: Application): EarlierRetentions["earl
 /** The shortest retention that currently applies, whatever a version has set. */
 export function computeMinimumRetention(app: Application): number {
   return Math.max(
-    readProvenRetention(app.tx) ?? 0,
+    readStableRetention(app.tx) ?? 0,
     ...listEarlierRetentions(app).map(({ keepMs }) => keepMs),
   );
 }
@@ -43,7 +43,7 @@ export function computeMinimumRetention(app: Application): number {
  * their shares change.
  */
 export function holdRetention(app: Application): void {
-  const keepMs = readProvenRetention(app.tx);
+  const keepMs = readStableRetention(app.tx);
   if (keepMs === undefined) return;
   const longer = listEarlierRetentions(app).filter((one) => one.keepMs > keepMs);
   app.tx.put(keys.earlierRetentions, {

@@ -36,7 +36,7 @@ import type { Application } from "../../store/application.ts";
 import { listCallChain } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { chooseVersion, findVersionByWorkerId } from "../../store/version-choice.ts";
-import { readProvenRetention } from "./memory-retention.ts";
+import { readStableRetention } from "./memory-retention.ts";
 import {
   changeUserFacts,
   type FactChanges,
@@ -127,7 +127,7 @@ export function listUserFactNames(
   if (names.length === 0) return [];
   const retentions =
     task === undefined
-      ? [readMemoryRetention(tx, undefined), readProvenRetention(tx)]
+      ? [readMemoryRetention(tx, undefined), readStableRetention(tx)]
       : [readMemoryRetention(tx, chooseVersion(tx, task))];
   return retentions.includes(undefined) ? [] : names;
 }
@@ -136,7 +136,7 @@ export function listUserFactNames(
  * Records that a user has answered a question, and so has written in the conversation. Approvals
  * don't count. Neither do answers of outside reviewers, whose `by` is only a label.
  */
-export function noteAnswerer(
+export function recordAnswerer(
   app: Application,
   asker: TaskRecord,
   effect: EffectRecord,

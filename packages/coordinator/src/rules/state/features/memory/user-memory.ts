@@ -28,7 +28,7 @@ import { type Application, ok, refuseCommand } from "../../store/application.ts"
 import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { chooseVersion, readTeamSettings } from "../../store/version-choice.ts";
-import { computeMinimumRetention, readProvenRetention } from "./memory-retention.ts";
+import { computeMinimumRetention, readStableRetention } from "./memory-retention.ts";
 
 export const USER_FACTS_TOO_LARGE: {
   readonly code: "TRIAD_FACTS_TOO_LARGE";
@@ -128,7 +128,7 @@ function touchUser(app: Application, person: string, task: TaskRecord | undefine
   const before = readUser(app.tx, person) ?? EMPTY_MEMORY;
   const configuredMs =
     task === undefined
-      ? readProvenRetention(app.tx)
+      ? readStableRetention(app.tx)
       : readMemoryRetention(app.tx, chooseVersion(app.tx, task));
   const keepMs = configuredMs ?? (before.keepMs || (readMemoryRetention(app.tx, undefined) ?? 0));
   return { ...before, lastAt: app.at, keepMs: Math.max(keepMs, computeMinimumRetention(app)) };
@@ -310,7 +310,7 @@ export function expireUser(app: Application, person: string): void {
   const user = readUser(app.tx, person);
   if (user === undefined) return;
   // The team may have got a longer retention since the user last wrote.
-  const keepMs = Math.max(user.keepMs, readProvenRetention(app.tx) ?? 0);
+  const keepMs = Math.max(user.keepMs, readStableRetention(app.tx) ?? 0);
   app.tx.put(keys.user(person), { ...user, keepMs });
   forgetItems(app, person, user.lastAt + keepMs > app.at ? [] : Object.keys(user.facts));
 }
@@ -321,7 +321,7 @@ export function setUserFacts(
 ): CommandResult {
   const person = toPersonKey(space, user);
   if (
-    (readMemoryRetention(app.tx, undefined) ?? readProvenRetention(app.tx)) === undefined &&
+    (readMemoryRetention(app.tx, undefined) ?? readStableRetention(app.tx)) === undefined &&
     readUser(app.tx, person) === undefined
   )
     return refuseCommand(

@@ -17,11 +17,11 @@ import {
 } from "@triad/protocol";
 import { advanced, type Belief } from "../../../variants/beliefs.ts";
 import { type Evidence, NO_EVIDENCE } from "../../../variants/evidence.ts";
-import { harmOf } from "../../../variants/stop-rule.ts";
+import { findScoreStopReason } from "../../../variants/stop-rule.ts";
 import { keys } from "../../records/keys.ts";
 import type { Arm, OpinionsRecord, VariantsRecord } from "../../records/score-records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
-import { noteHistory } from "../../store/history.ts";
+import { appendClusterHistory } from "../../store/history.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 
 /** Enough for two versions, so that a rollback finds what was learned. */
@@ -155,7 +155,12 @@ export function learnVariant(app: Application, agent: string, arm: Arm, evidence
   const needsRecheck = (one: Arm): boolean => arm.name === AS_WRITTEN || one.name === arm.name;
   const checkedArms = arms.map((one) =>
     needsRecheck(one)
-      ? applyStopReason(app, agent, one, harmOf(one.evidence, baselineEvidence, declared))
+      ? applyStopReason(
+          app,
+          agent,
+          one,
+          findScoreStopReason(one.evidence, baselineEvidence, declared),
+        )
       : one,
   );
   tx.put(keys.variants(agent), replaceArms(record, checkedArms));
@@ -180,7 +185,11 @@ export function applyStopReason(
   reason: string | undefined,
 ): Arm {
   if (reason === undefined || arm.stopped !== undefined || arm.name === AS_WRITTEN) return arm;
-  noteHistory(app, { kind: "variantStopped", of: `${arm.name} of ${agent}`, detail: reason });
+  appendClusterHistory(app, {
+    kind: "variantStopped",
+    of: `${arm.name} of ${agent}`,
+    detail: reason,
+  });
   app.emit({ kind: "variantStopped", agent, variant: arm.name, reason });
   return { ...arm, stopped: { at: app.at, reason } };
 }
@@ -201,7 +210,8 @@ export function setVariant(
     return refuseCommand("TRIAD_BAD_REQUEST", "the prompt as written can't be stopped");
   const isRunning = arm.stopped === undefined;
   if (shouldRun === isRunning) return { outcome: "duplicate" };
-  if (shouldRun) noteHistory(app, { kind: "variantStarted", of: `${variant} of ${agent}` });
+  if (shouldRun)
+    appendClusterHistory(app, { kind: "variantStarted", of: `${variant} of ${agent}` });
   // A restarted variant gets a new arm, because its old scores would stop it again at once.
   const changed = shouldRun
     ? createArm(arm, app.seq)

@@ -9,7 +9,7 @@
  */
 import type { Assignment, StepFinished, VariantsManifest } from "@triad/protocol";
 import { sharesOf } from "../../../variants/beliefs.ts";
-import { excessOf } from "../../../variants/stop-rule.ts";
+import { findCostStopReason } from "../../../variants/stop-rule.ts";
 import { keys } from "../../records/keys.ts";
 import type { Member, TaskRecord } from "../../records/records.ts";
 import {
@@ -161,7 +161,7 @@ export function chargeVariant(
     costUsd: before.costUsd + usage.costUsd,
     serviceMs: before.serviceMs + serviceMs,
   };
-  const costStopReason = excessOf(
+  const costStopReason = findCostStopReason(
     arm.costUsd,
     arm.conversations,
     findDeclaration(tx, agent, arm) ?? {},

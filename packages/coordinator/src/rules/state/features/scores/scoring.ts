@@ -26,7 +26,7 @@ import { removeScorings } from "../../retention/removal.ts";
 import type { Application } from "../../store/application.ts";
 import { hashToFraction } from "../../store/version-choice.ts";
 import { addTask } from "../../tasks/lifecycle/open-task.ts";
-import { beginTitle, noteTitle } from "../chats/chat-titles.ts";
+import { beginTitle, storeGeneratedTitle } from "../chats/chat-titles.ts";
 import { hasFailed, putOutcome } from "./count-scores.ts";
 
 const truncateReason = (text: string): string =>
@@ -43,7 +43,7 @@ export function handleTaskEnded(app: Application, id: string, lastEventSeq: numb
   // A temporary chat is neither scored nor titled, so that no other model reads it.
   if (task.isTemporary) return;
   if (task.scores !== undefined) {
-    if (task.scores.name === TITLE_TASK) noteTitle(app, task, task.scores.task);
+    if (task.scores.name === TITLE_TASK) storeGeneratedTitle(app, task, task.scores.task);
     else recordScore(app, task, task.scores);
     return;
   }

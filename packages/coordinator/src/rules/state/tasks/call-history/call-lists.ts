@@ -103,7 +103,11 @@ const readOrigins = (tx: StateReader, root: TaskRecord): readonly string[] =>
  * it to the earlier ones.
  * @param replaced the tasks that the new one replaces, the oldest first
  */
-export function noteOrigins(app: Application, root: TaskRecord, replaced: readonly string[]): void {
+export function linkOriginConversations(
+  app: Application,
+  root: TaskRecord,
+  replaced: readonly string[],
+): void {
   if (replaced.length === 0) return;
   const { tx } = app;
   const linkedConversations = listRelatedConversations(tx, root);

@@ -22,7 +22,7 @@ import { noteActingTask } from "../../conversations/acting-tasks.ts";
 import type { EffectRecord, Member } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { putJournal, readJournal, writeEffect } from "../../store/journal.ts";
-import { ensureIndex, noteAsked, noteCalling } from "../../store/journal-index.ts";
+import { ensureIndex, indexOpenWait, indexOpenCall } from "../../store/journal-index.ts";
 import { releaseInputTexts, retainInputTexts } from "../../store/sent-texts.ts";
 import type { OwnedStep } from "../execution/step-owner.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
@@ -35,7 +35,7 @@ import { addressRepairQuestion } from "../undo/undo-by-hand.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
 import { parkStep } from "../waits/park-step.ts";
 import { awaitSignal } from "../waits/signal-waits.ts";
-import { describeStop, noteStopInTrial } from "../waits/stops.ts";
+import { describeStop, countStopInTrial } from "../waits/stops.ts";
 
 /**
  * What an effect keeps from one try to the next:
@@ -108,7 +108,7 @@ export function beginEffect(
   // The step's code no longer matches its recorded calls, so an operator is asked (stops.ts).
   if (command.stop !== undefined) {
     const stop = { ...newRecord, ...describeStop(app, owner, command) };
-    return waitForAnswer(app, noteStopInTrial(app, owner, command), stop, command);
+    return waitForAnswer(app, countStopInTrial(app, owner, command), stop, command);
   }
 
   const asksOrDelegates = question !== undefined || subagentCall !== undefined;
@@ -151,7 +151,7 @@ export function markIntended(
   const { fence, attempt } = member;
   const address = { task: task.id, step: task.step.n, member: member.member };
   writeEffect(app, address, { ...record, fence, attempt, state: "intended", outcome: null });
-  if (record.call !== undefined) noteCalling(app, address, record.n);
+  if (record.call !== undefined) indexOpenCall(app, address, record.n);
   app.emit({ kind: "journal", task: task.id, outcome: "intended" });
   return { ...ok, task: task.id, effect: { round: record.round, parked: false } };
 }
@@ -169,7 +169,7 @@ export function waitForAnswer(
   const described = isFailedUndo(record) ? describeFailedUndo(app, command, record) : record;
   const openWait: EffectRecord = { ...described, fence: member.fence, state: "asked" };
   writeEffect(app, command, openWait);
-  noteAsked(app, command, record.n);
+  indexOpenWait(app, command, record.n);
   if (openWait.signal !== undefined) awaitSignal(app, command, openWait);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
 

@@ -31,12 +31,12 @@ import {
   readJournal,
   writeEffect,
 } from "../../store/journal.ts";
-import { noteSleepEnded } from "../../store/journal-index.ts";
+import { unindexEndedSleep } from "../../store/journal-index.ts";
 import { retainRequest } from "../../store/sent-texts.ts";
 import { NO_USAGE, sumUsage } from "../../store/usage.ts";
 import { replaceMember } from "../execution/assignment.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "../execution/step-owner.ts";
-import { noteCallEnded } from "../failures/outages.ts";
+import { updateOutageAfterCall } from "../failures/outages.ts";
 import { clearDeaths } from "../failures/suspects.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { checkEqualCalls } from "../repeats/equal-calls.ts";
@@ -94,7 +94,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   if (refusal !== undefined) return refusal;
 
   // 3. Update what depends on it.
-  if (isAsleep) noteSleepEnded(app, command, command.n);
+  if (isAsleep) unindexEndedSleep(app, command, command.n);
   updateCallStatistics(app, owner, before, command);
   updateOpenApprovals(app, owner.task, before);
   if (command.sessions !== undefined)
@@ -165,7 +165,7 @@ function updateCallStatistics(
 ): void {
   // A note is no progress: it calls no service, and a step may make a new one at each start.
   const isProgress = command.reached !== undefined || effectKind(effect).work !== "note";
-  if (isProgress) noteCallEnded(app, clearCrashSuspicion(app, owner), command);
+  if (isProgress) updateOutageAfterCall(app, clearCrashSuspicion(app, owner), command);
   addUsageOfCall(app, owner.member, effect, command);
   if (command.retry !== undefined) {
     app.emit({ kind: "callRetried", agent: owner.member.agent ?? "" });

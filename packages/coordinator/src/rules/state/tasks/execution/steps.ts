@@ -24,7 +24,7 @@ import { isInGuardrailStep } from "../../store/guardrail-state.ts";
 import { lacksText } from "../../store/sent-texts.ts";
 import { removePartials } from "../../store/step-outputs.ts";
 import { NO_USAGE } from "../../store/usage.ts";
-import { noteVersionSuccess } from "../../team/version-trial.ts";
+import { recordVersionSuccess } from "../../team/version-trial.ts";
 import { isEnsembleStep, settleEnsemble } from "../ensembles/ensemble.ts";
 import { buildJoinedAnswer } from "../ensembles/joined-answer.ts";
 import { applyStepFailed } from "../failures/step-failures.ts";
@@ -34,7 +34,7 @@ import {
   hasSkippedSubagent,
   isInFirstPass,
   openUndoStep,
-  putOffStep,
+  deferStepUndo,
 } from "../undo/undo-passes.ts";
 import { abortOtherMembers, assignPicks, replaceMember } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
@@ -61,7 +61,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     // The first pass of an undo asks nobody, and defers such steps to the second (undo-passes.ts).
     const needsPerson =
       isInFirstPass(task) && (command.hasUndoQuestions || hasSkippedSubagent(app.tx, task));
-    const next = needsPerson ? putOffStep(app, task) : undefined;
+    const next = needsPerson ? deferStepUndo(app, task) : undefined;
     if (next === undefined) continueUndo(app, task, command.assign);
     else openUndoStep(app, task, next);
     return { ...ok, task: task.id };
@@ -80,7 +80,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   if (error !== undefined) return failAsInvalid(error);
   if (isInGuardrailStep(task)) {
     finishCheck(app, task, member, command);
-    noteVersionSuccess(app, task, member, command);
+    recordVersionSuccess(app, task, member, command);
     return { ...ok, task: task.id };
   }
 
@@ -125,7 +125,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
       ...verdict,
     };
     commitStep(app, task, member, joined?.partial ?? partial, command.next, commitOptions);
-    noteVersionSuccess(app, task, member, command);
+    recordVersionSuccess(app, task, member, command);
     return { ...ok, task: task.id };
   }
 
@@ -133,7 +133,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   app.tx.put(keys.partial(task.id, task.step.n, member.member), partial);
   app.retain(partial.output);
   settleEnsemble(app, replaceMember(task, { ...member, state: "finished" }), command.assign, false);
-  noteVersionSuccess(app, task, member, command);
+  recordVersionSuccess(app, task, member, command);
   return { ...ok, task: task.id };
 }
 

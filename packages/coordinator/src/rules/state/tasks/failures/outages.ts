@@ -111,7 +111,7 @@ export function waitForService(
  * Call this when a call of the step has an outcome. That ends the step's wait for a service, unless
  * the call must be repeated.
  */
-export function noteCallEnded(
+export function updateOutageAfterCall(
   app: Application,
   { task, member }: OwnedStep,
   { reached: reachedService, again: willBeRepeated }: EffectDone,

@@ -34,8 +34,8 @@ import {
   getWorkerVersion,
   selectWorkers,
 } from "../../store/version-choice.ts";
-import { noteRegression } from "../../team/regressions.ts";
-import { excuseTrialFailure, isRejected, noteVersionFailure } from "../../team/version-trial.ts";
+import { recordRegression } from "../../team/regressions.ts";
+import { excuseTrialFailure, isRejected, recordVersionFailure } from "../../team/version-trial.ts";
 import { isEnsembleStep, settleEnsemble } from "../ensembles/ensemble.ts";
 import {
   assignPicks,
@@ -71,7 +71,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   const isTeamsFault = !blamesCustomer(command.error);
   if (isTeamsFault && !continuesOutage(member, command)) {
     learnFailed(app, task, agentName, member.requires, version);
-    noteRegression(app, agentName);
+    recordRegression(app, agentName);
   }
   const address = { task: task.id, step: task.step.n, member: member.member };
   recordFailure(app, address, member, command);
@@ -84,7 +84,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   const willRetry = mayRetry && earlierAttempts.length + 1 < attempts && isInTime(app.tx, command);
 
   // 2. The failure may be blamed on a new version of the team.
-  const memberForOldVersion = noteVersionFailure(app, task, member, command.error, willRetry);
+  const memberForOldVersion = recordVersionFailure(app, task, member, command.error, willRetry);
   const isVersionAtFault = memberForOldVersion !== undefined;
   // Only the rejected version has this agent, so no other can repeat the step.
   const isStranded =

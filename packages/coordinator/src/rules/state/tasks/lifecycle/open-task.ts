@@ -30,7 +30,7 @@ import type {
 import { checkRemoval } from "../../retention/forget.ts";
 import { type Application, ok } from "../../store/application.ts";
 import { hasInputGuardrails } from "../../store/guardrail-state.ts";
-import { noteOrigins } from "../call-history/call-lists.ts";
+import { linkOriginConversations } from "../call-history/call-lists.ts";
 import type { CallContext } from "../subagents/call-context.ts";
 import { checkAdmission, countRequestBytes, countStoredBytes, findDuplicate } from "./admission.ts";
 import { countTask } from "./task-counts.ts";
@@ -118,7 +118,11 @@ export function addTask(
   // each edit, which is linked to the earlier ones so that repeated calls are detected.
   const { place, regenerates = [], otherVersions } = command.sender ?? {};
   if (place === undefined)
-    noteOrigins(app, task, [otherVersions?.reported.toReversed() ?? [], regenerates].flat());
+    linkOriginConversations(
+      app,
+      task,
+      [otherVersions?.reported.toReversed() ?? [], regenerates].flat(),
+    );
   if (task.parent === undefined) noteWriter(app, before.id, task.user);
 
   // 4. Start or queue it, unless it is scheduled for later.

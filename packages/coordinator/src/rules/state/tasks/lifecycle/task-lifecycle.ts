@@ -22,7 +22,11 @@ import {
   type TaskStatus,
 } from "@triad/protocol";
 import { addUnansweredTask } from "../../accounts/usage-sums.ts";
-import { getOpenStatus, isFree, waitsForPeople } from "../../conversations/conversation-order.ts";
+import {
+  getOpenStatus,
+  isFree,
+  waitsForOutsideEvent,
+} from "../../conversations/conversation-order.ts";
 import { readSeenEvents } from "../../conversations/copied-events.ts";
 import { appendHistory, appendMessage } from "../../conversations/opening-events.ts";
 import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
@@ -380,7 +384,7 @@ function findNextTask({ tx }: Application, { queue }: ConversationRecord): TaskR
     const task = tx.task(id);
     if (task === undefined) continue;
     const isCheckStalled =
-      isHeldByGuardrail(task) && (task.undoing !== undefined || waitsForPeople(tx, task));
+      isHeldByGuardrail(task) && (task.undoing !== undefined || waitsForOutsideEvent(tx, task));
     if (!isCheckStalled) return task;
   }
   return undefined;

@@ -15,7 +15,7 @@
  */
 
 import { type CommandResult, type EffectOutcome, isAgentsDeed, kindOf } from "@triad/protocol";
-import { waitsForPeople } from "../../conversations/conversation-order.ts";
+import { waitsForOutsideEvent } from "../../conversations/conversation-order.ts";
 import { findLastModelCall, isInRounds } from "../../conversations/pinned-view.ts";
 import type { EffectRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
@@ -38,7 +38,7 @@ import {
   readEqualCalls,
   readEqualCallsOfChat,
 } from "./listed-calls.ts";
-import { isLookup, noteLookup } from "./shared-calls.ts";
+import { isLookup, indexResultLookup } from "./shared-calls.ts";
 
 /** The equal calls that stand, of the task and all that share its root. The oldest comes first. */
 function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): readonly ListedCall[] {
@@ -101,7 +101,7 @@ export function lookUpEqualCall(
     return { isFree: true };
   const isWithWorker = oldest.effect.state === "intended" || oldest.effect.retryAt !== undefined;
   const isCalling = oldest.state === "running" && isWithWorker;
-  const isUndoing = oldest.task.undoing !== undefined && !waitsForPeople(tx, oldest.task);
+  const isUndoing = oldest.task.undoing !== undefined && !waitsForOutsideEvent(tx, oldest.task);
   return isCalling || isUndoing ? { isRunning: true } : {};
 }
 
@@ -116,7 +116,7 @@ export function compareWithEqualCalls(
   const newCall = { task, place, effect };
   if (equality !== undefined && kindOf(effect) === "approval")
     return indexApproval(app, newCall, equality.digest);
-  if (equality !== undefined && isLookup(effect)) noteLookup(app, newCall, equality.digest);
+  if (equality !== undefined && isLookup(effect)) indexResultLookup(app, newCall, equality.digest);
   // Only calls of a tool or a service are listed.
   if (!isAgentsDeed(effect)) return effect;
 

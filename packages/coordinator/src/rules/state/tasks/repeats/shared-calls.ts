@@ -48,7 +48,7 @@ function listReuses(tx: StateReader, root: TaskRecord, digest: string): readonly
   return readList(tx, root, getListName(digest)).filter(({ effect }) => mayHaveResult(effect));
 }
 
-export function noteLookup(app: Application, lookup: PlacedEffect, digest: string): void {
+export function indexResultLookup(app: Application, lookup: PlacedEffect, digest: string): void {
   const root = findRootTask(app.tx, lookup.task);
   const others = listReuses(app.tx, root, digest).filter((one) => !isSameEffect(one, lookup));
   writeList(app, root, getListName(digest), [...others, lookup]);

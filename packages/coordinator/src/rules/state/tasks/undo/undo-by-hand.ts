@@ -8,12 +8,12 @@ import { keys } from "../../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { putJournal, readJournal } from "../../store/journal.ts";
-import { noteAsked } from "../../store/journal-index.ts";
+import { indexOpenWait } from "../../store/journal-index.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { abortOtherMembers, replaceMember } from "../execution/assignment.ts";
 import { freeConversation } from "../lifecycle/task-lifecycle.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
-import { isInFirstPass, openUndoStep, putOffStep } from "./undo-passes.ts";
+import { isInFirstPass, openUndoStep, deferStepUndo } from "./undo-passes.ts";
 import { canUndo } from "./undoable.ts";
 
 const WHY_LENGTH_MAX = 500;
@@ -61,7 +61,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     return;
 
   // The first pass of an undo asks nobody, and defers this step to the second (undo-passes.ts).
-  const next = isInFirstPass(task) ? putOffStep(app, task) : undefined;
+  const next = isInFirstPass(task) ? deferStepUndo(app, task) : undefined;
   if (next !== undefined) {
     const isSameStep = next.step.n === step.n && next.step.members.length === step.members.length;
     if (isSameStep) {
@@ -102,7 +102,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     ...addressRepairQuestion(app, task.id),
   };
   app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
-  noteAsked(app, address, record.n);
+  indexOpenWait(app, address, record.n);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   abortOtherMembers(app, step, -1);
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;

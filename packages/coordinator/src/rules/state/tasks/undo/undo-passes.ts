@@ -7,7 +7,7 @@
  * A subagent makes both passes itself. Once it waits for a person, its caller goes on without it,
  * and waits for it in its own second pass.
  */
-import { waitsForPeople } from "../../conversations/conversation-order.ts";
+import { waitsForOutsideEvent } from "../../conversations/conversation-order.ts";
 import type { OpenStep, TaskRecord, Undoing } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import {
@@ -32,7 +32,7 @@ export const isInFirstPass = ({ undoing }: TaskRecord): boolean =>
 
 /** Whether the task's undo waits for an answer. A backoff before a retry does not count. */
 export const isUndoWaiting = (tx: StateReader, task: TaskRecord | undefined): boolean =>
-  task?.undoing?.mayAsk === true && waitsForPeople(tx, task);
+  task?.undoing?.mayAsk === true && waitsForOutsideEvent(tx, task);
 
 /** The step to undo after step `n`. The second pass begins with the newest step again. */
 export function findNextUndo(
@@ -65,7 +65,7 @@ export function hasSkippedSubagent(tx: StateReader, { id, step }: TaskRecord): b
 }
 
 /** Leaves the open step for the second pass. Returns the next one, which may be the same. */
-export function putOffStep(app: Application, task: TaskRecord): NextUndo | undefined {
+export function deferStepUndo(app: Application, task: TaskRecord): NextUndo | undefined {
   const { undoing, step } = task;
   const member = step?.members.at(-1);
   if (undoing === undefined || step === null || member === undefined) {

@@ -20,7 +20,7 @@ import {
 import { isFailedVerdict } from "@triad/protocol/internal";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import { truncateText } from "../../conversations/notes.ts";
-import { noteAnswerer } from "../../features/memory/user-facts.ts";
+import { recordAnswerer } from "../../features/memory/user-facts.ts";
 import { formatQuestionId } from "../../records/question-id.ts";
 import type { EffectRecord, OpenStep } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
@@ -91,7 +91,7 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   app.emit({ kind: "journal", task: task.id, outcome: "resolved" });
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   app.putTask({ ...task, status: getOpenStatus(app.tx, task), resolutions });
-  noteAnswerer(app, task, effect, command);
+  recordAnswerer(app, task, effect, command);
 
   // 3. Resume. If the person was asked to undo the whole step, the task's undo goes on instead.
   const isStepUndoneByHand = effect.undoes === "step" && verdict.kind === "done";

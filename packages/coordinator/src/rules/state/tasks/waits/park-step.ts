@@ -28,7 +28,7 @@ import {
   readJournal,
   readUndeliveredResults,
 } from "../../store/journal.ts";
-import { hasOpenCalls, noteSuspended } from "../../store/journal-index.ts";
+import { hasOpenCalls, reindexUndeliveredResults } from "../../store/journal-index.ts";
 import { clearWaits, replaceMember } from "../execution/assignment.ts";
 import { findOwnedStep, isOwned, type OwnedStep } from "../execution/step-owner.ts";
 import { waitForService } from "../failures/outages.ts";
@@ -67,7 +67,7 @@ export function parkStep(
   const openWaits = keepReachedQuestions(app, address, member.fence, wait.asks);
   for (const effect of openWaits)
     if (effect.signal !== undefined) awaitSignal(app, address, effect);
-  noteSuspended(app, address, member);
+  reindexUndeliveredResults(app, address, member);
   const parked = replaceMember(task, {
     ...rest,
     state: "parked",

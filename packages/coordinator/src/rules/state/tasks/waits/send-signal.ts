@@ -11,7 +11,7 @@ import { keys } from "../../records/keys.ts";
 import type { SignalRecord, SignalWaiterRecord } from "../../records/signal-records.ts";
 import { type Application, ok } from "../../store/application.ts";
 import {
-  checkRoom,
+  checkSignalLimits,
   getSignalId,
   keepSignal,
   listKeptSignals,
@@ -27,7 +27,7 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
   const id = getSignalId(app.sha256, command.space, command.name);
   if (listKeptSignals(tx, id).some(({ digest }) => digest === command.digest))
     return { outcome: "duplicate" };
-  const refusal = checkRoom(tx, id, command);
+  const refusal = checkSignalLimits(tx, id, command);
   if (refusal !== undefined || app.isDryRun) return refusal ?? ok;
   const signal = keepSignal(app, id, command);
   // A signal must not overtake an earlier one with the same name that is still pending.

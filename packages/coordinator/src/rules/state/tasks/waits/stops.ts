@@ -9,7 +9,7 @@ import type { EffectRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { readWholeInput } from "../../store/sent-texts.ts";
 import { findVersionByWorkerId } from "../../store/version-choice.ts";
-import { noteVersionFailure } from "../../team/version-trial.ts";
+import { recordVersionFailure } from "../../team/version-trial.ts";
 import { replaceMember } from "../execution/assignment.ts";
 import type { OwnedStep } from "../execution/step-owner.ts";
 
@@ -61,13 +61,13 @@ export function describeStop(
  * If the step has thrown an error, that counts against a version on trial, as it would without the
  * stop.
  */
-export function noteStopInTrial(
+export function countStopInTrial(
   app: Application,
   owner: OwnedStep,
   { stop }: EffectIntended,
 ): OwnedStep {
   const member =
-    stop?.error && noteVersionFailure(app, owner.task, owner.member, stop.error, false);
+    stop?.error && recordVersionFailure(app, owner.task, owner.member, stop.error, false);
   if (member === undefined) return owner;
 
   return { ...owner, member, task: replaceMember(owner.task, member) as OwnedStep["task"] };
