@@ -19,12 +19,14 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   "internals/decisions/0020-only-what-is-new.md": "internals/state.md#dispatching-and-heartbeats",
   "internals/decisions/0022-page.md": "internals/design-notes.md#the-dashboard",
   "internals/decisions/0023-own-project.md": "internals/design-notes.md#the-api-over-http-and-nats",
-  "internals/decisions/0024-a-batch-is-a-run-with-an-identity.md": "internals/design-notes.md#batches",
+  "internals/decisions/0024-a-batch-is-a-run-with-an-identity.md":
+    "internals/design-notes.md#batches",
   "internals/decisions/0025-user-simulator.md": "internals/design-notes.md#experiments",
   "internals/decisions/0026-experiments.md": "internals/design-notes.md#experiments",
   "internals/decisions/0027-deployment.md": "internals/design-notes.md#deployment-files",
   "internals/decisions/0028-local-models-and-budgets.md": "internals/design-notes.md#models",
-  "internals/decisions/0029-what-waits-is-load-and-facts-follow-the-turn.md": "internals/state.md#planning-at-the-leader",
+  "internals/decisions/0029-what-waits-is-load-and-facts-follow-the-turn.md":
+    "internals/state.md#planning-at-the-leader",
   "internals/decisions/0030-teams-of-thousands.md": "internals/state.md#planning-at-the-leader",
   "internals/decisions/0032-what-few-steps-say.md": "internals/state.md#planning-at-the-leader",
   "internals/decisions/0039-recorded-models.md": "internals/design-notes.md#models",
@@ -33,7 +35,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   "internals/decisions/0042-one-package.md": "internals/design-notes.md#the-package",
   "internals/decisions/0045-protocol-adapters.md": "internals/design-notes.md#protocol-adapters",
   "internals/decisions/0047-followers-apply.md": "internals/state.md#storage",
-  "internals/decisions/0052-real-clients.md": "internals/design-notes.md#protocol-adapters"
+  "internals/decisions/0052-real-clients.md": "internals/design-notes.md#protocol-adapters",
 };
 
 /** Returns a page for each former address that redirects the browser to the new one. */
@@ -41,7 +43,10 @@ export function createRedirectPages(): ReadonlyMap<string, string> {
   return new Map(
     Object.entries(MOVED_PAGES).map(([page, target]) => {
       const link = relative(dirname(page), target);
-      const refresh = { "http-equiv": "refresh", content: `0; url=${link.replace(".md", ".html")}` };
+      const refresh = {
+        "http-equiv": "refresh",
+        content: `0; url=${link.replace(".md", ".html")}`,
+      };
       const head = JSON.stringify([["meta", refresh]]);
       return [page, `---\nhead: ${head}\n---\n\nThis page has [moved](${link}).\n`];
     }),

@@ -4,9 +4,9 @@ import {
   parseAgeMs,
   parseDurationMs,
   parseHttpUrl,
+  parseIntegerInRange,
   parseNatsUrl,
   parseRequirement,
-  parseIntegerInRange,
 } from "../src/settings/values.ts";
 
 const readOf = <T>(parsed: { ok: true; value: T } | { ok: false; problem: string }): T | string =>

@@ -3,7 +3,7 @@
  * only the actions that those permissions allow.
  */
 import type { CallerIdentity, Right } from "@triad/protocol/words";
-import { ask, requireSignIn, RequestError } from "./cluster.ts";
+import { ask, RequestError, requireSignIn } from "./cluster.ts";
 import { Store, useStore } from "./store.ts";
 
 /** Undefined until `/v1/me` has responded. */

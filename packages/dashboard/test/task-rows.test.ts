@@ -6,11 +6,11 @@ import type { TaskRow } from "@triad/protocol/words";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  fits,
   bufferUpdates,
-  showNewTasks,
+  fits,
   NO_ROWS,
   type Rows,
+  showNewTasks,
   withPage,
   withUpdates,
 } from "../page/task-rows.ts";

@@ -18,10 +18,10 @@ import {
 import { copyPlainValue, isSame } from "./plain-copy.ts";
 import {
   countPartTokens,
+  type FittedRound,
   fitRounds,
   type PlacedRound,
   type ResponsePart,
-  type FittedRound,
   type SizedRound,
   truncateParts,
 } from "./round-budget.ts";

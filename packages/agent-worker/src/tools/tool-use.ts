@@ -8,7 +8,7 @@ import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import type { CallOrder, OrderedCall } from "../effects/journal/call-order.ts";
 import type { CallTimeouts } from "../effects/timeouts/call-timeouts.ts";
-import { requestRetryApproval, ToolRefused, type RequestedCall } from "./approval.ts";
+import { type RequestedCall, requestRetryApproval, ToolRefused } from "./approval.ts";
 import type { RateLimitPorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";
 import type { ModelOutput } from "./model-output.ts";

@@ -18,7 +18,7 @@ import { readState, type SupervisorState } from "../supervisor/state-file.ts";
 import { checkTeam } from "./check-team.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { readJoiners } from "./joiners.ts";
-import { storeVersionCode, recordCurrentVersion } from "./kept-versions.ts";
+import { recordCurrentVersion, storeVersionCode } from "./kept-versions.ts";
 import { startSupervisor } from "./launch.ts";
 import { readPlan, writePlan } from "./plan.ts";
 import { acquireDataDirLock } from "./up-lock.ts";

@@ -12,7 +12,7 @@ import {
 } from "@triad/protocol/words";
 import { filterOf, type ListFlags } from "../commands/tasks/list.ts";
 import { utf8Of } from "../run/text-bytes.ts";
-import { parsePath, parseIntegerInRange } from "../settings/values.ts";
+import { parseIntegerInRange, parsePath } from "../settings/values.ts";
 
 export interface ReplayFlags extends Omit<ListFlags, "status" | "limit"> {
   readonly last?: string;

@@ -14,7 +14,7 @@ import { stringify } from "csv-stringify/sync";
 import { writeFileAtomically } from "../files/durable-file.ts";
 import type { Batch } from "./batch-file.ts";
 import type { LineResult } from "./result.ts";
-import { readAndRepairRows, refused, type ResultTableFormat } from "./result-rows.ts";
+import { type ResultTableFormat, readAndRepairRows, refused } from "./result-rows.ts";
 
 const COLUMNS = [
   "line",

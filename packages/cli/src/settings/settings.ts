@@ -13,10 +13,10 @@ import {
   parseAgeMs,
   parseDurationMs,
   parseHttpUrl,
+  parseIntegerInRange,
   parseLogLevel,
   parseNatsUrl,
   parsePath,
-  parseIntegerInRange,
 } from "./values.ts";
 
 /** Set through the environment only. 0 keeps no reserve. */

@@ -2,10 +2,10 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import {
+  createStepBudget,
   type Outline,
   Outlines,
   type Room,
-  createStepBudget,
 } from "../../src/api/views/outlines.ts";
 import { Pace } from "../../src/api/views/pace.ts";
 import type {

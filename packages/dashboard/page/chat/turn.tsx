@@ -19,7 +19,7 @@ import { Failed } from "../parts/controls/states.tsx";
 import { useAnswer } from "../parts/hooks/use-answer.ts";
 import { useChanges } from "../parts/hooks/use-changes.ts";
 import { idempotencyKey, useSending } from "../parts/hooks/use-sending.ts";
-import { toQuestionProps, Questions } from "../parts/questions/questions.tsx";
+import { Questions, toQuestionProps } from "../parts/questions/questions.tsx";
 import { GoesOn } from "../parts/tasks/goes-on.tsx";
 import { Asked, Change } from "../parts/tasks/task-lines.tsx";
 import { Round } from "../parts/tasks/transcript.tsx";

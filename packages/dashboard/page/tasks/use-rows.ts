@@ -8,8 +8,8 @@ import { ask } from "../cluster.ts";
 import { onTasks } from "../live.ts";
 import { hrefs, parseRoute } from "../route.ts";
 import {
-  type Filter,
   bufferUpdates,
+  type Filter,
   NO_ROWS,
   type Rows,
   withPage,

@@ -20,7 +20,7 @@ import type { Sent } from "../parts/hooks/use-sending.ts";
 import { Answered } from "../parts/questions/answered.tsx";
 import { Question, refusalOf } from "../parts/questions/question.tsx";
 import { QuestionContext } from "../parts/questions/question-context.tsx";
-import { toQuestionProps, Name, nameOf } from "../parts/questions/questions.tsx";
+import { Name, nameOf, toQuestionProps } from "../parts/questions/questions.tsx";
 import { Due } from "../parts/values/ago.tsx";
 import { Shape } from "../parts/values/status.tsx";
 import { summarizeQuestion } from "../question-text.ts";

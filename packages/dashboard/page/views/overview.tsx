@@ -8,9 +8,9 @@ import { plural, whole } from "../format.ts";
 import {
   faultsOf,
   listFailingCalls,
+  listTaskProblems,
   listWorkerCrashes,
   sumSamples,
-  listTaskProblems,
 } from "../health.ts";
 import { ownSpace } from "../live.ts";
 import { AgentsToday, CostToday, useUsageToday } from "../parts/agents/agents-today.tsx";

@@ -26,7 +26,7 @@ import { getFailedCallClass, Shape, TaskStatus, toneOf } from "../parts/values/s
 import { summarizeQuestion } from "../question-text.ts";
 import { useMay, useSeesAll } from "../reader.ts";
 import { hrefs, parseRoute } from "../route.ts";
-import { type Filter, LOW_SCORE, showNewTasks, listsSubagents } from "../task-rows.ts";
+import { type Filter, LOW_SCORE, listsSubagents, showNewTasks } from "../task-rows.ts";
 import { AllMatching } from "../tasks/all-matching.tsx";
 import { ORDERS, parseOrder, RANKED_MAX } from "../tasks/ranking.ts";
 import { SPANS } from "../tasks/task-query.ts";

@@ -17,12 +17,12 @@ import {
   editSchema,
   effectKindSchema,
   effectName,
+  effectNumber,
   enclosingToolSchema,
   equalitySchema,
   errorKindSchema,
   onDoubtSchema,
   outcomeSchema,
-  effectNumber,
   verdictSchema,
 } from "../tasks/effects.ts";
 import { keyUseSchema, WRITE_LENGTH_MAX, WRITES_KEPT } from "../tasks/key-rule.ts";

@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
-import { outcomeSchema, effectNumber } from "../tasks/effects.ts";
+import { effectNumber, outcomeSchema } from "../tasks/effects.ts";
 import { id, type Shape, whole } from "../wire/schema-parts.ts";
 
 export const toolEnded = z.object({

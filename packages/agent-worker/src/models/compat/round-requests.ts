@@ -16,19 +16,19 @@ import { toToolSpecs } from "../generate-options.ts";
 import { countMessageTokens } from "../output-size.ts";
 import {
   countPartTokens,
+  type FittedRound,
   fitRounds,
   type PlacedRound,
   type ResponsePart,
-  type FittedRound,
   truncateParts,
 } from "../round-budget.ts";
 import type { ToolResult } from "../run-tools.ts";
 import { describeTool } from "../tool-size.ts";
 import { toSdkMessages } from "./round-messages.ts";
 import {
-  truncateRoundsForIdentity,
   readResults,
   truncateRounds,
+  truncateRoundsForIdentity,
   withResults,
 } from "./tool-results.ts";
 

@@ -9,10 +9,10 @@ import { journalOfRunningCall } from "../../effects/journal/running-call.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";
 import { scoreByBuiltInVectors, scoreByEmbedding } from "../text-meaning.ts";
 import {
+  assertHasMemory,
   type CosinesOf,
   findHits,
   type HitPosition,
-  assertHasMemory,
   readHits,
 } from "../user-recall.ts";
 

@@ -31,7 +31,7 @@ import {
   retention,
 } from "../../settings/settings.ts";
 import { signInOptions } from "../../settings/sign-in-settings.ts";
-import { parsePath, parseIntegerInRange } from "../../settings/values.ts";
+import { parseIntegerInRange, parsePath } from "../../settings/values.ts";
 import { withFinalExit } from "../../terminal/exit-code.ts";
 
 export interface CoordinatorFlags {

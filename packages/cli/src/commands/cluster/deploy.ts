@@ -16,10 +16,10 @@ import {
   requireRunningSupervisor,
 } from "../../cluster/deployment.ts";
 import {
+  recordCurrentVersion,
+  removeFromVersionHistory,
   type StoredTeamVersion,
   storeVersionCode,
-  removeFromVersionHistory,
-  recordCurrentVersion,
   versionBefore,
 } from "../../cluster/kept-versions.ts";
 import { type ClusterPlan, readPlan } from "../../cluster/plan.ts";

@@ -7,7 +7,7 @@ import { DRAIN_MS, TriadError } from "@triad/protocol/words";
 import { addCoordinators } from "../../cluster/add-coordinators.ts";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
 import { warnOfAbortedSteps } from "../../cluster/drain.ts";
-import { storeVersionCode, recordCurrentVersion } from "../../cluster/kept-versions.ts";
+import { recordCurrentVersion, storeVersionCode } from "../../cluster/kept-versions.ts";
 import { type Launched, launch } from "../../cluster/launch.ts";
 import { type ClusterPlan, countWorkers, natsUrlFor } from "../../cluster/plan.ts";
 import {

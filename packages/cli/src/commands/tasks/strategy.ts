@@ -10,7 +10,7 @@ import {
   limits,
   TriadError,
 } from "@triad/protocol/words";
-import { type Parsed, parseShare, parseIntegerInRange } from "../../settings/values.ts";
+import { type Parsed, parseIntegerInRange, parseShare } from "../../settings/values.ts";
 import { requirementsOf } from "./requirements.ts";
 
 export interface StrategyFlags {

@@ -37,8 +37,8 @@ import { storeFiles } from "./chat-files.ts";
 import {
   ChatDigests,
   type ChatRequest,
-  resolveChatNames,
   type PlainChatMessage,
+  resolveChatNames,
 } from "./chat-request.ts";
 import { type Earlier, findEarlierTask, findTasksByDigest } from "./earlier-task.ts";
 import {

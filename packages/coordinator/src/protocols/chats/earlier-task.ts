@@ -18,8 +18,8 @@ import {
   type ChatNames,
   type ChatRequest,
   isPersonal,
-  resolveChatNames,
   type PlainChatMessage,
+  resolveChatNames,
 } from "./chat-request.ts";
 import { hasSystemMessages } from "./history.ts";
 

@@ -14,7 +14,7 @@ import { hasActed, RUNS_AGAIN } from "../chats/regenerated.ts";
 import { listOpenQuestions, type Question } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
-import { readFormAnswer, type FilledForm, filledForm, formOf } from "./forms.ts";
+import { type FilledForm, filledForm, formOf, readFormAnswer } from "./forms.ts";
 import {
   answerInput,
   askInput,

@@ -11,13 +11,13 @@ import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protoco
 import { listCapableAgents } from "../../rules/state/learning/candidates.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { followChatParts } from "../chats/chat-parts.ts";
-import { type ChatRequest, readChatHeaders, type PlainChatMessage } from "../chats/chat-request.ts";
+import { type ChatRequest, type PlainChatMessage, readChatHeaders } from "../chats/chat-request.ts";
 import { type ChatTask, takeChat } from "../chats/chats.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { type About, createCompletion, streamCompletion } from "./chat-completions.ts";
-import { storeResponseText, readEarlierResponses } from "./earlier-responses.ts";
+import { readEarlierResponses, storeResponseText } from "./earlier-responses.ts";
 import { sendOpenAiError, TaskFailed, toErrorBody, unfit } from "./errors.ts";
 import {
   type Asked,

@@ -23,7 +23,6 @@ import type {
   FailureRecord,
   TaskRecord,
 } from "../../../rules/state/records/records.ts";
-import { countMembers } from "../../../rules/state/tasks/execution/members.ts";
 import { listJournalSteps } from "../../../rules/state/store/guardrail-state.ts";
 import type { JournalAddress } from "../../../rules/state/store/journal.ts";
 import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
@@ -33,6 +32,7 @@ import {
   readStepState,
   type StepState,
 } from "../../../rules/state/tasks/call-history/call-states.ts";
+import { countMembers } from "../../../rules/state/tasks/execution/members.ts";
 import { Pace } from "../pace.ts";
 import { requestView } from "../request-view.ts";
 import { shownValue } from "../shown-value.ts";

@@ -14,7 +14,7 @@ import { Pace } from "../pace.ts";
 import type { TextOf } from "../whole-texts.ts";
 import { awaitedTasks } from "./called-tasks.ts";
 import type { Joined } from "./joined-rounds.ts";
-import { inputOf, taskSummary, listWaitingViews } from "./task-summary.ts";
+import { inputOf, listWaitingViews, taskSummary } from "./task-summary.ts";
 import { findOwnWait, listWaits, pickOutageAndSignals } from "./task-waits.ts";
 
 export function stepView(step: Joined<AgreedStep>, textOf: TextOf): StepView {

@@ -32,7 +32,7 @@ export function shareTexts(
   const { task, step, seq } = event;
   const search = { text: toEventJson(event), searchesLeft: SEARCHES_MAX };
   for (const effect of effects) {
-    const { outcome, input: input, ...rest } = effect;
+    const { outcome, input, ...rest } = effect;
     if (outcome?.kind !== "returned") continue;
     const [valuePieces, inputPieces] = [
       findSharedPieces(outcome.value, search),

@@ -22,7 +22,7 @@ import { noteActingTask } from "../../conversations/acting-tasks.ts";
 import type { EffectRecord, Member } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { putJournal, readJournal, writeEffect } from "../../store/journal.ts";
-import { ensureIndex, indexOpenWait, indexOpenCall } from "../../store/journal-index.ts";
+import { ensureIndex, indexOpenCall, indexOpenWait } from "../../store/journal-index.ts";
 import { releaseInputTexts, retainInputTexts } from "../../store/sent-texts.ts";
 import type { OwnedStep } from "../execution/step-owner.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
@@ -35,7 +35,7 @@ import { addressRepairQuestion } from "../undo/undo-by-hand.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
 import { parkStep } from "../waits/park-step.ts";
 import { awaitSignal } from "../waits/signal-waits.ts";
-import { describeStop, countStopInTrial } from "../waits/stops.ts";
+import { countStopInTrial, describeStop } from "../waits/stops.ts";
 
 /**
  * What an effect keeps from one try to the next:

@@ -31,10 +31,10 @@ import { applyStepFailed } from "../failures/step-failures.ts";
 import { finishCheck } from "../lifecycle/message-check.ts";
 import { continueUndo } from "../lifecycle/task-lifecycle.ts";
 import {
+  deferStepUndo,
   hasSkippedSubagent,
   isInFirstPass,
   openUndoStep,
-  deferStepUndo,
 } from "../undo/undo-passes.ts";
 import { abortOtherMembers, assignPicks, replaceMember } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";

@@ -38,7 +38,7 @@ import {
   readEqualCalls,
   readEqualCallsOfChat,
 } from "./listed-calls.ts";
-import { isLookup, indexResultLookup } from "./shared-calls.ts";
+import { indexResultLookup, isLookup } from "./shared-calls.ts";
 
 /** The equal calls that stand, of the task and all that share its root. The oldest comes first. */
 function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): readonly ListedCall[] {

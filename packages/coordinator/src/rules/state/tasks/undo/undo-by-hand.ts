@@ -13,7 +13,7 @@ import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { abortOtherMembers, replaceMember } from "../execution/assignment.ts";
 import { freeConversation } from "../lifecycle/task-lifecycle.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
-import { isInFirstPass, openUndoStep, deferStepUndo } from "./undo-passes.ts";
+import { deferStepUndo, isInFirstPass, openUndoStep } from "./undo-passes.ts";
 import { canUndo } from "./undoable.ts";
 
 const WHY_LENGTH_MAX = 500;
