@@ -1,19 +1,19 @@
 /**
  * Tracks the tool calls that run over one MCP connection, and the questions that the server asks
  * during them (elicitation). This is hard because a step is suspended while it waits for a person,
- * and the server's call is still open meanwhile.
+ * and the server's call is still open meanwhile. After the answer, the step is replayed.
  *
- * - Q1: A call outlives the start of the step that asks a person. The next start finds the call by
- *   its key, and continues it.
+ * - Q1: A call stays open while its step is suspended. The replay finds the call by its key, and
+ *   continues it.
  * - Q2: A step asks a person only when none of its calls runs, and the server may hold back other
  *   calls until it has its answer. So all calls of the step wait for an open question. The question
  *   is asked once, and the first call that has the answer sends it.
  * - Q3: It is known which call has asked a question only if the question comes on that call's own
  *   stream of events. Otherwise any call that is running at that moment may be its *asker*.
- * - Q4: If an asker fails while its question is open, the server has stopped waiting. The next
- *   start makes that call again, and has the answer at once. No other call is made twice.
- * - Q5: A suspended task has no worker, so no worker is told of its end. A call that has outlived
- *   its step therefore polls the cluster.
+ * - Q4: If an asker fails while its question is open, the server has stopped waiting. The replay
+ *   makes that call again, and has the answer at once. No other call is made twice.
+ * - Q5: A suspended task has no worker, so no worker is told of its end. A call whose step is
+ *   suspended therefore polls the cluster.
  */
 
 import { randomUUID } from "node:crypto";
@@ -36,22 +36,23 @@ export interface ServerRequest {
 interface Question {
   readonly id: string;
   readonly request: ServerRequest["id"];
+  /** The question as the server has sent it. */
   readonly asked: Elicitation;
   /** The running calls that may have asked this question (rule Q3). */
-  readonly askers: Set<Call>;
+  readonly askers: Set<RunningCall>;
   /** Fires when the server stops waiting. */
   readonly withdrawn: AbortSignal;
   answer(result: ElicitResult): void;
 }
 
-interface Call {
+interface RunningCall {
   readonly step: string;
   readonly controller: AbortController;
-  /** The questions that the call has waited for, in order. */
+  /** The questions that the call has waited for, in order. `shown` is what the step gets. */
   readonly questions: { readonly question: Question; readonly shown: ServerQuestion }[];
-  /** No start of its step waits for it now. */
+  /** The call is inside `ask`, so its step may be suspended. */
   isParked: boolean;
-  /** The call has failed while its question was open, so the next start repeats it (rule Q4). */
+  /** The call has failed while its question was open, so the replay repeats it (rule Q4). */
   mustRepeat: boolean;
   end: PromiseSettledResult<Called> | undefined;
   wake(): void;
@@ -62,20 +63,23 @@ export interface CallOrder {
   readonly key: string;
   readonly step: string;
   readonly signal: AbortSignal | undefined;
+  /** Sends the request to the server. */
   begin(signal: AbortSignal): Promise<Called>;
   hasTaskEnded(): Promise<boolean>;
+  /** Whether the step has recorded an answer, so that `ask` would not suspend it. */
   hasAnswer(question: ServerQuestion): boolean;
+  /** Returns the recorded answer. Without one, it suspends the step, and never resolves. */
   ask(question: ServerQuestion): Promise<ElicitResult>;
 }
 
-const currentCall = new StepStorage<Call>();
+const currentCall = new StepStorage<RunningCall>();
 
-/** Fires when the call is cancelled whose request is being sent. */
+/** For the transport: the abort signal of the call on whose behalf it is sending a request. */
 export const getCallSignal = (): AbortSignal | undefined =>
   currentCall.getStore()?.controller.signal;
 
 export class RunningCalls {
-  private readonly calls = new Map<string | object, Call>();
+  private readonly calls = new Map<string | object, RunningCall>();
   private readonly openQuestions = new Set<Question>();
   /** The open questions have waited long enough for other calls. */
   private isGraceOver = false;
@@ -85,7 +89,7 @@ export class RunningCalls {
     return this.calls.has(key);
   }
 
-  /** Whether a call waits for the next start of its step, and could not be made again. */
+  /** Whether a call waits for the replay of its step, and could not be made again. */
   get mustStayOpen(): boolean {
     return [...this.calls.values()].some(
       ({ isParked, questions }) => isParked && questions.at(-1)?.shown.sharing.leavesCallRunning,
@@ -97,12 +101,12 @@ export class RunningCalls {
     { id: request, signal: withdrawn }: ServerRequest,
   ): Promise<ElicitResult> {
     const { promise, resolve: answer } = Promise.withResolvers<ElicitResult>();
-    const { working } = this;
-    const streamOwners = working.filter((call) => call === currentCall.getStore());
-    const callsWithoutQuestion = working.filter((call) => !this.isAsking(call));
+    const { unfinishedCalls } = this;
+    const streamOwners = unfinishedCalls.filter((call) => call === currentCall.getStore());
+    const callsWithoutQuestion = unfinishedCalls.filter((call) => !this.isSurelyWaitingForAnswer(call));
     // Takes the narrowest group of possible askers that is not empty (rule Q3).
     const askers = new Set(
-      [streamOwners, callsWithoutQuestion, working].find((calls) => calls.length > 0),
+      [streamOwners, callsWithoutQuestion, unfinishedCalls].find((calls) => calls.length > 0),
     );
     this.openQuestions.add({ id: randomUUID(), request, asked, askers, withdrawn, answer });
     this.update();
@@ -114,7 +118,7 @@ export class RunningCalls {
     const answered = [...this.calls.values()]
       .flatMap(({ questions }) => questions)
       .findLast(({ question }) => question.request === request);
-    for (const call of this.working.filter((one) => answered?.question.askers.has(one))) {
+    for (const call of this.unfinishedCalls.filter((one) => answered?.question.askers.has(one))) {
       this.finish(call, { status: "rejected", reason });
       call.controller.abort(reason);
     }
@@ -141,22 +145,25 @@ export class RunningCalls {
   }
 
   /** The calls that have not ended. */
-  private get working(): readonly Call[] {
+  private get unfinishedCalls(): readonly RunningCall[] {
     return [...this.calls.values()].filter(({ end }) => end === undefined);
   }
 
-  private findQuestions(asker: Call): readonly Question[] {
+  private listOwnQuestions(asker: RunningCall): readonly Question[] {
     return [...this.openQuestions].filter(({ askers }) => askers.has(asker));
   }
 
-  /** Whether it surely waits for an answer: there are as many questions as possible askers. */
-  private isAsking(call: Call): boolean {
-    const questions = this.findQuestions(call);
+  /**
+   * The asker of a question is not always known (rule Q3). But if two calls may have asked, and two
+   * questions are open, each of these calls is taken to be waiting.
+   */
+  private isSurelyWaitingForAnswer(call: RunningCall): boolean {
+    const questions = this.listOwnQuestions(call);
     return questions.some(({ askers }) => askers.size <= questions.length);
   }
 
-  private begin(key: string | object, { step, begin }: CallOrder): Call {
-    const call: Call = {
+  private begin(key: string | object, { step, begin }: CallOrder): RunningCall {
+    const call: RunningCall = {
       step,
       controller: new AbortController(),
       questions: [],
@@ -172,13 +179,13 @@ export class RunningCalls {
     return call;
   }
 
-  private finish(call: Call, end: PromiseSettledResult<Called>): void {
+  private finish(call: RunningCall, end: PromiseSettledResult<Called>): void {
     if (call.end !== undefined) return;
-    const questions = this.findQuestions(call);
+    const questions = this.listOwnQuestions(call);
     const withdrawn = questions.find((question) => question.withdrawn.aborted);
     const hasFailed = end.status === "rejected" || end.value.isError === true;
     call.mustRepeat =
-      call.isParked && hasFailed && (withdrawn !== undefined || this.isAsking(call));
+      call.isParked && hasFailed && (withdrawn !== undefined || this.isSurelyWaitingForAnswer(call));
     call.end = end;
     if (withdrawn !== undefined) this.openQuestions.delete(withdrawn);
     for (const { askers } of questions) askers.delete(call);
@@ -186,18 +193,18 @@ export class RunningCalls {
   }
 
   /**
-   * The end of the step cancels the call only during this wait. While a person is asked, the call
-   * outlives the start (rule Q1).
+   * The step's signal cancels the call only during this wait. While a person is asked, the call
+   * must survive the suspension of its step (rule Q1).
    */
   private async waitForQuestionOrEnd(
-    call: Call,
+    call: RunningCall,
     { signal, hasAnswer, hasTaskEnded }: CallOrder,
   ): Promise<void> {
     const cancel = (): void => call.controller.abort(signal?.reason);
     if (signal?.aborted === true) cancel();
     signal?.addEventListener("abort", cancel);
     while (call.end === undefined) {
-      const questions = this.listQuestions(call);
+      const questions = this.listStepQuestions(call);
       const next =
         questions.find(({ shown }) => hasAnswer(shown)) ??
         (this.isGraceOver ? questions[0] : undefined);
@@ -212,7 +219,7 @@ export class RunningCalls {
   }
 
   /** Polls the cluster, and cancels a parked call once its task has ended (rule Q5). */
-  private async cancelWithTask(call: Call, hasTaskEnded: () => Promise<boolean>): Promise<void> {
+  private async cancelWithTask(call: RunningCall, hasTaskEnded: () => Promise<boolean>): Promise<void> {
     for (let ms = POLL_INTERVAL_MS.first; ; ms = Math.min(2 * ms, POLL_INTERVAL_MS.most)) {
       await pause(ms, undefined, { ref: false });
       if (call.end !== undefined) return;
@@ -223,12 +230,13 @@ export class RunningCalls {
   }
 
   /** Q2: the open questions of the call's step, beginning with those that may be its own. */
-  private listQuestions(call: Call): Call["questions"] {
+  private listStepQuestions(call: RunningCall): RunningCall["questions"] {
     const stepQuestions = [...this.openQuestions].filter(({ askers }) =>
       [...askers].some(({ step }) => step === call.step),
     );
-    const leavesCallRunning = !this.isAsking(call);
-    return [...new Set([...this.findQuestions(call), ...stepQuestions])]
+    // A call that has not asked may still be working at the server, so it must not be repeated.
+    const leavesCallRunning = !this.isSurelyWaitingForAnswer(call);
+    return [...new Set([...this.listOwnQuestions(call), ...stepQuestions])]
       .filter(({ withdrawn }) => !withdrawn.aborted)
       .map((question) => {
         const sharing = { id: question.id, mayBeOwn: question.askers.has(call), leavesCallRunning };
@@ -243,14 +251,15 @@ export class RunningCalls {
       this.openQuestions.delete(question);
       question.answer({ action: "cancel" });
     }
-    const wakeAll = (isDue: boolean): void => {
-      this.isGraceOver = isDue;
+    const setGraceAndWakeCalls = (isGraceOver: boolean): void => {
+      this.isGraceOver = isGraceOver;
       for (const call of this.calls.values()) call.wake();
     };
     clearTimeout(this.timer);
-    // Even without a grace, a call that has the answer comes before one that would ask for it.
-    const graceMs = this.working.every((call) => this.isAsking(call)) ? 0 : GRACE_MS;
-    if (this.openQuestions.size > 0) this.timer = setTimeout(wakeAll, graceMs, true);
-    wakeAll(false);
+    // The timer is needed even for 0 ms. It lets a call that has a recorded answer send it before
+    // another call asks a person.
+    const graceMs = this.unfinishedCalls.every((call) => this.isSurelyWaitingForAnswer(call)) ? 0 : GRACE_MS;
+    if (this.openQuestions.size > 0) this.timer = setTimeout(setGraceAndWakeCalls, graceMs, true);
+    setGraceAndWakeCalls(false);
   }
 }

@@ -1,6 +1,9 @@
 /**
- * Follows this thread's HTTP requests through Node's diagnostics channels. It sees `fetch`, undici,
- * `node:http` and `node:http2`, and the clients that are built on them.
+ * Observes the HTTP requests that tools and effects send. When such a call throws, its requests
+ * show whether it may have written something, and so whether a retry is safe (request-watch.ts).
+ *
+ * It uses Node's diagnostics channels, so it sees `fetch`, undici, `node:http` and `node:http2`,
+ * and the clients that are built on them.
  */
 import { subscribe } from "node:diagnostics_channel";
 import type { ClientRequest, IncomingMessage } from "node:http";
@@ -28,13 +31,14 @@ export class Exchange {
   readonly isWrite: boolean;
   /** When the status arrived, or the request broke. */
   answeredAt: number | undefined;
-  /** One of the request's headers contains an idempotency key of the call. */
+  /** A header contains an idempotency key of the call, so the service can recognize a retry. */
   hasKey = false;
   /** The request has left this process, at least in part. */
   wasSent = false;
   status: number | undefined;
   /**
-   * Whether the whole response has arrived, or the connection broke. Undefined while neither is so.
+   * Whether the response is complete, or the connection broke. Undefined until one of these
+   * happens.
    */
   end: "whole" | "broken" | undefined;
   error: unknown;
@@ -67,7 +71,8 @@ export class Exchange {
     const { wasSent, status, end } = this;
     // A request that still waits for its connection may leave after the error.
     if (status === undefined) return !wasSent && end === "broken" ? "unsent" : "unanswered";
-    // Most code throws at an error's status, and never reads its body.
+    // A 200 with an incomplete body has given the code no result, so it counts as unanswered. An
+    // error status counts without its body, because most code throws and never reads that.
     return end === "whole" || (end === undefined && status >= 400) ? status : "unanswered";
   }
 

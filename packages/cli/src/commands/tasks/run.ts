@@ -1,7 +1,11 @@
 /**
- * `triad run FILE.jsonl`: runs a batch of tasks and writes one result per line. An interrupted
- * batch resumes where it stopped. Every line is checked before the first one is submitted. The
- * first Ctrl-C stops submitting and waits for running tasks; the second one exits at once.
+ * `triad run FILE`: runs a batch of tasks from JSON lines or a table, and writes one result per
+ * line. Every line is checked before the first one is submitted. The first Ctrl-C stops submitting
+ * and waits for running tasks; the second one exits at once.
+ *
+ * An interrupted batch resumes in two ways. Lines that have a result in `--out` are skipped
+ * (`counts.before`). The others are submitted with the same idempotency key as before, so the
+ * cluster returns a task that already exists (`counts.earlier`).
  */
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
@@ -55,6 +59,7 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
     );
   const name = file === "-" ? "stdin" : file;
   const { batch: inputBatch, checkTeamLimits } = await checkBatch(name, await readInput(file));
+  // A line's idempotency key contains its number, so a resumed batch must keep the old numbers.
   const batch =
     out === undefined || flags.fresh === true ? inputBatch : restoreLineNumbers(out, inputBatch);
   if (batch.sameId !== undefined) note(shown(`warning: ${batch.sameId}; both run`));
@@ -146,6 +151,7 @@ async function runWithProgress(
     },
   });
   let isStopRequested = false;
+  // Under systemd, one SIGTERM can arrive twice. `withoutEchoes` drops the duplicate.
   const onSignal = withoutEchoes(() => {
     if (isStopRequested) {
       forceExit.abort();
@@ -159,6 +165,7 @@ async function runWithProgress(
   });
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
   const ended = new AbortController();
+  // Counts and prints the tasks that wait for a person.
   const questionWatch = {
     running: () => runner.tasks,
     counted: runner.countWaiting.bind(runner),
@@ -204,12 +211,12 @@ function report(
   results: Results,
   { name, out, json: asJson, ms }: ReportOptions,
 ): number {
-  const earlier = [...results.before.values()];
-  const completed = counts.completed + earlier.filter((status) => status === "completed").length;
-  const refused = counts.refused + earlier.filter((status) => status === "refused").length;
+  const skippedStatuses = [...results.before.values()];
+  const completed = counts.completed + skippedStatuses.filter((status) => status === "completed").length;
+  const refused = counts.refused + skippedStatuses.filter((status) => status === "refused").length;
   const done = doneOf(counts);
   const failed = done - completed - refused;
-  const left = counts.total - done;
+  const remaining = counts.total - done;
   const summary = {
     file: name,
     out: out ?? null,
@@ -218,14 +225,14 @@ function report(
     completed,
     failed,
     refused,
-    left,
+    left: remaining,
   };
   // Without --out the results go to stdout, and a summary there would look like one more result.
   if (asJson && out !== undefined) json({ ...summary, ms: Math.round(ms) });
   note(
     [
       `${counts.total} lines: ${completed} completed, ${failed} failed, ${refused} refused`,
-      ...(left === 0 ? [] : [`${left} left: the same command continues with them`]),
+      ...(remaining === 0 ? [] : [`${remaining} left: the same command continues with them`]),
       ...(failed + refused === 0 || out === undefined
         ? []
         : ["the same command with --retry-failed runs the failed lines again"]),

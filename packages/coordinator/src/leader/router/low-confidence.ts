@@ -23,12 +23,16 @@ import { VECTORS } from "./meaning-match.ts";
 import { isBareReply, needsNoDecision } from "./short-messages.ts";
 
 /**
- * A model is asked if the confidence (0 to 1) is below the setting `modelBelow`. This value means
- * always. A team with an embedding model has it.
+ * A model is asked if the confidence (0 to 1) is below the setting `modelBelow`. For a team that
+ * routes with an embedding model, that setting is 1, so that the model ranks every message.
  */
 const ALWAYS_ASK_MODEL = 1;
 
-/** Undefined if the router's own choice stands. */
+/**
+ * Returns the fallback agent or the routing agent, or undefined if the router's own choice stands.
+ * It first handles messages without a topic, whose confidence means nothing. Then it compares the
+ * confidence with `modelBelow`, and last with `minConfidence`.
+ */
 export function chooseFallbackAgent(
   tx: StateReader,
   decision: RoutingDecision,
@@ -39,9 +43,10 @@ export function chooseFallbackAgent(
   const routing = confidence === undefined ? undefined : readRoutingSettings(tx);
   if (confidence === undefined || routing === undefined) return undefined;
   const { minConfidence, modelBelow, fallback } = routing;
+  // If the task may not hand off, the routing agent can't help, so the router's choice stands.
   const deferred = mayHandOff ? ({ agent: ROUTING_AGENT, reason: "deferred" } as const) : undefined;
-  // A reply such as "By e-mail" stays with the fallback agent if that answered last. The bonus
-  // can't see to that, because only the router's candidates get it.
+  // A reply such as "By e-mail" stays with the fallback agent if that agent answered last. It is no
+  // candidate of the router, so it gets no incumbent's bonus.
   if (fallback !== undefined && incumbent === fallback && isBareReply(input, decision))
     return { agent: fallback, reason: "fallback" };
   // A bare "Hi", or a short reply to the incumbent, goes to the best agent. An embedding model
@@ -49,6 +54,7 @@ export function chooseFallbackAgent(
   if (needsNoDecision(input, decision))
     return modelBelow === ALWAYS_ASK_MODEL ? deferred : undefined;
   if (confidence < modelBelow && mayHandOff) return deferred;
+  // A longer greeting may go to a model above, but never to the fallback agent or to a question.
   if (decision.textKind === "greeting") return undefined;
   if (confidence >= minConfidence) return undefined;
   // In a running conversation, a message that fits no agent is normal, such as "Yes, please".
@@ -64,6 +70,7 @@ export function describeChoice(
   decision: RoutingDecision | null,
 ): Pick<DispatchBody, "choice"> {
   if (decision?.reason !== "deferred") return {};
+  // `lessons` counts the stored routing feedback.
   const { confidence = 0, lessons = 0 } = decision;
   // A score is the weighted affinity plus other parts, such as the incumbent's bonus. The routing
   // agent gets the two apart and in units of affinity, so that it can put in a model's affinity.
@@ -84,6 +91,7 @@ export function describeChoice(
   const incumbent = decision.candidates.find(({ parts }) => parts.incumbent > 0);
   const { adaptsIncumbentBonus } = getTaskDefaults(tx, tx.task(task));
   if (incumbent === undefined || !adaptsIncumbentBonus) return { choice };
+  // How much of the text the built-in embedding can read. The bonus depends on that.
   const readability = VECTORS.measureReadability(input);
   // An embedding model's affinities may need a larger bonus. `bonus` above includes the one for the
   // built-in embedding, so only the difference is sent.
