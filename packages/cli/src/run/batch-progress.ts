@@ -15,7 +15,7 @@ const BAR_CELLS_MAX = 30;
 const BAR_CELLS_MIN = 8;
 const COLUMNS_DEFAULT = 80;
 
-export const doneOf = ({ before, completed, failed, refused }: Readonly<BatchCounts>): number =>
+export const countDone = ({ before, completed, failed, refused }: Readonly<BatchCounts>): number =>
   before + completed + failed + refused;
 
 interface Sample {
@@ -61,7 +61,7 @@ export function progressLine(
   perSecond: number | undefined,
   columns: number,
 ): string {
-  const done = doneOf(counts);
+  const done = countDone(counts);
   const { waiting = 0 } = counts;
   const remaining = counts.total - done - waiting;
   const share = counts.total === 0 ? 1 : done / counts.total;
@@ -136,7 +136,7 @@ function onTerminal(stream: ProgressStream, now: () => number): BatchProgress {
   return {
     update: (counts) => {
       latest = counts;
-      rate.add(now(), doneOf(counts));
+      rate.add(now(), countDone(counts));
     },
     around: (write) => {
       // Clears the bar if stdout is the same terminal, so that a result is not written into it. The
@@ -165,7 +165,7 @@ function inPipe(stream: ProgressStream, now: () => number): BatchProgress {
   return {
     update: (counts) => {
       latest = counts;
-      rate.add(now(), doneOf(counts));
+      rate.add(now(), countDone(counts));
     },
     around: (write) => write(),
     note: (text) => {

@@ -14,7 +14,7 @@ import { earlierRunOfInput, lineKey, runOfInput } from "./run-record.ts";
 const NO_AGENT = "no-agent-has-this-name";
 
 /** The identity for a run without a record. */
-export async function runOnStdout(
+export async function chooseStdoutRunId(
   batch: Batch,
   client: Pick<BatchClient, "submit">,
   fresh: boolean,

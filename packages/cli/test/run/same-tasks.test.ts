@@ -10,7 +10,7 @@ import { TriadError } from "@triad/protocol/words";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type Batch, readBatch } from "../../src/run/batch-file.ts";
 import type { BatchClient } from "../../src/run/batch-runner.ts";
-import { runOnStdout } from "../../src/run/earlier-run.ts";
+import { chooseStdoutRunId } from "../../src/run/earlier-run.ts";
 import { openResults } from "../../src/run/result-file.ts";
 import { earlierRunOfInput, lineKey, restoreLineNumbers } from "../../src/run/run-record.ts";
 
@@ -82,8 +82,8 @@ test("without a results file, the cluster is asked whether an earlier release be
       : "TRIAD_AGENT_UNKNOWN";
     return Promise.reject(new TriadError(code, "refused"));
   }) as unknown as BatchClient["submit"];
-  const run = await runOnStdout(first, { submit }, false);
-  expect(await runOnStdout(read(forms["as a list"]), { submit }, false)).toBe(run);
+  const run = await chooseStdoutRunId(first, { submit }, false);
+  expect(await chooseStdoutRunId(read(forms["as a list"]), { submit }, false)).toBe(run);
   known.add(
     lineKey(
       earlierRunOfInput(first),
@@ -91,8 +91,8 @@ test("without a results file, the cluster is asked whether an earlier release be
       { input: "one", facts: { a: 1, b: "ü" } },
     ),
   );
-  expect(await runOnStdout(first, { submit }, false)).toBe(earlierRunOfInput(first));
-  expect(await runOnStdout(first, { submit }, true)).not.toBe(earlierRunOfInput(first));
+  expect(await chooseStdoutRunId(first, { submit }, false)).toBe(earlierRunOfInput(first));
+  expect(await chooseStdoutRunId(first, { submit }, true)).not.toBe(earlierRunOfInput(first));
 });
 
 const rows = (...ids: readonly string[]): Batch =>

@@ -20,7 +20,7 @@ interface Content {
 }
 
 /** The result of MCP's `tools/call`. */
-export interface Called {
+export interface McpToolResult {
   readonly content?: readonly Content[];
   readonly structuredContent?: unknown;
   readonly isError?: boolean;
@@ -43,12 +43,12 @@ type Part =
  */
 const NAMED_FILES = "triad/namedFiles";
 
-export function markFiles(result: Called): Called {
+export function markFiles(result: McpToolResult): McpToolResult {
   const hasFiles = result.content?.some((part) => toPart(part).type === "file");
   return hasFiles ? { ...result, _meta: { ...result._meta, [NAMED_FILES]: true } } : result;
 }
 
-export function outputOf(result: Called): unknown {
+export function outputOf(result: McpToolResult): unknown {
   const { content } = result;
   if (content === undefined && result.structuredContent === undefined)
     return { type: "json", value: result };
@@ -58,12 +58,12 @@ export function outputOf(result: Called): unknown {
     : { type: "content", value: parts };
 }
 
-export const textOf = (result: Called): string => joinTexts(toParts(result));
+export const textOf = (result: McpToolResult): string => joinTexts(toParts(result));
 
 const joinTexts = (parts: readonly Part[]): string =>
   parts.flatMap((part) => (part.type === "text" ? part.text : [])).join("\n");
 
-function toParts({ content = [], structuredContent: data, _meta }: Called): readonly Part[] {
+function toParts({ content = [], structuredContent: data, _meta }: McpToolResult): readonly Part[] {
   const isNamed = _meta?.[NAMED_FILES] === true;
   const parts = content.map(isNamed ? toNamedPart : toPart);
   if (data === undefined || data === null || isRepeatedInText(data, parts)) return parts;

@@ -16,7 +16,7 @@ import { hasAnswerForServer } from "../../tools/server-question.ts";
 import { followsServerQuestion, repeatsCall, resumesCall } from "../../tools/tool-question.ts";
 import { listOrUseLast, shareFirstList, type ToolList } from "./last-lists.ts";
 import { type McpConnection, sendProbe } from "./mcp-connection.ts";
-import { type Called, markFiles, outputOf, textOf } from "./mcp-output.ts";
+import { type McpToolResult, markFiles, outputOf, textOf } from "./mcp-output.ts";
 import { SessionLost } from "./not-taken.ts";
 import { NO_TIMEOUT_MS, type Session } from "./open-session.ts";
 import { identifyServer } from "./server-identity.ts";
@@ -230,7 +230,7 @@ function createTool(definition: Definition, link: Link): Tool {
     execute: markServerCall((input: never, options: ToolCallOptions) =>
       callTool(definition, input, options, link),
     ),
-    toModelOutput: ({ output }: { readonly output: Called }) => outputOf(output),
+    toModelOutput: ({ output }: { readonly output: McpToolResult }) => outputOf(output),
   };
 }
 
@@ -242,7 +242,7 @@ async function callTool(
   input: Record<string, unknown>,
   options: ToolCallOptions,
   { connection, label, lasting, user, token, tried, server }: Link,
-): Promise<Called> {
+): Promise<McpToolResult> {
   assertNotRounded(input);
   const key = `${options.key} ${options.toolCallId} ${definition.name}`;
   // The call was left running while a person answered the server's question, but this connection
@@ -257,7 +257,7 @@ async function callTool(
   const { idempotentHint = false, readOnlyHint = false } = definition.annotations ?? {};
   const isRepeat = repeatsCall() || tried.has(key);
   const hasBegun = followsServerQuestion() || (isRepeat && idempotentHint && !readOnlyHint);
-  const call = async (session: Session): Promise<Called> => {
+  const call = async (session: Session): Promise<McpToolResult> => {
     const { client, id, calls } = session;
     if (lasting?.detectLoss(expectedSession, id) === true) throw new SessionLost({ hasBegun });
     if ("url" in server && !isSafeToRepeat(definition) && !calls.has(key))
@@ -293,7 +293,7 @@ async function sendCall(
   { name, inputSchema }: Definition,
   input: Record<string, unknown>,
   signal: AbortSignal,
-): Promise<Called> {
+): Promise<McpToolResult> {
   const params = { name, arguments: input };
   const options = { signal, timeout: NO_TIMEOUT_MS };
   if (client.getProtocolEra() !== "modern")
@@ -301,14 +301,14 @@ async function sendCall(
       { method: "tools/call", params },
       resultSchema,
       options,
-    )) as Called;
+    )) as McpToolResult;
   // This also sends the arguments that the server wants as headers. It gets no `outputSchema`,
   // because a call whose result does not fit has still been made.
   const result = await client.callTool(params, {
     ...options,
     toolDefinition: { name, inputSchema },
   });
-  return { isError: false, ...result } as Called;
+  return { isError: false, ...result } as McpToolResult;
 }
 
 const invalid = (message: string): TriadError =>

@@ -20,7 +20,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Elicitation, ElicitResult, ServerQuestion } from "../../ports.ts";
 import { StepStorage } from "../../step-storage.ts";
-import type { Called } from "./mcp-output.ts";
+import type { McpToolResult } from "./mcp-output.ts";
 
 /** How long a question waits for other calls to end. Most do, and then need not stay open. */
 const GRACE_MS = 1_000;
@@ -54,17 +54,17 @@ interface RunningCall {
   isParked: boolean;
   /** The call has failed while its question was open, so the replay repeats it (rule Q4). */
   mustRepeat: boolean;
-  end: PromiseSettledResult<Called> | undefined;
+  end: PromiseSettledResult<McpToolResult> | undefined;
   wake(): void;
 }
 
 /** A tool call to run, with the callbacks through which its step asks a person. */
-export interface CallOrder {
+export interface McpCallOptions {
   readonly key: string;
   readonly step: string;
   readonly signal: AbortSignal | undefined;
   /** Sends the request to the server. */
-  begin(signal: AbortSignal): Promise<Called>;
+  begin(signal: AbortSignal): Promise<McpToolResult>;
   hasTaskEnded(): Promise<boolean>;
   /** Whether the step has recorded an answer, so that `ask` would not suspend it. */
   hasAnswer(question: ServerQuestion): boolean;
@@ -103,7 +103,9 @@ export class RunningCalls {
     const { promise, resolve: answer } = Promise.withResolvers<ElicitResult>();
     const { unfinishedCalls } = this;
     const streamOwners = unfinishedCalls.filter((call) => call === currentCall.getStore());
-    const callsWithoutQuestion = unfinishedCalls.filter((call) => !this.isSurelyWaitingForAnswer(call));
+    const callsWithoutQuestion = unfinishedCalls.filter(
+      (call) => !this.isSurelyWaitingForAnswer(call),
+    );
     // Takes the narrowest group of possible askers that is not empty (rule Q3).
     const askers = new Set(
       [streamOwners, callsWithoutQuestion, unfinishedCalls].find((calls) => calls.length > 0),
@@ -124,7 +126,7 @@ export class RunningCalls {
     }
   }
 
-  async run(options: CallOrder): Promise<Called> {
+  async run(options: McpCallOptions): Promise<McpToolResult> {
     if (this.calls.get(options.key)?.mustRepeat === true) this.calls.delete(options.key);
     // If a call with this key is active, this is a second call, and a new object gives it a unique
     // key.
@@ -162,7 +164,7 @@ export class RunningCalls {
     return questions.some(({ askers }) => askers.size <= questions.length);
   }
 
-  private begin(key: string | object, { step, begin }: CallOrder): RunningCall {
+  private begin(key: string | object, { step, begin }: McpCallOptions): RunningCall {
     const call: RunningCall = {
       step,
       controller: new AbortController(),
@@ -179,13 +181,15 @@ export class RunningCalls {
     return call;
   }
 
-  private finish(call: RunningCall, end: PromiseSettledResult<Called>): void {
+  private finish(call: RunningCall, end: PromiseSettledResult<McpToolResult>): void {
     if (call.end !== undefined) return;
     const questions = this.listOwnQuestions(call);
     const withdrawn = questions.find((question) => question.withdrawn.aborted);
     const hasFailed = end.status === "rejected" || end.value.isError === true;
     call.mustRepeat =
-      call.isParked && hasFailed && (withdrawn !== undefined || this.isSurelyWaitingForAnswer(call));
+      call.isParked &&
+      hasFailed &&
+      (withdrawn !== undefined || this.isSurelyWaitingForAnswer(call));
     call.end = end;
     if (withdrawn !== undefined) this.openQuestions.delete(withdrawn);
     for (const { askers } of questions) askers.delete(call);
@@ -198,7 +202,7 @@ export class RunningCalls {
    */
   private async waitForQuestionOrEnd(
     call: RunningCall,
-    { signal, hasAnswer, hasTaskEnded }: CallOrder,
+    { signal, hasAnswer, hasTaskEnded }: McpCallOptions,
   ): Promise<void> {
     const cancel = (): void => call.controller.abort(signal?.reason);
     if (signal?.aborted === true) cancel();
@@ -219,7 +223,10 @@ export class RunningCalls {
   }
 
   /** Polls the cluster, and cancels a parked call once its task has ended (rule Q5). */
-  private async cancelWithTask(call: RunningCall, hasTaskEnded: () => Promise<boolean>): Promise<void> {
+  private async cancelWithTask(
+    call: RunningCall,
+    hasTaskEnded: () => Promise<boolean>,
+  ): Promise<void> {
     for (let ms = POLL_INTERVAL_MS.first; ; ms = Math.min(2 * ms, POLL_INTERVAL_MS.most)) {
       await pause(ms, undefined, { ref: false });
       if (call.end !== undefined) return;
@@ -258,7 +265,9 @@ export class RunningCalls {
     clearTimeout(this.timer);
     // The timer is needed even for 0 ms. It lets a call that has a recorded answer send it before
     // another call asks a person.
-    const graceMs = this.unfinishedCalls.every((call) => this.isSurelyWaitingForAnswer(call)) ? 0 : GRACE_MS;
+    const graceMs = this.unfinishedCalls.every((call) => this.isSurelyWaitingForAnswer(call))
+      ? 0
+      : GRACE_MS;
     if (this.openQuestions.size > 0) this.timer = setTimeout(setGraceAndWakeCalls, graceMs, true);
     setGraceAndWakeCalls(false);
   }

@@ -14,10 +14,10 @@ import { messageOf, TriadError, withoutEchoes } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
 import { watchAwaitedPeople } from "../../run/awaited-people.ts";
 import { BATCH_BYTES_MAX, type Batch, PROBLEMS_SHOWN_MAX } from "../../run/batch-file.ts";
-import { type BatchProgress, batchProgress, doneOf } from "../../run/batch-progress.ts";
+import { type BatchProgress, batchProgress, countDone } from "../../run/batch-progress.ts";
 import { type BatchCounts, type BatchOptions, BatchRunner } from "../../run/batch-runner.ts";
 import { checkBatch } from "../../run/checked-batch.ts";
-import { runOnStdout } from "../../run/earlier-run.ts";
+import { chooseStdoutRunId } from "../../run/earlier-run.ts";
 import { openResults, type Results, resultsOnStdout } from "../../run/result-file.ts";
 import { isTable } from "../../run/result-table.ts";
 import { restoreLineNumbers } from "../../run/run-record.ts";
@@ -71,7 +71,7 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
   await checkTeamLimits(client);
   const results =
     out === undefined
-      ? resultsOnStdout(await runOnStdout(batch, client, flags.fresh === true))
+      ? resultsOnStdout(await chooseStdoutRunId(batch, client, flags.fresh === true))
       : await openResults(out, batch, flags.fresh === true, retryFailed);
   const startedAt = performance.now();
   try {
@@ -193,7 +193,7 @@ function addProgressToError(
   batch: Batch,
 ): unknown {
   if (!(error instanceof TriadError)) return error;
-  const done = counts === undefined ? 0 : doneOf(counts);
+  const done = counts === undefined ? 0 : countDone(counts);
   const code = error.retryable ? "TRIAD_CLUSTER_UNREACHABLE" : error.code;
   const message = `${error.message.replace(/\.$/, "")}; ${done} of ${batch.lines.length} lines have a result, and the same command continues from there`;
   return new TriadError(code, message, error.details, { cause: error });
@@ -212,9 +212,10 @@ function report(
   { name, out, json: asJson, ms }: ReportOptions,
 ): number {
   const skippedStatuses = [...results.before.values()];
-  const completed = counts.completed + skippedStatuses.filter((status) => status === "completed").length;
+  const completed =
+    counts.completed + skippedStatuses.filter((status) => status === "completed").length;
   const refused = counts.refused + skippedStatuses.filter((status) => status === "refused").length;
-  const done = doneOf(counts);
+  const done = countDone(counts);
   const failed = done - completed - refused;
   const remaining = counts.total - done;
   const summary = {

@@ -5,7 +5,7 @@ import { folderStore } from "./folder-store.ts";
 import type { ObjectStore } from "./object-store.ts";
 
 /** The store that TRIAD_FILES names, if it is set. @throws TriadError TRIAD_CONFIG_INVALID */
-export async function namedStore(
+export async function openConfiguredStore(
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<ObjectStore | undefined> {
   const { TRIAD_FILES: place = "" } = env;
