@@ -1,6 +1,7 @@
 /**
- * Predicts what will happen to a waiting step under the new code, from the result of its dry run
- * (dry-start.ts).
+ * Predicts, for `triad deploy --check`, what will happen to a waiting step under the new code. A
+ * dry run (dry-start.ts) has replayed the step from its records, without making any call. This file
+ * turns the way in which that run ended into a verdict for the operator.
  */
 import { type Dispatch, type EffectIntended, effectKind } from "@triad/protocol";
 import { isStop } from "../effects/replay/changed-code/stop-question.ts";
@@ -34,12 +35,18 @@ export function pickMostSerious<T extends Forecast>(forecasts: readonly T[]): T 
   return forecasts.reduce((worst, one) => (rank(one) < rank(worst) ? one : worst));
 }
 
+/**
+ * A dry run ends in one of three ways: at an obstacle to the check itself, with an outcome of the
+ * step, or with the calls that the code wants to make next (`intents`). An intent with `stop` is
+ * the question that an operator would get because the code no longer matches its records.
+ */
 export function forecastStep(dispatch: Dispatch, { end, position }: DryResult): Forecast {
   if (end.kind === "obstacle") return { verdict: "unknown", ...describeObstacle(end.obstacle) };
 
   const records = [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])];
   const hasOpenWait = dispatch.openEffects?.some((one) => one.isOpen && !isStop(one)) === true;
-  // A task that waits for a worker or a retry, or has stopped, goes on right after its records.
+  // A step without an open wait continues right after its last record, for example after a retry's
+  // backoff. If the new code has come that far, a call without a record is expected.
   const isPastRecords = !hasOpenWait && position?.isInPast === false;
   const arrivalForecast = forecastArrival(position?.blockingWrite);
   if (end.kind === "outcome") return forecastOutcome(end.outcome, hasOpenWait, arrivalForecast);
@@ -53,7 +60,10 @@ export function forecastStep(dispatch: Dispatch, { end, position }: DryResult): 
   );
 }
 
-/** The code has come to the wait, or to the call that the task will try again. */
+/**
+ * The verdict for code that has reached the point where the task was waiting.
+ * @param blockingWrite the name of a recorded write that the new code has left out on its way
+ */
 function forecastArrival(blockingWrite: string | undefined): Forecast {
   if (blockingWrite === undefined) return FITS;
   return {

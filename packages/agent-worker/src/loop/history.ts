@@ -83,6 +83,9 @@ export class Histories {
   }
 
   /**
+   * Walks the hash chain backwards from the newest event, until it reaches the events that the
+   * latest summary covers. A marker can hide earlier events. Those are still walked, to follow the
+   * chain, but their content is not loaded.
    * @param tokensMax reading stops here, if no summary comes before
    * @throws TriadError if pages are missing or do not link
    */
@@ -96,42 +99,43 @@ export class Histories {
     const entries: Entry[] = [];
     let page = events;
     let summary: History["summary"];
+    // `id` is the hash that the event number `seq` must have.
     let [seq, id, tokens, bytes] = [eventsTotal, root, 0, 0];
     const hidden = new HiddenEvents(task);
-    const chain: Entry[] = [];
-    let hasOwnMessage = false;
-    const getFirstSeq = (): number =>
-      Math.max(summary?.from ?? 1, hasOwnMessage ? hidden.allUpTo + 1 : 1);
+    const entriesToCache: Entry[] = [];
+    let hasReachedTaskMessage = false;
+    const getOldestNeededSeq = (): number =>
+      Math.max(summary?.from ?? 1, hasReachedTaskMessage ? hidden.allUpTo + 1 : 1);
     const readEvent = async (): Promise<TranscriptEvent> => {
       if (findBySeq(page, seq)?.id !== id) {
-        const pageSize = Math.min(PAGE_EVENTS, seq + 1 - getFirstSeq());
+        const pageSize = Math.min(PAGE_EVENTS, seq + 1 - getOldestNeededSeq());
         page = await this.source.readBefore(conversation, seq + 1, id, pageSize);
       }
       return findBySeq(page, seq) as TranscriptEvent;
     };
     // An ensemble's member reads back to its task's message even beyond the limit, because no
     // summary covers the members' results.
-    for (; seq >= getFirstSeq() && (tokens <= tokensMax || (ensemble && !hasOwnMessage)); seq--) {
+    for (; seq >= getOldestNeededSeq() && (tokens <= tokensMax || (ensemble && !hasReachedTaskMessage)); seq--) {
       let entry = findBySeq(cached, seq);
       if (entry?.id !== id) entry = createUnreadEntry(await readEvent());
       const head = { seq, type: entry.type, task: entry.task, step: entry.step };
       const isShown = hidden.shows(head, entry.hides);
       if (isShown && entry.isUnread) entry = await this.loadEntry(await readEvent());
-      chain.push(entry);
+      entriesToCache.push(entry);
       id = entry.prev;
       bytes += entry.bytes;
       if (!isShown) continue;
       entries.push(entry);
       summary ??= findNewestSummary([entry]);
-      if (entry.type === "opened" && entry.task === task) hasOwnMessage = true;
+      if (entry.type === "opened" && entry.task === task) hasReachedTaskMessage = true;
       // A model gets only the beginning of a huge message. So its size is capped here, or it would
       // use up the limit and hide all earlier events.
       const isHuge = entry.type === "opened" && entry.text.length > limits.INLINE_BODY_BYTES_MAX;
       tokens += isHuge ? Math.min(entry.tokens, tokensMax / 2) : entry.tokens;
     }
     entries.reverse();
-    this.cache.set(conversation, chain.reverse(), bytes);
-    const isCut = seq >= getFirstSeq();
+    this.cache.set(conversation, entriesToCache.reverse(), bytes);
+    const isCut = seq >= getOldestNeededSeq();
     const visibleEntries = redactForUser(entries, user);
     return {
       summary: findNewestSummary(visibleEntries),
@@ -149,6 +153,7 @@ export class Histories {
   }
 }
 
+/** The list must have consecutive sequence numbers. */
 function findBySeq<T extends { readonly seq: number }>(
   list: readonly T[],
   seq: number,
@@ -192,12 +197,12 @@ export function createEntry(event: TranscriptEvent, text: string): Entry {
       ...findParts(messages, "file").flatMap(({ file }) => file ?? []),
       ...findParts(messages, "tool-result").flatMap((part) => part.files ?? []),
     ];
-    const sent = renderOwnRound(messages);
+    const renderedMessages = renderOwnRound(messages);
     return {
       ...head,
       text: "",
       tokens:
-        sent.length === 0 ? 0 : countMessageTokens(sent) + generatedFiles.length * FILE_TOKENS,
+        renderedMessages.length === 0 ? 0 : countMessageTokens(renderedMessages) + generatedFiles.length * FILE_TOKENS,
     };
   }
   const stoppedTokens = messages.reduce(

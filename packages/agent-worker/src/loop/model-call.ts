@@ -73,7 +73,7 @@ export async function callRoundModel(
     model: generation.declared,
     prompt: `(round ${(dispatch.rounds ?? 0) + 1}: the instructions, and the conversation so far)`,
   };
-  let preparing: Promise<BuildRequest> | undefined;
+  let requestBuilder: Promise<BuildRequest> | undefined;
   let sentRequest: SentRequest | undefined;
   let skippedModels = 0;
   const call: EffectCall = {
@@ -93,8 +93,8 @@ export async function callRoundModel(
     // Checks whether a response from another run's recording belongs to this request. Older
     // releases built the request differently, so their digests count too.
     async isAnsweredBy({ model, request, less }: Partial<CallRecord>) {
-      preparing ??= prepareRequest();
-      const buildRequest = await preparing;
+      requestBuilder ??= prepareRequest();
+      const buildRequest = await requestBuilder;
       const models = await chooseModels((first) => buildRequest(first, less), generation);
       if (!models.some(({ declared = "" }) => declared === model)) return false;
       const { plan, released, hashWithoutCutNote } = await buildRequest(model || undefined, less);
@@ -106,7 +106,7 @@ export async function callRoundModel(
     const countedAttempts = dispatch.attempt - (dispatch.forgiven ?? 0);
     const isLastChance = countedAttempts >= agent.retry.attempts || generation.outages.hasExpired;
     const requests = new SmallerRequests(
-      await (preparing ?? prepareRequest()),
+      await (requestBuilder ?? prepareRequest()),
       await loadHistory(),
       isLastChance,
       dispatch.task,
@@ -118,25 +118,25 @@ export async function callRoundModel(
       keySuffix,
     }: ModelTry<BuiltRequest>): Promise<ModelInvocation> => {
       // `cut` is a smaller request, which is sent after the provider has rejected the whole one.
-      const built = cut ?? (await requests.buildWhole(model.declared));
+      const builtRequest = cut ?? (await requests.buildWhole(model.declared));
       const recordFields = {
         model: model.declared ?? "",
         callsId: key.slice(0, 12),
         ...(cut && { why }),
       };
-      const order = await createOrder(built, recordFields, key + keySuffix, round, generation);
-      sentRequest = built.sent;
+      const invocation = await createInvocation(builtRequest, recordFields, key + keySuffix, round, generation);
+      sentRequest = builtRequest.sent;
       return {
-        ...order,
+        ...invocation,
         finish(response) {
           // The accepted response may belong to an earlier request than the last one that was sent.
-          sentRequest = built.sent;
-          return order.finish(response);
+          sentRequest = builtRequest.sent;
+          return invocation.finish(response);
         },
       };
     };
-    const chosen = await chooseModels((first) => requests.buildWhole(first), generation);
-    const models = rotateModels(chosen, skippedModels);
+    const selectedModels = await chooseModels((first) => requests.buildWhole(first), generation);
+    const models = rotateModels(selectedModels, skippedModels);
     return callModel(
       { models, tools, buildOrder, createCutter: (model) => requests.createCutter(model) },
       generation,
@@ -179,7 +179,7 @@ export function isStreamed({ output }: AgentDefinition, { holdsText }: Generatio
 }
 
 /** Combines a request with the callbacks that stream, check and record its response. */
-async function createOrder(
+async function createInvocation(
   { request, plan, released, isAuthors, activeTools }: BuiltRequest,
   recordFields: object,
   key: string,
@@ -195,8 +195,10 @@ async function createOrder(
   const show = isSummary || generation.holdsText ? undefined : agent.show;
   // A smaller request must not reuse the idempotency key of the rejected one.
   const idempotencyKey = plan.less === undefined ? key : `${key}-${plan.request.slice(0, 8)}`;
+  // For a task of `client.streamChat`, each tool call gets a unique id, under which its input is
+  // streamed to the browser.
   const routeCalls = dispatch.hasRoute && new RouteCalls(await loadHistory(), key);
-  const rename = (response: ModelResponse): ModelResponse =>
+  const renameToolCalls = (response: ModelResponse): ModelResponse =>
     routeCalls?.renameCalls(response) ?? response;
   const showPart = (part: object): void => generation.emit(`${JSON.stringify(part)}\n`, "parts");
   const showProviderCall = watchProviderCalls(showPart);
@@ -227,7 +229,7 @@ async function createOrder(
     recorded: { ...plan, ...recordFields, ...(show && { show }) },
     check: isSummary ? checkSummary : checkAnswer,
     annotate(received) {
-      const { text, toolCalls } = rename(received);
+      const { text, toolCalls } = renameToolCalls(received);
       return {
         ...(!isSummary && beforeNote(text) !== text && { isForged: true }),
         ...listDynamicCalls(toolCalls, tools),
@@ -236,7 +238,7 @@ async function createOrder(
       };
     },
     finish: (response) =>
-      storeGeneratedFiles(isSummary ? response : cutForgedNote(rename(response)), fileName, turn),
+      storeGeneratedFiles(isSummary ? response : cutForgedNote(renameToolCalls(response)), fileName, turn),
   };
 }
 
@@ -258,6 +260,10 @@ function checkAnswer(response: ModelResponse, model: string | undefined): void {
     throw createFilterError(model);
 }
 
+/**
+ * Cuts the text where the model begins to imitate a `<triad>` note, so that later rounds can't take
+ * it for one of Triad's own.
+ */
 function cutForgedNote(response: ModelResponse): ModelResponse {
   const text = beforeNote(response.text);
   if (text === response.text) return response;

@@ -47,19 +47,23 @@ export class SmallerRequests {
    * `plan.less` says what a request leaves out, and `plan.request` is its digest.
    */
   createCutter(model: ModelName): HistoryCutter<BuiltRequest> {
-    const orWhole = async (cut?: BuiltRequest): Promise<BuiltRequest> =>
+    const getRequestOrOriginal = async (cut?: BuiltRequest): Promise<BuiltRequest> =>
       cut ?? this.buildWhole(model);
     return {
-      shorten: async (cut, tokensMax) => this.shorten(model, await orWhole(cut), tokensMax),
-      summarize: async (cut) => this.summarize(model, await orWhole(cut)),
+      shorten: async (cut, tokensMax) => this.shorten(model, await getRequestOrOriginal(cut), tokensMax),
+      summarize: async (cut) => this.summarize(model, await getRequestOrOriginal(cut)),
       suggestsTooLarge: ({ plan }) => plan.less?.tokens !== undefined,
-      reduce: async (cut, keepsTask) => this.reduce(model, await orWhole(cut), keepsTask),
+      reduce: async (cut, keepsTask) => this.reduce(model, await getRequestOrOriginal(cut), keepsTask),
       // If the provider is down, the request without the summary fails too, and nothing is lost.
       canBeSkipped: async (cut) =>
-        this.isLastChance && (await orWhole(cut)).plan.summaryUpTo !== undefined,
+        this.isLastChance && (await getRequestOrOriginal(cut)).plan.summaryUpTo !== undefined,
     };
   }
 
+  /**
+   * For a request that was too long: builds it with a token budget below the provider's limit, or
+   * with half its size if that limit is unknown. Undefined if that changes nothing.
+   */
   private async shorten(
     model: ModelName,
     rejected: BuiltRequest,
@@ -71,6 +75,10 @@ export class SmallerRequests {
     return shorter.plan.request === rejected.plan.request ? undefined : shorter;
   }
 
+  /**
+   * Lowers the token budget so that the request asks for a summary of the history. Undefined if no
+   * such request is smaller without truncating more messages.
+   */
   private async summarize(
     model: ModelName,
     rejected: BuiltRequest,
@@ -80,43 +88,49 @@ export class SmallerRequests {
       const summary = await this.build(model, { events: [], tokens });
       const isSmaller =
         summary.plan.summaryUpTo !== undefined && summary.tokens() < rejected.tokens();
-      if (isSmaller && countCuts(summary) <= countCuts(rejected)) return summary;
+      if (isSmaller && countTruncatedEvents(summary) <= countTruncatedEvents(rejected)) return summary;
     }
     return undefined;
   }
 
+  /**
+   * For a rejection with an unknown cause: lists requests that leave out more and more of the
+   * history.
+   * @param keepsTask leave out only events from before the current task
+   */
   private async reduce(
     model: ModelName,
     rejected: BuiltRequest,
     keepsTask: boolean,
   ): Promise<readonly BuiltRequest[]> {
-    const seen = new Set([rejected.plan.request]);
+    const seenDigests = new Set([rejected.plan.request]);
     const requests: BuiltRequest[] = [];
-    const taskBegin = this.history.entries.find(({ task }) => task === this.task)?.seq ?? 0;
+    const taskStartSeq = this.history.entries.find(({ task }) => task === this.task)?.seq ?? 0;
     const all = [
-      ...omitThoughts(this.history, rejected, taskBegin),
+      ...omitThoughts(this.history, rejected, taskStartSeq),
       ...listOmissions(this.history, rejected),
     ];
-    const omissions = keepsTask ? all.map((one) => endBefore(one, taskBegin)) : all;
+    const omissions = keepsTask ? all.map((one) => limitToEventsBefore(one, taskStartSeq)) : all;
     for (const omitted of omissions) {
       const request = await this.build(model, omitted);
       const key = request.plan.request;
       // The smallest request must be the last one, even if it equals an earlier one.
       const isSmallest =
         omitted === omissions.at(-1) && key !== (requests.at(-1) ?? rejected).plan.request;
-      if (!seen.has(key) || isSmallest) requests.push(request);
-      seen.add(key);
+      if (!seenDigests.has(key) || isSmallest) requests.push(request);
+      seenDigests.add(key);
     }
     return requests;
   }
 }
 
-function endBefore({ tokens: _, events, ...rest }: Omissions, seq: number): Omissions {
+/** Limits the omitted events to those before `seq`, and drops the lowered token budget. */
+function limitToEventsBefore({ tokens: _, events, ...rest }: Omissions, seq: number): Omissions {
   const earlier = events.filter(({ from }) => from < seq);
   return { ...rest, events: earlier.map((one) => ({ ...one, to: Math.min(one.to, seq - 1) })) };
 }
 
-function countCuts({ sent }: BuiltRequest): number {
+function countTruncatedEvents({ sent }: BuiltRequest): number {
   return Object.keys((JSON.parse(sent.selection) as Selection).cuts ?? {}).length;
 }
 
@@ -127,10 +141,10 @@ function countCuts({ sent }: BuiltRequest): number {
 function omitThoughts(
   { entries }: History,
   { plan }: BuiltRequest,
-  taskBegin: number,
+  taskStartSeq: number,
 ): readonly Omissions[] {
   const seqs = entries.filter(hasThoughts).map(({ seq }) => seq);
-  const ends = new Set([seqs.findLast((seq) => seq < taskBegin), seqs.at(-1)]);
+  const ends = new Set([seqs.findLast((seq) => seq < taskStartSeq), seqs.at(-1)]);
   return [...ends]
     .filter((seq) => seq !== undefined)
     .map((thoughtsUpTo) => ({ events: [], ...plan.less, thoughtsUpTo }));
@@ -140,7 +154,8 @@ function omitThoughts(
 function listOmissions(history: History, rejected: BuiltRequest): readonly Omissions[] {
   const { less: currentOmissions = { events: [] }, summaryUpTo } = rejected.plan;
   const isSummary = summaryUpTo !== undefined;
-  // The earlier summary stays.
+  // If the rejected request asked for a summary, the alternative is to drop the events that it
+  // would have covered. An earlier summary stays.
   const unsummarized: readonly LeftOut[] = isSummary
     ? [{ from: 1, to: rejected.keptFrom - 1, what: "all" }]
     : [];
@@ -164,14 +179,14 @@ function listSuspects({
 }: History): readonly { readonly events: readonly LeftOut[]; readonly suggestsTooLarge?: true }[] {
   const [first, to] = [entries[0]?.seq ?? 1, entries.at(-1)?.seq ?? 0];
   // No model has read what came after the last answer, nor the results of the last round.
-  const last = entries.findLast(
+  const lastResponseEvent = entries.findLast(
     ({ type, messages }) =>
       type === "step" || (type === "round" && messages.some(({ role }) => role === "assistant")),
   );
-  const lastAnswerSeq = last?.seq ?? first;
+  const lastAnswerSeq = lastResponseEvent?.seq ?? first;
   const endEventCount =
     entries.find(({ seq }) => seq === lastAnswerSeq + 1)?.type === "ended" ? 1 : 0;
-  const firstUnreadSeq = last?.type === "step" ? lastAnswerSeq + 1 + endEventCount : lastAnswerSeq;
+  const firstUnreadSeq = lastResponseEvent?.type === "step" ? lastAnswerSeq + 1 + endEventCount : lastAnswerSeq;
   const allFiles: LeftOut = { from: first, to, what: "files" };
   const olderHalf: LeftOut = {
     from: first,
@@ -179,7 +194,7 @@ function listSuspects({
     what: "contents",
   };
   const newest: LeftOut = {
-    from: last?.type === "step" ? lastAnswerSeq - 1 : lastAnswerSeq,
+    from: lastResponseEvent?.type === "step" ? lastAnswerSeq - 1 : lastAnswerSeq,
     to,
     what: "contents",
   };

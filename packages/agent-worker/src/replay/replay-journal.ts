@@ -1,7 +1,10 @@
 /**
- * The journal of `triad replay`, and the first of the two walls that keep a replay from changing
- * anything (walls.ts). Every effect passes through this journal, which answers it from the
- * recording. Only models and allowed reads are really called.
+ * The journal of `triad replay`, which runs a past task on a new version of the team. That must
+ * have no side effects, so this journal answers every effect from the task's recording. Only models
+ * and allowed reads are really called.
+ *
+ * A second barrier, the seal (seal.ts), blocks side effects of code outside of effects. `unsealed`
+ * lifts it for one allowed call.
  */
 import { type Dispatch, modelOf, type RecordedCall, TOOL_PREFIX } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
@@ -30,9 +33,11 @@ export interface JournalOwner {
   /** Models are asked even if their request is recorded. */
   readonly asksAlways: boolean;
   readonly liveReads: boolean;
-  /** Stays pending if no more models may be asked. */
+  /**
+   * Resolves if another model call is allowed. Otherwise it never resolves, which halts the step.
+   */
   mayAsk(): Promise<void>;
-  /** Ends the replay. Stays pending. */
+  /** Ends the replay with this verdict. It never resolves, so the step's code does not continue. */
   stop(verdict: "other actions" | "unknown", why: string): Promise<never>;
 }
 
@@ -44,23 +49,28 @@ const describeCall = (name: string): string =>
 export class ReplayJournal extends EffectJournal {
   private readonly replayDispatch: Dispatch;
   private readonly owner: JournalOwner;
-  /** Without the rendered prompts, so that a changed template counts as a change. */
-  private readonly began: StepBegin;
+  /**
+   * What `readInput` needs to fingerprint a call. An ordinary replay ignores the text of rendered
+   * prompts. Here that text counts, so that a changed template leads to a new model call.
+   */
+  private readonly fingerprintContext: StepBegin;
 
   constructor(dispatch: Dispatch, ports: JournalPorts, owner: JournalOwner) {
     super(dispatch, ports);
     this.replayDispatch = dispatch;
     this.owner = owner;
-    this.began = { ...ports.begin, prompts: new Map() };
+    this.fingerprintContext = { ...ports.begin, prompts: new Map() };
   }
 
   override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
-    // The leader in memory ends questions, sleeps and calls of agents. An undo calls the empty
-    // function below.
+    // These calls need no recording. The in-memory leader ends questions, sleeps and calls of
+    // agents. A call that an undo makes (`undoing` is null) is harmless, because each `undo` is
+    // replaced by an empty function below.
     if (undoing === null || getCallKind(call).endedBy !== "worker")
       return super.run(call, invoke, undoing);
     let recordedCall: RecordedCall | undefined;
     const { facts: callFacts, undo } = call;
+    // A tool's changes to the facts also come from its record.
     const facts = callFacts && {
       facts: { keep: callFacts.keep, takeChanges: () => recordedCall ?? callFacts.takeChanges() },
     };
@@ -77,7 +87,7 @@ export class ReplayJournal extends EffectJournal {
       }
       return textToValue(recordedCall.value ?? "");
     };
-    const recordedFailure = {
+    const failureOverrides = {
       // With `onDoubt: "ask"`, the record already has what a person has said about the outcome.
       wasOutcomeUnknown: () => recordedCall?.doubt === true && call.onDoubt !== "ask",
       ...(call.onDoubt === "ask" && { certain: () => true }),
@@ -92,7 +102,7 @@ export class ReplayJournal extends EffectJournal {
       {
         ...call,
         ...facts,
-        ...recordedFailure,
+        ...failureOverrides,
         acquireSlot: undefined,
         undo: undo && (() => undefined),
       },
@@ -124,13 +134,13 @@ export class ReplayJournal extends EffectJournal {
     // Copy the parts, because their cached digests were made with the prompts taken out.
     const input = readInput(
       { ...call, ...(call.parts && { parts: call.parts.map((part) => ({ ...part })) }) },
-      this.began,
+      this.fingerprintContext,
     );
     const sought = { ...input.sought, input: input.shown() };
     if (getCallKind(call).work === "model") {
-      const earlier = omitCutNoteFromCall(call);
+      const legacyCall = omitCutNoteFromCall(call);
       const response = await this.findModelResponse(call, sought);
-      return response ?? (earlier && this.find(earlier));
+      return response ?? (legacyCall && this.find(legacyCall));
     }
     if (call.readOnly !== true) return record.take(sought, this.replayDispatch);
     record.reads.add(call.name);
@@ -143,14 +153,14 @@ export class ReplayJournal extends EffectJournal {
   ): Promise<RecordedCall | undefined> {
     const { record, live, asksAlways } = this.owner;
     // The digests of a round don't cover its model.
-    const candidates = (): readonly RecordedCall[] =>
+    const listCandidates = (): readonly RecordedCall[] =>
       record
         .candidates(sought, this.replayDispatch)
         .filter((call) => modelOf(call.input) === modelOf(sought.input));
     // This builds a round's request now, so that the team's own functions, such as `instructions`,
     // run inside the seal (seal.ts).
     await isAnsweredBy?.({});
-    for (const call of asksAlways ? [] : candidates()) {
+    for (const call of asksAlways ? [] : listCandidates()) {
       // A recorded failure does not say which request it belongs to. So it is repeated as long as
       // the replay has taken the same path as the task.
       const fits =
@@ -159,7 +169,8 @@ export class ReplayJournal extends EffectJournal {
             call.task === this.replayDispatch.task &&
             call.step === this.replayDispatch.step
           : await (isAnsweredBy?.(textToValue(call.value) as object) ?? true);
-      if (fits && candidates().includes(call)) return record.use(call, this.replayDispatch);
+      // Check again, because a parallel call may have taken the record during the `await`.
+      if (fits && listCandidates().includes(call)) return record.use(call, this.replayDispatch);
     }
     return undefined;
   }

@@ -39,8 +39,12 @@ const END_FIELDS: ReadonlySet<unknown> = new Set([
   "costUsd",
   "durationMs",
 ]);
-const NONE: Scored = { score: null };
+const NO_SCORE: Scored = { score: null };
 
+/**
+ * Adds the scores to both sides of a comparison: `before` is the recorded task, and `now` its
+ * replay.
+ */
 export async function withScores(
   team: TeamDefinition,
   past: Recording,
@@ -56,11 +60,12 @@ export async function withScores(
   for (const score of team.scores) {
     const { name } = score;
     const scoring = { team, past, score, setup };
-    // No judge is paid for a task that is repeated exactly.
-    const stored = {
+    // If the replay has repeated the task exactly, a score that needs a model reuses its stored
+    // value, which saves the cost of that call.
+    const storedScore = {
       score: Object.hasOwn(past.end.scores, name) ? (past.end.scores[name] ?? null) : null,
     };
-    const replayScore = await runScore(scoring, now, isRepeated ? stored : undefined);
+    const replayScore = await runScore(scoring, now, isRepeated ? storedScore : undefined);
     sides[1][name] = replayScore;
     sides[0][name] = isRepeated ? replayScore : await runScore(scoring, before);
   }
@@ -88,22 +93,23 @@ async function runScore(
   fallback?: Scored,
 ): Promise<Scored> {
   const { promise: result, resolve } = Promise.withResolvers<Scored>();
-  const endWith = (scored: Scored): Promise<never> => {
+  const resolveAndHalt = (scored: Scored): Promise<never> => {
     resolve(scored);
     return never();
   };
-  // A task that was stopped has no end. A score that asks for it does not apply.
+  // A replay that was stopped early has no final output or status. If the score reads such a field,
+  // it gets no value, instead of judging an incomplete task.
   const task = new Proxy(buildScoredTask(past, side), {
     get(target, field: keyof ScoredTask) {
       if (side.status !== "stopped" || !END_FIELDS.has(field)) return target[field];
-      resolve(NONE);
+      resolve(NO_SCORE);
       throw new Error("the task was stopped");
     },
   });
   const step: AgentDefinition["step"] = async (turn) => {
-    const generate = fallback === undefined ? turn.generate.bind(turn) : () => endWith(fallback);
+    const generate = fallback === undefined ? turn.generate.bind(turn) : () => resolveAndHalt(fallback);
     const tools: ScoreTools = { generate, signal: turn.signal };
-    resolve((await runScores({ scores: [score] }, task, () => tools))[score.name] ?? NONE);
+    resolve((await runScores({ scores: [score] }, task, () => tools))[score.name] ?? NO_SCORE);
     return turn.finish();
   };
   const walls = new Walls(
@@ -113,7 +119,7 @@ async function runScore(
   );
   const scorer = { ...(team.scorer as AgentDefinition), step };
   const dispatch = buildDispatch(past, scorer.name, score.name);
-  const start = walls.seal(() =>
+  const stepRun = walls.seal(() =>
     startStep({ ...team, scorer }, dispatch, {
       ...walls.dependencies(dispatch),
       memory: new ConversationMemory({ read: never, readBody: never, ask: never }, sha256),
@@ -121,21 +127,25 @@ async function runScore(
       log: pino({ level: "silent" }, { write: () => undefined }),
     }),
   );
-  const failed = (error: string | undefined): Scored => ({
+  const toFailedScore = (error: string | undefined): Scored => ({
     score: null,
     error: error ?? "it did not end",
   });
   return Promise.race([
     result,
-    walls.whenStopped.then(() => failed(walls.stopped?.why)),
-    start.outcome.then((outcome) =>
-      failed(outcome.kind === "failed" ? outcome.error.message : undefined),
+    walls.whenStopped.then(() => toFailedScore(walls.stopped?.why)),
+    stepRun.outcome.then((outcome) =>
+      toFailedScore(outcome.kind === "failed" ? outcome.error.message : undefined),
     ),
   ])
-    .then((scored) => (walls.stopped === undefined ? scored : failed(walls.stopped.why)))
-    .finally(() => start.leave());
+    .then((scored) => (walls.stopped === undefined ? scored : toFailedScore(walls.stopped.why)))
+    .finally(() => stepRun.leave());
 }
 
+/**
+ * Builds the minimal dispatch for a step outside of any cluster. The scoring agent gets the score's
+ * name as its `variant`.
+ */
 function buildDispatch(
   { task, conversation }: Recording,
   agent: string,
@@ -211,7 +221,7 @@ export interface ScoreChange {
   readonly errors: number;
 }
 
-const meanOf = (values: readonly number[]): number =>
+const computeMean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /**
@@ -229,9 +239,11 @@ export function scoreChanges(
     });
     const groups = [...Map.groupBy(pairs, ({ conversation }) => conversation).values()];
     const means = groups.map((group) => ({
-      old: meanOf(group.map(({ old }) => old)),
-      fresh: meanOf(group.map(({ fresh }) => fresh)),
+      old: computeMean(group.map(({ old }) => old)),
+      fresh: computeMean(group.map(({ fresh }) => fresh)),
     }));
+    // A confidence interval for the mean difference, corrected for comparing several scores at
+    // once. -1 is the lowest possible difference.
     const difference = meanInterval(
       sumsOf(means.map(({ old, fresh }) => fresh - old)),
       names.length,
@@ -244,8 +256,8 @@ export function scoreChanges(
       conversations: groups.length,
       up: pairs.filter(({ old, fresh }) => fresh > old).length,
       down: pairs.filter(({ old, fresh }) => fresh < old).length,
-      before: difference === undefined ? null : meanOf(means.map(({ old }) => old)),
-      now: difference === undefined ? null : meanOf(means.map(({ fresh }) => fresh)),
+      before: difference === undefined ? null : computeMean(means.map(({ old }) => old)),
+      now: difference === undefined ? null : computeMean(means.map(({ fresh }) => fresh)),
       difference: difference ?? null,
       comparison: comparison === "learning" ? "unclear" : comparison,
       errors: all.filter(

@@ -24,15 +24,17 @@ import {
 import { succeed, type ToolRun } from "./tool-run.ts";
 
 /** Programs that most machines have, and just-bash lacks. */
-const MISSING =
+const MISSING_PROGRAMS =
   "bc cmp dd dos2unix gawk git iconv node patch perl realpath shuf truncate unzip xxd zip".split(
     " ",
   );
 
 const decode = (text: string): string => decodeBytesToUtf8(unsafeBytesFromLatin1(text));
 
+/** The hidden commands that the rewritten scripts call. */
 export const SCRIPT_HELPERS: readonly Command[] = [
-  // These two end with the status in their first argument.
+  // These two decode the variables that `read` or `mapfile` has filled as UTF-8. They exit with
+  // their first argument, which preserves the status of that command.
   defineCommand("_decode_variables", async ([status, ...names], { env, assignShellVariable }) => {
     for (const name of names) {
       const value = env.get(name) ?? "";
@@ -50,7 +52,10 @@ export const SCRIPT_HELPERS: readonly Command[] = [
   ),
 ];
 
-/** Empty for a script of the shell itself, and for anything that is no executable file. */
+/**
+ * Returns the interpreter that an executable's `#!` line names. Returns "" if just-bash can run the
+ * command as it is.
+ */
 async function findInterpreter(name: string, { fs, cwd }: ResolvedCommandContext): Promise<string> {
   const path = fs.resolvePath(cwd, name);
   if (!name.includes("/") || !(await fs.exists(path))) return "";
@@ -59,7 +64,8 @@ async function findInterpreter(name: string, { fs, cwd }: ResolvedCommandContext
   const script = await fs.readFile(path);
   const [, program = "sh", options = ""] =
     /^#! *(?:\S*\/env +(?:-S +)?)?(\S+)(.*)/.exec(script) ?? [];
-  // A script that just-bash starts by itself does not pass this plugin.
+  // just-bash skips this plugin when it runs a script directly. So a script that may need a
+  // correction is run through `bash`.
   if (program.endsWith("sh"))
     return /(?:\.py|\bread|mapfile|readarray|BASH_SOURCE|trap|declare)\b/.test(script)
       ? "bash"
@@ -111,7 +117,8 @@ function addDecoding(command: SimpleCommandNode, mayFail: boolean): CommandNode 
     array
       ? `/bin/_decode_items ${status} ${array} "\${${array}[@]}"`
       : `/bin/_decode_variables ${status} REPLY ${names.join(" ")}`;
-  // Otherwise `set -e` would end the script within the group.
+  // `set -e` ignores the failure of a command after `!`, or before `&&` or `||` (`mayFail`).
+  // Appending `&& :` keeps that exemption inside the group.
   const end = mayFail ? " && :" : "";
   const group = parseCommand(`{ : && ${decodeWith(0)} || ${decodeWith(1)}${end}; }`);
   // Put the command in place of the first `:`.
@@ -132,7 +139,7 @@ function correctCommand(command: CommandNode, mayFail: boolean): CommandNode {
     return parseCommand("echo 'bash: trap: this shell never runs a trap' >&2");
   if (["read", "mapfile", "readarray"].includes(readLiteral(command.name)))
     return addDecoding(command, mayFail);
-  if (command.redirections.length > 0 && MISSING.includes(readLiteral(command.name))) {
+  if (command.redirections.length > 0 && MISSING_PROGRAMS.includes(readLiteral(command.name))) {
     const report = parseCommand(`/bin/_missing ${readLiteral(command.name)}`) as SimpleCommandNode;
     return { ...report, redirections: command.redirections };
   }
@@ -143,6 +150,8 @@ function correctCommand(command: CommandNode, mayFail: boolean): CommandNode {
 /** `./a.py x` becomes `$(_interpreter ./a.py) ./a.py x`. */
 function addInterpreter(command: SimpleCommandNode): void {
   const { name } = command;
+  // The name may be a path if it has a slash or a variable. Searching its JSON covers all nested
+  // parts of the word.
   const nameAstJson = JSON.stringify(name);
   const mayBePath =
     nameAstJson.includes("/") ||

@@ -18,16 +18,16 @@ type Encoding = Parameters<InMemoryFs["readFile"]>[1];
  */
 const REFERENCE_PREFIX = randomUUID();
 const REFERENCE_BYTES = REFERENCE_PREFIX.length + 64;
-const OUTPUTS = ["/dev/stdout", "/dev/stderr"];
-/** These skip a byte order mark. */
+const OUTPUT_DEVICES = ["/dev/stdout", "/dev/stderr"];
+/** The tools that get their files without a byte order mark. */
 export const DATA_TOOLS: readonly string[] = ["jq", "yq", "xan", "rg", "html-to-markdown"];
 
 export class ShellFiles extends InMemoryFs {
   private readonly request: ShellRequest;
   private readonly load: (sha256: string) => Promise<Uint8Array>;
   private readonly refuse: (why: string) => never;
-  private readonly sizes: ReadonlyMap<string | undefined, number | undefined>;
-  private readonly loaded = new Map<string, Uint8Array>();
+  private readonly sizesByHash: ReadonlyMap<string | undefined, number | undefined>;
+  private readonly contentsByHash = new Map<string, Uint8Array>();
   private readonly hardLinks = new Set<string>();
 
   constructor(request: ShellRequest, load: ShellFiles["load"], refuse: ShellFiles["refuse"]) {
@@ -35,7 +35,7 @@ export class ShellFiles extends InMemoryFs {
     this.request = request;
     this.load = load;
     this.refuse = refuse;
-    this.sizes = new Map(request.files.map(({ sha256, size }) => [sha256, size]));
+    this.sizesByHash = new Map(request.files.map(({ sha256, size }) => [sha256, size]));
     for (const folder of [HOME, "/tmp"]) this.mkdirSync(folder);
     for (const { path, sha256, isExecutable } of request.files) {
       const mode = isExecutable === true ? 0o755 : 0o644;
@@ -44,6 +44,10 @@ export class ShellFiles extends InMemoryFs {
     }
   }
 
+  /**
+   * Text tools get the content with its invalid UTF-8 bytes escaped (escaped-bytes.ts), and binary
+   * tools get it raw. `toolRuns` has the command that is reading. `refuse` throws.
+   */
   override async readFileBuffer(path: string): Promise<Uint8Array> {
     const run = toolRuns.getStore();
     if (path === "/dev/zero") this.refuse("this shell has no /dev/zero");
@@ -55,6 +59,7 @@ export class ShellFiles extends InMemoryFs {
     const escaped = escapeBytes(bytes);
     const skipsBom =
       DATA_TOOLS.includes(run?.name ?? "") && escaped.toString("utf8", 0, 3) === ESCAPED_MARK;
+    // The corrections of these two tools need to know their input.
     if (run?.name === "awk" || run?.name === "jq") run.texts.set(path, escaped.toString());
     return skipsBom ? escaped.subarray(3) : escaped;
   }
@@ -105,7 +110,10 @@ export class ShellFiles extends InMemoryFs {
     return super.link(from, to);
   }
 
-  /** The workspace after the command. */
+  /**
+   * Returns the workspace after the command. `contents` has only the new contents, by their hashes.
+   * `others` lists what is neither a file nor a folder, such as symbolic links.
+   */
   async collect(): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
     const paths = this.getAllPaths().filter((path) => path.startsWith(`${HOME}/`));
     if (paths.length > this.request.filesMax) return { files: "too large" };
@@ -120,7 +128,7 @@ export class ShellFiles extends InMemoryFs {
       else {
         const content = await super.readFileBuffer(absolutePath);
         const sha256 = readReference(content) ?? hash("sha256", content, "hex");
-        if (!this.sizes.has(sha256)) contents.set(sha256, content);
+        if (!this.sizesByHash.has(sha256)) contents.set(sha256, content);
         files.push({ path, sha256, isExecutable: (mode & 0o100) !== 0 });
       }
     }
@@ -136,27 +144,30 @@ export class ShellFiles extends InMemoryFs {
     const stored = await super.readFileBuffer(path);
     const sha256 = readReference(stored);
     if (sha256 === undefined) return toBuffer(stored);
-    const content = this.loaded.get(sha256) ?? (await this.load(sha256));
-    this.loaded.set(sha256, content);
+    const content = this.contentsByHash.get(sha256) ?? (await this.load(sha256));
+    this.contentsByHash.set(sha256, content);
     return toBuffer(content);
   }
 
-  /** Unlike that of just-bash, it follows a link, keeps the mode, and replaces no folder. */
+  /**
+   * Unlike just-bash's own write, this follows symbolic links, keeps the file's mode, and never
+   * replaces a folder.
+   */
   private async write(path: string, bytes: Buffer, appends: boolean): Promise<void> {
     if (path === "/dev/null") return;
     const devices = toolRuns.getStore()?.devices;
-    if (devices !== undefined && OUTPUTS.includes(path)) {
+    if (devices !== undefined && OUTPUT_DEVICES.includes(path)) {
       devices.set(path, Buffer.concat([(appends && devices.get(path)) || Buffer.alloc(0), bytes]));
       return;
     }
-    const before = await this.find(path);
-    if (before?.isDirectory) throw new Error(`EISDIR: is a directory, open '${path}'`);
-    if (before === undefined) await this.checkParent(path);
+    const existingStat = await this.find(path);
+    if (existingStat?.isDirectory) throw new Error(`EISDIR: is a directory, open '${path}'`);
+    if (existingStat === undefined) await this.checkParent(path);
     const target = await this.followLinks(path);
     if (this.hardLinks.has(target)) this.refuse("this shell can't write through a hard link");
     const content =
-      appends && before ? Buffer.concat([await this.readContent(target), bytes]) : bytes;
-    this.writeFileSync(target, content, undefined, { mode: before?.mode ?? 0o644 });
+      appends && existingStat ? Buffer.concat([await this.readContent(target), bytes]) : bytes;
+    this.writeFileSync(target, content, undefined, { mode: existingStat?.mode ?? 0o644 });
   }
 
   private async followLinks(path: string): Promise<string> {
@@ -164,18 +175,22 @@ export class ShellFiles extends InMemoryFs {
     return posix.join(await this.followLinks(posix.dirname(path)), posix.basename(path));
   }
 
-  /** Missing folders are made, but not below a file. */
+  /**
+   * Throws if the nearest existing ancestor is not a folder. Missing folders are allowed, because a
+   * write creates them.
+   */
   private async checkParent(path: string): Promise<void> {
     const parent = await this.find(posix.dirname(path));
     if (parent === undefined) return this.checkParent(posix.dirname(path));
     if (!parent.isDirectory) throw new Error(`ENOTDIR: not a directory, open '${path}'`);
   }
 
+  /** Reports the size of the real content for a file that holds only a reference. */
   private async correctSize(path: string, stat: FsStat): Promise<FsStat> {
     if (!stat.isFile || stat.size !== REFERENCE_BYTES) return stat;
     return {
       ...stat,
-      size: this.sizes.get(readReference(await super.readFileBuffer(path))) ?? stat.size,
+      size: this.sizesByHash.get(readReference(await super.readFileBuffer(path))) ?? stat.size,
     };
   }
 }

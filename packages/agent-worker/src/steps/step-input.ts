@@ -1,6 +1,10 @@
 /**
- * Gives a step its typed input. The input is parsed once, and later starts and steps of the same
- * agent get the recorded value. See docs/internals/typed-input.md.
+ * Gives a step its typed input. Parsing is not deterministic: a schema may generate an id or read
+ * the clock, and a deployment may change it. So the input is parsed once and recorded, and replays
+ * and later steps of the same agent get the recorded value. See docs/internals/typed-input.md.
+ *
+ * If a new schema would change or reject that value, the step stops for an operator. "keep"
+ * continues with the recorded value, and "redo" applies the new schema.
  */
 import { hash } from "node:crypto";
 import { type Dispatch, limits, loadOutcome, TriadError, utf8Length } from "@triad/protocol";
@@ -114,9 +118,9 @@ export class StepInput implements OpenInput {
 
     // `triad replay` tries the new schema's transforms, but keeps the default values that the
     // original task got.
-    const past = JSON.parse(dependencies.findPastInput?.() ?? "null") as InputRecord | null;
-    const isReplay = past?.source === this.source;
-    return this.record(isReplay ? this.merge(past, parsed.value).changed : parsed.value);
+    const originalRecord = JSON.parse(dependencies.findPastInput?.() ?? "null") as InputRecord | null;
+    const isReplay = originalRecord?.source === this.source;
+    return this.recordValue(isReplay ? this.merge(originalRecord, parsed.value).changed : parsed.value);
   }
 
   private async readWithChangedSchema(last: InputRecord): Promise<unknown> {
@@ -125,7 +129,7 @@ export class StepInput implements OpenInput {
     // schema that reads the clock looks different in each process. And without a JSON Schema, no
     // change can be seen.
     const isSameCode = last.version !== undefined && last.version === dependencies.version;
-    const hasSchemaChanged = !isSameCode && (last.schema ?? this.digest) !== undefined;
+    const hasSchemaChanged = !isSameCode && (last.schema ?? this.schemaDigest) !== undefined;
     const mayStop = dispatch.undoes !== true;
 
     const parsed = await reparseInput(dispatch.input, schema, this.applyDiff(last.diff));
@@ -134,14 +138,14 @@ export class StepInput implements OpenInput {
         await this.stopAsInvalid(parsed.problem, true);
       const value = await this.restore(last.diff);
       // An undo saves nothing, so that it does not decide for a later retry of its task.
-      if (mayStop) await this.save(last.diff);
+      if (mayStop) await this.saveDiff(last.diff);
       return value;
     }
 
     // `changed` follows the new schema, and `kept` preserves the recorded values. `conflict` is the
     // path of a field in which they disagree, so that an operator has to choose.
     const { changed, kept, conflict } = this.merge(last, parsed.value);
-    if (conflict === undefined) return this.record(changed);
+    if (conflict === undefined) return this.recordValue(changed);
     if (!mayStop) return kept;
 
     const field = conflict.length === 0 ? "its input" : `the field "${conflict.join(".")}"`;
@@ -149,7 +153,7 @@ export class StepInput implements OpenInput {
     const answer = hasSchemaChanged
       ? await notes.stop({ reason, mayKeep: true, input: describeInputChange(kept, changed) })
       : "keep";
-    return this.record(answer === "keep" ? kept : changed);
+    return this.recordValue(answer === "keep" ? kept : changed);
   }
 
   /** Whether the schema demands a field that the recorded value does not have. */
@@ -158,23 +162,23 @@ export class StepInput implements OpenInput {
     return isPlainObject(recorded) && fields.some((field) => !Object.hasOwn(recorded, field));
   }
 
-  /** Returns the value as later starts will get it. */
-  private async record(value: unknown): Promise<unknown> {
+  /** Records a parsed value, and returns it as a replay will get it. */
+  private async recordValue(value: unknown): Promise<unknown> {
     const raw = readRawInput(this.parts.dispatch.input);
     const fullDiff = createDiff(value, raw);
     const diff =
       utf8Length(JSON.stringify(fullDiff)) <= DIFF_BYTES_MAX ? fullDiff : UNSTORABLE_DIFF;
     const stored = applyDiff(diff, raw);
-    await this.save(diff);
+    await this.saveDiff(diff);
     if (!hasUnstorableParts(diff)) return stored;
 
     this.warnOfUnstorable(listUnstorableFields(stored));
     return fillFrom(stored, value);
   }
 
-  private async save(diff: ValueDiff): Promise<void> {
+  private async saveDiff(diff: ValueDiff): Promise<void> {
     const { notes, dependencies } = this.parts;
-    const { source, digest: schema } = this;
+    const { source, schemaDigest: schema } = this;
     const names = describeInputSchema(this.parts.schema).nameDigests;
     const record: InputRecord = { source, schema, names, version: dependencies.version, diff };
     notes.deferParsed(JSON.stringify(record));
@@ -183,6 +187,10 @@ export class StepInput implements OpenInput {
     if (hasOwnValues(diff) && !notes.hasRecordedCalls) await notes.untilRecorded();
   }
 
+  /**
+   * Rebuilds a recorded value. The parts that could not be stored, such as instances of classes,
+   * are parsed again.
+   */
   private async restore(diff: ValueDiff): Promise<unknown> {
     const { dispatch, schema } = this.parts;
     const stored = this.applyDiff(diff);
@@ -206,7 +214,11 @@ export class StepInput implements OpenInput {
     if (dispatch.undoes === true || (await notes.stop(stop)) === "redo") throw error;
   }
 
-  /** @param isNew the step has no record of its input yet */
+  /**
+   * Catches a likely mistake: the previous agent has put data into its hand-off's `output`, but
+   * this agent's input has another value for that field.
+   * @param isNew the step has no record of its input yet
+   */
   private async checkHandoffOutput(isNew: boolean, readValue: () => unknown): Promise<void> {
     const { dispatch, schema, notes, dependencies } = this.parts;
     if (!isNew || notes.hasRecordedCalls || !needsHandoffInput(dispatch)) return;
@@ -246,12 +258,12 @@ export class StepInput implements OpenInput {
     return records.filter(({ source }) => source === this.source);
   }
 
-  private get digest(): string | undefined {
+  private get schemaDigest(): string | undefined {
     return describeInputSchema(this.parts.schema).digest;
   }
 
   private isOfThisSchema({ schema, version }: InputRecord): boolean {
-    const { digest } = this;
+    const { schemaDigest: digest } = this;
     return (
       schema === digest && (digest !== undefined || version === this.parts.dependencies.version)
     );
@@ -259,10 +271,10 @@ export class StepInput implements OpenInput {
 
   private merge({ diff, names }: InputRecord, parsed: unknown): ReturnType<typeof mergeInput> {
     const { dispatch, schema } = this.parts;
-    const earlier = new Set(names);
+    const recordedFieldDigests = new Set(names);
     return mergeInput(this.applyDiff(diff), parsed, readGivenInput(dispatch.input, schema), {
-      addsField: describeInputSchema(schema).nameDigests.some((name) => !earlier.has(name)),
-      hadField: (name) => earlier.has(digestName(name)),
+      addsField: describeInputSchema(schema).nameDigests.some((name) => !recordedFieldDigests.has(name)),
+      hadField: (name) => recordedFieldDigests.has(digestName(name)),
     });
   }
 

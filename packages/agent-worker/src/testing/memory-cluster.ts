@@ -34,17 +34,17 @@ import { ConversationMemory } from "../steps/conversation-memory.ts";
 import { KeptSteps } from "../steps/kept-steps.ts";
 import { type StartDependencies, type StepStart, startStep } from "./step-start.ts";
 
-/** What a start gets from the owner of the cluster. */
+/** The dependencies that the cluster's owner provides for each run of a step. */
 export type OwnDependencies = Omit<StartDependencies, "memory" | "effects" | "log">;
 
 export interface ClusterOwner {
-  /** Called for each start. */
+  /** Called for each run of a step, including replays. */
   dependencies(dispatch: Dispatch): OwnDependencies & { readonly team?: TeamDefinition };
   /** Gets each warning that a step logs. */
   warn(message: string): void;
   /** Changes a dispatch, or holds its step back with undefined. */
   dispatched?(dispatch: Dispatch): Dispatch | undefined;
-  /** Called when a start has ended. If it returns `false`, the leader is not told. */
+  /** Called when a run of a step has ended. If it returns `false`, the leader is not told. */
   ended?(dispatch: Dispatch, outcome: StepOutcome): boolean;
   /**
    * Gets each command of the worker before the leader does. It may change or answer it, or lose the
@@ -65,7 +65,7 @@ export interface ClusterOwner {
   readonly skipsChecks?: boolean;
 }
 
-interface Running {
+interface RunningStep {
   readonly dispatch: Dispatch;
   /** The short dispatch with which a step that was kept in memory resumes. */
   readonly changes: Dispatch | undefined;
@@ -82,8 +82,8 @@ export class MemoryCluster {
   private readonly memory: ConversationMemory;
   private readonly sink: StepSink;
 
-  /** By fence. */
-  private readonly running = new Map<number, Running>();
+  /** The key is the fence: the fencing token of the step's assignment. */
+  private readonly running = new Map<number, RunningStep>();
   /** By task and member. */
   private readonly suspendedSteps = new Map<string, StepStart>();
   private readonly lostFences = new Set<number>();
@@ -92,17 +92,17 @@ export class MemoryCluster {
    * must not count as a part of the mock's call.
    */
   private readonly runInRootContext = AsyncLocalStorage.snapshot();
-  private changed: PromiseWithResolvers<void> = Promise.withResolvers();
+  private nextChange: PromiseWithResolvers<void> = Promise.withResolvers();
   private failure: { readonly error: unknown } | undefined;
 
   /** @throws TriadError if a cluster would reject the team */
-  constructor(team: TeamDefinition, owner: ClusterOwner, declared: Partial<TeamManifest> = {}) {
+  constructor(team: TeamDefinition, owner: ClusterOwner, manifestOverrides: Partial<TeamManifest> = {}) {
     const manifest = manifests.get(team) ?? manifestOf(team);
     manifests.set(team, manifest);
     this.team = team;
     this.owner = owner;
     this.leader = new MemoryLeader(
-      { ...manifest, ...declared },
+      { ...manifest, ...manifestOverrides },
       {
         wallMs: () => owner.wallMs?.() ?? Date.now(),
         checksMessages: team.checksMessages === true && owner.skipsChecks !== true,
@@ -126,7 +126,7 @@ export class MemoryCluster {
       storesFacts: () => getDefaults(this.leader.state.team()).allowsLargeValues,
       metrics: { fencedWrites: () => undefined },
       soon: () => undefined,
-      log: this.logger((message) => owner.warn(message)),
+      log: this.createLogger((message) => owner.warn(message)),
       settled: (fence) => this.release(fence),
     });
   }
@@ -134,7 +134,7 @@ export class MemoryCluster {
   /** Resolves when no step runs, or when `isEnough` says so. @throws what `fail` got */
   async quiet(isEnough: () => boolean = () => false): Promise<void> {
     while (this.failure === undefined && this.running.size > 0 && !isEnough())
-      await this.changed.promise;
+      await this.nextChange.promise;
     if (this.failure !== undefined) throw this.failure.error;
   }
 
@@ -177,7 +177,7 @@ export class MemoryCluster {
       ...ownerDependencies,
       memory: this.memory,
       effects,
-      log: this.logger(warn),
+      log: this.createLogger(warn),
       overdueCalls: this.overdueCalls,
     };
     return startStep(team, dispatch, dependencies, kept);
@@ -203,14 +203,14 @@ export class MemoryCluster {
     const dispatch = owner.dispatched === undefined ? sent : owner.dispatched(sent);
     if (dispatch === undefined || this.failure !== undefined) return;
     const changes = owner.isStillKept && this.leader.buildDispatch(sent.task, sent.member, true);
-    const running: Running = {
+    const running: RunningStep = {
       dispatch: this.toWorkerDispatch(dispatch),
       changes: changes?.resumes && this.toWorkerDispatch(changes),
     };
     this.running.set(dispatch.fence, running);
     this.runInRootContext(
       queueMicrotask,
-      () => void this.perform(running).catch((error: unknown) => this.fail(error)),
+      () => void this.executeStep(running).catch((error: unknown) => this.fail(error)),
     );
   }
 
@@ -235,7 +235,7 @@ export class MemoryCluster {
     };
   }
 
-  private resumeOrStart({ dispatch, changes }: Running): StepStart {
+  private resumeOrStart({ dispatch, changes }: RunningStep): StepStart {
     const { owner } = this;
     const key = `${dispatch.task} ${dispatch.member}`;
     const cache = owner.isStillKept && new KeptSteps(1, () => 0);
@@ -249,7 +249,7 @@ export class MemoryCluster {
     return start;
   }
 
-  private async perform(running: Running): Promise<void> {
+  private async executeStep(running: RunningStep): Promise<void> {
     const { dispatch } = running;
     const { fence } = dispatch;
     if (!this.running.has(fence)) return;
@@ -270,12 +270,16 @@ export class MemoryCluster {
     else queueMicrotask(() => start.abort());
   }
 
+  /**
+   * Passes a worker's command to the leader. `intercept` may return another command (which has a
+   * `type`) or a result. If the step was lost, this never resolves, as if its worker had crashed.
+   */
   private async propose(command: Command): Promise<CommandResult> {
     const isWorkerAlive = (): boolean =>
       !("fence" in command && this.lostFences.has(command.fence));
     try {
-      const sent = (isWorkerAlive() ? await this.owner.intercept?.(command) : undefined) ?? command;
-      if (isWorkerAlive()) return "type" in sent ? this.leader.propose(this.inLogTime(sent)) : sent;
+      const commandOrResult = (isWorkerAlive() ? await this.owner.intercept?.(command) : undefined) ?? command;
+      if (isWorkerAlive()) return "type" in commandOrResult ? this.leader.propose(this.toLogTime(commandOrResult)) : commandOrResult;
     } catch (error) {
       this.fail(error);
     } finally {
@@ -284,8 +288,11 @@ export class MemoryCluster {
     return new Promise<never>(() => undefined);
   }
 
-  /** The worker has computed the length of a sleep until a date, and `retryUntil`, by its own clock. */
-  private inLogTime(command: Command): Command {
+  /**
+   * Converts the times in a command from the worker's real clock to the log's clock, which a test
+   * may have advanced. That concerns `retryUntil`, and the length of a sleep until a date.
+   */
+  private toLogTime(command: Command): Command {
     if (command.type === "EffectDone" && command.retryUntil !== undefined)
       return { ...command, retryUntil: command.retryUntil + this.aheadMs };
     if (
@@ -322,11 +329,11 @@ export class MemoryCluster {
   }
 
   private notifyChange(): void {
-    this.changed.resolve();
-    this.changed = Promise.withResolvers();
+    this.nextChange.resolve();
+    this.nextChange = Promise.withResolvers();
   }
 
-  private logger(warn: ClusterOwner["warn"]): pino.Logger {
+  private createLogger(warn: ClusterOwner["warn"]): pino.Logger {
     return pino(
       { level: "warn", base: null },
       { write: (line) => warn((JSON.parse(line) as { readonly msg?: string }).msg ?? line) },

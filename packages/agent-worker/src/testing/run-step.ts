@@ -36,8 +36,8 @@ import type { RoundRun, StepGiven, StepRun } from "./step-run.ts";
 import { questionText, TestCluster } from "./test-cluster.ts";
 import type { TestAdapters } from "./test-models.ts";
 
-/** The latest start of the step. */
-interface LatestStart {
+/** The latest run of the step, which may be a replay. */
+interface LatestRun {
   readonly dispatch: Dispatch;
   readonly begin: StepBegin;
   outcome: StepOutcome;
@@ -54,11 +54,11 @@ export async function runStepWith(
   if (definition === undefined)
     return {
       ...EMPTY_RUN,
-      ...describeOutcome(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)),
+      ...describeOutcome(createFailedOutcome("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)),
     };
   if (definition.isChat) {
     const message = `test the chat agent "${agent}" with \`testConversation\`; \`runStep\` is for an agent of \`defineAgent\``;
-    return { ...EMPTY_RUN, ...describeOutcome(failure("TRIAD_AGENT_UNKNOWN", message)) };
+    return { ...EMPTY_RUN, ...describeOutcome(createFailedOutcome("TRIAD_AGENT_UNKNOWN", message)) };
   }
   watchVolatileValues();
   const attempt = new Attempt(adapters, team, options, definition.instructed === "rounds");
@@ -67,14 +67,14 @@ export async function runStepWith(
   const { dispatch, begin, outcome } = await attempt.run();
   const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
   attempt.test.reportMocks();
-  const ended = {
+  const baseRun = {
     ...EMPTY_RUN,
     ...describeOutcome(validateHandoff(team, outcome), attempt.question),
   };
   const journal = effects.map((entry) => withWholeText(cluster, entry));
   const run: StepRun = {
     ...readHandoffInput(outcome, journal),
-    ...withRounds(ended, attempt.rounds),
+    ...withRounds(baseRun, attempt.rounds),
     ...attempt.seen,
     warnings: [...warnings],
     unusedMocks: mocks.unused,
@@ -83,34 +83,36 @@ export async function runStepWith(
     openEffects,
   };
   if (options.secondRun === false || effects.every(isInputNote)) return run;
-  // A call that has ended this attempt is made again only in the next one.
-  const second = await replayed(cluster, {
+  // Check that the step is deterministic, by replaying it from its records. `again` is removed,
+  // because a failed call is repeated only in the next attempt. The result is a string if the
+  // replay itself has found a problem.
+  const replayOutcome = await replayed(cluster, {
     ...dispatch,
     effects: effects.map(({ again: _, ...entry }) => entry),
     openEffects,
   });
-  const problem = typeof second === "string" ? second : differenceOf(outcome, second, begin);
+  const problem = typeof replayOutcome === "string" ? replayOutcome : differenceOf(outcome, replayOutcome, begin);
   return problem === undefined
     ? run
-    : { ...run, ...describeOutcome(failure("TRIAD_EFFECT_MISMATCH", problem)) };
+    : { ...run, ...describeOutcome(createFailedOutcome("TRIAD_EFFECT_MISMATCH", problem)) };
 }
 
 class Attempt {
   readonly test: TestCluster;
   readonly rounds: RoundRun[];
   private readonly options: StepGiven;
-  private readonly isInRounds: boolean;
-  private latestStart: LatestStart | undefined;
+  private readonly usesAgentLoop: boolean;
+  private latestRun: LatestRun | undefined;
   private isOver = false;
 
   constructor(
     adapters: TestAdapters,
     team: TeamDefinition,
     options: StepGiven,
-    isInRounds: boolean,
+    usesAgentLoop: boolean,
   ) {
     this.options = options;
-    this.isInRounds = isInRounds;
+    this.usesAgentLoop = usesAgentLoop;
     this.rounds = [...(options.after?.rounds ?? [])];
     this.test = new TestCluster(adapters, team, options, {
       isAlone: true,
@@ -126,26 +128,30 @@ class Attempt {
   }
 
   /**
-   * What the step did. A replay passes the same prompts and effects again, so only the last start
-   * of each step counts for those. But a replay asks no model and runs no tool again.
+   * What the step did. A replay passes the same prompts and effects again, so only the last run of
+   * each step counts for those. But a replay asks no model and runs no tool again.
    */
   get seen(): Pick<StepRun, "prompts" | "modelRequests" | "effects" | "toolCalls" | "deltas"> {
     const { starts } = this.test;
-    const lastStarts = starts.filter(
+    const lastRuns = starts.filter(
       ({ dispatch }, i) => starts[i + 1]?.dispatch.step !== dispatch.step,
     );
     return {
-      prompts: lastStarts.flatMap(({ prompts }) => prompts),
-      modelRequests: (this.isInRounds ? starts : lastStarts).flatMap(
+      prompts: lastRuns.flatMap(({ prompts }) => prompts),
+      modelRequests: (this.usesAgentLoop ? starts : lastRuns).flatMap(
         ({ modelRequests }) => modelRequests,
       ),
-      effects: lastStarts.flatMap(({ effects }) => effects),
+      effects: lastRuns.flatMap(({ effects }) => effects),
       toolCalls: starts.flatMap(({ toolCalls }) => toolCalls),
-      deltas: lastStarts.flatMap(({ deltas }) => deltas),
+      deltas: lastRuns.flatMap(({ deltas }) => deltas),
     };
   }
 
-  async run(): Promise<LatestStart> {
+  /**
+   * Gives the test's answers and skips sleeps, until the attempt ends or waits for something that
+   * the test does not provide.
+   */
+  async run(): Promise<LatestRun> {
     const { cluster } = this.test;
     const { leader } = cluster;
     const answers = [...(this.options.answers ?? [])];
@@ -164,8 +170,8 @@ class Attempt {
       )
         break;
     }
-    if (this.latestStart === undefined) throw new Error("the step has not started");
-    return this.latestStart;
+    if (this.latestRun === undefined) throw new Error("the step has not started");
+    return this.latestRun;
   }
 
   /**
@@ -191,9 +197,9 @@ class Attempt {
       events,
       ...joined,
       ...(runtimeContext && { runtimeContext: JSON.stringify(runtimeContext) }),
-      ensemble: this.isInRounds && joins !== undefined,
+      ensemble: this.usesAgentLoop && joins !== undefined,
     };
-    this.latestStart = {
+    this.latestRun = {
       dispatch,
       begin: { atMs: Date.now(), drawn: drawnSoFar() },
       outcome: { kind: "aborted", serviceMs: 0 },
@@ -202,11 +208,12 @@ class Attempt {
   }
 
   /**
-   * The leader must learn of a failure, because it marks the calls that the next attempt makes
-   * again.
+   * Returns whether the leader is told of the outcome. It must learn of a failure, because it marks
+   * the calls that the next attempt repeats. A final result is withheld, so that no further step
+   * begins.
    */
   private handleOutcome({ fence }: Dispatch, outcome: StepOutcome): boolean {
-    if (this.latestStart?.dispatch.fence === fence) this.latestStart.outcome = outcome;
+    if (this.latestRun?.dispatch.fence === fence) this.latestRun.outcome = outcome;
     // `goesOn` marks a step after which the same agent continues.
     if (outcome.kind === "finished" && outcome.goesOn !== undefined) {
       const { round = "", goesOn, facts, usage } = outcome;
@@ -261,7 +268,7 @@ function withRounds(run: StepRun, rounds: readonly RoundRun[]): StepRun {
   return { ...run, rounds, usage, facts: Object.assign({}, ...all.map(({ facts }) => facts)) };
 }
 
-function failure(code: ErrorCode, message: string): StepOutcome {
+function createFailedOutcome(code: ErrorCode, message: string): StepOutcome {
   return {
     kind: "failed",
     cause: "invalid",
@@ -281,13 +288,13 @@ function validateHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcom
   if (to !== undefined)
     return agents.some(({ name }) => name === to)
       ? outcome
-      : failure("TRIAD_HANDOFF_UNKNOWN_AGENT", `there is no agent "${to}" to hand off to`);
+      : createFailedOutcome("TRIAD_HANDOFF_UNKNOWN_AGENT", `there is no agent "${to}" to hand off to`);
   const unknown = Object.keys(requires).filter(
     (skill) => (requires[skill] ?? 0) > 0 && !skills.includes(skill),
   );
   return unknown.length === 0
     ? outcome
-    : failure("TRIAD_HANDOFF_NO_CANDIDATE", `no agent has all of: ${unknown.join(", ")}`);
+    : createFailedOutcome("TRIAD_HANDOFF_NO_CANDIDATE", `no agent has all of: ${unknown.join(", ")}`);
 }
 
 const EMPTY_RUN: Omit<StepRun, "outcome"> = {

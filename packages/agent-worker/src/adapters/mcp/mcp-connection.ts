@@ -61,12 +61,16 @@ export class McpConnection {
   private current: SessionHandle | undefined;
   /** All connections, also replaced ones, on which other requests may still wait for responses. */
   private readonly handles = new Set<SessionHandle>();
+  /** The session belongs to a whole conversation, so it is resumed after a lost connection. */
   private readonly outlastsStep: boolean;
   /** The id of the session that the next connection goes on with. */
   private sessionIdToResume: string | undefined;
   /** The id of the session that the server has last rejected. */
   private rejectedSessionId: string | undefined;
-  /** For a call that has outlived its step, and for the end of the session. */
+  /**
+   * The token of the latest request. It authorizes the requests that no running step makes: those
+   * of a call that has outlived its step, and the one that ends the session.
+   */
   private latestToken: ServerToken | undefined;
 
   constructor(server: ServerUrl | ServerCommand, label: string, outlastsStep = false) {
@@ -75,7 +79,9 @@ export class McpConnection {
     this.label = label;
   }
 
-  /** The conversation has this session, which another worker may have begun. */
+  /**
+   * Makes the next request resume the conversation's session, which another worker may have begun.
+   */
   goOnWith(id: string): void {
     if (!("url" in this.server) || id === this.sessionIdToResume) return;
     this.sessionIdToResume = id;
@@ -105,6 +111,9 @@ export class McpConnection {
         return result;
       } catch (error) {
         addStatusToError(error);
+        // Only a request that never arrived is sent again (rule M5). A rate limit, a request that
+        // was given up before it was sent (`NotAsked`), a lost session and the server's own errors
+        // are thrown, because a new connection would not help.
         if (error instanceof RateLimited)
           throw this.createError("it took no request", error, "ECONNREFUSED");
         const isFinal = error instanceof NotAsked || error instanceof SessionLost;
@@ -155,6 +164,7 @@ export class McpConnection {
   private async ensureConnected(sleep: Sleep | undefined): Promise<SessionHandle> {
     const { signal } = this.closing;
     for (let i = 0; ; i++) {
+      // `calls` is undefined once the session's transport has closed.
       const hasEnded = this.current?.ready !== undefined && this.calls === undefined;
       if (this.current === undefined || hasEnded) {
         this.current = this.connect();
@@ -169,7 +179,7 @@ export class McpConnection {
         this.handles.delete(handle);
         addStatusToError(error);
         const afterMs = sleep && neverArrived(error) ? BACKOFFS_MS[i] : undefined;
-        // Nothing was asked yet, whatever has become of the connection.
+        // The request has not been sent yet, so its outcome is known, whatever the error says.
         if (afterMs === undefined || signal.aborted)
           throw this.createError("there is no connection", error, "ECONNREFUSED");
         await sleep?.(afterMs, signal);
@@ -212,7 +222,10 @@ export class McpConnection {
     return problem;
   }
 
-  /** A command that fails does not come back by itself, so it is no service. */
+  /**
+   * The name under which the cluster tracks this server's outages. A local command has none,
+   * because it does not recover by itself, so no step should wait for it.
+   */
   private get service(): string | undefined {
     return "url" in this.server ? nameService(new URL(this.server.url).origin) : undefined;
   }

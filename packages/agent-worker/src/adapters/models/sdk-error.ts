@@ -25,7 +25,7 @@ export interface Endpoint {
   readonly keyVariable: string | undefined;
 }
 
-/** A shorter value may be an ordinary word. */
+/** Shorter secrets are not redacted from messages, because they may also be ordinary words. */
 const KEY_LENGTH_MIN = 8;
 /** Nested causes: a broken connection is three levels deep. */
 const CAUSES_MAX = 5;
@@ -53,30 +53,33 @@ export function asModelError(
   const cause = hasKey ? undefined : error;
   const errorText = APICallError.isInstance(error)
     ? readErrorText(error, endpoint)
-    : describeError(innerError(error));
+    : describeError(unwrapEventError(error));
   const keys = [...listKeys(endpoint), ...listSecrets(adapterTry.getStore()?.secrets)];
   const message = `${label}: ${keys.reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(errorText))}`;
-  const partial = isPartial ? { isPartial } : {};
+  const partialField = isPartial ? { isPartial } : {};
   const isRefusal = error instanceof EndpointRefusal;
+  // First case: an error without an HTTP response of its own, such as one inside a stream. It
+  // counts as transient unless its content says otherwise.
   if (!isRefusal && !APICallError.isInstance(error)) {
     const problem = findProblem(readStreamError(error));
-    const status =
+    const statusField =
       problem?.status === undefined
         ? mayHaveHappened(error)
           ? { status: null }
           : {}
         : { status: problem.status };
     // The provider's package has rejected the request before it was sent.
-    const unsupported = UnsupportedFunctionalityError.isInstance(error)
+    const unsupportedField = UnsupportedFunctionalityError.isInstance(error)
       ? { isUnsupported: true }
       : {};
     const failure = createModelError(
       message,
-      { ...status, ...unsupported, retryable: problem?.retryable ?? true, ...partial },
+      { ...statusField, ...unsupportedField, retryable: problem?.retryable ?? true, ...partialField },
       cause,
     );
     return attachProviderBody(failure, readWholeError(readStreamError(error)));
   }
+  // Second case: a failed HTTP request. Its status, headers and body decide about a retry.
   const headers = error.responseHeaders ?? {};
   const body = error.responseBody ?? "";
   const retryAfterMs = readRetryAfter(headers, Date.now(), body);
@@ -95,12 +98,12 @@ export function asModelError(
   };
   const failure = createModelError(
     message,
-    { status, retryable, ...extraDetails, ...partial },
+    { status, retryable, ...extraDetails, ...partialField },
     cause,
   );
   // After a 2xx status, the body may be the model's own text, which must not be read as an error.
-  const isAnswer = !isRefusal && hasSuccessStatus(error) && findResponseError(body) === undefined;
-  return attachProviderBody(failure, isAnswer ? "" : readWholeError(body));
+  const isModelOutput = !isRefusal && hasSuccessStatus(error) && findResponseError(body) === undefined;
+  return attachProviderBody(failure, isModelOutput ? "" : readWholeError(body));
 }
 
 /** The provider's content filter has rejected the prompt. */
@@ -109,11 +112,11 @@ const FILTERED = /"code"\s*:\s*"content_(?:filter|policy_violation)"/;
 /** The error object that the endpoint sent within a stream. The SDK may have wrapped it. */
 function readStreamError(error: unknown): unknown {
   if (error instanceof Error) return "data" in error ? error.data : undefined;
-  return innerError(error);
+  return unwrapEventError(error);
 }
 
 /** Some streams have the error in a field of their event. */
-function innerError(event: unknown): unknown {
+function unwrapEventError(event: unknown): unknown {
   const { message, error, response } = (event ?? {}) as {
     message?: unknown;
     error?: unknown;
@@ -122,7 +125,10 @@ function innerError(event: unknown): unknown {
   return message === undefined ? (response?.error ?? error ?? event) : event;
 }
 
-/** Providers of model objects read their keys from environment variables with these endings. */
+/**
+ * Lists the API keys to redact. The key of an author's model object is unknown, so every
+ * environment variable whose name suggests a secret is redacted for it.
+ */
 function listKeys({ apiKey, keyVariable }: Endpoint): readonly string[] {
   if (keyVariable !== undefined) return apiKey === undefined || apiKey === "" ? [] : [apiKey];
   return Object.entries(process.env).flatMap(([name, value = ""]) =>

@@ -8,11 +8,11 @@ export class CellError extends Error {
   override readonly name = "CellError";
 }
 
-type Converted = { readonly value: unknown } | { readonly advice: string };
+type ConversionResult = { readonly value: unknown } | { readonly advice: string };
 
 const SHOWN_LENGTH_MAX = 40;
 
-const CONVERTERS: Readonly<Record<string, (cell: string, schema: JsonSchema) => Converted>> = {
+const CONVERTERS: Readonly<Record<string, (cell: string, schema: JsonSchema) => ConversionResult>> = {
   string: toText,
   number: toNumber,
   integer: toNumber,
@@ -21,7 +21,12 @@ const CONVERTERS: Readonly<Record<string, (cell: string, schema: JsonSchema) => 
   object: toJson,
 };
 
-/** A cell stays a text if the field takes that, so that `007` keeps its zeros. @throws CellError */
+/**
+ * Tries the types in the order of CONVERTERS. Strings come first, so that `007` keeps its zeros if
+ * the field allows a string.
+ * @param branches the schemas that the field allows, such as the members of a union
+ * @throws CellError
+ */
 export function convertCell(cell: string, branches: readonly JsonSchema[], field: string): unknown {
   let advice: string | undefined;
   for (const [type, convert] of Object.entries(CONVERTERS)) {
@@ -33,11 +38,11 @@ export function convertCell(cell: string, branches: readonly JsonSchema[], field
   }
   if (advice === undefined) return cell;
 
-  const shown = cell.length > SHOWN_LENGTH_MAX ? `${cell.slice(0, SHOWN_LENGTH_MAX)}…` : cell;
-  throw new CellError(`${field}: the cell ${JSON.stringify(shown)} ${advice}`);
+  const preview = cell.length > SHOWN_LENGTH_MAX ? `${cell.slice(0, SHOWN_LENGTH_MAX)}…` : cell;
+  throw new CellError(`${field}: the cell ${JSON.stringify(preview)} ${advice}`);
 }
 
-function toText(cell: string, schema: JsonSchema): Converted {
+function toText(cell: string, schema: JsonSchema): ConversionResult {
   const choices = "const" in schema ? [schema.const] : schema.enum;
   if (Array.isArray(choices) && !choices.includes(cell))
     return { advice: `is none of ${choices.join(", ")}` };
@@ -59,36 +64,43 @@ function toText(cell: string, schema: JsonSchema): Converted {
   return { value: time === "" ? day : `${day}T${time}` };
 }
 
-/** Groups of three digits, and a fraction after the other one of point and comma. */
+/**
+ * A number with thousands separators, such as `1,234.5`, `1.234,5` or `1 234`. Captures the integer
+ * part, the separator and the fraction.
+ */
 const GROUPED = /^([1-9]\d{0,2}([.,'’\s])\d{3}(?:\2\d{3})*)(?:(?!\2)[.,](\d+))?$/;
+/**
+ * A number such as `1234,5` or `1.5e3`. Captures the integer part, the fraction and the exponent.
+ */
 const UNGROUPED = /^(\d*)(?:[.,](\d+))?(e[+-]?\d+)?$/i;
 
-function toNumber(cell: string): Converted {
+function toNumber(cell: string): ConversionResult {
   const [, sign = "", digits = ""] = /^([+−-]?)(.*)$/s.exec(cell) ?? [];
+  // In `1,234` or `1.234`, the separator may mark thousands or decimals, depending on the locale.
   if (/^[1-9]\d{0,2}[.,]\d{3}$/.test(digits)) {
     const [thousands, fraction] = [cell.replace(/[.,]/, ""), `${cell.replace(",", ".")}0`];
     return { advice: `can be read in two ways; write ${thousands} or ${fraction}` };
   }
 
   const [, grouped, , groupedFraction] = GROUPED.exec(digits) ?? [];
-  const [, whole = grouped, fraction = groupedFraction, exponent = ""] =
+  const [, integerPart = grouped, fraction = groupedFraction, exponent = ""] =
     grouped === undefined ? (UNGROUPED.exec(digits) ?? []) : [];
-  if (!whole && fraction === undefined) return { advice: "is no number like 1234.5" };
+  if (!integerPart && fraction === undefined) return { advice: "is no number like 1234.5" };
 
   const isNegative = sign !== "" && sign !== "+";
-  const text = `${isNegative ? "-" : ""}${whole?.replace(/\D/g, "") || 0}.${fraction ?? 0}${exponent}`;
+  const text = `${isNegative ? "-" : ""}${integerPart?.replace(/\D/g, "") || 0}.${fraction ?? 0}${exponent}`;
   const value = Number(text);
   // A spreadsheet saves a long id as 1.23457E+18, so no number of that size can be trusted.
   const losesDigits = Math.abs(value) > Number.MAX_SAFE_INTEGER || longNumberIn(text) !== undefined;
   return losesDigits ? { advice: "would lose digits as a number" } : { value };
 }
 
-function toBoolean(cell: string): Converted {
+function toBoolean(cell: string): ConversionResult {
   if (/^(?:true|yes|1)$/i.test(cell)) return { value: true };
   return /^(?:false|no|0)$/i.test(cell) ? { value: false } : { advice: "is not true or false" };
 }
 
-function toJson(cell: string, { type }: JsonSchema): Converted {
+function toJson(cell: string, { type }: JsonSchema): ConversionResult {
   const value = parsedJson(cell);
   if (typeof value === "object") return { value: readLongIntegers(cell, value).value };
   return { advice: `is no JSON like ${type === "array" ? '["a", "b"]' : '{ "a": 1 }'}` };

@@ -6,14 +6,21 @@
  */
 import { textToValue, valueToText } from "../results/stored-value.ts";
 
-/** Each node makes a value from the raw value at the same position. */
+/**
+ * An instruction that builds a part of the parsed value from the raw value at the same path. `same`
+ * takes the raw value as it is, `date` parses it, and `slice` takes a substring. The numbers in
+ * `object`, `array`, `set` and `map` are indexes of other nodes.
+ */
 type DiffNode =
   | readonly ["same"]
   /** A value that the raw input lacks, as `valueToText` writes it. */
   | readonly ["value", text: string]
   | readonly ["date"]
   | readonly ["slice", from: number, to: number]
-  /** Takes its raw value from `listLargeParts` instead. */
+  /**
+   * The schema has moved a large value, for example by renaming its field. `node` is applied to the
+   * entry `part` of `listLargeParts`, instead of the raw value at this path.
+   */
   | readonly ["moved", part: number, node: number]
   | readonly ["keys", names: readonly string[]]
   | readonly ["object", keys: number, fields: readonly number[]]
@@ -31,6 +38,7 @@ export const UNSTORABLE: unique symbol = Symbol("unstorable");
 
 export const UNSTORABLE_DIFF: ValueDiff = { nodes: [["unstorable"]], root: 0 };
 
+/** The index of the node `["same"]`, which is the first one that a DiffWriter creates. */
 const SAME = 0;
 const DEPTH_MAX = 500;
 /** From this length on, a string or an array is also looked for at other positions. */
@@ -106,7 +114,10 @@ const toPairs = (raw: unknown): unknown => (isPlainObject(raw) ? Object.entries(
 const isLarge = (value: unknown): value is string | readonly unknown[] =>
   (typeof value === "string" || Array.isArray(value)) && value.length >= LARGE_LENGTH;
 
-/** The order is a part of the stored format. */
+/**
+ * Lists the long strings and arrays of the raw input, breadth first. Stored diffs refer to them by
+ * index, so the order must never change.
+ */
 function listLargeParts(rawInput: unknown): readonly (string | readonly unknown[])[] {
   const all = [rawInput];
   for (const part of all)
@@ -115,7 +126,11 @@ function listLargeParts(rawInput: unknown): readonly (string | readonly unknown[
   return all.filter(isLarge);
 }
 
-/** An array is taken for one of the same length. A wrong guess only makes the diff longer. */
+/**
+ * The key by which a moved value is looked up: a string's content, or only an array's length.
+ * Matching the wrong array is safe, because the items are still compared. It only makes the diff
+ * longer.
+ */
 const identifyPart = (part: string | readonly unknown[]): string | number =>
   typeof part === "string" ? part : part.length;
 
@@ -171,7 +186,8 @@ class DiffWriter {
     }
     if (!STORED_CLASSES.some((one) => one.prototype === prototype)) return this.add(["unstorable"]);
 
-    // Other forms of a date may depend on the worker's time zone.
+    // Only a UTC date is derived from the raw text, because another worker may parse other formats
+    // in another time zone.
     const isUtc = typeof raw === "string" && /^\d{4}-\d\d-\d\d(?:T[\d:.]+Z)?$/.test(raw);
     const isRawDate = isUtc && value instanceof Date && value.getTime() === Date.parse(raw);
     return isRawDate ? this.add(["date"]) : this.addValue(value);

@@ -1,4 +1,8 @@
-/** Puts an agent's `toolApproval` and `toolsContext` into its tools. */
+/**
+ * Supports the AI SDK's agent settings `toolApproval` and `toolsContext`. The SDK sets them on the
+ * agent, while Triad's loop reads everything from the tool. So this file copies each tool, and adds
+ * its approval rule and its context.
+ */
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { checkBySchema, isSchema } from "../answer-schema.ts";
@@ -42,7 +46,7 @@ export function listApprovalProblems(rules: unknown, tools: Tools | undefined): 
 }
 
 export function applyToolSettings(tools: Tools, settings: SdkSettings): Tools {
-  // The check of the tools says what is wrong with any other value.
+  // An invalid value is returned unchanged, so that the validation of the tools reports it.
   if (typeof tools !== "object" || tools === null || Array.isArray(tools)) return tools;
   const entries = Object.entries(tools).map(([name, tool]) => {
     if (typeof tool?.execute !== "function") return [name, tool];
@@ -58,6 +62,10 @@ export function applyToolSettings(tools: Tools, settings: SdkSettings): Tools {
   return Object.fromEntries(entries);
 }
 
+/**
+ * Returns undefined if `toolApproval` has no rule for this tool. The setting is either one function
+ * for all tools, or an object with a status or a function for each tool.
+ */
 function createApprovalRule(
   toolName: string,
   tools: Tools,
@@ -69,18 +77,18 @@ function createApprovalRule(
   if (typeof rules !== "function" && toolRule === undefined) return undefined;
   const decide = (input: unknown, { toolCallId, messages, turn }: ApprovalCall): unknown => {
     const runtimeContext = { ...settings.runtimeContext, ...turn.runtimeContext };
-    const situation = { messages, runtimeContext, facts: turn.facts, user: turn.user };
+    const sharedArguments = { messages, runtimeContext, facts: turn.facts, user: turn.user };
     if (typeof rules === "function") {
       const dynamic = tools[toolName]?.type === "dynamic";
       return rules({
-        ...situation,
+        ...sharedArguments,
         tools,
         toolsContext,
         toolCall: { type: "tool-call", toolCallId, toolName, input, dynamic },
       });
     }
     return typeof toolRule === "function"
-      ? toolRule(input, { ...situation, toolCallId, toolContext: toolsContext[toolName] })
+      ? toolRule(input, { ...sharedArguments, toolCallId, toolContext: toolsContext[toolName] })
       : toolRule;
   };
   return async (input, call) => {
@@ -93,6 +101,10 @@ function createApprovalRule(
   };
 }
 
+/**
+ * Wraps a tool so that `description`, `needsApproval` and `execute` receive its entry of
+ * `toolsContext`.
+ */
 function addContext(
   name: string,
   originalTool: Tool & { readonly contextSchema?: unknown },
@@ -101,8 +113,8 @@ function addContext(
   if (context === undefined) return originalTool;
   const { contextSchema, ...tool } = originalTool;
   const { description, needsApproval } = tool;
-  // The options have fields that a copy would lose.
-  const extend = async (options: object): Promise<OfSdk> =>
+  // The options object is changed in place, because a copy would lose some of its fields.
+  const withContext = async (options: object): Promise<OfSdk> =>
     Object.assign(options, {
       context: await checkSetting(`\`toolsContext.${name}\``, context, contextSchema),
     });
@@ -112,26 +124,29 @@ function addContext(
       typeof description === "function" ? description({ context } as never) : description,
     needsApproval:
       typeof needsApproval === "function"
-        ? async (input, options) => needsApproval(input, (await extend(options)) as never)
+        ? async (input, options) => needsApproval(input, (await withContext(options)) as never)
         : needsApproval,
-    // The tool may yield its results.
+    // The wrapper is a generator, because the original tool may stream preliminary results.
     async *execute(input, options) {
-      const result = originalTool.execute(input, await extend(options));
+      const result = originalTool.execute(input, await withContext(options));
       yield* Symbol.asyncIterator in Object(result) ? (result as AsyncIterable<unknown>) : [result];
     },
   };
 }
 
-/** @throws TriadError TRIAD_STEP_INVALID */
+/**
+ * Validates a setting by its schema, if it has one, and returns the parsed value.
+ * @throws TriadError TRIAD_STEP_INVALID
+ */
 export async function checkSetting(
-  what: string,
+  settingName: string,
   value: unknown,
   schema: unknown,
 ): Promise<unknown> {
   if (schema === undefined) return value;
-  const checked = isSchema(schema)
+  const validation = isSchema(schema)
     ? await checkBySchema(value, schema)
     : { problem: "that is no Standard Schema" };
-  if ("value" in checked) return checked.value;
-  throw new TriadError("TRIAD_STEP_INVALID", `${what} does not fit its schema: ${checked.problem}`);
+  if ("value" in validation) return validation.value;
+  throw new TriadError("TRIAD_STEP_INVALID", `${settingName} does not fit its schema: ${validation.problem}`);
 }

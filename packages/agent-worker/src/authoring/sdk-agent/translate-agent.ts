@@ -10,16 +10,24 @@ import type { SdkOutput } from "./sdk-types.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** The SDK's callbacks that Triad runs in its `afterRound` hook. */
 const END_KEYS = ["onStepEnd", "onStepFinish", "onEnd", "onFinish"];
 const FUNCTION_KEYS = [...END_KEYS, "onStepStart", "prepareCall"];
+/** The settings that need a `prepareStep` hook. */
 const STEP_KEYS = [...FUNCTION_KEYS, "toolChoice", "activeTools", "runtimeContext", "toolsContext"];
-/** They need Triad's loop. */
+/**
+ * The settings that only Triad's built-in loop can apply. An agent with its own `step` can't have
+ * them.
+ */
 const LOOP_KEYS = [...STEP_KEYS, "toolApproval", "callOptionsSchema"];
 const SUPPORTED_SDK_KEYS = [...MODEL_KEYS, ...LOOP_KEYS, "id", "maxRetries", "telemetry"];
 
 const WRAP_MODEL = "use a middleware of `wrapLanguageModel`";
 const ON_FAILURE = "use `onError` of `client.streamChat`, or a webhook";
-/** The other keys of the SDK, without `experimental_`. */
+/**
+ * The SDK's unsupported settings, without the prefix `experimental_`, and the advice that their
+ * error message gives.
+ */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
   system: "use `instructions`",
   allowSystemInMessages: "use `instructions`, which may be a function of the facts",
@@ -57,7 +65,10 @@ function findReplacement(key: string): string | undefined {
   return Object.hasOwn(REPLACEMENTS, name) ? REPLACEMENTS[name] : undefined;
 }
 
-/** What is wrong with a field of Triad stays as it is, for the team's check. */
+/**
+ * Returns the agent with Triad's field names, and the problems of its SDK settings. Triad's own
+ * fields pass through unchecked, because `defineTeam` validates them afterwards.
+ */
 export function translateAgent(config: Fields): {
   readonly agent: Fields;
   readonly problems: readonly string[];
@@ -109,8 +120,8 @@ function listProblems(agent: SdkAgent): readonly string[] {
       ? `\`${key}\` must be a function`
       : [];
   });
-  const isFixed = typeof tools !== "function" && prepareCall === undefined;
-  return [...problems, ...listApprovalProblems(toolApproval, isFixed ? Object(tools) : undefined)];
+  const hasStaticTools = typeof tools !== "function" && prepareCall === undefined;
+  return [...problems, ...listApprovalProblems(toolApproval, hasStaticTools ? Object(tools) : undefined)];
 }
 
 const toSettingName = (key: string): string =>
@@ -144,9 +155,11 @@ function translateHooks(agent: SdkAgent): Fields {
 const isSdkOutput = (output: unknown): output is SdkOutput =>
   typeof Object(output).parseCompleteOutput === "function";
 
+/** Adapts an `Output` of the AI SDK to a Standard Schema. Plain text needs no schema. */
 function toAnswerSchema(output: SdkOutput): AnswerSchema<unknown> | undefined {
   if (output.name === "text") return undefined;
-  // The SDK has only a promise of it, which settles while the team loads.
+  // The SDK offers the JSON Schema only as a promise. That promise resolves while the team loads,
+  // before any step reads the schema.
   let jsonSchema: Record<string, unknown> | undefined;
   void output.responseFormat.then((format) => {
     jsonSchema = format?.schema;

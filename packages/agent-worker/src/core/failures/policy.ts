@@ -31,8 +31,9 @@ export interface Try {
   readonly failure?: Failure;
   /** The failure may be a rejection, whatever its kind. Some servers reject a picture with 500. */
   readonly mayBeRefusal?: boolean;
-  /** Users have seen some of the response. Only a new start of the step can take that text back. */
+  /** Users have seen some of the response. Only running the step again can take that text back. */
   readonly isShown?: boolean;
+  /** The result of the probe that followed this failure, if one was sent. */
   readonly control?: ProbeResult;
   /** The call's `waitedMs` at the time of this try. */
   readonly waitedMs: number;
@@ -46,7 +47,7 @@ export interface ModelState {
   /** The index of the reduction that drops old messages, if a summary could keep them instead. */
   readonly summarizableForm: number | undefined;
   readonly hasProbes: boolean;
-  /** The request's strikes (see fault.ts), including those from earlier starts of the step. */
+  /** The request's strikes (see fault.ts), including those from earlier runs of the step. */
   readonly strikes: number;
   readonly isBlamed: boolean;
   readonly isLarge: boolean;
@@ -101,7 +102,11 @@ const RETRY_AFTER_MS_MIN = 1_000;
 /** No step keeps its worker through a longer backoff. */
 const RETRY_AFTER_MS_MAX = 300_000;
 
-/** @param models the preferred one first, at least one */
+/**
+ * Chooses the action that loses the least. In order: accept a response, ask a model that has not
+ * been tried, continue without reducing the request, reduce it, wait, and only then fail.
+ * @param models the preferred one first, at least one
+ */
 export function decideNext<M extends ModelState>(
   models: readonly M[],
   call: CallState,
@@ -112,13 +117,13 @@ export function decideNext<M extends ModelState>(
   const untriedModel = [...models.slice(call.first), ...models].find(
     ({ tries }) => tries.length === 0,
   );
-  const moves = models.flatMap((model) => findMove(model, call) ?? []);
+  const moves = models.flatMap((model) => findImmediateAction(model, call) ?? []);
   const firstAwaited = models.findIndex(isAwaited);
   const mayReduceFor = (model: M): boolean =>
     firstAwaited < 0 || models.indexOf(model) <= firstAwaited;
   const move =
     moves.find(({ action }) => action === "accept") ??
-    (untriedModel && ask(untriedModel, "whole")) ?? // F1
+    (untriedModel && createAskDecision(untriedModel, "whole")) ?? // F1
     moves.find((one) => !leadsToReduction(one)) ??
     moves.find(({ model }) => mayReduceFor(model)); // F6
   return move ?? decideToWait(models, call) ?? decideToFail(models);
@@ -133,6 +138,10 @@ export function computeSharedBackoffMs(
   return Math.max(retryAfterMs, computeBackoffMs(pauses));
 }
 
+/**
+ * Whether the service may have objected to the request's content or size, so that a reduction could
+ * help.
+ */
 export function isRefusal({ failure, mayBeRefusal }: Try): boolean {
   return failure?.kind === "refused" || failure?.kind === "tooLong" || mayBeRefusal === true;
 }
@@ -149,13 +158,13 @@ function isCauseUnknown({ tries, hasProbes, waiting }: ModelState): boolean {
 }
 
 /**
- * A rejection comes at once and costs nothing, so the step keeps its worker while it finds the
- * cause.
+ * Whether the service has rejected either the request or the account. Such a failure comes at once
+ * and costs nothing, so the step keeps its worker while it finds the cause.
  */
-const isRejection = (one: Try): boolean => isRefusal(one) || one.failure?.kind === "denied";
+const isRefusedOrDenied = (one: Try): boolean => isRefusal(one) || one.failure?.kind === "denied";
 
 function leadsToReduction(move: Decision<ModelState>): boolean {
-  if (move.action === "control") return isRejection(move.model.tries.at(-1) as Try);
+  if (move.action === "control") return isRefusedOrDenied(move.model.tries.at(-1) as Try);
   return move.action === "ask" && move.form !== "whole";
 }
 
@@ -174,7 +183,7 @@ function mayComeBack(model: ModelState): boolean {
 
 const isAwaited = (model: ModelState): boolean => model.waiting === "allowed" && mayComeBack(model);
 
-const ask = <M>(model: M, form: RequestForm, afterMs = 0): Decision<M> => ({
+const createAskDecision = <M>(model: M, form: RequestForm, afterMs = 0): Decision<M> => ({
   action: "ask",
   model,
   form,
@@ -182,24 +191,24 @@ const ask = <M>(model: M, form: RequestForm, afterMs = 0): Decision<M> => ({
 });
 
 /** Returns the next action for one model, if there is one that needs no waiting. */
-function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
+function findImmediateAction<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
   const last = model.tries.at(-1);
-  if (last === undefined) return ask(model, "whole");
+  if (last === undefined) return createAskDecision(model, "whole");
   const { form, failure } = last;
   if (failure === undefined && form === "whole") return { action: "accept", model, form };
   if (failure?.kind === "tooLong" && model.canShorten) return { action: "shorten", model }; // F2
   let move: Decision<M> | undefined;
-  if (isCauseUnknown(model)) move = findMoveIfCauseUnknown(model, call);
-  else if (failure === undefined || isRefusal(last)) move = findMoveAfterRefusal(model);
-  const isDue =
+  if (isCauseUnknown(model)) move = decideIfCauseUnknown(model, call);
+  else if (failure === undefined || isRefusal(last)) move = decideAfterRefusal(model);
+  const isBackoffOver =
     failure?.kind === "away" &&
     call.waitedMs > last.waitedMs &&
     computeRestOfBackoff(model, call) === 0;
-  return move ?? (isDue ? ask(model, "whole") : undefined);
+  return move ?? (isBackoffOver ? createAskDecision(model, "whole") : undefined);
 }
 
 /** Sends probes and retries until the request can be blamed (rule F7 in this file's header). */
-function findMoveIfCauseUnknown<M extends ModelState>(
+function decideIfCauseUnknown<M extends ModelState>(
   model: M,
   call: CallState,
 ): Decision<M> | undefined {
@@ -207,16 +216,21 @@ function findMoveIfCauseUnknown<M extends ModelState>(
   const { control, failure } = last;
   // Only a rejection gets a probe at once. Most other failures are over after the first wait.
   if (control === undefined)
-    return isRejection(last) || call.isProbe ? { action: "control", model } : undefined;
+    return isRefusedOrDenied(last) || call.isProbe ? { action: "control", model } : undefined;
   if (control === "failed" || last.isShown === true) return undefined;
   if (needsSummary(model.strikes, failure) && model.canShorten) return { action: "shorten", model };
   if (isRequestsFault(model.strikes, failure, model.isLarge)) return { action: "blame", model };
-  return isRejection(last) && failure.isOverload !== true
-    ? ask(model, "whole", STRIKE_BACKOFF_MS)
+  return isRefusedOrDenied(last) && failure.isOverload !== true
+    ? createAskDecision(model, "whole", STRIKE_BACKOFF_MS)
     : undefined;
 }
 
-function findMoveAfterRefusal<M extends ModelState>(model: M): Decision<M> | undefined {
+/**
+ * Searches for the accepted version of the request that leaves out the least. It tries the first
+ * reduction, then the smallest request to see whether any reduction helps, and then those in
+ * between.
+ */
+function decideAfterRefusal<M extends ModelState>(model: M): Decision<M> | undefined {
   const { tries, reductionCount } = model;
   const refusals = tries.filter(isRefusal);
   const isRefused = (form: number): boolean => refusals.some((one) => one.form === form);
@@ -231,18 +245,18 @@ function findMoveAfterRefusal<M extends ModelState>(model: M): Decision<M> | und
   if (isAnswered(best)) {
     if (best === model.summarizableForm) return { action: "shorten", model }; // F2
     const isConfirmed = tries.at(-1)?.form === "whole"; // F4
-    return isConfirmed ? { action: "accept", model, form: best } : ask(model, "whole");
+    return isConfirmed ? { action: "accept", model, form: best } : createAskDecision(model, "whole");
   }
-  if (isAnswered(smallest)) return ask(model, best);
+  if (isAnswered(smallest)) return createAskDecision(model, best);
 
-  const mayBeChance = refusals[0]?.failure?.isCertain !== true;
-  const afterMs = mayBeChance ? REJECTION_BACKOFFS_MS[refusals.length - 1] : undefined;
+  const mayBeTransient = refusals[0]?.failure?.isCertain !== true;
+  const afterMs = mayBeTransient ? REJECTION_BACKOFFS_MS[refusals.length - 1] : undefined;
   const hasReduction = reductionCount > 0 && !isRefused(smallest); // F5
   const mustRepeat = afterMs !== undefined && (refusals.length === 1 || !hasReduction); // F3
-  if (mustRepeat) return ask(model, "whole", afterMs);
+  if (mustRepeat) return createAskDecision(model, "whole", afterMs);
   // The first reduction usually works. Trying it first saves paying for a response to the smallest
   // one.
-  return hasReduction ? ask(model, best === 0 ? 0 : smallest, afterMs) : undefined;
+  return hasReduction ? createAskDecision(model, best === 0 ? 0 : smallest, afterMs) : undefined;
 }
 
 /** Backs off or suspends the step while any model may come back (rule F6 in this file's header). */
@@ -253,11 +267,11 @@ function decideToWait<M extends ModelState>(
   const returning = models.filter(mayComeBack);
   // `withinMs` only serves to switch to a fallback model. If no fallback can help, the slow model
   // is asked again without that timeout.
-  const late = returning.find((model) => getLastFailure(model)?.kind === "late");
+  const slowModel = returning.find((model) => getLastFailure(model)?.kind === "late");
   const hasFallback = returning.some(
     (model) => getLastFailure(model)?.kind !== "late" && !lacksAccess(model),
   );
-  if (late !== undefined && !hasFallback) return ask(late, "whole");
+  if (slowModel !== undefined && !hasFallback) return createAskDecision(slowModel, "whole");
 
   const [soonest] = returning
     .filter((model) => isWorthBackoff(model, call))
@@ -307,15 +321,15 @@ function decideToFail<M extends ModelState>(models: readonly M[]): Decision<M> {
 }
 
 /**
- * Decides after a stream has broken off in front of the user. No other request is made in this
- * start of the step, and the next start begins with the next model.
+ * Decides after a stream has broken off in front of the user. The request is not sent again in this
+ * run of the step, and the next run begins with the next model.
  */
 function decideAfterShownText<M extends ModelState>(
   model: M,
   models: readonly M[],
   call: CallState,
 ): Decision<M> {
-  const probeDecision = isCauseUnknown(model) ? findMoveIfCauseUnknown(model, call) : undefined;
+  const probeDecision = isCauseUnknown(model) ? decideIfCauseUnknown(model, call) : undefined;
   if (probeDecision !== undefined) return probeDecision;
   if (isAwaited(model)) return { action: "suspend", model, awaited: models };
   const hasFallback = models.some(({ tries }) => tries.length === 0);

@@ -8,7 +8,10 @@ import { markMissing, markRun } from "../marks.ts";
 import type { CellForm } from "../section.ts";
 
 export const HIDDEN_ROW = "[hidden row]";
-/** From 1900 to 1904, where some workbooks begin to count. */
+/**
+ * Excel stores a date as a number of days since 1900, but some workbooks count from 1904. This is
+ * the difference.
+ */
 const DAYS_TO_1904 = 1_462;
 
 /** A line of CSV, without the empty cells at its end. */
@@ -16,7 +19,7 @@ export function writeRow(cells: readonly (string | undefined)[]): string {
   return stringify([cells.slice(0, cells.findLastIndex(Boolean) + 1)]);
 }
 
-/** @param column counted from 1 */
+/** Returns a column's letters: 1 is `A`, and 27 is `AA`. */
 export function nameColumn(column: number): string {
   if (!(column > 0)) return "";
   return nameColumn(Math.floor((column - 1) / 26)) + String.fromCharCode(65 + ((column - 1) % 26));
@@ -32,37 +35,38 @@ export function markHiddenColumns(first: number, last: number): string {
 interface SheetLayout {
   /** Ranges such as `C10:C12`. */
   readonly merged: readonly string[];
+  /** The ranges with conditional formats. These are not evaluated, so the model gets a warning. */
   readonly conditional: readonly string[];
   /** The texts of its headers and footers. */
   readonly margins: readonly string[];
 }
 
-const RANGES_NAMED = 30;
+const LISTED_RANGES_MAX = 30;
 
-const nameRanges = (ranges: readonly string[]): string =>
-  ranges.slice(0, RANGES_NAMED).join(", ") + (ranges.length > RANGES_NAMED ? ", and more" : "");
+const formatRanges = (ranges: readonly string[]): string =>
+  ranges.slice(0, LISTED_RANGES_MAX).join(", ") + (ranges.length > LISTED_RANGES_MAX ? ", and more" : "");
 
 export function describeLayout({ merged, conditional, margins }: SheetLayout): string[] {
   const headerAndFooter = margins.join(" ").replace(/\s+/g, " ").trim();
-  const warning = `${nameRanges(conditional)} may show another unit or colour, or be struck`;
+  const warning = `${formatRanges(conditional)} may show another unit or colour, or be struck`;
   return [
-    merged.length > 0 && `[merged cells: ${nameRanges(merged)}]`,
+    merged.length > 0 && `[merged cells: ${formatRanges(merged)}]`,
     headerAndFooter && `[header and footer: ${headerAndFooter}]`,
     conditional.length > 0 && markMissing("conditional formats", warning),
   ].flatMap((note) => note || []);
 }
 
 /** Excel shows 15 digits. Further ones are the noise of binary fractions. */
-const writePlain = (value: number): string =>
+const formatPlainNumber = (value: number): string =>
   String(Number.isInteger(value) ? value : Number(value.toPrecision(15)));
 
 /** Adds the exact value if the cell rounds or scales it, or shows its sign only by a colour. */
-export function addExactValue(shown: string, value: number): string {
-  const exact = writePlain(value);
-  if (shown === "") return markRun(exact, { isHidden: true });
+export function addExactValue(displayText: string, value: number): string {
+  const exact = formatPlainNumber(value);
+  if (displayText === "") return markRun(exact, { isHidden: true });
   const digits = exact.replace(/\D/g, "").replace(/^0+/, "");
-  const isExact = shown.replace(/\D/g, "").includes(digits) && (value >= 0 || /[-−(]/.test(shown));
-  return isExact ? shown : `${shown} (${exact})`;
+  const isExact = displayText.replace(/\D/g, "").includes(digits) && (value >= 0 || /[-−(]/.test(displayText));
+  return isExact ? displayText : `${displayText} (${exact})`;
 }
 
 export type WriteNumber = (value: number) => string;
@@ -73,15 +77,17 @@ export function compileFormat(
   form: CellForm,
   countsFrom1904 = false,
 ): WriteNumber {
-  if (/^(?:general|@|)$/i.test(pattern)) return writePlain;
+  // `General`, `@` (text) and an empty pattern don't format a number.
+  if (/^(?:general|@|)$/i.test(pattern)) return formatPlainNumber;
   if (!isValidFormat(pattern))
     return form === "plain"
-      ? writePlain
-      : (value) => `${writePlain(value)} ${markMissing("format", pattern)}`;
+      ? formatPlainNumber
+      : (value) => `${formatPlainNumber(value)} ${markMissing("format", pattern)}`;
   if (getFormatInfo(pattern).isDate)
     return compileDateFormat(pattern, form, countsFrom1904 ? DAYS_TO_1904 : 0);
-  if (form === "plain") return writePlain;
-  // The country of a currency must not change the decimal point from cell to cell.
+  if (form === "plain") return formatPlainNumber;
+  // Turns `[$€-407]` into `[$€]`. The locale code would otherwise change the decimal separator from
+  // cell to cell.
   const patternWithoutLocale = pattern.replace(/(\[\$[^\]-]+)-[^\]]*\]/g, "$1]");
   return (value) =>
     addExactValue(format(patternWithoutLocale, value, { nbsp: false }).trim(), value);
@@ -92,9 +98,12 @@ function compileDateFormat(pattern: string, form: CellForm, offsetDays: number):
   const seconds = /s\]?\.0/i.test(pattern) ? "ss.000" : "ss";
   const writeDuration: WriteNumber = (days) =>
     (days < 0 ? "-" : "") + format(`[h]:mm:${seconds}`, Math.abs(days));
+  // Brackets, as in `[h]:mm`, mark an elapsed time.
   if (/\[(?:h+|m+|s+)\]/i.test(pattern)) return writeDuration;
   const { year, month, day } = getFormatDateInfo(pattern);
   return (days) => {
+    // A value below one day is a time of day. One below a year counts as a duration, unless the
+    // pattern shows a month or a year.
     if (days < 0 && !(year || month || day)) return writeDuration(days);
     if (days >= 0 && days < 1) return format(`hh:mm:${seconds}`, days);
     const isDuration = !(year || month) && days < 366;

@@ -1,5 +1,11 @@
 /**
- * Reads DrawingML: the slides of PowerPoint, and the shapes, pictures and charts of Word and Excel.
+ * Converts DrawingML to text for a model: the slides of PowerPoint, and the shapes, pictures and
+ * charts of Word and Excel. What text can't show becomes a placeholder such as `[picture not
+ * shown]` (`markMissing`), so that the model knows of it.
+ *
+ * A `Part` is one XML file of the archive, and `part.follow` opens a file that it links to. `a:p`
+ * is a paragraph, `a:r` a run of formatted text, `a:t` its text, `a:fld` a field, `a:blip` an
+ * image, and `sp` a shape. The prefix `m:` marks a formula.
  */
 import { decodeSymbols, joinRuns, markLink, markMissing, markRun } from "../marks.ts";
 import { writeRow } from "./cells.ts";
@@ -11,6 +17,7 @@ import type { XmlElement } from "./xml.ts";
 
 /** `mc:Fallback` repeats the content before it for older programs. */
 const SKIPPED: ReadonlySet<string> = new Set(["mc:Fallback"]);
+/** How each numbering style writes 1, which tells `writeListNumber` the style. */
 const FIRST_NUMBERS = { alphaLc: "a", alphaUc: "A", romanLc: "i", romanUc: "I" };
 
 /** By text box: the last number of each level. */
@@ -24,6 +31,10 @@ export function readDrawing(part: Part): XmlElement {
   });
 }
 
+/**
+ * Returns the text of an element. Its children have been rendered already, and `element.text` has
+ * their joined text.
+ */
 export function renderDrawing(element: XmlElement, part: Part): string {
   const { name, text } = element;
   switch (name) {
@@ -74,7 +85,8 @@ function renderShape(shape: XmlElement, part: Part): string {
 
 function renderRun(run: XmlElement, part: Part): string {
   const format = run.child("a:rPr");
-  // The font for symbols holds only for their own range of characters.
+  // The symbol font (`a:sym`) applies only to the characters from U+F020 to U+F0FF. The others use
+  // the Latin font.
   const getFont = (name: string): string | undefined => format?.child(name)?.get("typeface");
   const decodedText = run.text.replace(/[\uf020-\uf0ff]+|[^\uf020-\uf0ff]+/g, (piece) =>
     decodeSymbols(piece, (piece >= "\uf020" && getFont("a:sym")) || getFont("a:latin")),
@@ -86,12 +98,17 @@ function renderRun(run: XmlElement, part: Part): string {
   return markLink(marked, part.getAddress(format?.child("a:hlinkClick")?.get("r:id")));
 }
 
+/**
+ * Advances the list counters of the paragraph's text box, and returns its indent and its number,
+ * such as `(a) `.
+ */
 function numberParagraph(paragraph: XmlElement): string {
   const box = paragraph.parent ?? paragraph;
   const format = paragraph.child("a:pPr");
   const level = Number(format?.get("lvl") ?? 0);
   const indent = "  ".repeat(level);
   const numbering = format?.child("a:buAutoNum");
+  // Deeper levels restart. A paragraph without a number also restarts its own level.
   const counts = listCounts.get(box)?.slice(0, numbering === undefined ? level : level + 1) ?? [];
   listCounts.set(box, counts);
   if (numbering === undefined) return indent;
@@ -100,9 +117,9 @@ function numberParagraph(paragraph: XmlElement): string {
   const type = numbering.get("type") ?? "";
   const [, first = "1"] =
     Object.entries(FIRST_NUMBERS).find(([kind]) => type.startsWith(kind)) ?? [];
-  const [before, after] = [
+  const [prefix, suffix] = [
     type.endsWith("ParenBoth") ? "(" : "",
     type.includes("Paren") ? ")" : ".",
   ];
-  return `${indent}${before}${writeListNumber(counts[level], first)}${after} `;
+  return `${indent}${prefix}${writeListNumber(counts[level], first)}${suffix} `;
 }

@@ -1,4 +1,11 @@
-/** Reads the texts, sheets and slides of LibreOffice. */
+/**
+ * Converts OpenDocument files (.odt, .ods and .odp) to text. Each sheet or slide becomes a
+ * `Section`, and tables become CSV. The `mark…` functions add markup, or a placeholder for what
+ * text can't show.
+ *
+ * The `CellForm` "shown" gives cells as the sheet displays them. "plain" gives bare values for
+ * programs, so comments and hints go into the sheet's notes instead.
+ */
 import { posix } from "node:path";
 import { joinRuns, markBox, markComment, markLink, markMissing, markRun } from "../marks.ts";
 import type { CellForm, Section } from "../section.ts";
@@ -23,9 +30,13 @@ const SKIPPED: ReadonlySet<string> = new Set([
   "text:page-number",
   "table:content-validations",
 ]);
+/** The parser drops the children of these elements once they are rendered, to save memory. */
 const FLATTENED: ReadonlySet<string> = new Set(["text:p", "table:table-row"]);
 const DESCRIPTIONS: ReadonlySet<string> = new Set(["svg:title", "svg:desc"]);
-/** A sheet ends with a million empty rows, written as one. */
+/**
+ * Limits the expansion of a repeated empty row. A sheet often ends with one that is repeated a
+ * million times.
+ */
 const EMPTY_ROWS_MAX = 1_024;
 
 export function readOpenDocument(parts: Parts, form: CellForm): readonly Section[] {
@@ -33,14 +44,17 @@ export function readOpenDocument(parts: Parts, form: CellForm): readonly Section
   reader.read("styles.xml");
   const { text } = reader.read("content.xml");
   if (reader.sections.length > 0) return reader.sections;
-  const margins = ["Header", "Footer"].flatMap((title) => {
+  const headersAndFooters = ["Header", "Footer"].flatMap((title) => {
     const texts = new Set(reader.pages.readMargins(title.toLowerCase()));
     return texts.size === 0 ? [] : { text: [`# ${title}`, ...texts].join("\n") };
   });
-  return [{ text }, ...margins];
+  return [{ text }, ...headersAndFooters];
 }
 
-/** Text stands right in a paragraph, and in the spans and fields within it. */
+/**
+ * Whether the characters inside this element are document text. That is so in paragraphs and
+ * headings, and in the spans and fields within them.
+ */
 function isInline({ name, parent }: XmlElement): boolean {
   if (name === "text:p" || name === "text:h") return true;
   return /^(?:text|loext):/.test(name) && parent !== undefined && isInline(parent);
@@ -60,7 +74,7 @@ class OpenReader {
   private readonly form: CellForm;
   private readonly styles = new OpenStyles();
   private readonly controls = new Map<string | undefined, XmlElement>();
-  /** Of the sheet that is being read. */
+  /** These three fields belong to the sheet that is being read. `addSheet` resets them. */
   private readonly notes: string[] = [];
   private readonly mergedRanges: string[] = [];
   private rowsRead = 0;
@@ -81,7 +95,10 @@ class OpenReader {
     });
   }
 
-  /** Drawings lie above the cells of a sheet. */
+  /**
+   * A drawing is anchored in a cell, but is not part of its value. So its text goes into the
+   * sheet's notes.
+   */
   private moveOutOfCells(element: XmlElement, text: string): string {
     const isOverlay =
       element.name.startsWith("draw:") ||
@@ -92,6 +109,10 @@ class OpenReader {
     return "";
   }
 
+  /**
+   * Called when an element closes, after its children. Returns its text, or "" if the element is
+   * only stored for later, such as a style.
+   */
   private render(element: XmlElement): string {
     const { name, text } = element;
     switch (name) {
@@ -178,7 +199,9 @@ class OpenReader {
     return `${text === "" && !isInText ? "" : this.styles.numberParagraph(paragraph)}${text}\n`;
   }
 
-  /** The first child is the content. Further ones are its substitutes. */
+  /**
+   * A frame's first child is its content. Further children are fallbacks, such as a preview image.
+   */
   private renderFrame(frame: XmlElement): string {
     const [content] = frame.children;
     if (content === undefined) return "";
@@ -238,21 +261,22 @@ class OpenReader {
     const displayText = cell.text.replace(comment, "").trim();
     const number =
       cell.get("calcext:value-type") === "error" ? undefined : cell.get("office:value");
-    const plain = number ?? cell.get("office:date-value") ?? displayText;
-    if (this.form === "plain") return plain;
+    const rawValue = number ?? cell.get("office:date-value") ?? displayText;
+    if (this.form === "plain") return rawValue;
     const isFormatted = number !== undefined && cell.child("text:p") !== undefined;
-    const full = isFormatted ? addExactValue(displayText, Number(number)) : plain;
-    // A number without a unit comes plain, because its separators depend on the country.
-    const text = /^-?(?!0\d)[\d.,]+$/.test(full) ? plain : full;
+    const formattedValue = isFormatted ? addExactValue(displayText, Number(number)) : rawValue;
+    // A number without a unit is given as its raw value, because its displayed separators depend on
+    // the locale.
+    const text = /^-?(?!0\d)[\d.,]+$/.test(formattedValue) ? rawValue : formattedValue;
     return this.styles.formatText(text, cell.get("table:style-name")) + comment;
   }
 
   private addSheet(table: XmlElement): string {
-    let last = 0;
+    let columnsRead = 0;
     for (const columns of table.findAll("table:table-column")) {
       if (isCollapsed(columns))
-        this.notes.push(markHiddenColumns(last + 1, last + countColumns(columns)));
-      last += countColumns(columns);
+        this.notes.push(markHiddenColumns(columnsRead + 1, columnsRead + countColumns(columns)));
+      columnsRead += countColumns(columns);
     }
     const isHidden = this.styles.find(table.get("table:style-name"), "table:display") === "false";
     const name = table.get("table:name") ?? "";
@@ -312,7 +336,7 @@ function readControl(control: XmlElement | undefined): string {
       control.get("form:current-state") === "checked" || control.isTrue("form:current-selected");
     return `${markBox(isTicked)} ${label ?? ""}`;
   }
-  const chosen = control?.children.find((option) => option.isTrue("form:current-selected"));
-  const value = control?.get("form:current-value") ?? chosen?.get("form:label") ?? label;
+  const selectedOption = control?.children.find((option) => option.isTrue("form:current-selected"));
+  const value = control?.get("form:current-value") ?? selectedOption?.get("form:label") ?? label;
   return value === undefined ? markMissing("field") : `[${value}]`;
 }

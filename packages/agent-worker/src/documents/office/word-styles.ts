@@ -1,4 +1,11 @@
-/** The formats and list numbers of Word, which text mostly gets through its styles. */
+/**
+ * Resolves the styles of a .docx file while it is converted to text. It marks the formats that
+ * change a text's meaning, and computes list numbers such as "2.1", which Word does not store.
+ *
+ * `w:rPr` has the properties of a run of text, and `w:pPr` those of a paragraph. A paragraph names
+ * a list (`w:num`) and a nesting level (`w:ilvl`). The list refers to a shared definition
+ * (`w:abstractNum`), and may override its levels (`w:lvl`).
+ */
 import { decodeSymbols, markRun } from "../marks.ts";
 import { countItem, writeListNumber } from "./list-numbers.ts";
 import type { Part } from "./part.ts";
@@ -6,6 +13,7 @@ import type { XmlElement } from "./xml.ts";
 
 type Index = ReadonlyMap<string | undefined, XmlElement>;
 
+/** How each number format writes 1, which tells `writeListNumber` the format. */
 const FIRST_NUMBERS: Readonly<Record<string, string>> = {
   lowerLetter: "a",
   upperLetter: "A",
@@ -15,7 +23,10 @@ const FIRST_NUMBERS: Readonly<Record<string, string>> = {
   none: "",
 };
 const RISES: Readonly<Record<string, number>> = { superscript: 1, subscript: -1 };
-/** In half points. Text that is moved by less has only been aligned. */
+/**
+ * The vertical offset, in half points, from which text counts as a superscript or a subscript.
+ * Smaller offsets only align it.
+ */
 const RISE_MIN = 5;
 
 export const readValue = (element: XmlElement | undefined, child: string): string | undefined =>
@@ -28,8 +39,12 @@ export class WordStyles {
   private readonly styles: Index;
   private readonly lists: Index;
   private readonly definitions: Index;
-  /** Lists of one definition count on together. */
+  /**
+   * The current number at each level. The key is a definition, because all its lists share their
+   * counters.
+   */
   private readonly counts = new Map<XmlElement, number[]>();
+  /** The `w:startOverride` elements that have restarted their list. Each one does so only once. */
   private readonly usedOverrides = new Set<XmlElement>();
 
   constructor(document: Part) {
@@ -39,12 +54,15 @@ export class WordStyles {
     this.definitions = numbering.index("w:abstractNum", "w:abstractNumId");
   }
 
-  /** @param text of this run */
+  /**
+   * Adds markup to a run's text. The run's own properties take precedence over its style, and that
+   * over its paragraph's style.
+   */
   formatText(text: string, run: XmlElement): string {
     const sources = [
       run,
-      ...this.listStyles(readValue(run.child("w:rPr"), "w:rStyle")),
-      ...this.listStyles(readValue(run.closest("w:p")?.child("w:pPr"), "w:pStyle")),
+      ...this.listStyleChain(readValue(run.child("w:rPr"), "w:rStyle")),
+      ...this.listStyleChain(readValue(run.closest("w:p")?.child("w:pPr"), "w:pStyle")),
     ].map((source) => source.child("w:rPr"));
     const find = (name: string): XmlElement | undefined =>
       sources.find((source) => source?.child(name))?.child(name);
@@ -59,7 +77,7 @@ export class WordStyles {
   /** Counts the paragraph. Returns its number or bullet, if it has one. */
   numberParagraph(paragraph: XmlElement): string {
     const style = readValue(paragraph.child("w:pPr"), "w:pStyle");
-    const sources = [paragraph, ...this.listStyles(style)].map((source) =>
+    const sources = [paragraph, ...this.listStyleChain(style)].map((source) =>
       source.child("w:pPr")?.child("w:numPr"),
     );
     const find = (name: string): string | undefined =>
@@ -81,12 +99,14 @@ export class WordStyles {
     const template = readValue(level, "w:lvlText") ?? "";
     if (readValue(level, "w:numFmt") === "bullet")
       return `${"  ".repeat(depth)}${decodeSymbols(template, level.find("w:rFonts")?.get("w:ascii"))} `;
+    // The template, such as `%1.%2)`, has a placeholder for each level. Legal numbering (`w:isLgl`)
+    // shows all levels as digits.
     const label = template.replace(/%(\d)/g, (_whole, place: string) => {
-      const outer = Number(place) - 1;
-      const kind = isOn(level.child("w:isLgl"))
+      const levelIndex = Number(place) - 1;
+      const numberFormat = isOn(level.child("w:isLgl"))
         ? ""
-        : readValue(levels.get(String(outer)), "w:numFmt");
-      return writeListNumber(counts[outer] ?? 1, FIRST_NUMBERS[kind ?? ""] ?? "1");
+        : readValue(levels.get(String(levelIndex)), "w:numFmt");
+      return writeListNumber(counts[levelIndex] ?? 1, FIRST_NUMBERS[numberFormat ?? ""] ?? "1");
     });
     return label && `${label} `;
   }
@@ -110,6 +130,8 @@ export class WordStyles {
     if (beginsAnew) this.usedOverrides.add(restart);
     const counts = previousCounts.slice(0, beginsAnew ? depth : undefined);
     countItem(counts, depth, getStart);
+    // `countItem` has reset all deeper levels. Restore those that, by their `w:lvlRestart`, don't
+    // restart after this level.
     previousCounts.forEach((count, level) => {
       const restartsBelow = Number(readValue(levels.get(String(level)), "w:lvlRestart") ?? level);
       if (level > depth && depth >= restartsBelow) counts[level] = count;
@@ -118,6 +140,10 @@ export class WordStyles {
     return counts;
   }
 
+  /**
+   * A definition with `w:numStyleLink` is only a reference to the one that has the same
+   * `w:styleLink`.
+   */
   private findDefinition(list: XmlElement | undefined): XmlElement | undefined {
     const definition = this.definitions.get(readValue(list, "w:abstractNumId"));
     const style = readValue(definition, "w:numStyleLink");
@@ -128,7 +154,7 @@ export class WordStyles {
   }
 
   /** The style, and those that it is based on. */
-  private listStyles(id: string | undefined): readonly XmlElement[] {
+  private listStyleChain(id: string | undefined): readonly XmlElement[] {
     const chain: XmlElement[] = [];
     let style = this.styles.get(id);
     while (style !== undefined && !chain.includes(style)) {

@@ -1,6 +1,10 @@
 /**
- * Reads a document of Word, with its tracked changes accepted. A paragraph becomes a line, and a
- * table becomes CSV. Anything unknown within a run leaves a mark.
+ * Converts a .docx file to text, with its tracked changes accepted. A paragraph becomes a line, and
+ * a table becomes CSV. An unknown element within a run becomes a placeholder (`markMissing`), so
+ * that the model knows that something is missing.
+ *
+ * A `Part` is one XML file of the archive. `w:p` is a paragraph, `w:r` a run of formatted text,
+ * `w:t` its text, and a name that ends in `Pr` holds properties.
  */
 import { decodeSymbols, joinRuns, markBox, markLink, markMissing, markRun } from "../marks.ts";
 import type { Section } from "../section.ts";
@@ -12,6 +16,7 @@ import type { XmlElement } from "./xml.ts";
 
 const TEXTS: ReadonlySet<string> = new Set(["w:t", "w:instrText", "a:t", "m:t"]);
 const SKIPPED: ReadonlySet<string> = new Set(["w:del", "w:moveFrom", "w:tabs", "mc:Fallback"]);
+/** The parser drops the children of these elements once they are rendered, to save memory. */
 const FLATTENED: ReadonlySet<string> = new Set(["w:p", "w:tr"]);
 const CHARACTER_ELEMENTS: ReadonlyMap<string, string> = new Map([
   ["w:br", "\n"],
@@ -20,7 +25,7 @@ const CHARACTER_ELEMENTS: ReadonlyMap<string, string> = new Map([
   ["w:ptab", "\t"],
   ["w:noBreakHyphen", "-"],
 ]);
-/** Parts of a run that say nothing. */
+/** The children of a run that have no content, and so need no placeholder. */
 const TEXTLESS_ELEMENT =
   /^w:(?:rPr|softHyphen|lastRenderedPageBreak|pgNum|\w*[sS]eparator|\w+Ref)$/;
 /** Fields that Word computes when it shows them, and whose result it does not save. */
@@ -30,9 +35,9 @@ export function readWord(parts: Parts, main: string): readonly Section[] {
   const document = new Part(parts, main);
   const reader = new WordReader(new WordStyles(document));
   const sections = [{ text: reader.read(document) }];
-  const switchedOff = findHiddenHeadersAndFooters(document, reader.pageSetups);
+  const hiddenPaths = findHiddenHeadersAndFooters(document, reader.pageSetups);
   const readPart = (path: string): string =>
-    markRun(reader.read(new Part(parts, path)), { isHidden: switchedOff.has(path) });
+    markRun(reader.read(new Part(parts, path)), { isHidden: hiddenPaths.has(path) });
   for (const title of ["Header", "Footer", "Footnotes", "Endnotes", "Comments"]) {
     const paths = [...parts.keys()].filter((path) =>
       new RegExp(`^word/${title}\\d*\\.xml$`, "i").test(path),
@@ -50,13 +55,13 @@ function findHiddenHeadersAndFooters(
 ): ReadonlySet<string> {
   const hasEven = isOn(document.followType("settings").read().find("w:evenAndOddHeaders"));
   const [referencedPaths, visiblePaths] = [new Set<string>(), new Set<string>()];
-  // A section inherits those that it does not name.
-  const current = new Map<string, XmlElement>();
+  // A section inherits the headers and footers that it does not set from the previous section.
+  const activeLinks = new Map<string, XmlElement>();
   for (const setup of pageSetups) {
     // Matches `w:headerReference` and `w:footerReference`.
     for (const link of setup.children.filter(({ name }) => name.endsWith("erReference")))
-      current.set(`${link.name} ${link.get("w:type")}`, link);
-    for (const link of current.values()) {
+      activeLinks.set(`${link.name} ${link.get("w:type")}`, link);
+    for (const link of activeLinks.values()) {
       const { path } = document.follow(link.get("r:id"));
       const type = link.get("w:type");
       const isShown =
@@ -74,7 +79,7 @@ class WordReader {
   private readonly styles: WordStyles;
   /** By kind and id: the numbers of footnotes, endnotes and comments, in the order of the text. */
   private readonly notes = new Map<string, Map<string | undefined, number>>();
-  /** Those that have begun and not ended. */
+  /** The stack of fields, such as hyperlinks or page references, that have begun and not ended. */
   private openFields: { code: string; hasResult: boolean }[] = [];
 
   constructor(styles: WordStyles) {
@@ -151,14 +156,16 @@ class WordReader {
         CHARACTER_ELEMENTS.get(name) ??
         (name.startsWith("w:") ? text : renderDrawing(element, part))
       );
-    const sign = CHARACTER_ELEMENTS.get(name);
-    if (sign !== undefined) return this.styles.formatText(sign, parent);
+    const character = CHARACTER_ELEMENTS.get(name);
+    if (character !== undefined) return this.styles.formatText(character, parent);
     return text !== "" || TEXTLESS_ELEMENT.test(name) ? text : markMissing("element", name);
   }
 
   private renderParagraph(paragraph: XmlElement): string {
-    const end = paragraph.child("w:pPr")?.child("w:rPr");
-    const isRemoved = paragraph.text === "" && (end?.child("w:del") ?? end?.child("w:moveFrom"));
+    // A tracked deletion of a whole paragraph is stored on its paragraph mark. Such a paragraph
+    // must not use up a list number.
+    const paragraphMark = paragraph.child("w:pPr")?.child("w:rPr");
+    const isRemoved = paragraph.text === "" && (paragraphMark?.child("w:del") ?? paragraphMark?.child("w:moveFrom"));
     return isRemoved
       ? ""
       : `${this.styles.numberParagraph(paragraph)}${joinRuns(paragraph.text)}\n`;
@@ -190,8 +197,8 @@ class WordReader {
 }
 
 function readSymbol(symbol: XmlElement): string {
-  const sign = String.fromCharCode(Number.parseInt(symbol.get("w:char") ?? "fffd", 16));
-  return decodeSymbols(sign, symbol.get("w:font"));
+  const character = String.fromCharCode(Number.parseInt(symbol.get("w:char") ?? "fffd", 16));
+  return decodeSymbols(character, symbol.get("w:font"));
 }
 
 /** What a field adds to its result. */
@@ -205,8 +212,8 @@ function readFormField(field: XmlElement): string {
   const box = field.find("w:checkBox");
   if (box !== undefined) return markBox(isOn(box.child("w:checked") ?? box.child("w:default")));
   const list = field.find("w:ddList");
-  const chosen = Number(readValue(list, "w:result") ?? readValue(list, "w:default") ?? 0);
-  return list?.findAll("w:listEntry")[chosen]?.get("w:val") ?? "";
+  const selectedIndex = Number(readValue(list, "w:result") ?? readValue(list, "w:default") ?? 0);
+  return list?.findAll("w:listEntry")[selectedIndex]?.get("w:val") ?? "";
 }
 
 /** A merged cell has its text in its first column. */

@@ -1,8 +1,14 @@
-/** What lies on top of a page of a PDF: the values of a form, comments, stamps and links. Pure. */
+/**
+ * Converts the annotations of a PDF page to text: form values, comments, stamps and links. They are
+ * stored apart from the page's text, so a filled form would otherwise look empty. Pure.
+ */
 import { markBox, markComment, markMissing } from "../marks.ts";
 import type { Box } from "./graphics.ts";
 
-/** As PDF.js gives it. */
+/**
+ * An annotation as PDF.js returns it. The subtype `Widget` is a form field, `FreeText` a text box,
+ * and `Text` a sticky note.
+ */
 export interface Annotation {
   readonly subtype: string;
   readonly rect: Box;
@@ -14,7 +20,7 @@ export interface Annotation {
   readonly exportValue?: string;
   readonly buttonValue?: string;
   readonly options?: readonly { readonly exportValue: string; readonly displayValue: string }[];
-  /** What its saved appearance shows. */
+  /** The lines that a viewer displays, which may be a formatted version of `fieldValue`. */
   readonly textContent?: readonly string[];
   readonly contentsObj?: { readonly str: string };
   readonly titleObj?: { readonly str: string };
@@ -22,7 +28,10 @@ export interface Annotation {
   readonly url?: string;
 }
 
-/** The text that stands at its place on the page. */
+/**
+ * Returns the text of a form field or a text box, which is laid out at its position on the page.
+ * Undefined for other annotations.
+ */
 export function readPlacedText(annotation: Annotation): string | undefined {
   const { subtype, fieldType, fieldValue, options = [], textContent = [] } = annotation;
   if (subtype === "FreeText") return annotation.contentsObj?.str || textContent.join(" ");
@@ -39,12 +48,15 @@ export function readPlacedText(annotation: Annotation): string | undefined {
     .map((one) => options.find(({ exportValue }) => exportValue === one)?.displayValue ?? one)
     .join(", ");
   // A field may show its number with a unit.
-  const shown = textContent.join(" ").trim();
-  const isFormatted = /^-?[\d.]+$/.test(value) && shown !== "" && shown !== value;
-  return isFormatted ? `[${shown} (${value})]` : `[${value || shown}]`;
+  const displayText = textContent.join(" ").trim();
+  const isFormatted = /^-?[\d.]+$/.test(value) && displayText !== "" && displayText !== value;
+  return isFormatted ? `[${displayText} (${value})]` : `[${value || displayText}]`;
 }
 
-/** The note that follows the page. */
+/**
+ * Returns the note that is listed after the page's text for a link, a comment or another markup.
+ * Undefined if the annotation needs none.
+ */
 export function describeAnnotation({
   subtype,
   url,

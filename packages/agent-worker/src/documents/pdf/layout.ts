@@ -1,7 +1,14 @@
-/** Sets the pieces of a page's text into lines, with spaces that keep its columns. Pure. */
+/**
+ * Lays out a PDF page as plain text, like `pdftotext -layout`. A PDF has only pieces of text with
+ * coordinates. This file groups them into lines, and pads them with spaces, so that a model can
+ * still see the columns of a table. Pure.
+ */
 import { joinRuns, markRun } from "../marks.ts";
 
-/** In points. `x` grows along its line, and `y` upwards. */
+/**
+ * A piece of text with its position and font size, in points. `x` grows along its line, and `y`
+ * upwards.
+ */
 export interface Piece {
   readonly text: string;
   readonly x: number;
@@ -17,10 +24,19 @@ interface Cell {
   text: string;
 }
 
-/** These are shares of the font's size. */
+/**
+ * This threshold and the next five are fractions of the font size. A wider gap than this is a
+ * space.
+ */
 const WORD_GAP = 0.12;
+/** A wider gap begins a new cell. */
 const COLUMN_GAP = 0.9;
+/** The largest vertical distance between the pieces of one line. */
 const SAME_LINE = 0.6;
+/**
+ * A piece is a superscript or a subscript if it is this far from the baseline, and smaller than
+ * SCRIPT_SIZE. Larger text needs four times the distance.
+ */
 const SCRIPT_RISE = 0.07;
 const SCRIPT_SIZE = 0.9;
 const CHARACTER_WIDTH = { least: 0.3, most: 0.55 };
@@ -41,14 +57,14 @@ function splitProseColumns(pieces: readonly Piece[]): readonly Piece[][] {
   // A jump far up the page begins a new column.
   const runs: Piece[][] = [];
   for (const [i, piece] of pieces.entries()) {
-    const before = pieces[i - 1];
-    if (before === undefined || piece.y - before.y > PROSE.lines * piece.size) runs.push([]);
+    const previousPiece = pieces[i - 1];
+    if (previousPiece === undefined || piece.y - previousPiece.y > PROSE.lines * piece.size) runs.push([]);
     runs.at(-1)?.push(piece);
   }
   const blocks: Piece[][][] = [];
   for (const [i, run] of runs.entries()) {
-    const before = runs[i - 1];
-    if (before === undefined || (isProse(before) && isProse(run))) blocks.push([]);
+    const previousRun = runs[i - 1];
+    if (previousRun === undefined || (isProse(previousRun) && isProse(run))) blocks.push([]);
     blocks.at(-1)?.push(run);
   }
   return blocks.map((block) => block.flat());
@@ -66,9 +82,10 @@ function groupLines(pieces: readonly Piece[]): readonly Piece[][] {
   let largest: Piece | undefined;
   for (const piece of pieces.toSorted((a, b) => b.y - a.y)) {
     const sizes = [piece.size, largest?.size ?? 0];
-    // A huge letter must not gather the lines beside it.
-    const reach = Math.min(SAME_LINE * Math.max(...sizes), ...sizes);
-    if (largest === undefined || largest.y - piece.y > reach) {
+    // The smaller font size caps the tolerance, so that a drop cap does not merge the lines beside
+    // it.
+    const tolerance = Math.min(SAME_LINE * Math.max(...sizes), ...sizes);
+    if (largest === undefined || largest.y - piece.y > tolerance) {
       lines.push([]);
       largest = piece;
     } else if (piece.size > largest.size) largest = piece;
@@ -80,10 +97,10 @@ function groupLines(pieces: readonly Piece[]): readonly Piece[][] {
 function joinCells(line: readonly Piece[]): readonly Cell[] {
   const groups: Piece[][] = [];
   for (const piece of line) {
-    const before = groups.at(-1)?.at(-1);
+    const previousPiece = groups.at(-1)?.at(-1);
     // Some programs make text bold by printing it twice.
-    if (before?.text === piece.text && piece.x - before.x < piece.size / 10) continue;
-    if (before === undefined || Math.abs(measureGap(before, piece)) > COLUMN_GAP) groups.push([]);
+    if (previousPiece?.text === piece.text && piece.x - previousPiece.x < piece.size / 10) continue;
+    if (previousPiece === undefined || Math.abs(measureGap(previousPiece, piece)) > COLUMN_GAP) groups.push([]);
     groups.at(-1)?.push(piece);
   }
   return groups.map(joinPieces);
@@ -97,14 +114,14 @@ function joinPieces(pieces: readonly Piece[]): Cell {
   const hasRightToLeft = pieces.some(({ isRightToLeft }) => isRightToLeft);
   const runs: string[] = [];
   for (const [i, piece] of pieces.entries()) {
-    const before = pieces[i - 1];
-    const gap = before !== undefined && measureGap(before, piece) > WORD_GAP ? " " : "";
+    const previousPiece = pieces[i - 1];
+    const gap = previousPiece !== undefined && measureGap(previousPiece, piece) > WORD_GAP ? " " : "";
     const rise = (piece.y - base.y) / base.size;
     const isScript =
       Math.abs(rise) > (piece.size < SCRIPT_SIZE * base.size ? SCRIPT_RISE : 4 * SCRIPT_RISE);
     const text = isScript ? markRun(piece.text, { rise }) : piece.text;
     // Numbers and Latin words keep their order within Arabic or Hebrew.
-    if (piece.isRightToLeft || before?.isRightToLeft) runs.push(gap, text);
+    if (piece.isRightToLeft || previousPiece?.isRightToLeft) runs.push(gap, text);
     else runs.push((runs.pop() ?? "") + gap + text);
   }
   return {
@@ -115,15 +132,18 @@ function joinPieces(pieces: readonly Piece[]): Cell {
 
 function layOutBlock(pieces: readonly Piece[]): string {
   const lines = groupLines(pieces).map(joinCells);
-  const left = pieces.reduce((least, { x }) => Math.min(least, x), Number.POSITIVE_INFINITY);
+  const leftEdge = pieces.reduce((least, { x }) => Math.min(least, x), Number.POSITIVE_INFINITY);
   const characterWidth = chooseCharacterWidth(lines, findMedian(pieces.map(({ size }) => size)));
   const addCell = (line: string, { x, text }: Cell): string =>
-    (line && `${line}  `).padEnd(Math.min(INDENT_MAX, Math.round((x - left) / characterWidth))) +
+    (line && `${line}  `).padEnd(Math.min(INDENT_MAX, Math.round((x - leftEdge) / characterWidth))) +
     text;
   return lines.map((cells) => cells.reduce(addCell, "")).join("\n");
 }
 
-/** So small that no cell pushes the next one out of its column. */
+/**
+ * Chooses how many points one character of the output stands for. The scale is fine enough, within
+ * limits, that no cell pushes the next one out of its column.
+ */
 function chooseCharacterWidth(lines: readonly (readonly Cell[])[], fontSize: number): number {
   let width = CHARACTER_WIDTH.most * fontSize;
   for (const cells of lines) {

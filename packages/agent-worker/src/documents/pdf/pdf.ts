@@ -1,4 +1,8 @@
-/** Reads the pages of a PDF with PDF.js. */
+/**
+ * Converts each page of a PDF to text with PDF.js. It also reads the page's drawing operations (its
+ * graphics), because only those show pictures, struck text and symbol fonts. A note tells the model
+ * of whatever the text lacks.
+ */
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -16,10 +20,16 @@ import {
 import { layOut, type Piece } from "./layout.ts";
 import { decodeFont } from "./symbols.ts";
 
-/** Graphics take much longer than text. Within these limits, they leave time for all of it. */
+/**
+ * Reading graphics is much slower than reading text. Beyond these limits, graphics are skipped, so
+ * that there is time for the text of all pages.
+ */
 const GRAPHICS = { pagesMax: 50, pixelsMax: 30_000_000, processorMsMax: 6_000 };
 const FIELD_FONT_SIZE = 10;
-/** What a font without a table of its characters gives. */
+/**
+ * Control, private-use and replacement characters, which come from a font without a Unicode
+ * mapping.
+ */
 const UNKNOWN_CHARACTER = /[\p{Cc}\p{Co}\ufffd]/gu;
 
 export async function readPdf(bytes: Uint8Array): Promise<readonly Section[]> {
@@ -79,7 +89,10 @@ function findPdfData(folder: string): string {
   return join(dirname(createRequire(import.meta.url).resolve("pdfjs-dist/package.json")), folder);
 }
 
-/** An estimate. The header of a picture is never compressed. */
+/**
+ * Estimates the pixels of all pictures without decoding them. Their headers are never compressed,
+ * so the raw bytes can be searched. Summing (width² + height²) / 2 avoids having to pair the sides.
+ */
 function countPixels(bytes: Uint8Array): number {
   const sides = Buffer.from(bytes)
     .toString("latin1")
@@ -102,6 +115,7 @@ async function readPage(
   for (const annotation of annotations) {
     const text = readPlacedText(annotation)?.replace(/[\r\n]+/g, " / ");
     const [left, bottom, right, top] = annotation.rect;
+    // Estimate the baseline: the middle of a one-line field, or the first line of a taller one.
     const y = Math.max((bottom + top) / 2, top - 1.2 * FIELD_FONT_SIZE) - FIELD_FONT_SIZE / 3;
     if (text)
       pieces.push({ text, x: left, y, width: right - left, size: FIELD_FONT_SIZE, degrees: 0 });
@@ -124,19 +138,25 @@ type TextItem = Extract<
   { str: string }
 >;
 
-/** A font is known once the graphics of a page that uses it have been read. */
+/**
+ * Translates the characters of symbol fonts. PDF.js knows a font's name only after it has read the
+ * graphics of a page that uses it.
+ */
 function decodeItem(item: TextItem, { commonObjs }: PdfPage, { widths }: Graphics): TextItem {
   const font = commonObjs.has(item.fontName) ? commonObjs.get(item.fontName) : undefined;
   const measure = (character: string) => widths.get(`${item.fontName} ${character}`);
   return { ...item, str: decodeFont(item.str, font?.name ?? "", measure) };
 }
 
-/** Turns the page so that the item runs from left to right. */
+/**
+ * Rotates an item's coordinates so that it runs from left to right. The items of each angle are
+ * laid out separately.
+ */
 function placeText(item: TextItem, graphics: Graphics): Piece & { readonly degrees: number } {
   const [a, b, c, d, x, y] = item.transform;
   const isVertical = item.dir === "ttb";
   const exactDegrees = (Math.atan2(b, a) * 180) / Math.PI - (isVertical ? 90 : 0);
-  // The lines of a scan are a little askew.
+  // Round to 15 degrees, because the lines of a scan are slightly skewed.
   const degrees = (Math.round(exactDegrees / 15) * 15 + 360) % 360;
   const [cos, sin] = [Math.cos((degrees * Math.PI) / 180), Math.sin((degrees * Math.PI) / 180)];
   const piece = {

@@ -1,8 +1,11 @@
 /**
- * Makes the calls of a step that have no recorded outcome, or that must be repeated. For each try,
- * it records the intent, runs the code, and decides whether to retry. Then it passes the last
- * outcome to call-results.ts. For a question, a sleep or a subagent, it waits for the cluster
- * instead.
+ * Makes the calls of a step that have no recorded outcome, or that must be repeated. Each try first
+ * writes an intent to the log, as in write-ahead logging, so that a replay after a crash knows that
+ * the call may have happened. Then it runs the code, and decides whether to retry. The last outcome
+ * goes to call-results.ts. For a question, a sleep or a subagent, it waits for the cluster instead.
+ *
+ * `StepStart` is the state of the current run of the step. Once that run is over, calls return
+ * `never()`, a promise that stays pending, so that none of the step's code continues.
  */
 import type { CommandResult } from "@triad/protocol";
 import type { KeyNote } from "@triad/protocol/internal";
@@ -51,6 +54,7 @@ export interface PendingCall {
 interface CallProgress {
   /** The call's record. For a new call, it is undefined until the first try begins. */
   ref: RecordRef | undefined;
+  /** Links the next intent to this call's failed tries, or to the failed call that it repeats. */
   earlier: Intent["earlier"];
   /** The cluster may reply to the next intent by asking a person whether the call has happened. */
   mayAsk: boolean;
@@ -75,21 +79,24 @@ export class CallMaker {
   /** Why failed effects got no default retries, by the numbers of their records. */
   readonly missingRetries: Map<number, string> = new Map();
   private readonly retries: CallRetries;
-  private readonly start: StepStart;
+  private readonly stepRun: StepStart;
   private readonly results: CallResults;
   private readonly journal: StepJournal;
-  private timeToAsk: Promise<void> | undefined;
+  private sharedIdleWait: Promise<void> | undefined;
 
-  constructor(start: StepStart, results: CallResults, journal: StepJournal) {
-    this.start = start;
+  constructor(stepRun: StepStart, results: CallResults, journal: StepJournal) {
+    this.stepRun = stepRun;
     this.results = results;
     this.journal = journal;
-    this.retries = new CallRetries(start.ports);
+    this.retries = new CallRetries(stepRun.ports);
   }
 
-  /** @param record what an earlier start has recorded about the call */
+  /**
+   * Makes the call, with its retries, and returns or throws its outcome.
+   * @param record what an earlier run of the step has recorded about the call
+   */
   async makeCall(pending: PendingCall, record?: RecordedEffect): Promise<unknown> {
-    const { start, results } = this;
+    const { stepRun: start, results } = this;
     const { phase, queue, ports } = start;
     const { call } = pending;
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
@@ -100,9 +107,11 @@ export class CallMaker {
     const needsDecision =
       record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
     const mayAsk = needsDecision === true && call.onDoubt === "ask";
+    // The tool calls of one round keep their order (call-order.ts). A call that waits for a person
+    // must not hold up the others.
     if (mayAsk) {
       orderedCall.getStore()?.stopBlocking();
-      await this.untilTimeToAsk();
+      await this.waitUntilIdleToAsk();
     } else if (call.ordered !== undefined) await phase.unlessAborted(call.ordered.awaitStart());
     if (phase.isOver) return never();
 
@@ -110,7 +119,7 @@ export class CallMaker {
     const lastOutcome = await this.runWithRetries(pending, progress, record?.retryAt);
     const { ref } = progress;
     if (lastOutcome === undefined || ref === undefined) return never();
-    const ended = attachKeyNotes(call, lastOutcome, progress);
+    const outcome = attachKeyNotes(call, lastOutcome, progress);
 
     if (phase.is === "returned" && !phase.isAborted)
       ports.warn(
@@ -118,10 +127,10 @@ export class CallMaker {
       );
     await queue.awaitDelivery(ref.n, true);
     const result =
-      ended.state === "succeeded"
-        ? results.recordResult(ref.n, ended, call)
-        : results.recordFailure(ref.n, ended, call);
-    // The tool's call will never return now, and the start can't end while other calls wait for it.
+      outcome.state === "succeeded"
+        ? results.recordResult(ref.n, outcome, call)
+        : results.recordFailure(ref.n, outcome, call);
+    // The tool's call will never return now, and the run can't end while other calls wait for it.
     if (phase.isOver) call.ordered?.stopBlocking();
     return result;
   }
@@ -129,14 +138,14 @@ export class CallMaker {
   /**
    * Waits until nothing else of the step runs. All calls that wait here are asked about together.
    */
-  private untilTimeToAsk(): Promise<void> {
-    const { activity, asksWhileRunning } = this.start;
+  private waitUntilIdleToAsk(): Promise<void> {
+    const { activity, asksWhileRunning } = this.stepRun;
     if (!asksWhileRunning) return activity.untilIdle("unknownOutcome");
     activity.ignoreBackoffs();
-    this.timeToAsk ??= activity.untilIdle("unknownOutcome").then(() => {
-      this.timeToAsk = undefined;
+    this.sharedIdleWait ??= activity.untilIdle("unknownOutcome").then(() => {
+      this.sharedIdleWait = undefined;
     });
-    return this.timeToAsk;
+    return this.sharedIdleWait;
   }
 
   private createProgress(
@@ -152,7 +161,7 @@ export class CallMaker {
       earlier: repeats === undefined ? undefined : { repeats },
       mayAsk,
       failedTries: record?.failedTries ?? 0,
-      isLaterAttempt: record !== undefined && record.attempt < this.start.dispatch.attempt,
+      isLaterAttempt: record !== undefined && record.attempt < this.stepRun.dispatch.attempt,
       retryUntil: call.retryForMs === undefined ? undefined : record?.retryUntil,
       lastFailure: outcome?.kind === "threw" ? { error: recordToError(outcome.error) } : undefined,
       hasUnknownTry: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
@@ -163,8 +172,8 @@ export class CallMaker {
 
   /**
    * Tries the call until it succeeds or has no retry left. Returns the outcome of the last try, or
-   * undefined if the start has ended before it.
-   * @param retryAt the end of a backoff that an earlier start has begun
+   * undefined if the step's run has ended before it.
+   * @param retryAt the end of a backoff that an earlier run has begun
    */
   private async runWithRetries(
     pending: PendingCall,
@@ -176,40 +185,44 @@ export class CallMaker {
     for (;;) {
       if (backoffMs !== undefined && !(await this.waitForBackoff(backoffMs, progress)))
         return undefined;
-      const ended = await this.makeTry(pending, progress);
-      if (ended === undefined) return undefined;
-      if (ended.state === "succeeded") {
+      const outcome = await this.makeTry(pending, progress);
+      if (outcome === undefined) return undefined;
+      if (outcome.state === "succeeded") {
         this.retries.noteSuccess(call);
-        return ended;
+        return outcome;
       }
       // A call that `once` has prevented has not begun.
-      if (progress.isDuplicate) return ended;
-      if (this.results.findOutage(call, ended) !== undefined) return ended;
+      if (progress.isDuplicate) return outcome;
+      if (this.results.findOutage(call, outcome) !== undefined) return outcome;
 
       const { n } = progress.ref as RecordRef;
       const failedTries = ++progress.failedTries;
       const { retryUntil } = progress;
-      const decision = this.retries.decide(call, ended, failedTries, retryUntil);
+      const decision = this.retries.decide(call, outcome, failedTries, retryUntil);
       if (typeof decision !== "number") {
-        const ifUncaught = this.decideIfUncaught(n, call, ended, decision);
-        return { ...ended, ifUncaught, retryUntil };
+        const ifUncaught = this.decideIfUncaught(n, call, outcome, decision);
+        return { ...outcome, ifUncaught, retryUntil };
       }
 
       backoffMs = decision;
-      progress.lastFailure = ended;
-      this.results.recordTry(n, { ...ended, retryUntil }, { failedTries, pauseMs: backoffMs });
+      progress.lastFailure = outcome;
+      this.results.recordTry(n, { ...outcome, retryUntil }, { failedTries, pauseMs: backoffMs });
       call.ordered?.noteBackoff();
-      progress.hasUnknownTry ||= ended.state === "unknown";
+      progress.hasUnknownTry ||= outcome.state === "unknown";
       progress.earlier = { ...progress.earlier, failedTries };
       progress.mayAsk = false;
     }
   }
 
+  /**
+   * Returns undefined if the code was not run, because the step's run has ended or a person is
+   * being asked.
+   */
   private async makeTry(
     pending: PendingCall,
     progress: CallProgress,
   ): Promise<CallOutcome | undefined> {
-    const { start } = this;
+    const { stepRun: start } = this;
     const { phase, activity, log } = start;
     const { call, input } = pending;
 
@@ -243,9 +256,9 @@ export class CallMaker {
     }
   }
 
-  /** Returns false if the start has ended meanwhile. The next start then continues the retries. */
+  /** Returns false if the step's run has ended meanwhile. The replay then continues the retries. */
   private async waitForBackoff(ms: number, progress: CallProgress): Promise<boolean> {
-    const { phase, activity, log, ports } = this.start;
+    const { phase, activity, log, ports } = this.stepRun;
     if (phase.isOver) return false;
     const wait = async (endSignal: AbortSignal): Promise<() => void> => {
       const signal = (): AbortSignal => AbortSignal.any([ports.pauses.signal(), endSignal]);
@@ -259,7 +272,12 @@ export class CallMaker {
     return hasWaited !== undefined;
   }
 
-  /** Decides what follows if the step does not catch the error of the call's last try. */
+  /**
+   * Decides what follows if the step does not catch the error of the call's last try. Safety comes
+   * first: an at-most-once call is repeated only after a person was asked (`askFirst`), or never
+   * (`final`). For other calls, the step gets no further attempt (`exhausted`), about a minute of
+   * attempts (`unrecognized`), or its usual ones (undefined).
+   */
   private decideIfUncaught(
     n: number,
     call: EffectCall,
@@ -275,7 +293,7 @@ export class CallMaker {
 
     const reason = this.retries.explainMissingRetries(call, failure);
     if (reason !== undefined) {
-      if (this.missingRetries.size === 0) this.start.ports.warn(reason);
+      if (this.missingRetries.size === 0) this.stepRun.ports.warn(reason);
       this.missingRetries.set(n, reason);
     }
     return undefined;
@@ -289,7 +307,7 @@ export class CallMaker {
       case "failAsUnknown":
         return this.makeCall({ ...pending, invoke: throwCutOff }, record);
       case "approveAgain":
-        this.start.log.noteRecord({ n: record.n }, pending.call);
+        this.stepRun.log.noteRecord({ n: record.n }, pending.call);
         await pending.call.approveAgain?.(`${record.n} ${record.seq}`);
         return this.makeCall(pending, record);
     }
@@ -305,9 +323,9 @@ export class CallMaker {
     { effect, equalCall, hasTimedOut }: CommandResult,
     progress: CallProgress,
   ): Promise<CallOutcome> {
-    const { dispatch, attemptEnd, ports, phase, queue } = this.start;
+    const { dispatch, attemptEnd, ports, phase, queue } = this.stepRun;
     if (call.ordered !== undefined) {
-      // The tool must see the changes of the calls that an earlier start has recorded.
+      // The tool must see the changes of the calls that an earlier run has recorded.
       await phase.unlessAborted(queue.awaitRecordedResults());
       await phase.unlessAborted(call.ordered.awaitReaders());
     }
@@ -364,7 +382,7 @@ export class CallMaker {
     { call, input }: PendingCall,
     record: RecordedEffect | undefined,
   ): Promise<unknown> {
-    const { start, results } = this;
+    const { stepRun: start, results } = this;
     const { phase, activity, log, queue, waits } = start;
     const ref = record ?? start.allocateRecord(input.sought);
     const isAgentCall = getCallKind(call).endedBy === "task";
@@ -421,14 +439,14 @@ function withRetryDeadline(wait: SlotWait, progress: CallProgress): SlotWait {
 
 function attachKeyNotes(
   call: EffectCall,
-  ended: CallOutcome,
+  outcome: CallOutcome,
   { keyNotes: collectedNotes }: CallProgress,
 ): CallOutcome {
-  if (collectedNotes === undefined) return ended;
+  if (collectedNotes === undefined) return outcome;
   // Only a failure needs this note. A tool with `effect: false` may still throw after its effect.
-  if (call.kind === "tool" && ended.state === "succeeded") collectedNotes.delete("written");
+  if (call.kind === "tool" && outcome.state === "succeeded") collectedNotes.delete("written");
   const keyNotes = call.readKeyNotes?.() ?? [...collectedNotes];
-  return keyNotes.length === 0 ? ended : { ...ended, keyNotes };
+  return keyNotes.length === 0 ? outcome : { ...outcome, keyNotes };
 }
 
 /** Runs in place of a call that `once` forbids. */

@@ -4,8 +4,8 @@
  * replay.
  *
  * In a record, `n` numbers the call and `seq` orders its result. `doubt` means that the call may
- * have happened, `again` that the next start repeats it, and `isSpent` that no attempt may repeat
- * it. `never()` stays pending, which halts the code of a start that has ended.
+ * have happened, `again` that the step's next run repeats it, and `isSpent` that no attempt may
+ * repeat it. `never()` stays pending, which halts the code of a run that has ended.
  */
 
 import {
@@ -58,18 +58,19 @@ export class CallResults {
   readonly unretried: Map<number, string> = new Map();
   /** Numbers of the recorded failures that the code has not got yet. */
   readonly undeliveredFailures: Set<number> = new Set();
-  private readonly start: StepStart;
+  private readonly stepRun: StepStart;
 
-  constructor(start: StepStart) {
-    this.start = start;
+  constructor(stepRun: StepStart) {
+    this.stepRun = stepRun;
   }
 
-  /** Returns or throws what an earlier start has recorded. */
+  /** Returns or throws what an earlier run of the step has recorded. */
   async replay(record: RecordedEffect, outcome: EffectOutcome, call: EffectCall): Promise<unknown> {
-    const { log, queue, phase, delivered, attemptEnd, matcher } = this.start;
+    const { log, queue, phase, delivered, attemptEnd, matcher } = this.stepRun;
     const { n } = record;
     log.noteRecord(record, call);
     call.ordered?.noteReplay(outcome.kind === "returned" && outcome.overwritten !== undefined);
+    // `wasMade` means that the call has succeeded, and only its result could not be stored.
     const isFailure = outcome.kind === "threw" && !wasMade(outcome);
     if (isFailure) this.undeliveredFailures.add(n);
     if (record.errorKind !== undefined) this.errorKinds.set(n, record.errorKind);
@@ -82,7 +83,7 @@ export class CallResults {
 
     this.undeliveredFailures.delete(n);
     delivered.deliver(record, call);
-    this.start.codeChanges.positions.add(n, record.seq ?? 0, true);
+    this.stepRun.codeChanges.positions.add(n, record.seq ?? 0, true);
     if (outcome.kind === "threw") {
       const error = recordToError(outcome.error);
       if (record.doubt) noteUnknownOutcomeInTool(call);
@@ -106,11 +107,11 @@ export class CallResults {
     { value, marks, serviceMs, keyReport, keyNotes }: CallSuccess,
     call: EffectCall,
   ): unknown {
-    const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
+    const { log, phase, ports, matcher, lastRecordedNumber } = this.stepRun;
     const baseOutcome = createOutcome(call, value, marks, ports.defaults);
     const outcome =
       keyNotes && baseOutcome.kind === "returned" ? { ...baseOutcome, keyNotes } : baseOutcome;
-    const delivery = this.numberDelivery(n, call);
+    const delivery = this.assignDeliveryOrder(n, call);
     // `marks` is the metadata that the call has collected. `reached` is the service that responded.
     const { reached, failedModels, invalidCalls } = marks ?? {};
     const fields = {
@@ -127,7 +128,8 @@ export class CallResults {
     };
     log.record(n, outcome, serviceMs, fields, call);
     if (phase.isOver) {
-      // Calls that still run must not overwrite what the next start will get from this record.
+      // Calls that still run must not overwrite the facts that the replay will get from this
+      // record.
       const isInOrder = outcome.kind === "returned" && outcome.overwritten !== undefined;
       if (isInOrder && phase.is !== "returned") {
         call.facts?.keep(outcome.facts ?? {}, outcome.overwritten);
@@ -144,7 +146,7 @@ export class CallResults {
    * Records the failure of a call and throws its error, unless the step must wait or start again.
    */
   recordFailure(n: number, failure: CallFailure, call: EffectCall): Promise<never> {
-    const { log, phase, delivered, heldFailures, ports, hasLevel9 } = this.start;
+    const { log, phase, delivered, heldFailures, ports, hasLevel9 } = this.stepRun;
     const { error, serviceMs, keyReport, keyNotes } = failure;
     const errorKind = getErrorKind(failure);
     const outage = this.findOutage(call, failure);
@@ -154,28 +156,32 @@ export class CallResults {
     if (errorKind !== undefined && hasLevel9) this.errorKinds.set(n, errorKind);
     switch (decideFailure(call, failure, phase.isOver, ports.defaults)) {
       case "askPerson":
+        // The outcome is unknown, so the record stays open. The restarted step finds it, and asks a
+        // person whether the call has happened.
         if (hasLevel9) {
           const originalError = errorToRecord(failure.ownError ?? error);
           log.record(n, { kind: "threw", error: originalError }, serviceMs, { staysOpen: true });
         }
-        return this.start.restart();
+        return this.stepRun.restart();
       case "approveAgain":
+        // One approval allows one try, so the restarted step asks for another approval.
         log.record(n, outcome, serviceMs, {
           ...delivered.next(),
           ...keyReport,
           doubt: true,
           again: true,
         });
-        return this.start.restart();
+        return this.stepRun.restart();
       case "hold":
-        // The code has ended, so it can't handle this failure. The call keeps an intent without an
-        // outcome.
+        // The code gets the error now, but the error is recorded only later
+        // (retry/held-failures.ts). If the code has already ended, the call keeps an intent without
+        // an outcome.
         if (phase.isOver) return never();
-        heldFailures.hold({ n, error, serviceMs, delivery: this.numberDelivery(n, call) });
+        heldFailures.hold({ n, error, serviceMs, delivery: this.assignDeliveryOrder(n, call) });
         return this.deliverFailure(n, failure, call, outcome);
       case "record": {
         const fields = {
-          ...this.numberDelivery(n, call),
+          ...this.assignDeliveryOrder(n, call),
           ...pickedModelErrors.get(error as object),
           ...this.describeFailure(failure),
           ...readFrames(error),
@@ -190,7 +196,7 @@ export class CallResults {
 
   /** Records a failed try that the code never sees, because the call is retried. */
   recordTry(n: number, failure: CallFailure, retry: NonNullable<EffectDone["retry"]>): void {
-    const { log, delivered } = this.start;
+    const { log, delivered } = this.stepRun;
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(failure.error) };
     const fields = { ...this.describeFailure(failure), seq: delivered.newestSeq, retry };
     log.record(n, outcome, failure.serviceMs, { ...fields, again: true });
@@ -198,7 +204,7 @@ export class CallResults {
 
   private describeFailure(failure: CallFailure): Partial<EffectDone> {
     const { keyReport, retryUntil } = failure;
-    const { hasLevel9 } = this.start;
+    const { hasLevel9 } = this.stepRun;
     const errorKind = getErrorKind(failure);
     return {
       ...toStoredFlags(failure),
@@ -215,19 +221,21 @@ export class CallResults {
   /** Returns the outage of the call's service, if the step should wait for its end. */
   findOutage(call: EffectCall, failure: CallFailure): Outage | undefined {
     if (!canWaitForService(call, failure)) return undefined;
-    return this.start.ports.outages?.findOutage(failure.lastError ?? failure.error);
+    return this.stepRun.ports.outages?.findOutage(failure.lastError ?? failure.error);
   }
 
-  /** Suspends the step until the service is back. The next start repeats the call. */
+  /**
+   * Suspends the step until the service is back, and never resolves. The replay repeats the call.
+   */
   private async waitForService(
     n: number,
     { state, error, serviceMs }: CallFailure,
     call: EffectCall,
     outage: Outage,
   ): Promise<never> {
-    const { log, delivered, activity } = this.start;
-    // A model's record always gets `doubt`. Without it, the next start would not find the record if
-    // its prompt contains another time.
+    const { log, delivered, activity } = this.stepRun;
+    // A model's record always gets `doubt`. Without it, the replay would not find the record if its
+    // prompt contains another time.
     const isUnknown = state === "unknown" || getCallKind(call).work === "model";
     const fields = {
       ...delivered.next(),
@@ -237,15 +245,15 @@ export class CallResults {
     };
     log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, fields, call);
     await activity.untilIdle("outage");
-    return this.start.suspend(outage);
+    return this.stepRun.suspend(outage);
   }
 
   /** Gives a new outcome its position in the order of results, which each replay follows. */
-  private numberDelivery(n: number, call: EffectCall): Required<Delivery> {
-    const { delivered, phase } = this.start;
+  private assignDeliveryOrder(n: number, call: EffectCall): Required<Delivery> {
+    const { delivered, phase } = this.stepRun;
     const delivery = delivered.next();
     if (!phase.isOver) delivered.deliver(delivery, call);
-    this.start.codeChanges.positions.add(n, delivery.seq);
+    this.stepRun.codeChanges.positions.add(n, delivery.seq);
     return delivery;
   }
 
@@ -256,17 +264,18 @@ export class CallResults {
     call: EffectCall,
     { value, facts, overwritten, files, isPrivate, modelOutput, keyNotes }: ReturnedOutcome,
   ): unknown {
-    this.start.attemptEnd.noteDeliveredResult(n, call);
+    this.stepRun.attemptEnd.noteDeliveredResult(n, call);
     if (facts !== undefined) call.facts?.keep(facts, overwritten);
     if (files !== undefined) this.files.add(files, call.kind === "note");
     if (modelOutput !== undefined) call.modelOutput?.restore(modelOutput);
     if (keyNotes !== undefined) call.onKeyNotes?.(keyNotes);
     if (isPrivate === true) markPrivate();
+    // Only the call of a subagent has an `order`. The cluster stores its result as plain JSON.
     const result =
       call.order === undefined
         ? textToValue(value)
         : { output: undefined, ...(JSON.parse(value) as object) };
-    this.start.undoing?.noteResult(n, seq, result);
+    this.stepRun.undoing?.noteResult(n, seq, result);
     return result;
   }
 
@@ -276,7 +285,7 @@ export class CallResults {
     call: EffectCall,
     recorded: EffectOutcome,
   ): Promise<never> {
-    const { phase, ports, attemptEnd } = this.start;
+    const { phase, ports, attemptEnd } = this.stepRun;
     const { error } = failure;
     if (phase.isOver) {
       attemptEnd.noteLateFailure(n);
@@ -295,8 +304,8 @@ export class CallResults {
   }
 
   private deliverError(error: unknown): never {
-    this.start.attemptEnd.noteDeliveredError(error);
-    this.start.matcher.isGiven(undefined);
+    this.stepRun.attemptEnd.noteDeliveredError(error);
+    this.stepRun.matcher.isGiven(undefined);
     throw error;
   }
 
@@ -306,9 +315,9 @@ export class CallResults {
    */
   private async loadBody(body: StoredBody): Promise<string> {
     try {
-      return await this.start.ports.readBody(body);
+      return await this.stepRun.ports.readBody(body);
     } catch (error) {
-      throw this.start.log.break(
+      throw this.stepRun.log.break(
         error instanceof TriadError
           ? error
           : new TriadError("TRIAD_BODY_UNAVAILABLE", String(error)),

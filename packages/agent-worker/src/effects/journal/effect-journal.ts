@@ -97,7 +97,8 @@ export class EffectJournal implements StepJournal {
    * The journal of the step itself. It differs from `this` in the journal of a tool's inner calls.
    */
   private readonly root: EffectJournal;
-  private readonly start: StepStart;
+  /** The state of the current run of the step, which all parts of the journal share. */
+  private readonly stepRun: StepStart;
   private readonly results: CallResults;
   private readonly maker: CallMaker;
   private readonly openCalls = new OpenCalls();
@@ -113,12 +114,12 @@ export class EffectJournal implements StepJournal {
     parent?: { readonly root: EffectJournal; readonly n: number },
   ) {
     this.root = parent?.root ?? this;
-    this.start = new StepStart(dispatch, ports, parent && { ...parent, root: parent.root.start });
-    this.results = new CallResults(this.start);
-    this.maker = new CallMaker(this.start, this.results, this.root);
-    this.delivered = this.start.delivered;
+    this.stepRun = new StepStart(dispatch, ports, parent && { ...parent, root: parent.root.stepRun });
+    this.results = new CallResults(this.stepRun);
+    this.maker = new CallMaker(this.stepRun, this.results, this.root);
+    this.delivered = this.stepRun.delivered;
     this.files = this.results.files;
-    this.log = this.start.log;
+    this.log = this.stepRun.log;
   }
 
   /**
@@ -128,10 +129,10 @@ export class EffectJournal implements StepJournal {
   run(
     call: EffectCall,
     invoke: PendingCall["invoke"],
-    undoing: UndoWork | null = this.start.undoing ?? null,
+    undoing: UndoWork | null = this.stepRun.undoing ?? null,
   ): Promise<unknown> {
     const { openCalls } = this;
-    const { parent } = this.start;
+    const { parent } = this.stepRun;
     const scopedCall = parent === undefined ? call : { ...call, parent: parent.n };
     return openCalls.track(
       openCalls.isReleased ? never() : this.runCall(scopedCall, invoke, undoing),
@@ -147,8 +148,8 @@ export class EffectJournal implements StepJournal {
   openInner(n: number): EffectJournal {
     const { root } = this;
     // A step can't be suspended while a tool runs, so inner calls never wait for a service.
-    const { outages: _, ...ports } = root.start.ports;
-    const inner = new EffectJournal(root.start.dispatch, ports, { root, n });
+    const { outages: _, ...ports } = root.stepRun.ports;
+    const inner = new EffectJournal(root.stepRun.dispatch, ports, { root, n });
     if (root.aroundTool !== undefined) inner.aroundTool = root.aroundTool.bind(root);
     root.innerJournals.push(inner);
     if (root.isFrozen) inner.freeze();
@@ -156,25 +157,30 @@ export class EffectJournal implements StepJournal {
   }
 
   closeInner(): void {
-    this.start.heldFailures.record();
+    this.stepRun.heldFailures.record();
   }
 
   /**
-   * Call this if the start will never continue. Once no call is running, it rejects the open calls,
-   * so that the code can release its locks (open-calls.ts).
+   * Call this if this run of the step will never continue. Once no call is running, it rejects the
+   * open calls, so that the code can release its locks (open-calls.ts).
    */
   async release(): Promise<void> {
-    await this.start.activity.untilNoCalls();
+    await this.stepRun.activity.untilNoCalls();
     this.onRelease?.();
     this.openCalls.release();
   }
 
+  /**
+   * Finds the call's record. The match is a record, "new", or "unsure" if a record may be this call
+   * with another input. The step's run can end during any wait here. The call then returns
+   * `never()`, a promise that stays pending, so that none of the step's code continues.
+   */
   private async runCall(
     call: EffectCall,
     invoke: PendingCall["invoke"],
     undoing: UndoWork | null,
   ): Promise<unknown> {
-    const { ports, phase, matcher, activity, codeChanges } = this.start;
+    const { ports, phase, matcher, activity, codeChanges } = this.stepRun;
     this.noteActivity();
     checkCall(this, call);
     if (getCallKind(call).operation === "chat") this.root.countModelCall();
@@ -183,8 +189,8 @@ export class EffectJournal implements StepJournal {
     const callInput = readInput(call, ports.begin);
     const origin = codeChanges.readOrigin();
     if (phase.isOver) return never();
-    this.start.attemptEnd.noteNextCall(call);
-    this.start.heldFailures.record();
+    this.stepRun.attemptEnd.noteNextCall(call);
+    this.stepRun.heldFailures.record();
     if (this.isAsking) await phase.gate;
     if (phase.isOver) return never();
 
@@ -196,22 +202,24 @@ export class EffectJournal implements StepJournal {
       if (phase.isOver) return never();
       initialMatch = matcher.decide(sought, (record) => codeChanges.mayMatchByWords(record));
     }
-    const isOfUndo = undoing === null && this.start.undoing !== undefined;
-    const { match, input } = isOfUndo
+    const isMadeByUndo = undoing === null && this.stepRun.undoing !== undefined;
+    const { match, input } = isMadeByUndo
       ? { match: initialMatch, input: callInput }
       : codeChanges.review(call, callInput, initialMatch, origin);
     const pending = { call, input, invoke };
+    // After a deployment, the write guard holds back a new write that may duplicate a recorded one,
+    // until all other branches have claimed their records.
     const { guard } = codeChanges;
-    if (guard === undefined || typeof match !== "string" || this.start.hasMismatch)
+    if (guard === undefined || typeof match !== "string" || this.stepRun.hasMismatch)
       return this.runMatched(pending, match, origin, undoing);
 
-    const current = { call, input, found: match, ...origin };
-    if (!guard.mustHold(current)) return this.runMatched(pending, match, origin, undoing);
+    const newCall = { call, input, found: match, ...origin };
+    if (!guard.mustHold(newCall)) return this.runMatched(pending, match, origin, undoing);
 
-    await this.start.untilReplayIsIdle();
+    await this.stepRun.untilReplayIsIdle();
     if (phase.isOver) return never();
     phase.throwIfAborted();
-    const verdict = guard.decide(current);
+    const verdict = guard.decide(newCall);
     return verdict === "skip"
       ? this.runMatched(toSkipped(pending), "new", origin, undoing)
       : this.runMatched(pending, verdict, origin, undoing);
@@ -224,7 +232,7 @@ export class EffectJournal implements StepJournal {
     origin: CallOrigin,
     undoing: UndoWork | null,
   ): Promise<unknown> {
-    const { progress, guard } = this.start.codeChanges;
+    const { progress, guard } = this.stepRun.codeChanges;
     if (typeof match !== "string") progress.noteClaim(match);
     // An operator has skipped this effect, but a crash may have come before its outcome was
     // recorded.
@@ -252,12 +260,12 @@ export class EffectJournal implements StepJournal {
       return call.order === undefined ? undefined : { output: "", facts: {} };
 
     if (typeof match !== "string") {
-      this.start.queue.noteReached(match.n);
+      this.stepRun.queue.noteReached(match.n);
       if (continues && match.outcome) return this.results.replay(match, match.outcome, call);
     }
-    await this.start.untilReplayIsIdle();
-    this.start.phase.throwIfAborted();
-    return this.start.exitOnMismatch();
+    await this.stepRun.untilReplayIsIdle();
+    this.stepRun.phase.throwIfAborted();
+    return this.stepRun.exitOnMismatch();
   }
 
   private async decideAndRun(
@@ -265,13 +273,13 @@ export class EffectJournal implements StepJournal {
     match: Match,
     undoing: UndoWork | null,
   ): Promise<unknown> {
-    const { dispatch, matcher, activity, queue } = this.start;
+    const { dispatch, matcher, activity, queue } = this.stepRun;
     const { call, input, invoke } = pending;
-    if (this.start.hasMismatch) {
+    if (this.stepRun.hasMismatch) {
       // Other branches first reclaim their tentatively matched records, so that one more run is
       // enough.
       await activity.untilIdle("match");
-      return this.start.exitOnMismatch();
+      return this.stepRun.exitOnMismatch();
     }
 
     activity.noteActivity();
@@ -280,7 +288,7 @@ export class EffectJournal implements StepJournal {
       return never();
     }
 
-    const isUndoing = this.start.undoing !== undefined;
+    const isUndoing = this.stepRun.undoing !== undefined;
     const decision = decideCall(call, match, {
       sought: input.sought,
       matcher,
@@ -289,17 +297,17 @@ export class EffectJournal implements StepJournal {
     });
     if (typeof match !== "string") queue.noteReached(match.n);
     if ("record" in decision && decision.record !== match) queue.noteReached(decision.record.n);
-    if (decision.kind !== "replay") this.start.recordDecisions();
-    return this.carryOut(decision, { ...pending, repeats: this.results.repeats.take(call) });
+    if (decision.kind !== "replay") this.stepRun.recordDecisions();
+    return this.executeDecision(decision, { ...pending, repeats: this.results.repeats.take(call) });
   }
 
-  private carryOut(decision: CallDecision, pending: PendingCall): Promise<unknown> {
+  private executeDecision(decision: CallDecision, pending: PendingCall): Promise<unknown> {
     const { call, input } = pending;
     // A tool that waits stops blocking the other calls of its round. This also applies in a replay,
     // so that those calls start in the same order as before.
     const { endedBy } = getCallKind(call);
     const isForPerson = endedBy === "person" || decision.kind === "askPerson";
-    const isOvertaken = endedBy !== "worker" && this.start.ports.defaults.overtakesWaitingCalls;
+    const isOvertaken = endedBy !== "worker" && this.stepRun.ports.defaults.overtakesWaitingCalls;
     if (isForPerson || isOvertaken || call.signal !== undefined) {
       orderedCall.getStore()?.stopBlocking();
     }
@@ -320,14 +328,14 @@ export class EffectJournal implements StepJournal {
 
   /** At the limit, the whole journal breaks, so that even a loop that catches every error ends. */
   private countModelCall(): void {
-    const { modelCallsMax = Number.POSITIVE_INFINITY } = this.start.ports;
-    if (++this.modelCalls <= modelCallsMax || this.start.undoing !== undefined) return;
+    const { modelCallsMax = Number.POSITIVE_INFINITY } = this.stepRun.ports;
+    if (++this.modelCalls <= modelCallsMax || this.stepRun.undoing !== undefined) return;
     const message = `more than ${modelCallsMax} model calls in one step; if its loop is right, raise the agent's \`modelCallsMax\``;
     throw this.log.break(new TriadError("TRIAD_EFFECTS_TOO_MANY", message, { modelCallsMax }));
   }
 
   private warnOfBadEncoding(call: EffectCall): void {
-    const { dispatch, ports, attemptEnd, lastRecordedNumber } = this.start;
+    const { dispatch, ports, attemptEnd, lastRecordedNumber } = this.stepRun;
     const warning = checkEncoding(call, dispatch, attemptEnd.hasCalled || lastRecordedNumber > 0);
     if (warning !== undefined) ports.warn(warning);
   }
@@ -338,7 +346,7 @@ export class EffectJournal implements StepJournal {
     candidates: readonly RecordedEffect[],
   ): Promise<unknown> {
     const question = writeWasItMadeQuestion(call.name, input.shown(), candidates);
-    this.start.ports.warn(
+    this.stepRun.ports.warn(
       `a person is asked whether "${call.name}" was already called, because its input has changed; to avoid this, give the call an \`id\``,
     );
     return this.maker.makeCall({
@@ -356,7 +364,7 @@ export class EffectJournal implements StepJournal {
    * @param make gets the `seq` of the last result that the code has received
    */
   note<T>(name: string, make: (after: number) => T, fields: NoteFields = { kind: "note" }): T {
-    const { ports, matcher, queue } = this.start;
+    const { ports, matcher, queue } = this.stepRun;
     this.noteActivity();
     const call = { name, input: null, ...fields, onDoubt: "sameKey" } as const;
     const input = readInput(call, ports.begin);
@@ -368,7 +376,7 @@ export class EffectJournal implements StepJournal {
     const value = make(this.delivered.lastSeq);
     const outcome = createOutcome({ name }, value);
     this.whenConfirmed(() => {
-      const ref = record ?? this.start.allocateRecord(input.sought);
+      const ref = record ?? this.stepRun.allocateRecord(input.sought);
       // Nothing is awaited here, because the next call waits until both commands are in the log.
       void this.log.propose(ref, call, input);
       this.log.record(ref.n, outcome, 0);
@@ -394,7 +402,7 @@ export class EffectJournal implements StepJournal {
    * position.
    */
   protected decidePatch(_name: string): boolean {
-    return this.start.undoing === undefined && !this.start.codeChanges.progress.isInPast;
+    return this.stepRun.undoing === undefined && !this.stepRun.codeChanges.progress.isInPast;
   }
 
   /**
@@ -404,31 +412,31 @@ export class EffectJournal implements StepJournal {
   recallDraw(derived: DrawSource): DrawSource {
     return journalOfRunningCall.getStore() === this
       ? derived
-      : this.start.codeChanges.draw(derived);
+      : this.stepRun.codeChanges.draw(derived);
   }
 
   /** Returns the call's fingerprint, which the log stores as `like`. */
   readLike(call: EffectCall): string {
-    return readInput(call, this.start.ports.begin).sought.like;
+    return readInput(call, this.stepRun.ports.begin).sought.like;
   }
 
   /** Runs `show` once the code is known to match its records. See CodeChanges. */
   whenConfirmed(show: () => void): void {
-    this.start.codeChanges.whenConfirmed(show);
+    this.stepRun.codeChanges.whenConfirmed(show);
   }
 
   endTool(toolCall: string, readOutcome: () => EffectOutcome): void {
     this.noteActivity();
-    if (this.start.undoing === undefined && !this.start.phase.isOver)
+    if (this.stepRun.undoing === undefined && !this.stepRun.phase.isOver)
       this.log.recordToolEnd(toolCall, readOutcome);
   }
 
   /**
-   * Undoes what the step did, in a start that does nothing else.
+   * Undoes what the step did, in a run that does nothing else.
    * @param code the promise of the replayed code
    */
   async undo(code: unknown, timeoutMs: number): Promise<void> {
-    const { undoing, activity } = this.start;
+    const { undoing, activity } = this.stepRun;
     await undoing?.awaitReplay(code, timeoutMs);
     await activity.untilIdle("question");
     await undoing?.undoAll((call, invoke) => this.run(call, invoke, null), timeoutMs);
@@ -436,34 +444,34 @@ export class EffectJournal implements StepJournal {
 
   /** Whether the undo has postponed a question to a person. */
   get hasUndoQuestions(): boolean {
-    return this.start.undoing?.hasQuestions === true;
+    return this.stepRun.undoing?.hasQuestions === true;
   }
 
   /** See `UndoWork.isReplayOnlyWaiting`. */
   get isUndoReplayOnlyWaiting(): boolean {
-    return this.start.undoing?.isReplayOnlyWaiting === true;
+    return this.stepRun.undoing?.isReplayOnlyWaiting === true;
   }
 
   get inputNotes(): InputNotes {
-    return this.start.inputNotes;
+    return this.stepRun.inputNotes;
   }
 
   get defaults(): Defaults {
-    return this.start.ports.defaults;
+    return this.stepRun.ports.defaults;
   }
 
   get broken(): TriadError | undefined {
     return this.log.broken;
   }
 
-  /** The recorded calls of the step that this start has not reached yet. */
+  /** The recorded calls of the step that this run has not reached yet. */
   get unreached(): readonly Pick<RecordedEffect, "name" | "like">[] {
-    return this.start.matcher.left;
+    return this.stepRun.matcher.left;
   }
 
   /** How far the replay has come, for `triad deploy --check`. */
   get replayPosition(): { readonly isInPast: boolean; readonly blockingWrite: string | undefined } {
-    const { progress, guard } = this.start.codeChanges;
+    const { progress, guard } = this.stepRun.codeChanges;
     return { isInPast: progress.isInPast, blockingWrite: guard?.blockingWrite?.name };
   }
 
@@ -475,10 +483,10 @@ export class EffectJournal implements StepJournal {
 
   /**
    * Whether the cluster is deciding if the step must wait for a person. From then on, the step's
-   * code must not notice how this start ends.
+   * code must not notice how this run ends, so new calls wait at `phase.gate`.
    */
   get isAsking(): boolean {
-    return this.start.phase.gate !== undefined;
+    return this.stepRun.phase.gate !== undefined;
   }
 
   /**
@@ -486,7 +494,7 @@ export class EffectJournal implements StepJournal {
    * times: it waits for several subagents, or has made many calls.
    */
   get canBeKept(): boolean {
-    const { undoing, matcher, waits, agentCalls, isIdleSinceSuspension } = this.start;
+    const { undoing, matcher, waits, agentCalls, isIdleSinceSuspension } = this.stepRun;
     const hasReplayedAll = undoing !== undefined || matcher.left.length === 0;
     const hasManySubagents = waits.hasCalls && agentCalls.size > 1;
     const hasManyEffects =
@@ -501,10 +509,10 @@ export class EffectJournal implements StepJournal {
 
   /** Whether the suspended step has done all that it can with the results of its records. */
   get hasCaughtUp(): boolean {
-    const { ports, undoing, codeChanges, isIdleSinceSuspension, hasLevel9 } = this.start;
-    const isStored = ports.stops !== undefined && hasLevel9;
+    const { ports, undoing, codeChanges, isIdleSinceSuspension, hasLevel9 } = this.stepRun;
+    const isStoredByCluster = ports.stops !== undefined && hasLevel9;
     return (
-      isStored &&
+      isStoredByCluster &&
       isIdleSinceSuspension &&
       !undoing &&
       codeChanges.progress.findAhead() === undefined
@@ -516,7 +524,7 @@ export class EffectJournal implements StepJournal {
    * replayed.
    */
   resume(next: Dispatch): boolean {
-    const { phase, waits, isIdleSinceSuspension } = this.start;
+    const { phase, waits, isIdleSinceSuspension } = this.stepRun;
     if (!isIdleSinceSuspension || phase.is !== "suspended" || !waits.canDeliver(next)) return false;
     this.noteActivity();
     phase.resume();
@@ -529,19 +537,19 @@ export class EffectJournal implements StepJournal {
    * Notes that the code has run. If the step is suspended, something outside the log has woken it.
    */
   noteActivity(): void {
-    this.start.isIdleSinceSuspension = false;
+    this.stepRun.isIdleSinceSuspension = false;
   }
 
   /** The step's code gets no more results or errors, as if its process had crashed. */
   freeze(): void {
     this.isFrozen = true;
-    this.start.phase.end("suspended");
+    this.stepRun.phase.end("suspended");
     for (const inner of this.innerJournals) inner.freeze();
   }
 
   /** The step was ended from outside. Calls that wait here are rejected. */
   abort(reason: unknown): void {
-    this.start.phase.abort(reason);
+    this.stepRun.phase.abort(reason);
   }
 
   /**
@@ -549,14 +557,14 @@ export class EffectJournal implements StepJournal {
    * result does not count then.
    */
   async closeAfterReturn(isHandoff = false): Promise<void> {
-    const { phase, heldFailures, queue, matcher, undoing, ports, codeChanges } = this.start;
+    const { phase, heldFailures, queue, matcher, undoing, ports, codeChanges } = this.stepRun;
     if (this.isAsking) await phase.gate;
     codeChanges.changedCalls.check();
     codeChanges.guard?.checkEnd(isHandoff);
     codeChanges.check();
-    if (this.start.hasMismatch) return this.start.exitOnMismatch();
+    if (this.stepRun.hasMismatch) return this.stepRun.exitOnMismatch();
 
-    this.start.recordDecisions();
+    this.stepRun.recordDecisions();
     heldFailures.record();
     phase.end("returned");
     await queue.end();
@@ -566,29 +574,30 @@ export class EffectJournal implements StepJournal {
 
   /** The step's code has thrown. Waits for pending calls and starts no new ones. */
   async closeAfterThrow(thrown: unknown): Promise<void> {
-    const { phase, attemptEnd } = this.start;
+    const { phase, attemptEnd } = this.stepRun;
     if (this.isAsking) await phase.gate;
     this.checkThrow(thrown);
-    if (this.start.hasMismatch) return this.start.exitOnMismatch();
+    if (this.stepRun.hasMismatch) return this.stepRun.exitOnMismatch();
 
-    this.start.recordDecisions();
+    this.stepRun.recordDecisions();
     // The next attempt calls again what had failed, even if this one never got the failure.
     for (const n of this.results.undeliveredFailures) attemptEnd.noteLateFailure(n);
     phase.end("threw");
-    await this.start.endCalls();
+    await this.stepRun.endCalls();
   }
 
   private checkThrow(thrown: unknown): void {
-    const { codeChanges, attemptEnd } = this.start;
+    const { codeChanges, attemptEnd } = this.stepRun;
     const { error } = toStepFailure(thrown);
-    // The failure of a call takes its usual way, because another attempt may succeed.
+    // If the code only passes on a call's failure, that is no sign of changed code, and another
+    // attempt may succeed.
     if (!attemptEnd.hasJustFailed || isNonRetryable(thrown)) codeChanges.checkThrow(error);
     codeChanges.check();
   }
 
   /** Ends the attempt. Returns the numbers of the effects that the next one calls again. */
   endAttempt(thrown: unknown): readonly number[] {
-    const { attemptEnd, heldFailures, ports } = this.start;
+    const { attemptEnd, heldFailures, ports } = this.stepRun;
     for (const [n, compensation] of attemptEnd.listCompensatedFailures(thrown))
       ports.warn(describeCompensatedFailure(n, compensation));
     const toRepeat = attemptEnd.listCallsToRepeat(thrown, ports.defaults);
@@ -636,7 +645,7 @@ export class EffectJournal implements StepJournal {
    * step.
    */
   suggestRetry(thrown: unknown, again: readonly number[]): string | undefined {
-    const { attemptEnd, ports } = this.start;
+    const { attemptEnd, ports } = this.stepRun;
     if (!ports.defaults.handlesUnknownErrors || this.mayBeTransient(again)) return undefined;
     const causes = [...again, ...attemptEnd.listUnrepeatedFailures(thrown)];
     const [name] = causes.flatMap((n) => this.results.unretried.get(n) ?? []);
@@ -645,7 +654,7 @@ export class EffectJournal implements StepJournal {
 
   /** Explains why another attempt could only repeat this one, if that is so. */
   explainLackOfProgress(thrown: unknown): string | undefined {
-    return this.start.attemptEnd.explainLackOfProgress(thrown);
+    return this.stepRun.attemptEnd.explainLackOfProgress(thrown);
   }
 }
 

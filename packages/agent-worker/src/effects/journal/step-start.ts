@@ -1,6 +1,10 @@
 /**
- * The state of one start of a step, which all parts of the journal share. This class also ends the
- * start when the step must wait, start again or stop for an operator.
+ * The state of one run of a step, which all parts of the journal share. The code calls such a run a
+ * *start*: the first execution of a step, or any replay of it.
+ *
+ * This class also ends the run when the step must wait, run again or stop for an operator. Those
+ * methods tell the step runner why (`ports.halt`), and never resolve, so that none of the step's
+ * code continues.
  *
  * The calls inside a recorded tool have a StepStart of their own, with only their records. It
  * shares the log, the numbering of calls and results, and the abort with the StepStart of the step.
@@ -50,9 +54,9 @@ export class StepStart {
   readonly inputNotes: InputNotes;
   /** Set if the step starts only to undo what it did. */
   readonly undoing: UndoWork | undefined;
-  /** The record numbers of the calls of subagents, from this start and earlier ones. */
+  /** The record numbers of the calls of subagents, from this run and earlier ones. */
   readonly agentCalls: Set<number>;
-  /** The highest effect number of earlier starts. */
+  /** The highest effect number of earlier runs. */
   readonly lastRecordedNumber: number;
   private readonly recordsByParent: ReadonlyMap<number | undefined, readonly RecordedEffect[]>;
   private lastNumber: number;
@@ -68,6 +72,8 @@ export class StepStart {
     const stepRecords = root === undefined ? listRecords(dispatch) : [];
     this.recordsByParent = root?.recordsByParent ?? Map.groupBy(stepRecords, (one) => one.parent);
     const scopeRecords = this.recordsByParent.get(parent?.n) ?? [];
+    // Only the code's own calls are matched. Triad's records of the parsed input and of operators'
+    // decisions are read separately.
     const withoutInputs = scopeRecords.filter((record) => !isInputNote(record));
     const records = withoutInputs.filter((record) => !isOperatorRecord(record));
     this.dispatch = dispatch;
@@ -186,9 +192,9 @@ export class StepStart {
     await this.log.allRecorded;
 
     if (mismatch === "rerun") {
-      // Once this start has written to the log, the code needs a new dispatch with those records.
-      // The new start is free of charge only if this one has added a record, which prevents an
-      // endless loop.
+      // "rerun" runs the code again at once, with the same dispatch. After a write to the log, the
+      // code needs a new dispatch with those records. "again" counts this run as lost, and "replay"
+      // does not. So "replay" requires a new record, which prevents an endless loop.
       if (this.lastNumber > this.lastRecordedNumber) this.ports.halt("replay");
       else this.ports.halt(this.log.hasWritten ? "again" : "rerun");
       return never();
@@ -222,7 +228,7 @@ export class StepStart {
 
   /**
    * Resolves when all running calls have ended, and have given their results to the log. A result
-   * that still waited for its delivery would be lost, and the next start would repeat its call.
+   * that still waited for its delivery would be lost, and the replay would repeat its call.
    */
   async endCalls(): Promise<void> {
     await this.queue.end();
@@ -230,10 +236,7 @@ export class StepStart {
     await this.queue.end();
   }
 
-  /**
-   * Starts the step again once its running calls have ended, so that the new start can ask a
-   * person.
-   */
+  /** Replays the step once its running calls have ended, so that the replay can ask a person. */
   async restart(): Promise<never> {
     this.phase.end("suspended");
     this.heldFailures.record();

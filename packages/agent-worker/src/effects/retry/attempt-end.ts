@@ -34,12 +34,12 @@ interface Action {
 
 /** The fields below identify a failure by the number of its record. */
 export class AttemptEnd {
-  /** Whether this start has made a call that no earlier start made. */
+  /** Whether this run of the step has really made a call, instead of only replaying records. */
   hasCalled = false;
   /** The keys are the errors that were thrown into the step's code. */
-  private readonly failures = new Map<unknown, number>();
+  private readonly failuresByError = new Map<unknown, number>();
   private readonly failuresSinceLastCall = new Set<number>();
-  private readonly answersSinceLastCall = new Set<number>();
+  private readonly modelResponsesSinceLastCall = new Set<number>();
   /** The failures that came after the step's code had ended. */
   private readonly lateFailures = new Set<number>();
   /** The keys of this map and the next one are failures. */
@@ -49,22 +49,22 @@ export class AttemptEnd {
    * The questions, sleeps and model calls that directly followed a failure. An action after their
    * results still counts as following that failure.
    */
-  private readonly failureBefore = new WeakMap<EffectCall, number>();
+  private readonly precedingFailureByCall = new WeakMap<EffectCall, number>();
   /** What each action was when the step first called it. The keys are labels. */
   private readonly roles = new Map<string, "work" | "compensation">();
   private hasDoneWork = false;
-  private hasModelAnswers = false;
+  private hasModelResponses = false;
   /** The failure that the step's code got last, unless it has got a result since. */
   private lastFailure: number | undefined;
 
   /** The step's code makes another call, so it has handled all results that it got so far. */
   noteNextCall(call: EffectCall): void {
     this.failuresSinceLastCall.clear();
-    this.answersSinceLastCall.clear();
+    this.modelResponsesSinceLastCall.clear();
     const { lastFailure } = this;
     const action = identifyAction(call);
     if (action === undefined) {
-      if (lastFailure !== undefined) this.failureBefore.set(call, lastFailure);
+      if (lastFailure !== undefined) this.precedingFailureByCall.set(call, lastFailure);
       return;
     }
 
@@ -92,7 +92,7 @@ export class AttemptEnd {
 
   noteFailure(n: number, error: unknown, call: EffectCall): void {
     this.failedActions.set(n, identifyAction(call));
-    this.failures.set(error, n);
+    this.failuresByError.set(error, n);
     this.failuresSinceLastCall.add(n);
   }
 
@@ -106,23 +106,23 @@ export class AttemptEnd {
   }
 
   noteDeliveredError(error: unknown): void {
-    this.lastFailure = this.failures.get(error);
+    this.lastFailure = this.failuresByError.get(error);
   }
 
   noteDeliveredResult(n: number, call: EffectCall): void {
-    this.lastFailure = this.failureBefore.get(call);
+    this.lastFailure = this.precedingFailureByCall.get(call);
     this.hasDoneWork ||= identifyAction(call) !== undefined;
     if (getCallKind(call).work !== "model") return;
-    this.hasModelAnswers = true;
-    this.answersSinceLastCall.add(n);
+    this.hasModelResponses = true;
+    this.modelResponsesSinceLastCall.add(n);
   }
 
   /** Returns the numbers of the calls that the next attempt repeats, by rules 1 to 3. */
   listCallsToRepeat(thrown: unknown, { keepsRejectedAnswer }: Defaults): readonly number[] {
-    const uncompensated = this.findFailuresIn(thrown).filter((n) => !this.compensations.has(n));
+    const uncompensated = this.findThrownFailures(thrown).filter((n) => !this.compensations.has(n));
     const failures = [...uncompensated, ...this.failuresSinceLastCall];
     const isDecision = isNonRetryable(thrown) || (keepsRejectedAnswer && isPlainError(thrown));
-    const causes = failures.length > 0 || isDecision ? failures : this.answersSinceLastCall;
+    const causes = failures.length > 0 || isDecision ? failures : this.modelResponsesSinceLastCall;
     return [...new Set([...causes, ...this.lateFailures])].sort((a, b) => a - b);
   }
 
@@ -131,7 +131,7 @@ export class AttemptEnd {
    * label.
    */
   listCompensatedFailures(thrown: unknown): readonly (readonly [number, string])[] {
-    const thrownFailures = new Set(this.findFailuresIn(thrown));
+    const thrownFailures = new Set(this.findThrownFailures(thrown));
     return [...this.compensations]
       .filter(([failure]) => thrownFailures.has(failure))
       .map(([failure, { label }]) => [failure, label]);
@@ -142,10 +142,10 @@ export class AttemptEnd {
    * call, this returns the last failure that it got.
    */
   listUnrepeatedFailures(thrown: unknown): readonly number[] {
-    const thrownFailures = this.findFailuresIn(thrown);
+    const thrownFailures = this.findThrownFailures(thrown);
     if (thrownFailures.length > 0 || this.hasCalled || isNonRetryable(thrown))
       return thrownFailures;
-    return [...this.failures.values()].slice(-1);
+    return [...this.failuresByError.values()].slice(-1);
   }
 
   /**
@@ -154,19 +154,19 @@ export class AttemptEnd {
    */
   explainLackOfProgress(thrown: unknown): string | undefined {
     if (this.hasCalled) return undefined;
-    if (this.failures.size === 0) return this.hasModelAnswers ? KEPT_ANSWER_NOTE : undefined;
+    if (this.failuresByError.size === 0) return this.hasModelResponses ? KEPT_ANSWER_NOTE : undefined;
     if (this.listCompensatedFailures(thrown).length > 0) return undefined;
-    const [firstError] = this.failures.keys();
+    const [firstError] = this.failuresByError.keys();
     return describeCaughtFailure(firstError);
   }
 
-  private findFailuresIn(thrown: unknown, depth: number = DEPTH_MAX): number[] {
-    const failure = this.failures.get(thrown);
-    const own = failure === undefined ? [] : [failure];
-    if (!(thrown instanceof Error) || depth === 0) return own;
+  private findThrownFailures(thrown: unknown, depth: number = DEPTH_MAX): number[] {
+    const failure = this.failuresByError.get(thrown);
+    const directFailures = failure === undefined ? [] : [failure];
+    if (!(thrown instanceof Error) || depth === 0) return directFailures;
     const aggregated = "errors" in thrown && Array.isArray(thrown.errors) ? thrown.errors : [];
     const nested = [thrown.cause, ...aggregated];
-    return [...own, ...nested.flatMap((error) => this.findFailuresIn(error, depth - 1))];
+    return [...directFailures, ...nested.flatMap((error) => this.findThrownFailures(error, depth - 1))];
   }
 }
 

@@ -42,7 +42,7 @@ interface ReachedCall {
  * How long other branches of the code may take to reach their calls, once one has stopped at a call
  * without a record.
  */
-const STOPPED_MS = 1_000;
+const BRANCH_GRACE_MS = 1_000;
 const AGENT_CALL = "call";
 
 export class UndoWork {
@@ -55,16 +55,17 @@ export class UndoWork {
   private readonly dispatch: Dispatch;
   /** Newest first. */
   private readonly records: readonly RecordedEffect[];
-  private readonly reached = new Map<number, ReachedCall>();
+  private readonly reachedCalls = new Map<number, ReachedCall>();
   /** The records with an undo that the replay has not reached yet. */
-  private readonly missing: Set<number>;
+  private readonly unreachedNumbers: Set<number>;
   private readonly allReached: PromiseWithResolvers<void> = Promise.withResolvers<void>();
-  private readonly stopped: PromiseWithResolvers<void> = Promise.withResolvers<void>();
+  /** Resolves when a branch of the replayed code has reached a call that it must not get past. */
+  private readonly replayStopped: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   /** What the replay has thrown. */
   private replayError: string | undefined;
   /** Whether the replay has stopped at a call that the worker would make, as opposed to a wait. */
   private hasStoppedAtWork = false;
-  private hasBegun = false;
+  private hasBegunUndos = false;
   private readonly defaults: Defaults;
 
   constructor(dispatch: Dispatch, { defaults }: JournalPorts) {
@@ -72,8 +73,8 @@ export class UndoWork {
     const { effects = [], openEffects = [] } = dispatch;
     this.dispatch = dispatch;
     this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);
-    this.missing = new Set(this.records.flatMap(({ n, undo }) => (undo === true ? [n] : [])));
-    if (this.missing.size === 0) this.allReached.resolve();
+    this.unreachedNumbers = new Set(this.records.flatMap(({ n, undo }) => (undo === true ? [n] : [])));
+    if (this.unreachedNumbers.size === 0) this.allReached.resolve();
   }
 
   /**
@@ -94,9 +95,9 @@ export class UndoWork {
     invoke: ReachedCall["invoke"],
     match: RecordedEffect | string,
   ): boolean {
-    if (!this.hasBegun && typeof match !== "string") {
-      this.reached.set(match.n, { call, invoke });
-      if (this.missing.delete(match.n) && this.missing.size === 0) this.allReached.resolve();
+    if (!this.hasBegunUndos && typeof match !== "string") {
+      this.reachedCalls.set(match.n, { call, invoke });
+      if (this.unreachedNumbers.delete(match.n) && this.unreachedNumbers.size === 0) this.allReached.resolve();
       // With `ask`, a person says whether the call was made, and what it returned.
       const asksPerson =
         call.undo !== undefined && (call.onDoubt === "ask" || match.question !== undefined);
@@ -108,13 +109,13 @@ export class UndoWork {
       }
     }
     this.hasStoppedAtWork ||= getCallKind(call).endedBy === "worker";
-    this.stopped.resolve();
+    this.replayStopped.resolve();
     return true;
   }
 
   /** The code gets the result of a call. */
   noteResult(n: number, seq: number, result: unknown): void {
-    const reached = this.reached.get(n);
+    const reached = this.reachedCalls.get(n);
     if (reached !== undefined) reached.delivered = { seq, result };
   }
 
@@ -127,8 +128,8 @@ export class UndoWork {
     const ended = Promise.resolve(code).catch((error: unknown) => {
       this.replayError = toStepFailure(error).error.message;
     });
-    await Promise.race([this.allReached.promise, ended, limit.over, this.stopped.promise]);
-    using grace = startTimer(STOPPED_MS);
+    await Promise.race([this.allReached.promise, ended, limit.over, this.replayStopped.promise]);
+    using grace = startTimer(BRANCH_GRACE_MS);
     await Promise.race([this.allReached.promise, ended, limit.over, grace.over]);
   }
 
@@ -137,20 +138,22 @@ export class UndoWork {
    * @param run makes a call that belongs to the undo, and not to the step's code
    */
   async undoAll(run: StepJournal["run"], timeoutMs: number): Promise<void> {
-    this.hasBegun = true;
+    this.hasBegunUndos = true;
     const questions: EffectCall[] = [];
-    const answered = this.records.filter(
+    const answeredQuestions = this.records.filter(
       ({ name, outcome }) => name === UNDO_BY_HAND && outcome?.kind === "returned",
     );
-    const confirmed = new Set(answered.map(({ inputDigest }) => inputDigest));
+    const manualUndoDigests = new Set(answeredQuestions.map(({ inputDigest }) => inputDigest));
     const withoutUndo = new Set(this.dispatch.callsWithoutUndo);
     for (const record of this.records.filter(
       ({ n }) => !withoutUndo.has(n) && !this.postponedQuestions.has(n),
     )) {
       const { n, name } = record;
+      // The id of the question about this call. The journal stores its hash as the question's
+      // `inputDigest`.
       const id = record.attempt === 1 ? `${n}` : `${n} ${record.attempt}`;
       // After a deployment, the code may reach a call that an operator has already undone by hand.
-      const isUndoneByHand = confirmed.size > 0 && confirmed.has(hashJson({ id }));
+      const isUndoneByHand = manualUndoDigests.size > 0 && manualUndoDigests.has(hashJson({ id }));
       if (isUndoneByHand) continue;
 
       const problem = await this.undo(record, run, timeoutMs);
@@ -176,18 +179,23 @@ export class UndoWork {
   }
 
   /**
-   * Undoes one call. If that is not possible, it returns the reason, for the question to a person.
+   * Undoes one call. Returns undefined if it is undone or needs no undo, and otherwise the reason,
+   * for the question to a person.
+   *
+   * A subagent undoes its own work. Any other undo needs two things: the `undo` function from the
+   * replayed code, and the call's result. The early returns cover the cases in which one of them is
+   * missing, and can't be obtained safely.
    */
   private async undo(
     record: RecordedEffect,
     run: StepJournal["run"],
     timeoutMs: number,
   ): Promise<string | undefined> {
-    const reached = this.reached.get(record.n);
+    const reached = this.reachedCalls.get(record.n);
     const effect = createUndoEffect(record, reached?.delivered?.seq ?? record.seq);
     const task = findCalledTask(record, reached);
     if (task !== undefined)
-      return awaitProblem(
+      return awaitUndoError(
         run(
           { ...effect, kind: "agent", order: { input: "undo", facts: {}, undoes: task } },
           () => undefined,
@@ -208,17 +216,18 @@ export class UndoWork {
     if (record.doubt && isQuestionOutcome(record.outcome))
       return "an earlier try may have happened, and has no result";
     // These calls must not be repeated to get their results.
-    const isUnanswered =
+    const mustNotRepeat =
       needsApprovalAfterCrash(call) ||
       record.isWatchDoubt === true ||
       (call.isNeverRepeated === true && record.outcome !== undefined);
-    if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
+    if (delivered === undefined && (call.onDoubt !== "sameKey" || mustNotRepeat))
       return "it may have happened, and has no result";
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, call.timeoutMs ?? 0);
     const runTry = addUnrecordedRetries((code) => runWithTimeout(code, limitMs), this.defaults);
     let original: { readonly result: unknown } | undefined = delivered;
     const undoOnce = async (key: string): Promise<null> => {
+      // Without a result, the call is first repeated with its idempotency key to get one.
       original ??= { result: await runTry(() => invoke(callKey)) };
       const { result } = original;
       await runTry(() => undo(result as never, key));
@@ -226,7 +235,7 @@ export class UndoWork {
     };
     const defaultRetries = { of: "undo", callKey } as const;
     const undone = run({ ...effect, acquireSlot: call.acquireSlot, defaultRetries }, undoOnce);
-    const problem = await awaitProblem(undone, false);
+    const problem = await awaitUndoError(undone, false);
     if (problem !== undefined) this.retryable.add(record.n);
     if (delivered === undefined)
       return problem && `it may have happened, and its undo failed: ${problem}`;
@@ -289,7 +298,8 @@ function findCalledTask(
   );
 }
 
-async function awaitProblem(
+/** Waits for an undo, and returns its error message if it fails. */
+async function awaitUndoError(
   undone: Promise<unknown>,
   isTask: boolean,
 ): Promise<string | undefined> {

@@ -30,7 +30,7 @@ interface Entry extends Omit<NewEntry, "messages"> {
   readonly messages?: readonly ModelMessage[];
 }
 
-const converted = new WeakMap<NewEntry, readonly Entry[]>();
+const legacyEntryCache = new WeakMap<NewEntry, readonly Entry[]>();
 
 /**
  * Converts an entry to its old form. That form had no entry for a summary, nor for an answer that
@@ -39,7 +39,7 @@ const converted = new WeakMap<NewEntry, readonly Entry[]>();
 function toLegacyEntries(entry: NewEntry): readonly Entry[] {
   const { messages: rendered, ...rest } = entry;
   if (entry.type !== "round") return [rest];
-  const cached = converted.get(entry);
+  const cached = legacyEntryCache.get(entry);
   if (cached !== undefined) return cached;
   const stored = releasedRound(rendered);
   const isKept =
@@ -52,7 +52,7 @@ function toLegacyEntries(entry: NewEntry): readonly Entry[] {
     round === undefined || messages === undefined
       ? []
       : [{ ...rest, round, messages, tokens: countMessageTokens(messages) }];
-  converted.set(entry, legacyEntries);
+  legacyEntryCache.set(entry, legacyEntries);
   return legacyEntries;
 }
 
@@ -135,18 +135,18 @@ function renderOpening(
 }
 
 function renderEntries({ entries: all }: History, reader: Reader): readonly RenderedEvent[] {
-  const refused = new Set(
+  const refusedTasks = new Set(
     all.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])),
   );
-  const entries = all.filter(({ task }) => !refused.has(task)).flatMap(toLegacyEntries);
+  const entries = all.filter(({ task }) => !refusedTasks.has(task)).flatMap(toLegacyEntries);
   const tokensMax = Math.floor(reader.room * EVENT_SHARE);
   const parts = entries.flatMap((entry, i) => {
     const cut = (text: string): string =>
       entry.tokens > tokensMax ? truncateToTokens(text, tokensMax) : text;
-    const before = entries[i - 1];
-    const rendered = renderEntry(entry, before, entries[i + 1], reader, cut);
+    const previous = entries[i - 1];
+    const rendered = renderEntry(entry, previous, entries[i + 1], reader, cut);
     if (rendered.length === 0) return [];
-    const resumesTask = before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE;
+    const resumesTask = previous?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE;
     const messages = resumesTask ? [createNote(RESUME_NOTE), ...rendered] : rendered;
     return [{ seq: entry.seq, messages, tokens: Math.min(entry.tokens, tokensMax) }];
   });
@@ -158,9 +158,14 @@ function renderEntries({ entries: all }: History, reader: Reader): readonly Rend
     : parts;
 }
 
+/**
+ * Renders one event. `opened` is the message that began a task, `step` an agent's output,
+ * `observed` a message that was added without opening a task, and `ended` the end of a task, with
+ * its status as the text. CLUSTER_VOICE is the author of Triad's own messages.
+ */
 function renderEntry(
   entry: Entry,
-  before: Entry | undefined,
+  previous: Entry | undefined,
   next: Entry | undefined,
   reader: Reader,
   cut: (text: string) => string,
@@ -168,7 +173,8 @@ function renderEntry(
   const { type, by, text, step, round } = entry;
   if (round !== undefined) {
     if (isReadersRound(entry, reader)) return entry.messages ?? [];
-    // An answer that was asked for again, or one that the next event has too.
+    // A round without calls is left out. Either its answer was unusable, or the next event repeats
+    // it.
     return round.calls.length === 0
       ? []
       : [createNote(cut(describeCalls(by, round)) + describeHandoff(reader, round))];
@@ -192,11 +198,12 @@ function renderEntry(
       : [rendered];
   }
   const isAnswer = type === "step" && next?.type === "ended" && next.text === "completed";
+  // The reader's own round has already shown this answer.
   if (
     isAnswer &&
-    before?.task === entry.task &&
-    before.step === step &&
-    isReadersRound(before, reader)
+    previous?.task === entry.task &&
+    previous.step === step &&
+    isReadersRound(previous, reader)
   )
     return [];
   // An answer to the user, a question in the chat, or an answer in the history that a chat client
@@ -206,17 +213,21 @@ function renderEntry(
   return [createNote(`${by} said: ${JSON.stringify(cut(text))}`)];
 }
 
+/**
+ * Whether a round can be sent as real assistant and tool messages. That needs the same agent, the
+ * same model, and all the tools that it has used. Other rounds are described in a note.
+ */
 function isReadersRound({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
   if (round === undefined || by !== agent || round.model !== model) return false;
   const parts = (round.parts ?? []) as readonly {
     readonly type: string;
     readonly toolName?: string;
   }[];
-  const used = [
+  const usedToolNames = [
     ...round.calls.map(({ name }) => name),
     ...parts.flatMap(({ type, toolName = "" }) => (type === "tool-call" ? [toolName] : [])),
   ];
-  return used.every((name) => Object.hasOwn(tools, name));
+  return usedToolNames.every((name) => Object.hasOwn(tools, name));
 }
 
 /**

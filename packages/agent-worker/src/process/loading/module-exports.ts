@@ -1,4 +1,8 @@
-/** Tells which format a module has and which names Node finds in it, without running it. */
+/**
+ * Detects whether a file is an ES module or CommonJS, and which named exports Node will find in it,
+ * without running it. The project loader needs this in advance, because Node rejects a named import
+ * that it can't find statically, while a bundler accepts it.
+ */
 import { fileURLToPath } from "node:url";
 import {
   isPackaged,
@@ -31,6 +35,7 @@ export function detectFormat(url: string): "module" | "commonjs" | "json" | "oth
   if (!isScript(path)) return path.endsWith(".json") ? "json" : "other";
   const declared = readDeclaredFormat(path);
   if (declared === "module") return declared;
+  // JavaScript in node_modules follows Node's own rules.
   if (isPackaged(url) && !isTypeScript(path)) return declared ?? lexFile(path).format;
   const { hasModuleSyntax, assignsExports, exports } = readSyntax(path);
   return !hasModuleSyntax || (assignsExports && exports.size === 0) ? "commonjs" : "module";
@@ -61,7 +66,10 @@ function lexSource(source: string): LexedFile {
   }
 }
 
-/** Whether Node can link an import of this name. True if that is unknown. */
+/**
+ * Whether Node can link an import of this name. True if that is unknown.
+ * @param seen the modules that were searched already, which ends a cycle of re-exports
+ */
 export function hasExport(url: string, name: string, seen: Set<string> = new Set()): boolean {
   if (seen.has(url)) return false;
   seen.add(url);
@@ -81,6 +89,8 @@ export function hasExport(url: string, name: string, seen: Set<string> = new Set
       )
     );
   }
+  // The rest is CommonJS. The lexer reads only plain CommonJS source, so any other file counts as
+  // having no named exports.
   if (isTypeScript(path) || (!isPackaged(url) && readSyntax(path).hasModuleSyntax)) return false;
   const { exports, reexports } = lexFile(path);
   return (

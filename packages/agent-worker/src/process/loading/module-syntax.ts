@@ -1,4 +1,7 @@
-/** Reads what a file imports and exports, and whether Node understands its syntax. */
+/**
+ * Parses a file to find its imports and exports, and whether it has syntax that Node can't run by
+ * only stripping types. project-loader.ts uses this to compile only the files that need it.
+ */
 import type { ModuleExportName, Node } from "oxc-parser";
 import { isTypeScript } from "./file-kinds.ts";
 import { loadParser } from "./libraries.ts";
@@ -36,7 +39,9 @@ const COMPILED_NODES: ReadonlySet<string> = new Set([
   "TSTypeAssertion",
 ]);
 const NODE_HAS_USING = Number.parseInt(process.versions.node, 10) >= 24;
+/** The fields of an AST node that hold only types. Names in them are not used at run time. */
 const TYPE_FIELD = /^(?:type[A-Z]|returnType|superTypeArguments|implements)/;
+/** The fields of an AST node in which an identifier declares a name, instead of using it. */
 const DECLARING_FIELD = /^(?:id|params?)$/;
 
 const readName = (name: ModuleExportName): string => ("name" in name ? name.name : name.value);
@@ -64,10 +69,10 @@ export class ModuleSyntax {
   needsCompiler = false;
   /** It has `export =`, or uses `module.exports`. */
   assignsExports = false;
-  private readonly declared = new Set<string>();
-  private readonly types = new Set<string>();
+  private readonly declaredNames = new Set<string>();
+  private readonly typeNames = new Set<string>();
   /** Names after `typeof`: the file expects that they may be missing. */
-  private readonly tested = new Set<string>();
+  private readonly typeofGuardedNames = new Set<string>();
 
   constructor(path: string, source: string) {
     const { program, module, errors } = loadParser().parseSync(path, source, {
@@ -77,15 +82,19 @@ export class ModuleSyntax {
     const [error] = errors;
     this.error = error && { message: error.message, offset: error.labels[0]?.start ?? 0 };
     this.visit(program, false);
+    // The pattern matches the node types of both `Import…` and `Export…` declarations.
     const isTypeImport = (node: Node): boolean => isTypeOnly(node) && /port/.test(node.type);
     const importsOnlyTypes = program.body.some(isTypeImport) && this.imports.length === 0;
     const entries = module.staticExports.flatMap((statement) => statement.entries);
     for (const { exportName, localName, isType } of entries) {
       if (isType || exportName.kind === "None") continue;
       const local = localName.name ?? "";
-      if (this.types.has(local) && !this.declared.has(local)) this.needsCompiler = true;
+      // `export { SomeType }` without `type` would refer to nothing once Node has stripped the
+      // types.
+      if (this.typeNames.has(local) && !this.declaredNames.has(local)) this.needsCompiler = true;
       else this.exports.add(exportName.name ?? "default");
     }
+    // A CommonJS file may have `import type`. That alone does not make it an ES module.
     const isCommonJs = importsOnlyTypes && this.exports.size === 0 && this.commonJsNames.length > 0;
     this.hasModuleSyntax = module.hasModuleSyntax && !isCommonJs;
   }
@@ -93,25 +102,27 @@ export class ModuleSyntax {
   /** The variables of CommonJS that the file relies on. */
   get commonJsNames(): readonly CommonJsName[] {
     return COMMONJS_NAMES.filter(
-      (name) => this.values.has(name) && !this.declared.has(name) && !this.tested.has(name),
+      (name) => this.values.has(name) && !this.declaredNames.has(name) && !this.typeofGuardedNames.has(name),
     );
   }
 
   private visit(node: Node, isDeclaring: boolean): void {
     if (isTypeOnly(node)) return;
     if (node.type === "TSInterfaceDeclaration" || node.type === "TSTypeAliasDeclaration") {
-      this.types.add(node.id.name);
+      this.typeNames.add(node.id.name);
       return;
     }
-    if (node.type === "Identifier") (isDeclaring ? this.declared : this.values).add(node.name);
-    this.needsCompiler ||= needsNewCode(node);
+    if (node.type === "Identifier") (isDeclaring ? this.declaredNames : this.values).add(node.name);
+    this.needsCompiler ||= needsCompilation(node);
     this.readImport(node);
     this.readCommonJs(node);
     const isComputed = "computed" in node && node.computed;
     for (const [field, value] of Object.entries(node)) {
       if (typeof value !== "object" || value === null) continue;
-      const isLabel = (field === "key" || field === "property") && !isComputed;
-      if (isLabel || field === "specifiers" || TYPE_FIELD.test(field)) continue;
+      const isPropertyName = (field === "key" || field === "property") && !isComputed;
+      if (isPropertyName || field === "specifiers" || TYPE_FIELD.test(field)) continue;
+      // A destructuring pattern declares names, but its default values (`right`) and decorators use
+      // them.
       const isInPattern = isDeclaring && field !== "right" && field !== "decorators";
       for (const child of [value].flat())
         if (child?.type !== undefined)
@@ -128,7 +139,7 @@ export class ModuleSyntax {
     const specifier = node.source.value;
     if (node.type === "ExportAllDeclaration" && node.exported === null)
       this.starExports.push(specifier);
-    if (!isExport) for (const { local } of bindings) this.declared.add(local);
+    if (!isExport) for (const { local } of bindings) this.declaredNames.add(local);
     const { start, end } = node;
     const hasAttributes = node.attributes.length > 0;
     this.imports.push({ specifier, bindings, isExport, hasAttributes, start, end });
@@ -142,7 +153,7 @@ export class ModuleSyntax {
       node.operator === "typeof" &&
       node.argument.type === "Identifier"
     )
-      this.tested.add(node.argument.name);
+      this.typeofGuardedNames.add(node.argument.name);
     const isModuleExports =
       node.type === "MemberExpression" &&
       isNamed(node.object, "module") &&
@@ -159,7 +170,7 @@ export class ModuleSyntax {
 const isNamed = (node: Node, name: string): boolean =>
   node.type === "Identifier" && node.name === name;
 
-function needsNewCode(node: Node): boolean {
+function needsCompilation(node: Node): boolean {
   if (node.type === "VariableDeclaration") return node.kind.endsWith("using") && !NODE_HAS_USING;
   if (node.type === "TSModuleBlock") return !node.body.every(isTypeDeclaration);
   return COMPILED_NODES.has(node.type);

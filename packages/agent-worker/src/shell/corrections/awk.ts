@@ -1,6 +1,8 @@
 /**
- * Makes just-bash's `awk` behave like the real one, or refuses the command. Covers its options, and
- * the variables and functions that it would ignore.
+ * Makes the `awk` of just-bash, the simulated shell, behave like the real one. just-bash silently
+ * ignores or miscomputes some features, and a model would trust the wrong output. So this file
+ * rewrites the arguments and the program, and rounds the output. Where that can't help,
+ * `run.refuse` throws an error for the model.
  */
 import { parseArgs } from "node:util";
 import { type Correction, readInputs, resolvePath, type ToolRun } from "../tool-run.ts";
@@ -16,21 +18,31 @@ const LITERAL = /"(?:\\.|[^\\"])*"|(?<=(?:^|[~(,!&|;{}\n])\s*)\/(?:\\.|[^\\/\n])
 /** The built-in variables and patterns that just-bash would silently ignore. */
 const IGNORED =
   /\b(?:RS|FPAT|FIELDWIDTHS|IGNORECASE|CONVFMT)(?=\s*=)|\b(?:PROCINFO|ARGIND|BEGINFILE|ENDFILE)\b/;
+/** The supported functions, and the keywords that a parenthesis may follow. */
 const FUNCTIONS =
   `if else while for do in return exit print printf getline length substr index split sub gsub match
   gensub tolower toupper sprintf int sqrt sin cos atan2 log exp rand srand close fflush`.split(
     /\s+/,
   );
-/** `print > $1 ".csv"`, of which just-bash takes only the first part for the name. */
-const JOINED_TARGET = /(\bprintf?\b(?:[^;{}\n>()]|\([^()]*\))*>>?)([^;}\n]+)/g;
+/**
+ * Matches a redirection such as `print > $1 ".csv"`. just-bash would take only `$1` as the file
+ * name, so the target is put in parentheses.
+ */
+const REDIRECT_TARGET = /(\bprintf?\b(?:[^;{}\n>()]|\([^()]*\))*>>?)([^;}\n]+)/g;
 // These three match code in which each literal is replaced by its index, such as `"0"`. They take a
 // literal only if it is the whole operand.
 const ASSIGNMENTS = /((?:\b\w+\s*=(?!=)\s*)+)(?:"(\d+)"(?=[ \t]*(?:[;})\n]|$)))?/g;
 const SPLIT_SEPARATOR = /(\bsplit\([^()"]*,\s*)"(\d+)"(?=\s*\))/g;
 const COMPARISON = /([=!])=\s*"(\d+)"(?=[ \t]*(?:[;,{})&|?:\n]|$))/g;
-/** Without these, a program computes no fraction. */
+/**
+ * A program without these operators and functions computes no fraction, so its output needs no
+ * rounding.
+ */
 const ARITHMETIC = /[-+*/%^]|\b(?:sqrt|sin|cos|atan2|log|exp|rand)\b/;
-/** These can cut or join texts to a decimal that the input does not have. */
+/**
+ * String operations that can build a long decimal out of text. Rounding would corrupt such a value,
+ * and the output does not show whether it was computed.
+ */
 const EDITS_DIGITS =
   /\b(?:substr|g?sub|gensub)\b|%[-\d]*\.\d+s|%\d*[sd]\.?%|[\d.]"|"[\d.]|\$\w+\s*\$|O[FR]S\s*=\s*""/;
 
@@ -56,11 +68,11 @@ export const correctAwk: Correction = async (args, run) => {
   const isAssignment = (word = ""): boolean => /^[a-z_]\w*=/i.test(word);
   while (isAssignment(positionals[0])) assignments.push(positionals.shift() as string);
   if (positionals.some(isAssignment)) run.refuse("this awk takes no variable between its files");
-  // `-v` sets none of awk's own variables.
+  // just-bash's `-v` can't set built-in variables such as FS, so they are set in BEGIN blocks.
   const builtinAssignments = assignments.filter(
     (one) => /^(?:O?FS|ORS|OFMT|SUBSEP)=/.test(one) || IGNORED.test(one),
   );
-  const begin = builtinAssignments
+  const beginBlocks = builtinAssignments
     .map((one) => `BEGIN {${one.replace(/\\?"/g, '\\"').replace("=", '="')}"}\n`)
     .join("");
   const options = assignments
@@ -69,14 +81,14 @@ export const correctAwk: Correction = async (args, run) => {
   const files = positionals.map((file) => (file === "-" ? "/dev/stdin" : file));
   const result = await run.runOriginal([
     ...options,
-    correctProgram(begin + program, run),
+    correctProgram(beginBlocks + program, run),
     ...files,
   ]);
   // Don't round the output if the program asks for a high or custom precision.
-  if (/%[-+ #\d*]*\.(?:\d\d|\*)|OFMT/.test(begin + program)) return result;
+  if (/%[-+ #\d*]*\.(?:\d\d|\*)|OFMT/.test(beginBlocks + program)) return result;
   if (!ARITHMETIC.test(program.replace(LITERAL, '""'))) return result;
   const stdout = roundComputed(result.stdout, () => `${args} ${readInputs(run)}`);
-  if (stdout !== result.stdout && EDITS_DIGITS.test(begin + program))
+  if (stdout !== result.stdout && EDITS_DIGITS.test(beginBlocks + program))
     run.refuse("this awk can't tell whether a long decimal is a number or a text. Use python3");
   return { ...result, stdout };
 };
@@ -90,15 +102,15 @@ function correctProgram(program: string, run: ToolRun): string {
   const code = program.replace(LITERAL, (literal) =>
     literal.startsWith("#") ? "" : `"${literals.push(literal) - 1}"`,
   );
-  const called = [...code.matchAll(/\b([a-z_]\w*)\(/gi)].map(([, name = ""]) => name);
+  const calledFunctions = [...code.matchAll(/\b([a-z_]\w*)\(/gi)].map(([, name = ""]) => name);
   const isKnown = (name: string): boolean =>
     FUNCTIONS.includes(name) || new RegExp(`func(?:tion)?\\s+${name}\\b`).test(code);
-  const unsupportedName = IGNORED.exec(code)?.[0] ?? called.find((name) => !isKnown(name));
+  const unsupportedName = IGNORED.exec(code)?.[0] ?? calledFunctions.find((name) => !isKnown(name));
   if (unsupportedName !== undefined) run.refuse(`this awk lacks ${unsupportedName}. Use python3`);
   if (/\bmatch\([^(),]*,[^(),]*,/.test(code))
     run.refuse("this awk lacks the third argument of match. Use python3");
   return correctLength(correctConstants(correctSeparator(code, literals), literals))
-    .replace(JOINED_TARGET, "$1($2)")
+    .replace(REDIRECT_TARGET, "$1($2)")
     .replace(/"(\d+)"/g, (_whole, literalIndex: string) => {
       const literal = literals[Number(literalIndex)] ?? "";
       return literal.startsWith("/") ? correctPattern(literal, run) : literal;
@@ -106,8 +118,9 @@ function correctProgram(program: string, run: ToolRun): string {
 }
 
 /**
- * A separator of one character is no pattern. So FS gets it in brackets, and the program reads
- * another variable.
+ * Real awk takes a one-character separator such as `|` literally, but just-bash reads it as a
+ * regular expression. So FS is set to `[|]`, and the program reads the original value from
+ * `_separator`.
  * @param code has the index of each literal in its place, so that no text of the user is changed
  */
 function correctSeparator(code: string, literals: readonly string[]): string {
@@ -123,6 +136,10 @@ function correctSeparator(code: string, literals: readonly string[]): string {
   return isNeeded ? `BEGIN {_separator=FS}\n${corrected}` : code;
 }
 
+/**
+ * Replaces a string with a regular expression where just-bash would misread it: as a pattern in
+ * `split`, and as a string of digits in a comparison.
+ */
 function correctConstants(code: string, literals: string[]): string {
   const readString = (literalIndex: string): string =>
     /^"(.*)"$/.exec(literals[Number(literalIndex)] ?? "")?.[1] ?? "";
@@ -156,7 +173,10 @@ function correctLength(code: string): string {
   return [...functions, counted].join("\n");
 }
 
-/** Real awk prints a computed number with 6 significant digits. just-bash's prints up to 17. */
+/**
+ * Real awk prints a computed number with 6 significant digits, and just-bash's with up to 17. A
+ * number whose fraction also occurs in the input was only copied, so it stays as it is.
+ */
 function roundComputed(output: string, readInputText: () => string): string {
   let inputDigits: ReadonlySet<string> | undefined;
   return output.replace(/\b\d{1,6}\.(\d{10,})\b/g, (number, fraction: string) => {

@@ -83,8 +83,16 @@ export abstract class TurnBase {
   private journal: EffectJournal | undefined;
   private derivedRandomness: DerivedRandomness | undefined;
   private firstStartMs: number | undefined;
+  /**
+   * The prompts that the step has rendered, each with its values. A replay compares only the
+   * values, because the conversation in a prompt may have grown.
+   */
   protected readonly prompts: Map<string, string> = new Map();
-  private readonly begin: StepBegin;
+  /**
+   * When this run began, and on which version. The journal uses it to ignore times and random
+   * values when it matches a call with its record.
+   */
+  private readonly runContext: StepBegin;
   private readonly halt: JournalPorts["halt"];
   /** Tracks what the step reads, to warn of likely mistakes. */
   protected readonly traps: StepTraps = new StepTraps();
@@ -106,7 +114,7 @@ export abstract class TurnBase {
     this.definition = definition;
     this.triple = triple;
     this.dependencies = dependencies;
-    this.begin = {
+    this.runContext = {
       atMs: Date.now(),
       drawn: drawnSoFar(),
       prompts: this.prompts,
@@ -131,6 +139,7 @@ export abstract class TurnBase {
     return new StepInput({ dispatch, schema, dependencies, warn, notes: this.effects.inputNotes });
   }
 
+  /** Whether this task belongs to a subagent. */
   get isCalled(): boolean {
     return this.dispatch.called === true;
   }
@@ -176,6 +185,7 @@ export abstract class TurnBase {
 
   get transcript(): readonly TranscriptEvent[] {
     this.traps.read("both");
+    // `spoken` keeps the visible conversation, without model rounds and rejected messages.
     this.events ??= spoken(omitHiddenEvents(this.dispatch.events, this.dispatch.task)).map(
       orderEventFields,
     );
@@ -300,7 +310,11 @@ export abstract class TurnBase {
     }
   }
 
-  /** Only a hand-written step stops at a code change. Triad's own loops know their calls. */
+  /**
+   * How strictly changed code is checked against its records, before the step stops for an
+   * operator. Only hand-written steps are checked, because Triad's own loops identify their calls
+   * themselves.
+   */
   private get stopRule(): JournalPorts["stops"] {
     const { instructed, routing, scores, isChat } = this.definition;
     const isHandWritten = !instructed && !routing && !scores && !isChat && !this.dispatch.check;
@@ -310,7 +324,7 @@ export abstract class TurnBase {
   }
 
   private newJournal(): EffectJournal {
-    const { dispatch, dependencies, halt, begin } = this;
+    const { dispatch, dependencies, halt, runContext: begin } = this;
     const Journal = dispatch.staffTry === undefined ? EffectJournal : OperatorTrialJournal;
     const { journalOf = (ports: JournalPorts) => new Journal(dispatch, ports) } = dependencies;
     const defaults = getDefaults(this.definition);
@@ -357,6 +371,11 @@ export abstract class TurnBase {
     return (await waitForSignal(name, options, this.callEffects("waitFor"))) as never;
   }
 
+  /**
+   * Returns the journal for a call that the step is about to make. It also branches the
+   * deterministic random generator, so that the values drawn after this call don't depend on
+   * parallel code.
+   */
   protected callEffects(what: string): EffectJournal {
     this.randomness.beginBranch(what);
     return this.effects;
@@ -422,13 +441,13 @@ export abstract class TurnBase {
   }
 
   /**
-   * The deterministic time: the recorded time of the step's first start, until a delivered result
+   * The deterministic time: the recorded time of the step's first run, until a delivered result
    * moves it forward.
    */
   private stepTime(): number {
     const { movedTo } = this.effects.delivered;
     if (movedTo !== undefined) return Math.max(movedTo, this.firstStartMs ?? 0);
-    this.firstStartMs ??= this.effects.note("turn.now", () => this.begin.atMs);
+    this.firstStartMs ??= this.effects.note("turn.now", () => this.runContext.atMs);
     return this.firstStartMs;
   }
 

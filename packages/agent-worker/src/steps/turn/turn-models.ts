@@ -1,6 +1,7 @@
 /**
- * The part of a turn that asks models. It also tracks their cost and the time that the step spent
- * waiting for them.
+ * Implements `turn.generate`, `turn.embed`, `turn.model` and `turn.tools`. The last two wrap models
+ * and tools for the AI SDK or another framework, so that the calls of its loop are recorded. This
+ * class also tracks the cost of the step's model calls, and the time spent waiting for them.
  */
 
 import { hash } from "node:crypto";
@@ -112,6 +113,7 @@ export class TurnModels {
   private readonly ports: TurnModelsPorts;
   private readonly picker: ModelPicker;
   private spent: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+  /** Warns if the model calls a tool that was not passed through `turn.tools`. */
   private readonly unrecordedTools = new UnrecordedTools();
   private readonly prompts = new SdkPrompts();
   /** An error of a tool that must end the step, even though the AI SDK reports it to the model. */
@@ -199,7 +201,7 @@ export class TurnModels {
     );
   }
 
-  /** For the end of the step. */
+  /** Warns of tool calls in the last response that were never run. Call this when the step ends. */
   warnOfSkippedCalls(): void {
     for (const warning of this.unrecordedTools.warnOfSkipped(this.lastResponse?.answer))
       this.ports.log().warn(warning);
@@ -208,19 +210,19 @@ export class TurnModels {
   /** A model for the AI SDK whose calls are recorded as effects. */
   recorded(other?: AnyModel, options?: PickOptions): LanguageModelV4 {
     const { ports } = this;
-    const chosen = other ?? ports.definition.modelObject ?? ports.definition.model;
-    if (chosen === undefined)
+    const selectedModel = other ?? ports.definition.modelObject ?? ports.definition.model;
+    if (selectedModel === undefined)
       throw new TriadError(
         "TRIAD_MODEL_UNKNOWN",
         `agent "${ports.definition.name}" declares no model; pass one to turn.model(…)`,
       );
-    const isNamed = typeof chosen === "string";
+    const isNamed = typeof selectedModel === "string";
     if (other === undefined && options !== undefined)
       throw new TriadError("TRIAD_STEP_INVALID", "turn.model takes options only with a model");
     const { definition } = ports;
     const price = getDefaults(definition).asksPickedModel ? undefined : definition.price;
     const picked = other === undefined ? undefined : { model: other, price, ...options };
-    const modelInfo = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
+    const modelInfo = isNamed ? { provider: "triad", modelId: selectedModel, supportedUrls: {} } : selectedModel;
     return createRecordedModel(
       {
         provider: modelInfo.provider,
@@ -229,7 +231,7 @@ export class TurnModels {
       },
       {
         ...this.modelPorts,
-        label: getModelLabel(chosen),
+        label: getModelLabel(selectedModel),
         promptTokens: getContextTokens(ports.definition),
         prompts: this.prompts,
         listModels: () => this.picker.listModels(picked),
@@ -237,7 +239,7 @@ export class TurnModels {
           this.hasAsked = true;
           for (const warning of this.unrecordedTools.warnings(this.lastResponse?.answer))
             ports.log().warn(warning);
-          this.lastResponse = { model: getModelLabel(chosen), answer };
+          this.lastResponse = { model: getModelLabel(selectedModel), answer };
         },
         checkTools: () => this.checkTools(),
       },
@@ -256,15 +258,20 @@ export class TurnModels {
     ) as T;
   }
 
+  /**
+   * Wraps `execute` so that its calls are recorded. `needsApproval` is hidden from the AI SDK,
+   * because Triad asks for the approval itself. `toModelOutput` is wrapped to tell the model what
+   * has changed about a call, such as arguments that a person has edited.
+   */
   private wrapTool(name: string, tool: Tool): object {
     this.unrecordedTools.exempt(name);
     if (tool?.readOnly === true) this.prompts.readOnlyTools.add(name);
-    const foreign = wrapForeignTool(name, tool, (use) => this.runTool(use));
-    if (foreign === undefined && !isExecuted(name, tool)) return tool;
-    if (foreign !== undefined) return foreign;
+    const otherFrameworkTool = wrapForeignTool(name, tool, (use) => this.runTool(use));
+    if (otherFrameworkTool === undefined && !isExecuted(name, tool)) return tool;
+    if (otherFrameworkTool !== undefined) return otherFrameworkTool;
     this.unrecordedTools.executable.add(name);
     const { needsApproval: _, toModelOutput: convert = toDefaultModelOutput, ...rest } = tool;
-    /** By the id of the call. */
+    /** Passes what `execute` has learned on to `toModelOutput`, by the id of the call. */
     const calls = new Map<string, CallChanges & { modelOutput?: ModelOutput }>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
       const { toolCallId } = options;
@@ -278,22 +285,22 @@ export class TurnModels {
         throw note === undefined ? error : prefixError(`${note} `, error);
       });
     };
-    const toModelOutput = (end: unknown): unknown => {
+    const toModelOutput = (toolResult: unknown): unknown => {
       // Mastra passes the result itself.
-      if (!isEndOfCall(end))
+      if (!isSdkToolResult(toolResult))
         return (tool.toModelOutput ?? ((output) => toDefaultModelOutput({ output } as never)))(
-          end as never,
+          toolResult as never,
         );
-      const call = calls.get(end.toolCallId) ?? {};
+      const call = calls.get(toolResult.toolCallId) ?? {};
       const { changedInput: changed, modelOutput } = call;
       const note = describeChanges(call);
       const readOutput = (input: unknown): unknown =>
-        modelOutput?.read(input, end.output) ?? convert({ ...end, input } as never);
-      if (note === undefined) return readOutput(end.input);
+        modelOutput?.read(input, toolResult.output) ?? convert({ ...toolResult, input } as never);
+      if (note === undefined) return readOutput(toolResult.input);
       const usedInput =
         changed === undefined
-          ? Promise.resolve(end.input)
-          : parseToolInput({ id: end.toolCallId, name, input: changed, sent: changed }, tool);
+          ? Promise.resolve(toolResult.input)
+          : parseToolInput({ id: toolResult.toolCallId, name, input: changed, sent: changed }, tool);
       return usedInput.then(async (input) => addNote(await readOutput(input), note));
     };
     return { ...rest, execute, toModelOutput: toModelOutput as typeof toDefaultModelOutput };
@@ -374,15 +381,15 @@ const hashQueueKey = ({ task }: Dispatch, { user = "" }: Turn): CallQueueKey => 
   crc32(user),
 ];
 
-function isEndOfCall(
-  end: unknown,
-): end is { readonly toolCallId: string; readonly input: unknown; readonly output: unknown } {
+function isSdkToolResult(
+  value: unknown,
+): value is { readonly toolCallId: string; readonly input: unknown; readonly output: unknown } {
   return (
-    typeof end === "object" &&
-    end !== null &&
-    "toolCallId" in end &&
-    "input" in end &&
-    "output" in end
+    typeof value === "object" &&
+    value !== null &&
+    "toolCallId" in value &&
+    "input" in value &&
+    "output" in value
   );
 }
 

@@ -32,8 +32,8 @@ import type { ResultPositions } from "./result-positions.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
 /**
- * What earlier runs of the code have shown in this start. It only grows, so the reruns come to an
- * end.
+ * What earlier runs of the code with the same dispatch have shown. It only grows, so the reruns
+ * come to an end.
  */
 export interface Findings {
   /**
@@ -64,6 +64,7 @@ interface ChangedCallsParts {
   readonly matcher: EffectMatcher;
   readonly findings: Findings;
   readonly answers: OperatorAnswers;
+  /** Also guard the records that a wait has followed, even if this version made them (rule 5). */
   readonly isStrict: boolean;
   /** An undo uses tentative matches to find its calls, but never stops. */
   readonly isUndoing: boolean;
@@ -84,7 +85,7 @@ interface TentativeMatch {
 /** A new call that may replace an unclaimed record (rule 2). */
 interface Replacement {
   readonly current: CurrentCall;
-  /** The number of the call's own record if an earlier start has made it, and otherwise NEW. */
+  /** The number of the call's own record if an earlier run has made it, and otherwise NEW. */
   readonly n: number;
   /** Only models and reads may run while the record is unclaimed. */
   readonly blocksActions: boolean;
@@ -96,6 +97,7 @@ const REWORDABLE_KINDS: ReadonlySet<KindName | undefined> = new Set([
   "question",
 ] as const);
 const ALL = Number.POSITIVE_INFINITY;
+/** Stands for the number of a call without a record, so that it sorts after all records. */
 const NEW = Number.POSITIVE_INFINITY;
 
 const describeReplaced = ({ name }: RecordedEffect): string =>
@@ -105,8 +107,12 @@ const describeSkipped = ({ name }: RecordedEffect): string =>
 
 /**
  * When the step stops, an operator may answer "keep" to give the new call the recorded result, or
- * "redo" to make the new call. A call's position is the result after which the code makes it. A
- * record is free while no call has claimed it, and `like` is its fingerprint.
+ * "redo" to make the new call.
+ *
+ * A call's position is the result after which the code makes it. A record is *free* while no call
+ * has claimed it, and *usable* if it can be replayed without calling anything. It is *followed* if
+ * the old code made another call after getting its result, and *passed* once the new code has
+ * reached such a call. `like` is its fingerprint.
  */
 export class ChangedCalls {
   /** Once this is set, no further call is made. The code runs again, or the step stops. */
@@ -143,7 +149,11 @@ export class ChangedCalls {
     return answers.has("redo");
   }
 
-  /** Takes what the matcher has found for a call, and returns the final match. */
+  /**
+   * Takes what the matcher has found for a call, and returns the final match. The strongest
+   * evidence wins: the call's own record, then its record that another call has wrongly taken, then
+   * a tentative match. Otherwise the call is new.
+   */
   review(current: CurrentCall, match: Match): Match {
     if (typeof match !== "string") {
       this.handleMatchedRecord(current, match);
@@ -156,11 +166,14 @@ export class ChangedCalls {
 
     this.checkRepair(current);
     const mayReplace = this.addReplacement(current, NEW);
-    // "unsure" marks the call's record, so that later starts know it as a possible replacement too.
+    // "unsure" marks the call's record, so that later replays know it as a possible replacement
+    // too.
     return mayReplace && current.call.kind === "model" ? "unsure" : match;
   }
 
-  /** Applies rules 1 and 4. Call this before anything new is called, and before the start ends. */
+  /**
+   * Applies rules 1 and 4. Call this before anything new is called, and before the step's run ends.
+   */
   check(next?: EffectCall): void {
     if (this.hasTentativeMatches) this.checkTentativeMatches();
 
@@ -213,6 +226,10 @@ export class ChangedCalls {
     this.rerun();
   }
 
+  /**
+   * A call has found its own record. If the old code made that call after a result that a new call
+   * may replace, old and new results would be mixed (rule 4).
+   */
   private handleMatchedRecord(current: CurrentCall, record: RecordedEffect): void {
     const { history, answers } = this.parts;
     this.replacements.delete(record);
@@ -285,6 +302,11 @@ export class ChangedCalls {
     return matcher.claim(recorded);
   }
 
+  /**
+   * Rejects a tentative match if the code has not reached the calls that followed its record, if
+   * the call has changed by more than its wording, or if a skipped record of the same name might be
+   * the right one.
+   */
   private checkTentativeMatches(): void {
     const { history, answers } = this.parts;
     // The matches that an operator has accepted need no check.
@@ -297,13 +319,13 @@ export class ChangedCalls {
       current,
     });
 
-    const unproven = tentativeMatches.find(({ recorded }) =>
+    const unconfirmedMatch = tentativeMatches.find(({ recorded }) =>
       history.hasUnreachedFollowers(recorded),
     );
-    if (unproven) this.rerunOrStop(toStop(unproven));
+    if (unconfirmedMatch) this.rerunOrStop(toStop(unconfirmedMatch));
 
-    const changed = tentativeMatches.find(({ acceptedAs }) => acceptedAs === undefined);
-    if (changed) this.stop({ ...toStop(changed), mayKeep: true });
+    const unacceptedMatch = tentativeMatches.find(({ acceptedAs }) => acceptedAs === undefined);
+    if (unacceptedMatch) this.stop({ ...toStop(unacceptedMatch), mayKeep: true });
     if (answers.has("keep")) return;
 
     const byName = new Map(tentativeMatches.map(({ current }) => [current.call.name, current]));
@@ -335,8 +357,8 @@ export class ChangedCalls {
   private addReplacement(current: CurrentCall, n: number): boolean {
     const { history, positions } = this.parts;
     const { call, position } = current;
-    const ahead = history.findAhead();
-    if (ahead === undefined) return false;
+    const unreachedRecord = history.findAhead();
+    if (unreachedRecord === undefined) return false;
 
     const isAction = call.kind === "effect" && call.readOnly !== true;
     const candidates = isAction
@@ -344,22 +366,26 @@ export class ChangedCalls {
       : this.listCandidates(call);
     const usedRecords = candidates.filter((record) => record.n < n && history.isFollowed(record));
     for (const record of usedRecords) {
-      const isHere = positions.isAtPosition(record, position);
-      if (!isHere && record.name !== call.name) continue;
+      const isAtSamePosition = positions.isAtPosition(record, position);
+      if (!isAtSamePosition && record.name !== call.name) continue;
       this.replacements.set(record, {
         current,
         n,
-        blocksActions: isHere && call.kind !== "effect",
+        blocksActions: isAtSamePosition && call.kind !== "effect",
       });
     }
 
     // The call may also be a recorded one that an edit has moved to a later position.
-    const mayBeMoved = ahead.n < n && (call.kind === "model" || call.kind === "agent");
+    const mayBeMoved = unreachedRecord.n < n && (call.kind === "model" || call.kind === "agent");
     const recorded = mayBeMoved ? this.findSkipped(call) : undefined;
     if (recorded) this.stop({ reason: describeSkipped(recorded), recorded, current });
     return usedRecords.length > 0;
   }
 
+  /**
+   * Finds a record of another version that has the call's name, and that the code has passed
+   * without claiming it.
+   */
   private findSkipped(call: EffectCall): RecordedEffect | undefined {
     const { history } = this.parts;
     for (const record of history.listFree(call.kind)) {

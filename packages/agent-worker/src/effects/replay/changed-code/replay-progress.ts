@@ -46,9 +46,13 @@ interface ProgressParts {
 }
 
 /**
+ * `turn.patched` and write-guard.ts use this progress, so that new code does not act at a point
+ * that the task has already passed.
+ *
  * A record's `n` numbers the call, and `seq` orders its result. `after` is the `seq` of the last
  * result that the code had when it made the call. The fingerprint `like` includes the version of
- * that code. A call claims a record when the replay matches the two.
+ * that code. A call claims a record when the replay matches the two. A record is usable if it can
+ * be replayed without calling anything.
  */
 export class ReplayProgress {
   private readonly parts: ProgressParts;
@@ -56,16 +60,30 @@ export class ReplayProgress {
    * The records of the task's original run, without those that a later version inserted at passed
    * positions.
    */
-  private readonly path: ReadonlySet<RecordedEffect>;
+  private readonly originalRecords: ReadonlySet<RecordedEffect>;
   /** The waits that have ended, and that no write or other wait has followed yet. */
   private readonly lastWaits: ReadonlySet<RecordedEffect>;
-  /** Records leave these two sets when the code can no longer be expected to claim them. */
-  private readonly expected: Set<RecordedEffect>;
-  private readonly writes: Set<RecordedEffect>;
-  /** The names of the new calls whose results have come since the last call of `path`. */
-  private readonly newNames = new Set<string>();
-  /** The highest `after` of the claimed records of `path`. */
+  /**
+   * The records of other versions that the code should still reach. `findAhead` removes those that
+   * are claimed, passed or dismissed.
+   */
+  private readonly expectedRecords: Set<RecordedEffect>;
+  /**
+   * The writes among those records. A write stays here even if the code has passed it, because a
+   * later call might repeat it.
+   */
+  private readonly expectedWrites: Set<RecordedEffect>;
+  /**
+   * The names of the new calls whose results have come since the code last claimed one of
+   * `originalRecords`.
+   */
+  private readonly newCallNames = new Set<string>();
+  /** The highest `after` among the `originalRecords` that the code has claimed. */
   private reachedPosition = 0;
+  /**
+   * The code has received the result of one of `lastWaits`, or of a call that had to be repeated.
+   * No record lies ahead after that.
+   */
   private hasAwaitedResult = false;
   /**
    * Whether the latest result is from after the last suspension, or follows from such a result. The
@@ -80,30 +98,30 @@ export class ReplayProgress {
       compareVersion(like, version) === "same";
     const calls = records.every(isOfThisVersion) ? [] : records.filter(isCallOfCode);
     calls.sort((a, b) => a.n - b.n);
-    const path = omitAddedCalls(calls, dispatch.lastSuspension?.effects ?? 0);
-    const expected = omitAbandonedCalls(path, dispatch.attempt).filter(
+    const originalRecords = omitAddedCalls(calls, dispatch.lastSuspension?.effects ?? 0);
+    const expected = omitAbandonedCalls(originalRecords, dispatch.attempt).filter(
       (one) => !isOfThisVersion(one),
     );
     this.parts = parts;
-    this.path = new Set(path);
-    this.expected = new Set(expected);
-    this.writes = new Set(expected.filter((one) => isWrite(one) && !isReverted(one)));
+    this.originalRecords = new Set(originalRecords);
+    this.expectedRecords = new Set(expected);
+    this.expectedWrites = new Set(expected.filter((one) => isWrite(one) && !isReverted(one)));
 
     // After a rollback, the version's own last wait counts, unless a write has followed it.
-    const lastWriteAfter = findMaxAfter(path.filter(isWrite));
+    const lastWriteAfter = findMaxAfter(originalRecords.filter(isWrite));
     const lastAfter = Math.max(
       lastWriteAfter,
-      findMaxAfter(path.filter(isWait)),
+      findMaxAfter(originalRecords.filter(isWait)),
       this.seqAtSuspension,
     );
     const isLast = (wait: RecordedEffect): boolean =>
       (wait.seq ?? 0) > (isOfThisVersion(wait) ? lastWriteAfter : lastAfter);
-    this.lastWaits = new Set(path.filter((one) => isWait(one) && isLast(one)));
+    this.lastWaits = new Set(originalRecords.filter((one) => isWait(one) && isLast(one)));
   }
 
   /** False if this version has made all records. The replay then needs no tracking. */
   get hasOtherVersions(): boolean {
-    return this.path.size > 0;
+    return this.originalRecords.size > 0;
   }
 
   /**
@@ -128,9 +146,9 @@ export class ReplayProgress {
 
   /** A call has claimed this record. */
   noteClaim(record: RecordedEffect): void {
-    if (!this.path.has(record)) return;
+    if (!this.originalRecords.has(record)) return;
     this.reachedPosition = Math.max(this.reachedPosition, record.after ?? 0);
-    this.newNames.clear();
+    this.newCallNames.clear();
   }
 
   /** @param wasBeforeSuspension the value of `isBeforeSuspension` when the code made the call */
@@ -138,7 +156,7 @@ export class ReplayProgress {
     // The code does not await `turn.show`.
     if (call.kind === "data") return;
     const record = typeof match === "string" ? undefined : match;
-    if (record === undefined || !this.path.has(record)) this.newNames.add(call.name);
+    if (record === undefined || !this.originalRecords.has(record)) this.newCallNames.add(call.name);
     else this.hasAwaitedResult ||= this.lastWaits.has(record) || !isUsable(record);
 
     this.isLatestResultNew = !wasBeforeSuspension || this.isNewResult(call, record);
@@ -154,13 +172,13 @@ export class ReplayProgress {
     next?: EffectCall,
   ): RecordedEffect | undefined {
     if (this.hasAwaitedResult) return undefined;
-    for (const record of this.expected) {
+    for (const record of this.expectedRecords) {
       if (!this.isUnclaimed(record) || this.isPassed(record) || this.parts.isDismissed(record)) {
-        this.expected.delete(record);
+        this.expectedRecords.delete(record);
         continue;
       }
       // For example, a reworded question takes the place of the recorded one.
-      const hasSameName = this.newNames.has(record.name) || record.name === next?.name;
+      const hasSameName = this.newCallNames.has(record.name) || record.name === next?.name;
       const isReplaced = hasSameName && (!isWrite(record) || isReverted(record));
       if (!isReplaced && predicate(record)) return record;
     }
@@ -169,8 +187,8 @@ export class ReplayProgress {
 
   /** The oldest write of another version that no call has claimed. */
   findUnclaimedWrite(predicate: (record: RecordedEffect) => boolean): RecordedEffect | undefined {
-    for (const record of this.writes) {
-      if (!this.isUnclaimed(record)) this.writes.delete(record);
+    for (const record of this.expectedWrites) {
+      if (!this.isUnclaimed(record)) this.expectedWrites.delete(record);
       else if (predicate(record)) return record;
     }
     return undefined;
@@ -178,7 +196,7 @@ export class ReplayProgress {
 
   /** Lists all unclaimed writes of other versions, and the other records that may lie ahead. */
   listUnclaimed(): readonly RecordedEffect[] {
-    return [...new Set([...this.expected, ...this.writes])].filter((one) => this.isUnclaimed(one));
+    return [...new Set([...this.expectedRecords, ...this.expectedWrites])].filter((one) => this.isUnclaimed(one));
   }
 
   private get hasSuspension(): boolean {
@@ -191,11 +209,17 @@ export class ReplayProgress {
     return lastSuspension === undefined ? 0 : seqOfOthers(lastSuspension.start);
   }
 
+  /**
+   * Whether a new call has taken the place of one of the last waits, such as a reworded question.
+   */
   private get hasNewWait(): boolean {
-    return [...this.lastWaits].some(({ name }) => this.newNames.has(name));
+    return [...this.lastWaits].some(({ name }) => this.newCallNames.has(name));
   }
 
-  /** Code that reads `turn.attempt` may take another path in each attempt. */
+  /**
+   * A record of an earlier attempt does not count if the code reads `turn.attempt`, because such
+   * code may make other calls in each attempt.
+   */
   private isUnclaimed(record: RecordedEffect): boolean {
     const { matcher, dispatch, hasReadAttempt } = this.parts;
     return matcher.isFree(record) && !(record.attempt < dispatch.attempt && hasReadAttempt());
@@ -257,8 +281,8 @@ function omitAbandonedCalls(
   attempt: number,
 ): readonly RecordedEffect[] {
   // A person has said whether a call with another input was the same one (decide-call.ts).
-  const decided = calls.filter((one) => isPossibleRepeat(one.like) && isWrite(one) && !isWait(one));
-  const decidedUpTo = new Map(decided.map(({ name, n }) => [name, n]));
+  const decidedWrites = calls.filter((one) => isPossibleRepeat(one.like) && isWrite(one) && !isWait(one));
+  const decidedUpTo = new Map(decidedWrites.map(({ name, n }) => [name, n]));
 
   // A call that a later attempt repeats may lead elsewhere than it did at first.
   let latestAttempt = 0;
