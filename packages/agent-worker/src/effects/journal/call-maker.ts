@@ -96,8 +96,8 @@ export class CallMaker {
    * @param record what an earlier run of the step has recorded about the call
    */
   async makeCall(pending: PendingCall, record?: RecordedEffect): Promise<unknown> {
-    const { stepRun: start, results } = this;
-    const { phase, queue, ports } = start;
+    const { stepRun: stepRun, results } = this;
+    const { phase, queue, ports } = stepRun;
     const { call } = pending;
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
 
@@ -222,8 +222,8 @@ export class CallMaker {
     pending: PendingCall,
     progress: CallProgress,
   ): Promise<CallOutcome | undefined> {
-    const { stepRun: start } = this;
-    const { phase, activity, log } = start;
+    const { stepRun: stepRun } = this;
+    const { phase, activity, log } = stepRun;
     const { call, input } = pending;
 
     // The slot is acquired before the intent is recorded. Otherwise a crash during the wait would
@@ -235,17 +235,17 @@ export class CallMaker {
     if (releaseLimit === undefined) return undefined;
 
     const isRepeat = progress.ref !== undefined;
-    progress.ref ??= start.allocateRecord(input.sought);
+    progress.ref ??= stepRun.allocateRecord(input.sought);
     const { ref, earlier, mayAsk } = progress;
     log.noteRecord({ n: ref.n }, call);
     if (call.retryForMs !== undefined) progress.retryUntil ??= Date.now() + call.retryForMs;
     activity.beginCall();
     try {
-      const keepsRunning = mayAsk && start.asksWhileRunning;
+      const keepsRunning = mayAsk && stepRun.asksWhileRunning;
       const sendIntent = mayAsk && !keepsRunning ? recordIntentAlone : recordIntent;
-      const reply = await sendIntent(start, { ref, call, input, earlier, keepsRunning });
+      const reply = await sendIntent(stepRun, { ref, call, input, earlier, keepsRunning });
       if (reply?.isAsked === true) {
-        void start.waits.awaitQuestion(ref.n);
+        void stepRun.waits.awaitQuestion(ref.n);
         return undefined;
       }
       if (isRepeat) call.onRepeat?.();
@@ -382,22 +382,22 @@ export class CallMaker {
     { call, input }: PendingCall,
     record: RecordedEffect | undefined,
   ): Promise<unknown> {
-    const { stepRun: start, results } = this;
-    const { phase, activity, log, queue, waits } = start;
-    const ref = record ?? start.allocateRecord(input.sought);
+    const { stepRun: stepRun, results } = this;
+    const { phase, activity, log, queue, waits } = stepRun;
+    const ref = record ?? stepRun.allocateRecord(input.sought);
     const isAgentCall = getCallKind(call).endedBy === "task";
     log.noteRecord(ref, call);
     if (record?.isOpen !== true) {
       activity.beginCall();
       try {
-        await recordIntent(start, { ref, call, input, keepsRunning: !isAgentCall });
+        await recordIntent(stepRun, { ref, call, input, keepsRunning: !isAgentCall });
       } finally {
         activity.endCall();
       }
     }
 
     const isQuestion = !isAgentCall && call.kind !== "sleep";
-    if (start.hasLevel9 && (isQuestion || call.signal !== undefined)) activity.ignoreBackoffs();
+    if (stepRun.hasLevel9 && (isQuestion || call.signal !== undefined)) activity.ignoreBackoffs();
     if (isQuestion) return waits.awaitQuestion(ref.n);
     const answer = await (isAgentCall
       ? waits.awaitAnswer(ref.n)
