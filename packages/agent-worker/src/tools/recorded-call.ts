@@ -1,7 +1,14 @@
 /**
- * Runs a tool as an effect, and translates the tool's options (retries, timeout, undo and so on)
- * into those of the effect. A tool that asks a person runs again once it has the answer, as another
- * effect (see tool-question.ts).
+ * Runs a tool as an effect (a recorded call), so that a replay gets the recorded result instead of
+ * calling the tool again. The tool's options, such as retries, timeout and undo, are translated
+ * into those of the effect.
+ *
+ * A tool may ask a person, and its function can't stay in memory for days. So the question ends
+ * that run of the tool. After the answer, the tool runs again from its first line as another
+ * effect, and gets the answers so far (tool-question.ts).
+ *
+ * `onDoubt` is the policy for a call whose outcome is unknown: repeat it with the same idempotency
+ * key ("sameKey"), repeat it with a new key ("repeat"), or ask a person ("ask").
  */
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { Tool, Turn } from "../authoring/turn.ts";
@@ -22,6 +29,10 @@ import {
   type ToolUse,
 } from "./tool-use.ts";
 
+/**
+ * Returns the result of the tool's first run that asks no new question.
+ * @param call executes the tool with an idempotency key. A replay of a recorded run skips it
+ */
 export async function callAsEffect(
   use: ToolUse,
   call: (key: string) => unknown,
@@ -32,8 +43,10 @@ export async function callAsEffect(
   // Provider tools of the AI SDK have an `id` with another meaning.
   const toolId = tool.type === "provider" ? undefined : tool.id;
   const id = (typeof toolId === "function" ? toolId(input as never) : toolId) ?? use.id;
-  const common = { ...describeEffect(use, ports), facts };
-  const explain = (error: unknown): never => {
+  const sharedOptions = { ...describeEffect(use, ports), facts };
+  // If the call may have taken effect, the model must learn that from the error, or it would simply
+  // call the tool again.
+  const rethrowWithExplanation = (error: unknown): never => {
     const isReported =
       error instanceof CallTimeout ? !tool.readOnly : reportsUnknownOutcome(tool, ports);
     const isForModel = isReported && !ports.signal().aborted && !endsStep(error, ports);
@@ -44,7 +57,7 @@ export async function callAsEffect(
   for (let firstKey: string | undefined; ; ) {
     let isRepeat = false;
     const effect: EffectCall = {
-      ...common,
+      ...sharedOptions,
       input:
         answers.length === 0
           ? recordedInput
@@ -54,16 +67,16 @@ export async function callAsEffect(
         isRepeat = true;
       },
     };
-    const returned = await ports.effects.run(effect, (effectKey) => {
+    const result = await ports.effects.run(effect, (effectKey) => {
       // The runs after a question reuse the first run's idempotency key, unless the policy is
       // "repeat".
       const key = effect.onDoubt === "repeat" ? effectKey : (firstKey ?? effectKey);
       const run = (): Promise<unknown> =>
         runUntilQuestion(answers, key, call, isRepeat, ports.effects);
-      return runAndPublish(use, facts, run).catch(explain);
+      return runAndPublish(use, facts, run).catch(rethrowWithExplanation);
     });
-    const toolQuestion = findToolQuestion(returned);
-    if (toolQuestion === undefined) return returned;
+    const toolQuestion = findToolQuestion(result);
+    if (toolQuestion === undefined) return result;
     firstKey = toolQuestion.key;
     const { question, like } = toolQuestion;
     answers.push({ question, like, value: await askOnce(question, ports.effects) });
@@ -80,13 +93,13 @@ async function runAndPublish(
   run: () => Promise<unknown>,
 ): Promise<unknown> {
   let result = await run();
-  const hasEnded = (): boolean => findToolQuestion(result) === undefined;
-  if (tool.readOnly === true && ordered !== undefined && hasEnded() && facts.hasChanges()) {
+  const hasFinalResult = (): boolean => findToolQuestion(result) === undefined;
+  if (tool.readOnly === true && ordered !== undefined && hasFinalResult() && facts.hasChanges()) {
     facts.propose();
     await ordered.awaitOthers();
     if (facts.findCollisions().length > 0) result = await run();
   }
-  if (hasEnded()) facts.publish();
+  if (hasFinalResult()) facts.publish();
   return result;
 }
 

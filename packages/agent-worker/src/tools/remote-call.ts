@@ -25,7 +25,7 @@ export interface CallPorts {
    */
   facts?(): FactsDelta | undefined;
   readonly journal: StepJournal;
-  /** How many calls to the team's agents this start of the step has made or planned. */
+  /** How many calls to the team's agents this run of the step has made or planned. */
   readonly callCount: { planned: number };
   /** The effects that the step has reached, without calls of agents. */
   countOtherEffects(): number;
@@ -60,9 +60,10 @@ const OPEN_STATES: ReadonlySet<string> = new Set(["submitted", "working", INPUT_
 export class RemoteCall {
   private readonly request: RemoteRequest;
   private readonly ports: CallPorts;
-  private link: Promise<RemoteAgent> | undefined;
+  private connection: Promise<RemoteAgent> | undefined;
   /** The ids (`mark`) of the answered questions. A task may go on showing one for a moment. */
   private readonly answeredQuestions = new Set<string>();
+  /** The idempotency key of the first message. The ids of all later effects are derived from it. */
   private key = "";
   private effectCount = 0;
   private deadlineAt: number = Number.POSITIVE_INFINITY;
@@ -80,33 +81,35 @@ export class RemoteCall {
       input: { to: address.href, input },
       ...(id === undefined ? {} : { id }),
     };
-    const first = await this.effect(call, async (agent, key) => ({
+    const initialSnapshot = await this.runEffect(call, async (agent, key) => ({
       key,
       at: Date.now(),
       ...(await agent.send(key, input)),
     })); // R1
-    this.key = first.key;
-    this.deadlineAt = first.at + deadlineMs;
-    const undo = async (): Promise<void> => (await this.connect()).cancel(first.id);
-    if (OPEN_STATES.has(first.state))
-      await this.effect(
-        { ...this.describeNextEffect("poll", "a2a.open", first), undo },
+    this.key = initialSnapshot.key;
+    this.deadlineAt = initialSnapshot.at + deadlineMs;
+    const undo = async (): Promise<void> => (await this.connect()).cancel(initialSnapshot.id);
+    // This effect does nothing. It only carries the undo (R4).
+    if (OPEN_STATES.has(initialSnapshot.state))
+      await this.runEffect(
+        { ...this.describeNextEffect("poll", "a2a.open", initialSnapshot), undo },
         async () => null,
       ); // R4
-    let snapshot: TaskSnapshot = first;
-    for (let since = snapshot.at; snapshot.state !== "completed"; ) {
+    let snapshot: TaskSnapshot = initialSnapshot;
+    // The times come from recorded snapshots, so that a replay computes the same sleeps.
+    for (let waitingSince = snapshot.at; snapshot.state !== "completed"; ) {
       const last = snapshot;
       if (this.hasNewQuestion(last)) {
-        snapshot = await this.relay(last);
-        since = snapshot.at;
+        snapshot = await this.relayQuestion(last);
+        waitingSince = snapshot.at;
         continue;
       }
       const sleepMs = Math.min(
-        Math.max(WATCH_MS, (last.at - since) * PAUSE_SHARE),
+        Math.max(WATCH_MS, (last.at - waitingSince) * PAUSE_SHARE),
         this.deadlineAt - last.at,
       );
-      if (last.at > since) await sleep(Math.max(1, Math.ceil(sleepMs)), this.ports.journal); // R2
-      snapshot = await this.effect(this.describeNextEffect("poll", "a2a.wait", last), (agent) =>
+      if (last.at > waitingSince) await sleep(Math.max(1, Math.ceil(sleepMs)), this.ports.journal); // R2
+      snapshot = await this.runEffect(this.describeNextEffect("poll", "a2a.wait", last), (agent) =>
         this.watch(agent, last).finally(this.ports.pauseClock()),
       );
     }
@@ -118,7 +121,7 @@ export class RemoteCall {
   }
 
   /** Passes the remote agent's question on to a person, and sends the answer back. */
-  private async relay(snapshot: TaskSnapshot): Promise<TaskSnapshot> {
+  private async relayQuestion(snapshot: TaskSnapshot): Promise<TaskSnapshot> {
     const { journal } = this.ports;
     const call = this.describeNextEffect("message", "a2a.answer", snapshot);
     const limit = Number.isFinite(this.deadlineAt)
@@ -136,7 +139,7 @@ export class RemoteCall {
       approvalIn(snapshot.text) === undefined ? "question" : "approval",
     );
     this.answeredQuestions.add(snapshot.mark);
-    return this.effect(call, async (agent, key) => {
+    return this.runEffect(call, async (agent, key) => {
       const current = await agent.get(snapshot.id);
       // Send the answer only if its question is still open (rule R3).
       const isOpen =
@@ -155,8 +158,8 @@ export class RemoteCall {
    * @throws TriadError TRIAD_CALL_FAILED
    */
   private async watch(agent: RemoteAgent, { id }: RemoteTask): Promise<TaskSnapshot> {
-    for (const began = Date.now(); ; ) {
-      const watchedMs = Date.now() - began;
+    for (const startedAt = Date.now(); ; ) {
+      const watchedMs = Date.now() - startedAt;
       const isLast = watchedMs >= WATCH_MS || Date.now() >= this.deadlineAt;
       // Only the last poll may fail the call, because the agent may be restarting.
       const task = await agent
@@ -201,7 +204,7 @@ export class RemoteCall {
     };
   }
 
-  private effect<T>(
+  private runEffect<T>(
     call: Omit<EffectCall, "onDoubt">,
     run: (agent: RemoteAgent, key: string) => Promise<T>,
   ): Promise<T> {
@@ -214,7 +217,7 @@ export class RemoteCall {
   }
 
   private connect(): Promise<RemoteAgent> {
-    this.link ??= this.ports.remote(this.request.address, this.request.headers);
-    return this.link;
+    this.connection ??= this.ports.remote(this.request.address, this.request.headers);
+    return this.connection;
   }
 }

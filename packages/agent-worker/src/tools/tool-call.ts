@@ -1,9 +1,14 @@
 /**
- * Calls a tool for a step. Each call is an effect. If the tool needs approval, a person is asked
- * first.
+ * Calls a tool for a step, so that a crash or a replay repeats neither the call nor its approval. A
+ * call passes these stages:
  *
- * Errors of the journal are not errors of the tool: they end the step and are not reported to the
- * model.
+ * 1. It gets its position among parallel calls, so that their changes of facts don't conflict.
+ * 2. A tool with `once` reuses the result of an earlier call with the same input.
+ * 3. A person is asked if the tool needs approval.
+ * 4. The tool runs as an effect (a recorded call), unless it has `effect: false`.
+ *
+ * Errors of the journal, which records the effects, are not errors of the tool. They end the step
+ * and are not reported to the model.
  */
 
 import { limits, messageOf, TriadError } from "@triad/protocol";
@@ -44,6 +49,10 @@ export async function callTool(request: ToolUse, ports: ToolPorts): Promise<unkn
   return result;
 }
 
+/**
+ * `orderedCall` holds the running call in its async context. So a call from inside another tool is
+ * ordered among that tool's nested calls. Older `defaults` have no order.
+ */
 function callInOrder(request: ToolUse, ports: ToolPorts): Promise<unknown> {
   const { order } = ports.toolFacts;
   if (order === undefined) return checkAndCall(request, ports);
@@ -81,21 +90,26 @@ async function checkAndCall(request: ToolUse, ports: ToolPorts): Promise<unknown
   return makeCall(await approveIfNeeded(request, ports), facts, ports);
 }
 
-const asksOperator = ({ tool }: ToolUse, { isStaffTry }: ToolPorts): boolean =>
+/**
+ * In an operator's trial run of a step (`isStaffTry`), every tool with side effects needs approval.
+ */
+const needsOperatorApproval = ({ tool }: ToolUse, { isStaffTry }: ToolPorts): boolean =>
   isStaffTry && tool.readOnly !== true;
 
+/** Returns the call as it was approved, perhaps with edited arguments. Throws if it is denied. */
 async function approveIfNeeded(request: ToolUse, ports: ToolPorts): Promise<ToolUse> {
   // `needsApproval` runs first, because the agent's `toolApproval` may forbid the call.
-  if (!(await needsApproval(request, ports)) && !asksOperator(request, ports)) return request;
-  const approved = await requestApproval(request, ports);
-  if (approved === request) return { ...request, isApproved: true };
-  const text = JSON.stringify(approved.known);
+  if (!(await needsApproval(request, ports)) && !needsOperatorApproval(request, ports)) return request;
+  const approvedUse = await requestApproval(request, ports);
+  if (approvedUse === request) return { ...request, isApproved: true };
+  // The person has edited the arguments. `known` is the input as it is shown and recorded.
+  const argumentsJson = JSON.stringify(approvedUse.known);
   const edit = {
     proposedDigest: digestUse(request),
-    digest: digestUse(approved),
-    ...(text.length <= limits.ARGUMENTS_LENGTH_MAX && { arguments: text }),
+    digest: digestUse(approvedUse),
+    ...(argumentsJson.length <= limits.ARGUMENTS_LENGTH_MAX && { arguments: argumentsJson }),
   };
-  return { ...approved, isApproved: true, edit };
+  return { ...approvedUse, isApproved: true, edit };
 }
 
 /**
@@ -105,10 +119,11 @@ async function approveIfNeeded(request: ToolUse, ports: ToolPorts): Promise<Tool
  */
 function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
   const { equalCalls, effects } = ports;
-  const reuseOr = (stage: string, use: ToolUse, work: () => Promise<unknown>): Promise<unknown> =>
+  // Equal calls pass each stage one at a time, so that the second finds the result of the first.
+  const reuseResultOrRun = (stage: string, use: ToolUse, work: () => Promise<unknown>): Promise<unknown> =>
     equalCalls.enqueue(`${stage} ${digestUse(use)}`, async () => {
-      const sought = { name: use.name, undo: createUndo(use.tool, ports.stepTurn) };
-      const earlier = await equalCalls.find(sought, digestUse(use), effects, ports.signal());
+      const toolToFind = { name: use.name, undo: createUndo(use.tool, ports.stepTurn) };
+      const earlier = await equalCalls.find(toolToFind, digestUse(use), effects, ports.signal());
       if (earlier === undefined) return work();
       if (earlier.modelOutput !== undefined) use.modelOutput?.restore(earlier.modelOutput);
       use.onReused?.();
@@ -116,22 +131,24 @@ function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise
       return earlier.result;
     });
   const call = (use: ToolUse): Promise<unknown> =>
-    reuseOr("call", use, async () => {
+    reuseResultOrRun("call", use, async () => {
       const result = await makeCall(use, facts, ports);
       for (const equal of new Set([request, use]))
         equalCalls.keep(digestUse(equal), result, use.modelOutput?.record);
       return result;
     }).catch(async (error: unknown) => {
+      // ALREADY_BEGUN means that an equal call began first. `isFree` says whether that call has
+      // ended.
       if (messageOf(error) !== ALREADY_BEGUN) throw error;
       // A step that began at feature level 5 did not retry after this error, so its replay must not
       // retry either. Only an error with `mayRetry` allows it.
       const { mayRetry } = error as { readonly mayRetry?: boolean };
       if (mayRetry && (await equalCalls.isFree(use.name, digestUse(use), effects, ports.signal())))
         return call(use);
-      return reuseOr("call", use, () => Promise.reject(error));
+      return reuseResultOrRun("call", use, () => Promise.reject(error));
     });
-  if (!request.tool.needsApproval && !asksOperator(request, ports)) return call(request);
-  return reuseOr("approval", request, async () => call(await approveIfNeeded(request, ports)));
+  if (!request.tool.needsApproval && !needsOperatorApproval(request, ports)) return call(request);
+  return reuseResultOrRun("approval", request, async () => call(await approveIfNeeded(request, ports)));
 }
 
 async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
@@ -168,6 +185,8 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
     return running;
   };
   if (tool.effect !== false) return callAsEffect(use, call, facts, ports);
+  // This call is not recorded, so its order, its facts and its end are handled here instead of by
+  // the journal.
   if (use.ordered !== undefined) await use.ordered.awaitStart();
   try {
     const result = await runUnrecorded(use, () => call(""), {
@@ -223,8 +242,8 @@ function createToolOptions<Extra extends object>(
 }
 
 /**
- * A `needsApproval` function may depend on things that change. So its result is recorded and holds
- * for every start.
+ * A `needsApproval` function may depend on things that change. Its result is recorded, so that a
+ * replay makes the same decision.
  */
 async function needsApproval(use: ToolUse, ports: ToolPorts): Promise<boolean> {
   const { name, tool, input, known: recordedInput = input, id } = use;

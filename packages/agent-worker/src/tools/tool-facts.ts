@@ -1,11 +1,17 @@
 /**
- * Manages the facts that a step's tools read and change. A call copies each fact when it first uses
- * it, and so sees the changes of all calls that have ended by then. The call's own changes are
- * recorded with its result.
+ * Isolates the changes that parallel tool calls make to facts (the named values of a conversation).
+ * Tools change facts as plain objects, but a replay does not run a recorded tool. So each try of a
+ * call works on a copy, and its changes are recorded with its result.
  *
- * effects/journal/call-order.ts keeps calls that use facts from running at the same time. If two
- * calls have read a fact before either has ended, the call that ends last wins, and the model is
- * told.
+ * The methods of a call run in this order: `begin` for each try, `propose` (only for a `readOnly`
+ * tool), `publish` when the tool returns, `takeChanges` for the record, and `keep` when the step
+ * gets the result. A replay of a recorded call runs only `keep`.
+ *
+ * A call copies each fact when it first uses it, and so sees the changes of all calls that have
+ * ended by then. effects/journal/call-order.ts keeps calls that use facts from running at the same
+ * time. If two calls have read a fact before either has ended, the call that ends last wins, and
+ * the model is told. Under older `defaults` (without `ordersCalls`), a call instead sees the facts
+ * as they were when it began, and the changes are merged afterwards.
  */
 
 import { type Defaults, type FactsDelta, type Json, limits } from "@triad/protocol";
@@ -49,7 +55,7 @@ interface FactPorts {
   warn(message: string): void;
 }
 
-interface Try {
+interface TryState {
   copy?: FactCopy;
   /** The facts in which this try overwrites another call's change. Set when it is published. */
   overwritten?: readonly string[];
@@ -62,37 +68,37 @@ export class ToolFacts {
   readonly order: CallOrder | undefined;
   private readonly ports: FactPorts;
   /** The changes under older `defaults`, including those recorded before the team got new ones. */
-  private readonly merged: MergedFacts;
+  private readonly legacyChanges: MergedFacts;
   /**
-   * The changes of the calls whose results the step has got. A change moves from `proposed` (only
-   * for a `readOnly` tool) to `published`, and then here.
+   * The changes of the calls whose results the step has got. A change moves from `proposedChanges`
+   * (only for a `readOnly` tool) to `publishedChanges`, and then here.
    */
   private appliedChanges: FactsDelta = {};
   /** The changes of the tools that have returned, but whose results the step has not got yet. */
-  private readonly published = new Map<CallInfo, FactsDelta>();
-  private readonly proposed = new Map<CallInfo, FactsDelta>();
+  private readonly publishedChanges = new Map<CallInfo, FactsDelta>();
+  private readonly proposedChanges = new Map<CallInfo, FactsDelta>();
   /** For each running call: updates its copy. */
   private readonly copyUpdaters = new Map<CallInfo, () => void>();
 
   constructor(ports: FactPorts) {
     this.ports = ports;
     this.order = ports.defaults.ordersCalls ? new CallOrder() : undefined;
-    this.merged = new MergedFacts(ports.defaults.mergesFacts);
+    this.legacyChanges = new MergedFacts(ports.defaults.mergesFacts);
   }
 
   /** The changes of all calls. */
   get changed(): FactsDelta {
-    return { ...this.merged.changed, ...this.appliedChanges };
+    return { ...this.legacyChanges.changed, ...this.appliedChanges };
   }
 
-  /** For a call that begins now. */
+  /** Creates the facts of a call that begins now. */
   next(call: CallInfo): CallFacts {
     const { ordersCalls } = this.ports.defaults;
-    const { changed: changedBefore } = this;
-    const merge = this.merged.addCall(call, () => this.readWith(changedBefore));
-    let latestTry: Try = {};
+    const { changed: changesAtCallStart } = this;
+    const merge = this.legacyChanges.addCall(call, () => this.readWith(changesAtCallStart));
+    let latestTry: TryState = {};
     let readsProposals = call.isReadOnly && call.isRecorded;
-    const readNewest = (): Facts => this.readCurrent(readsProposals ? this.proposed.values() : []);
+    const readNewest = (): Facts => this.readCurrent(readsProposals ? this.proposedChanges.values() : []);
     const readChanges = (): FactsDelta => latestTry.copy?.readChanges() ?? {};
     const findCollisions = (): readonly string[] => {
       const newest = readNewest();
@@ -102,15 +108,15 @@ export class ToolFacts {
     };
     return {
       begin: () => {
-        const thisTry: Try = {};
+        const thisTry: TryState = {};
         latestTry = thisTry;
-        if (this.proposed.delete(call)) this.updateCopies();
+        if (this.proposedChanges.delete(call)) this.updateCopies();
         return () => {
           if (thisTry.copy !== undefined) return thisTry.copy.facts;
           call.onRead();
-          thisTry.copy = new FactCopy(ordersCalls ? readNewest() : this.readWith(changedBefore));
+          thisTry.copy = new FactCopy(ordersCalls ? readNewest() : this.readWith(changesAtCallStart));
           if (ordersCalls && thisTry === latestTry)
-            this.addFollower(call, thisTry.copy, readNewest);
+            this.keepCopyUpdated(call, thisTry.copy, readNewest);
           return thisTry.copy.facts;
         };
       },
@@ -118,7 +124,7 @@ export class ToolFacts {
       findCollisions,
       propose: () => {
         this.copyUpdaters.delete(call);
-        if (findCollisions().length === 0) this.proposed.set(call, readChanges());
+        if (findCollisions().length === 0) this.proposedChanges.set(call, readChanges());
         readsProposals = false;
         this.updateCopies();
       },
@@ -127,12 +133,12 @@ export class ToolFacts {
         const changes = readChanges();
         latestTry.overwritten = findCollisions();
         this.copyUpdaters.delete(call);
-        this.proposed.delete(call);
-        this.published.set(call, changes);
+        this.proposedChanges.delete(call);
+        this.publishedChanges.set(call, changes);
         if (Object.keys(changes).length > 0) this.updateCopies();
       },
       takeChanges: () => {
-        this.published.delete(call);
+        this.publishedChanges.delete(call);
         const { overwritten } = latestTry;
         const changes = readChanges();
         // A tool that has only asked a person runs again from its beginning.
@@ -154,7 +160,7 @@ export class ToolFacts {
     };
   }
 
-  private addFollower(call: CallInfo, copy: FactCopy, readNewest: () => Facts): void {
+  private keepCopyUpdated(call: CallInfo, copy: FactCopy, readNewest: () => Facts): void {
     if (call.isRecorded) {
       this.copyUpdaters.set(call, () => copy.follow(readNewest()));
     } else if (this.ports.defaults.overtakesWaitingCalls) {
@@ -169,9 +175,10 @@ export class ToolFacts {
   }
 
   private readCurrent(proposals: Iterable<FactsDelta>): Facts {
-    return this.readWith(Object.assign(this.changed, ...this.published.values(), ...proposals));
+    return this.readWith(Object.assign(this.changed, ...this.publishedChanges.values(), ...proposals));
   }
 
+  /** The step's facts with these changes applied. The value null removes a fact. */
   private readWith(changes: FactsDelta): Facts {
     const all = runUnmarked(() => ({ ...this.ports.readFacts(), ...changes }));
     return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== null));

@@ -1,7 +1,14 @@
 /**
- * Reads and changes the workspace in one start of a step, one call at a time. Contents are stored
- * by their hash, and a *map* is the manifest from paths to contents (workspace-map.ts). A change
- * counts once its contents and its map are stored.
+ * Reads and changes a conversation's workspace (the files that its agents work on) during one run
+ * of a step, one operation at a time. The next step may run on another worker, so nothing is kept
+ * on a local disk.
+ *
+ * The design resembles git. Contents are stored by their hash. A map is the manifest from paths to
+ * contents (workspace-map.ts), and may be stored as a layer: a delta on top of earlier maps. A head
+ * is a fact of the conversation that points to a map. Steps that ran side by side leave several
+ * heads, which are merged on load. A change counts once its contents and its map are stored.
+ *
+ * The agent's skill files appear in a read-only folder, and are not part of the map.
  */
 import { hash } from "node:crypto";
 import {
@@ -44,7 +51,7 @@ export interface WorkspacePorts {
   /** What users have sent, oldest first. */
   uploads(): Promise<readonly FileView[]>;
   read(id: string): Promise<Buffer>;
-  /** The conversation holds the file, and the answer does not get it. */
+  /** Stores a file for the conversation, without attaching it to the task's answer. */
   store(content: Uint8Array, name: string): Promise<FileView>;
   warn(message: string): void;
 }
@@ -68,12 +75,12 @@ const PATHS_NAMED = 5;
 
 export class WorkspaceFiles {
   private readonly ports: WorkspacePorts;
-  /** The latest map that this step has stored, in any start. */
+  /** The latest map that this step has stored, in this run or an earlier one. */
   private head: Head | undefined;
   private map: WorkspaceMap | undefined;
   private layers: readonly Layer[] = [];
   /** The ids of the maps that the store lacks. */
-  private missing: readonly string[] = [];
+  private missingMapIds: readonly string[] = [];
   private queue: Promise<unknown> = Promise.resolve();
 
   constructor(ports: WorkspacePorts) {
@@ -102,7 +109,7 @@ export class WorkspaceFiles {
 
   private async load(): Promise<WorkspaceMap> {
     const map = await loadWorkspace(this.heads, (id) => this.ports.read(id));
-    this.missing = map.missing;
+    this.missingMapIds = map.missing;
     this.layers = map.layers;
     for (const id of map.missing)
       this.ports.warn(
@@ -113,7 +120,7 @@ export class WorkspaceFiles {
 
   /** For the model, once the workspace has been read. */
   get warning(): string | undefined {
-    if (this.missing.length === 0) return undefined;
+    if (this.missingMapIds.length === 0) return undefined;
     return "Earlier files of the workspace can't be read, and may be lost. Tell the user if they are needed.";
   }
 
@@ -150,9 +157,9 @@ export class WorkspaceFiles {
     return this.runExclusive((map) => {
       this.checkWritable(path);
       const all = this.listVisible(map);
-      const file = foldersOf(path).find((folder) => all.get(folder)?.kind === "file");
-      if (file !== undefined)
-        throw new TriadError("TRIAD_WORKSPACE_PATH", `${file} is a file, so it can't be a folder`);
+      const blockingFile = foldersOf(path).find((folder) => all.get(folder)?.kind === "file");
+      if (blockingFile !== undefined)
+        throw new TriadError("TRIAD_WORKSPACE_PATH", `${blockingFile} is a file, so it can't be a folder`);
       const before = all.get(path);
       if (before?.kind === "folder")
         throw new TriadError("TRIAD_WORKSPACE_PATH", `${path} is a folder`);
@@ -203,18 +210,22 @@ export class WorkspaceFiles {
       throw new TriadError("TRIAD_WORKSPACE_PATH", `the folder ${SKILLS_FOLDER} is read-only`);
   }
 
+  /**
+   * Runs a shell command on a copy of the files, and stores what it has changed. If the command was
+   * stopped or the result is too large, all changes are discarded, and `notKept` says why.
+   */
   run(command: string, shell: Shell, signal: AbortSignal): Promise<CommandRun> {
     return this.runExclusive(async (map) => {
       const before = this.listVisible(map);
-      const skills = this.ports.skills?.files ?? [];
-      const stored = new Map(
+      const skillFiles = this.ports.skills?.files ?? [];
+      const filesByHash = new Map(
         [...before.values()].flatMap((one) =>
           one.kind === "file" ? [[getFileHash(one), one]] : [],
         ),
       );
       const read = async (sha256: string): Promise<Uint8Array> =>
-        skills.find((file) => file.sha256 === sha256)?.content ??
-        this.bytesOf(stored.get(sha256) ?? { id: sha256 });
+        skillFiles.find((file) => file.sha256 === sha256)?.content ??
+        this.bytesOf(filesByHash.get(sha256) ?? { id: sha256 });
       const files: readonly ShellFile[] = [
         ...[...before].map(([path, one]) =>
           one.kind === "file"
@@ -226,7 +237,7 @@ export class WorkspaceFiles {
               }
             : { path },
         ),
-        ...skills.map(({ path, sha256, content }) => ({
+        ...skillFiles.map(({ path, sha256, content }) => ({
           path,
           sha256,
           size: content.length,
@@ -240,7 +251,7 @@ export class WorkspaceFiles {
       const {
         files: after,
         contents,
-        others = [],
+        others: unsupportedPaths = [],
         refusal = "the command was stopped",
         stdout,
         stderr,
@@ -262,7 +273,7 @@ export class WorkspaceFiles {
         before,
         storableFiles,
         async (sha256) =>
-          stored.get(sha256) ?? createUnstoredFile(contents?.get(sha256) ?? (await read(sha256))),
+          filesByHash.get(sha256) ?? createUnstoredFile(contents?.get(sha256) ?? (await read(sha256))),
       );
       try {
         await this.storeChanges(map, changes);
@@ -276,11 +287,12 @@ export class WorkspaceFiles {
       return {
         ...output,
         ...listChangedPaths(before, changes),
-        ...describeDiscarded([...others, ...after.filter(isLost).map(({ path }) => path)]),
+        ...describeDiscarded([...unsupportedPaths, ...after.filter(isLost).map(({ path }) => path)]),
       };
     });
   }
 
+  /** Stores the new contents before the map, so that a map never points to a missing file. */
   private async storeChanges(
     map: WorkspaceMap,
     requestedChanges: ReadonlyMap<string, Content | UnstoredFile>,
@@ -301,13 +313,13 @@ export class WorkspaceFiles {
     await mapInBatches(unstored, store);
     const version = Math.max(0, ...this.heads.map((head) => head.version)) + 1;
     const next = withChanges(map, changes, version);
-    const layers = this.ports.storesLayers && this.missing.length === 0 ? this.layers : [];
+    const layers = this.ports.storesLayers && this.missingMapIds.length === 0 ? this.layers : [];
     const { top, bases } = planLayer(layers, this.map ?? map, next);
     const { id } = await this.ports.store(
       Buffer.from(
         mapText(
           top,
-          this.missing,
+          this.missingMapIds,
           bases.map((base) => base.id),
         ),
       ),

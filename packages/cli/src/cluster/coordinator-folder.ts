@@ -1,7 +1,11 @@
 /**
- * Finds out which coordinator of which cluster a folder belongs to. It is either listed in the
- * cluster file, or has joined (then its own folder says so, which takes precedence), or is about to
- * join.
+ * Finds the Raft identity with which `triad coordinator` starts. A data folder must keep the same
+ * identity for ever, so there are three cases:
+ *
+ * - The coordinator has joined a running cluster earlier. Its own folder then has a cluster.json,
+ *   which takes precedence.
+ * - It starts with `--join` and a new folder. It then asks the cluster for an identity.
+ * - It is one of the cluster's first coordinators, and is listed in the shared cluster file.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -23,6 +27,7 @@ export interface CoordinatorFolderFlags {
 
 export interface CoordinatorFolder extends ClusterIdentity {
   readonly self: CoordinatorIdentity;
+  /** Whether the coordinator may start with an empty log. */
   readonly bootstrap: boolean;
   readonly firstVoters?: readonly number[];
 }
@@ -54,8 +59,8 @@ export async function readCoordinatorFolder(
     throw new TriadError("TRIAD_USAGE", "--replaces requires --join");
   const clusterFileEntry = clusterFileIdentity?.coordinators.find((one) => one.id === id);
   const http = chooseHttpAddress(flags.advertise, clusterFileEntry, listenAddress);
-  const joined = await joinOrReadJoinedFolder(flags, dataDir, http);
-  if (joined !== undefined) return joined;
+  const joinedFolder = await joinOrReadJoinedFolder(flags, dataDir, http);
+  if (joinedFolder !== undefined) return joinedFolder;
   if (clusterFileIdentity === undefined || clusterFileEntry === undefined) {
     const ids =
       clusterFileIdentity?.coordinators.map((one) => one.id).join(", ") ??

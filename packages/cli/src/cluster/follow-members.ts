@@ -35,6 +35,8 @@ export async function followMembers({
   if (identity === undefined || supervisor.state.stopping) return;
   // Must be read before the leader is asked: a joiner that had joined by now and is missing from
   // the answer was removed.
+  // A joiner is a coordinator that is being added. `endJoiner` deletes only the file that announces
+  // it.
   const joiners = readJoiners(files).map((joiner) => ({
     joiner,
     hadJoined: existsSync(join(files.storeFolder(joiner.id), "identity.json")),
@@ -47,6 +49,7 @@ export async function followMembers({
     const role = roleOf(joiner.id);
     if (role === "voter" || (role === undefined && hadJoined)) endJoiner(files, joiner.id);
   }
+  // `change` counts the membership changes. Without any, the processes and files are still right.
   if (view.change === 0) return;
   const localMembers = view.coordinators.filter((member) => isLocalMember(files, identity, member));
   writeMembers(files, identity, localMembers);

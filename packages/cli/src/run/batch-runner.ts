@@ -1,10 +1,11 @@
 /**
- * Runs a batch: submits lines in the order of the schedule, follows each task to its end, and
- * stores one result per line.
+ * Runs a batch for `triad run`: submits the lines of the input file in the order of the schedule,
+ * follows each task to its end, and stores one result per line. An interrupted batch is resumed by
+ * invoking the command again, which must not create a second task for any line.
  *
  * - B1: A result is counted after it is stored.
  * - B2: A permanent rejection becomes the line's result. Overload is waited out. Any other error
- *   stops the batch, and the next start resumes it.
+ *   stops the batch, and the next invocation resumes it.
  * - B3: `stop` lets running tasks finish. Aborting `signal` leaves them running in the cluster,
  *   without results here.
  */
@@ -21,13 +22,13 @@ export type BatchClient = Pick<TriadClient, "submit" | "follow" | "task" | "retr
 
 export interface BatchCounts {
   readonly total: number;
-  /** Lines that had a result before this start. */
+  /** Lines that are skipped, because a previous invocation has stored their results. */
   readonly before: number;
   completed: number;
   /** Ended in another way: failed, cancelled or expired. */
   failed: number;
   refused: number;
-  /** Of the ended tasks, those that were created before this start. */
+  /** Lines that got their result now, from a task that a previous invocation had created. */
   earlier: number;
   running: number;
   /** Of the running tasks, those that wait for a person. */
@@ -39,11 +40,11 @@ export interface BatchOptions {
   /** Aborts the batch, and leaves its running tasks in the cluster (B3). */
   readonly signal: AbortSignal;
   readonly now: () => number;
-  /** Wall-clock time of this start, which tells earlier tasks apart in the summary. */
+  /** When this invocation began, as wall-clock time. Older tasks count as `earlier`. */
   readonly startedAtMs: number;
   /**
-   * Continues tasks of earlier starts that did not complete, or submits them anew if they can't
-   * continue.
+   * Continues tasks of previous invocations that did not complete, or submits them anew if they
+   * can't continue.
    */
   readonly retryFailed?: boolean;
   /** Called on every change. */
@@ -63,7 +64,7 @@ const OVERLOAD: ReadonlySet<ErrorCode> = new Set([
   "TRIAD_DISK_FULL",
 ]);
 
-type Submitted =
+type SubmitOutcome =
   | { readonly kind: "task"; readonly task: Task }
   | { readonly kind: "refused"; readonly error: TriadError };
 
@@ -87,10 +88,10 @@ export class BatchRunner {
     this.#client = client;
     this.#results = results;
     this.#options = options;
-    const open = batch.lines.filter(({ line }) => !results.before.has(line));
-    this.#schedule = new Schedule(open, options.concurrency);
+    const pendingLines = batch.lines.filter(({ line }) => !results.before.has(line));
+    this.#schedule = new Schedule(pendingLines, options.concurrency);
     this.#signal = AbortSignal.any([options.signal, this.#giveUp.signal]);
-    const before = batch.lines.length - open.length;
+    const before = batch.lines.length - pendingLines.length;
     this.#counts = {
       total: batch.lines.length,
       before,
@@ -179,20 +180,20 @@ export class BatchRunner {
   /** Undefined if the batch was stopped before the cluster accepted the line. */
   async #submitAndWait(line: BatchLine, { id, body }: BatchTask): Promise<LineResult | undefined> {
     const startedAt = this.#options.now();
-    const submitted = await this.#submit(line, body);
-    if (submitted === undefined) return undefined;
-    if (submitted.kind === "task") await this.#results.accepted(line.line, submitted.task.id);
+    const outcome = await this.#submit(line, body);
+    if (outcome === undefined) return undefined;
+    if (outcome.kind === "task") await this.#results.accepted(line.line, outcome.task.id);
     this.#schedule.accepted(line);
     this.#wake();
-    if (submitted.kind === "refused")
+    if (outcome.kind === "refused")
       return refusedResult(
         line.line,
         id,
         body.conversation,
-        submitted.error,
+        outcome.error,
         this.#options.now() - startedAt,
       );
-    const { task } = submitted;
+    const { task } = outcome;
     this.#tasks.add(task.id);
     const view: TaskView = await task
       .ended({ signal: this.#signal })
@@ -201,8 +202,10 @@ export class BatchRunner {
     return endedResult(line.line, id, view, this.#options.now() - startedAt);
   }
 
-  /** Submits a line, or follows its task from an earlier start. Errors are handled by rule B2. */
-  async #submit(line: BatchLine, body: SubmitRequest): Promise<Submitted | undefined> {
+  /**
+   * Submits a line, or follows its task from a previous invocation. Errors are handled by rule B2.
+   */
+  async #submit(line: BatchLine, body: SubmitRequest): Promise<SubmitOutcome | undefined> {
     const earlierTaskId = this.#results.tasks.get(line.line);
     const earlierTask = earlierTaskId === undefined ? undefined : await this.#follow(earlierTaskId);
     if (earlierTask !== undefined && (await this.#tryResume(earlierTask.id)))
@@ -229,8 +232,8 @@ export class BatchRunner {
   }
 
   /**
-   * Whether the line keeps the task of an earlier start. With `retryFailed`, a failed task is
-   * restarted from its failed step.
+   * Whether the line keeps its existing task. With `retryFailed`, a failed task is restarted from
+   * its failed step.
    */
   async #tryResume(task: string): Promise<boolean> {
     if (this.#options.retryFailed !== true) return true;
@@ -246,7 +249,7 @@ export class BatchRunner {
     }
   }
 
-  /** The task of an earlier start; undefined if the cluster no longer has it. */
+  /** Returns undefined if the cluster no longer has the task. */
   async #follow(task: string): Promise<Task | undefined> {
     try {
       return await this.#client.follow(task, { signal: this.#signal });

@@ -1,7 +1,10 @@
 /**
- * Stores a batch's results, in a file that can be resumed or on stdout.
+ * Stores the results of `triad run`, in a file or on stdout. The file also lets a later invocation
+ * resume an interrupted batch. A second file, the record (run-record.ts), has the run's identity
+ * and the tasks that the cluster has accepted.
  *
- * - R1: A line that has a result is never run again.
+ * - R1: A line that has a result is not run again, unless `fresh` or `retryFailed` removes the
+ *   result.
  * - R2: A file that this command did not create is never written to, whatever the flags.
  * - R3: An editor may have saved the results again: a byte-order mark, other line endings and empty
  *   lines are accepted.
@@ -28,10 +31,11 @@ import { utf16Of } from "./text-bytes.ts";
 export interface Results {
   /** The run's identity, for idempotency keys. */
   readonly run: string;
-  /** R1: the statuses from earlier starts, by line. */
+  /** The statuses of the results that previous invocations have stored, by line (R1). */
   readonly before: ReadonlyMap<number, string>;
-  /** Tasks that were accepted in earlier starts, by line. */
+  /** The ids of the tasks that previous invocations have submitted, by line. */
   readonly tasks: ReadonlyMap<number, string>;
+  /** Records that the cluster has accepted this line as this task. */
   accepted(line: number, task: string): Promise<void>;
   /** Takes a result as JSON, and resolves when it is stored. */
   append(text: string): Promise<void>;
@@ -71,6 +75,7 @@ export async function openResults(
       isTable(out) && (size === 0 || firstBytes(out)[0] !== 0x7b)
         ? new ResultTable(out, batch)
         : undefined;
+    // `wholeBytes` is where the last complete line ends. The rest is a write that a crash has torn.
     const { before, wholeBytes } =
       size === 0
         ? { before: new Map<number, string>(), wholeBytes: 0 }
@@ -129,7 +134,7 @@ async function forgetFailed(
   writeFileAtomically(out, completedLines.join(""), { sync: true });
 }
 
-/** A failed write ends the run; the next start resumes from the stored results. */
+/** A failed write ends the command. The next invocation resumes from the stored results. */
 async function appendResult(out: string, appender: LineAppender, text: string): Promise<void> {
   try {
     await appender.append(text);

@@ -24,6 +24,10 @@ import { sortedJson } from "./sorted-json.ts";
 
 const VERSION = 1;
 
+/**
+ * The record's first line. `input` is the hash of all tasks, `lines` their count, `digests` a hash
+ * for each, and `at` their line numbers unless those are 1, 2, 3 and so on.
+ */
 interface Header extends Begun {
   readonly version: typeof VERSION;
   readonly run: string;
@@ -62,8 +66,8 @@ export function runOfInput(batch: Batch, fresh: boolean): string {
 export const earlierRunOfInput = (batch: Batch): string => `input-${batch.writtenHash}`;
 
 /**
- * Gives the input's tasks the numbers that they had in the run's earlier starts (K4, K5). An input
- * that does not fit the record is returned unchanged, and openRecord rejects it.
+ * Gives the input's tasks the numbers that they had in previous invocations (K4, K5). An input that
+ * does not fit the record is returned unchanged, and openRecord rejects it.
  */
 export function restoreLineNumbers(out: string, batch: Batch): Batch {
   const file = recordFileOf(out);
@@ -101,6 +105,7 @@ export async function openRecord(out: string, batch: Batch): Promise<OpenRecord>
     ? readRecord(file, batch, lines)
     : { header: undefined, tasks: new Map<number, string>() };
   const run = header?.run ?? RUN_ID_PREFIX + randomUUID();
+  // The file is written anew if it has no header or no digests yet, or if the input has more tasks.
   if (header?.digests?.length !== lines.length) {
     const records = [
       buildHeader(run, batch, lines),
@@ -164,18 +169,19 @@ function readRecord(
       `${file} can't be read by this version of triad run; start over with --fresh`,
     );
   const { hash, writtenHash } = batch.hashesOf(lines.slice(0, header.lines));
+  // Earlier releases wrote one of the other two hashes.
   if (![hash, writtenHash, batch.fileHash].includes(header.input)) {
     const counts = `${header.lines} tasks then, ${lines.length} now`;
     throw new TriadError(
       "TRIAD_USAGE",
-      `the input has changed since this run began (${counts}): ${adviceFor(header, batch)}. With another --out or with --fresh, every line runs again, with its effects and its cost`,
+      `the input has changed since this run began (${counts}): ${explainInputChange(header, batch)}. With another --out or with --fresh, every line runs again, with its effects and its cost`,
     );
   }
   cutTornLine(file, wholeBytes);
   return { header, tasks };
 }
 
-function adviceFor({ digests, at }: Header, batch: Batch): string {
+function explainInputChange({ digests, at }: Header, batch: Batch): string {
   if (digests === undefined)
     return "restore the input and run it once; after that, you can add lines";
   const present = new Set(batch.lines.map((line) => batch.digestOf(line)));

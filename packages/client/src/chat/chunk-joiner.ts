@@ -24,30 +24,33 @@ interface SentText {
 export class ChunkJoiner {
   private readonly sentTexts: SentText[] = [];
   /** The text whose end chunk the reader has not got yet. */
-  private open: SentText | undefined;
+  private openText: SentText | undefined;
   /**
-   * For chunks other than texts: how often the reader has got each one (`sent`), and how often it
-   * has come in the current try (`seen`).
+   * For chunks other than texts: how often the reader has got each one (`sentCounts`), and how
+   * often it has come in the current stream (`seenCounts`). A chunk is new once the second count
+   * exceeds the first.
    */
-  private readonly sent = new Map<string, number>();
-  private seen = new Map<string, number>();
-  private seenInStep: string[] = [];
+  private readonly sentCounts = new Map<string, number>();
+  private seenCounts = new Map<string, number>();
+  /** The chunks of the current step. `reset-step` takes them out of `seenCounts` again. */
+  private keysInStep: string[] = [];
   /** The texts that the current try may still repeat. */
-  private repeatable: readonly SentText[] = [];
+  private repeatableTexts: readonly SentText[] = [];
   /** The incoming text, as long as it may be a repetition. */
   private bufferedText: string | undefined;
 
   private get step(): number {
-    return this.seen.get(toKey({ type: "start-step" })) ?? 0;
+    return this.seenCounts.get(toKey({ type: "start-step" })) ?? 0;
   }
 
   /** The next chunk is the first of the answer again. */
   restart(): void {
-    this.seen = new Map();
-    this.seenInStep = [];
-    this.repeatable = [...this.sentTexts];
+    this.seenCounts = new Map();
+    this.keysInStep = [];
+    this.repeatableTexts = [...this.sentTexts];
   }
 
+  /** Takes a chunk from the stream, and yields the chunks that the reader still lacks. */
   *next(chunk: Chunk): Generator<Chunk> {
     const [, kind = "", phase] = /^(text|reasoning)-(start|delta|end)$/.exec(chunk.type) ?? [];
     if (phase === "start") this.bufferedText = "";
@@ -55,62 +58,66 @@ export class ChunkJoiner {
     else if (phase === "end") yield* this.endIncoming(kind);
     else if (chunk.type === "reset-step") this.restartStep();
     else if (chunk["transient"] === true || chunk["preliminary"] === true) yield chunk;
-    else if (this.count(chunk)) yield* [...this.close(), chunk];
+    else if (this.countAndCheckNew(chunk)) yield* [...this.close(), chunk];
   }
 
   /** Returns whether the reader lacks the chunk. */
-  private count(chunk: Chunk): boolean {
+  private countAndCheckNew(chunk: Chunk): boolean {
     const key = toKey(chunk);
-    const count = (this.seen.get(key) ?? 0) + 1;
-    this.seen.set(key, count);
-    if (chunk.type === "start-step") this.seenInStep = [];
-    else if (chunk.type !== "start") this.seenInStep.push(key);
-    if (count <= (this.sent.get(key) ?? 0)) return false;
-    this.sent.set(key, count);
+    const count = (this.seenCounts.get(key) ?? 0) + 1;
+    this.seenCounts.set(key, count);
+    if (chunk.type === "start-step") this.keysInStep = [];
+    else if (chunk.type !== "start") this.keysInStep.push(key);
+    if (count <= (this.sentCounts.get(key) ?? 0)) return false;
+    this.sentCounts.set(key, count);
     return true;
   }
 
   private restartStep(): void {
-    for (const key of this.seenInStep.splice(0)) this.seen.set(key, (this.seen.get(key) ?? 1) - 1);
-    this.repeatable = [...this.sentTexts];
+    for (const key of this.keysInStep.splice(0)) this.seenCounts.set(key, (this.seenCounts.get(key) ?? 1) - 1);
+    this.repeatableTexts = [...this.sentTexts];
   }
 
   private findRepeated(kind: string, text: string): SentText | undefined {
-    return this.repeatable.find(
+    return this.repeatableTexts.find(
       (one) => one.kind === kind && one.step >= this.step && one.text.startsWith(text),
     );
   }
 
+  /**
+   * Buffers a text while it is a prefix of one that the reader has. Once it is not, it either
+   * extends the open text or becomes a new part.
+   */
   private *write(kind: string, delta: string): Generator<Chunk> {
-    if (this.bufferedText === undefined && this.open !== undefined)
-      return yield append(this.open, delta);
+    if (this.bufferedText === undefined && this.openText !== undefined)
+      return yield append(this.openText, delta);
     const text = (this.bufferedText ?? "") + delta;
     this.bufferedText = text;
     if (this.findRepeated(kind, text) !== undefined) return; // Follows J1.
-    const { open } = this;
+    const { openText: open } = this;
     const continuesOpenText =
-      open?.kind === kind && this.repeatable.includes(open) && text.startsWith(open.text);
+      open?.kind === kind && this.repeatableTexts.includes(open) && text.startsWith(open.text);
     this.bufferedText = undefined;
     if (continuesOpenText) {
-      this.repeatable = [];
+      this.repeatableTexts = [];
       return yield append(open, text.slice(open.text.length));
     }
     yield* this.close(); // Follows J2.
-    this.open = { kind, id: `${kind}-${this.sentTexts.length + 1}`, step: this.step, text: "" };
-    this.sentTexts.push(this.open);
-    yield* [{ type: `${kind}-start`, id: this.open.id }, append(this.open, text)];
+    this.openText = { kind, id: `${kind}-${this.sentTexts.length + 1}`, step: this.step, text: "" };
+    this.sentTexts.push(this.openText);
+    yield* [{ type: `${kind}-start`, id: this.openText.id }, append(this.openText, text)];
   }
 
   private *endIncoming(kind: string): Generator<Chunk> {
     const endedText =
-      this.bufferedText === undefined ? this.open : this.findRepeated(kind, this.bufferedText);
-    this.repeatable = this.repeatable.filter((one) => one !== endedText);
-    if (endedText === this.open) yield* this.close();
+      this.bufferedText === undefined ? this.openText : this.findRepeated(kind, this.bufferedText);
+    this.repeatableTexts = this.repeatableTexts.filter((one) => one !== endedText);
+    if (endedText === this.openText) yield* this.close();
   }
 
   private *close(): Generator<Chunk> {
-    if (this.open !== undefined) yield { type: `${this.open.kind}-end`, id: this.open.id };
-    this.open = undefined;
+    if (this.openText !== undefined) yield { type: `${this.openText.kind}-end`, id: this.openText.id };
+    this.openText = undefined;
   }
 }
 

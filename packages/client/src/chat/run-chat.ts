@@ -106,6 +106,7 @@ export async function runChat(
       whenBusy,
       temporary,
     },
+    // Balances the requests over the coordinators in round-robin order.
     isSpread: true,
     tryHeader: createTryHeader(),
     signal: AbortSignal.any([closing.signal, options.signal ?? []].flat()),
@@ -119,7 +120,11 @@ export async function runChat(
   );
 }
 
-/** @param closing ends the request that has opened `first` */
+/**
+ * Streams the answer of a chat agent, and reconnects to the same task if the connection breaks.
+ * @param first the response that is already open
+ * @param closing aborts the request of `first`
+ */
 export function followChatAgent(
   requests: RequestSender,
   first: Opened,
@@ -244,21 +249,22 @@ const maskError = (error: Error): string =>
 
 /**
  * Converts the server-sent events of a chat agent's answer into chunks. The event `start` names a
- * start of the agent's step. The lines of that start (ChunkLines) follow, from the first one. The
- * event `end` says how the task has ended.
+ * run of the agent's step, and that run's lines (encoded chunks) follow from the first one. After a
+ * crash there is a new run, whose repeated chunks the joiner drops. `continued` has the earlier
+ * message that this answer extends, and `end` says how the task has ended.
  */
 class AnswerDecoder {
   hasEnded = false;
   private readonly onError: (error: Error) => string;
-  private readonly ready: UiChunk[] = [];
+  private readonly readyChunks: UiChunk[] = [];
   private readonly joiner = new StartJoiner((chunk) =>
-    this.resumed ? this.resumed.add(chunk) : this.ready.push(chunk),
+    this.resumedMessage ? this.resumedMessage.add(chunk) : this.readyChunks.push(chunk),
   );
-  private readonly resumed: ResumedMessage | undefined;
+  private readonly resumedMessage: ResumedMessage | undefined;
   private lines = new ChunkLines();
   /**
-   * Identifies the current start of the step. If a reconnect brings the same fence, the lines that
-   * were already read are skipped.
+   * The fencing token of the step's current run. If a reconnect brings the same token, the lines
+   * that were already read are skipped.
    */
   private fence = "";
   private linesRead = 0;
@@ -268,7 +274,7 @@ class AnswerDecoder {
 
   constructor({ onError = maskError, messages }: ReaderOptions, form: MessageForm | undefined) {
     this.continuesMessage = Object(messages?.at(-1)).role === "assistant";
-    this.resumed = form && new ResumedMessage(form, (chunk) => void this.ready.push(chunk));
+    this.resumedMessage = form && new ResumedMessage(form, (chunk) => void this.readyChunks.push(chunk));
     this.onError = onError;
   }
 
@@ -277,7 +283,7 @@ class AnswerDecoder {
       this.start(data);
     } else if (event === "continued") {
       this.continuesMessage = true;
-      this.resumed?.addEarlier(JSON.parse(data));
+      this.resumedMessage?.addEarlier(JSON.parse(data));
     } else if (event === "end") {
       this.end(JSON.parse(data));
     } else {
@@ -285,7 +291,7 @@ class AnswerDecoder {
         this.readLine(line);
       }
     }
-    return this.ready.splice(0);
+    return this.readyChunks.splice(0);
   }
 
   private start(fence: string): void {
@@ -313,7 +319,7 @@ class AnswerDecoder {
 
   private end({ status, code, message }: Readonly<Record<string, string>>): void {
     this.hasEnded = true;
-    this.resumed?.flush();
+    this.resumedMessage?.flush();
     if (status === "cancelled") {
       this.joiner.abort(this.continuesMessage);
     } else if (status !== "completed" && !this.hasError) {

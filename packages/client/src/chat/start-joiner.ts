@@ -1,26 +1,32 @@
 /**
- * Deduplicates the stream of a chat agent. Each run of the agent's step is called a start. A later
- * start, as after a crash, sends its chunks from the beginning, but the chat UI already has some of
- * them. The chunks of the first start pass unchanged. For later starts:
+ * Deduplicates the stream of a chat agent. After a crash, the agent's code runs again and sends its
+ * chunks from the beginning. The chat UI already has some of them, and can't take any back. (The
+ * "start" in the class's name is such a run. A "step" here is a step of the AI SDK.)
+ *
+ * The chunks of the first run pass unchanged. For later runs:
  *
  * - The chat UI gets nothing twice. A text that has only grown continues where it broke off.
- * - A text or a call that the new start does not repeat is closed, and its replacement follows.
+ * - A text or a call that the new run does not repeat is closed, and its replacement follows.
  * - The same chunks may come in another order, because tools write concurrently, and a subagent's
  *   stream has steps of its own.
+ *
+ * So chunks are matched by content and not by position. A streamed part is buffered while it is a
+ * prefix of a part that was sent. Any other chunk is counted, and passes once this run has produced
+ * it more often than the chat UI has got it.
  */
 import { getDeltaField, type UiChunk } from "@triad/protocol/words";
 
 /** A text, a piece of reasoning or a call's input, as the chat UI has it. */
 interface SentPart {
   readonly start: UiChunk;
-  /** The start chunk as JSON, without its id. Parts of different starts are matched by it. */
+  /** The start chunk as JSON, without its id. Parts of different runs are matched by it. */
   readonly description: string;
   readonly step: number;
   text: string;
   isOpen: boolean;
 }
 
-/** Such a part as it arrives in the current start. `sent` is unset while it may be a repetition. */
+/** Such a part as it arrives in the current run. `sent` is unset while it may be a repetition. */
 interface IncomingPart {
   readonly start: UiChunk;
   readonly description: string;
@@ -30,17 +36,17 @@ interface IncomingPart {
   delta?: UiChunk;
 }
 
-interface Progress {
+interface ToolProgress {
   latest: UiChunk;
   count: number;
-  /** Set while a later start catches up: how many results it may still skip, and up to which size. */
+  /** Set while a later run catches up: how many results it may still skip, and up to which size. */
   catchUp?: { left: number; readonly length: number } | undefined;
 }
 
-const STREAMED = /^(text|reasoning|tool-input)-(start|delta|end|available|error)$/;
+const STREAMED_CHUNK_TYPE = /^(text|reasoning|tool-input)-(start|delta|end|available|error)$/;
 const CALL_ENDS = /^tool-(?:output-|input-error)/;
-const ENDS: readonly string[] = ["finish-step", "finish", "error"];
-const FRAMES: readonly string[] = ["start", "start-step", ...ENDS];
+const END_TYPES: readonly string[] = ["finish-step", "finish", "error"];
+const FRAMING_TYPES: readonly string[] = ["start", "start-step", ...END_TYPES];
 const BROKEN_CALL = "This call was not made.";
 /**
  * A step without content. It has metadata, because a chat UI stores a new step only with the next
@@ -54,22 +60,22 @@ const EMPTY_STEP: readonly UiChunk[] = [
 
 export class StartJoiner {
   private readonly send: (chunk: UiChunk) => void;
-  private readonly parts: SentPart[] = [];
-  /** The parts of earlier starts that this one has not repeated. */
-  private unmatched: SentPart[] = [];
+  private readonly sentParts: SentPart[] = [];
+  /** The parts of earlier runs that the current run has not repeated. */
+  private unmatchedParts: SentPart[] = [];
   private readonly incoming = new Map<string, IncomingPart>();
   /**
    * For chunks outside streamed parts: how often the chat UI has got each one (`sentCounts`), and
-   * how often it has come in this start (`seenCounts`).
+   * how often it has come in this run (`seenCounts`).
    */
   private readonly sentCounts = new Map<string, number>();
   private readonly seenCounts = new Map<string, number>();
-  /** The data parts with an id that this start has changed. All its later values replace them. */
+  /** The data parts with an id that this run has changed. Their later values always pass. */
   private readonly changedData = new Set<string>();
   /** The calls that the chat UI has without a result. */
   private readonly runningCalls = new Set<unknown>();
   /** By the id of a call: the preliminary results that the chat UI has got. */
-  private readonly progress = new Map<unknown, Progress>();
+  private readonly progress = new Map<unknown, ToolProgress>();
   private step = 0;
   /** The tool calls of the latest step that were sent completely, and those that broke off. */
   private calls = { whole: 0, broken: 0 };
@@ -93,7 +99,7 @@ export class StartJoiner {
 
   /** The next chunk is the first of the answer again. */
   restart(): void {
-    this.unmatched = [...this.parts];
+    this.unmatchedParts = [...this.sentParts];
     this.incoming.clear();
     this.seenCounts.clear();
     this.changedData.clear();
@@ -104,7 +110,7 @@ export class StartJoiner {
   }
 
   add(chunk: UiChunk): void {
-    const [, kind, phase] = STREAMED.exec(chunk.type) ?? [];
+    const [, kind, phase] = STREAMED_CHUNK_TYPE.exec(chunk.type) ?? [];
     const name = `${kind} ${chunk["toolCallId"] ?? chunk["id"]}`;
     const part = this.incoming.get(name);
     if (phase === "start") {
@@ -144,7 +150,7 @@ export class StartJoiner {
     } else if (CALL_ENDS.test(type)) {
       this.isStepEmpty = false;
       this.endsWithResult = true;
-    } else if (this.isStepEmpty && STREAMED.test(type)) {
+    } else if (this.isStepEmpty && STREAMED_CHUNK_TYPE.test(type)) {
       this.isStepEmpty = false;
       this.endsWithResult = false;
     }
@@ -168,7 +174,7 @@ export class StartJoiner {
   }
 
   private listCandidates({ description }: IncomingPart): readonly SentPart[] {
-    return this.unmatched.filter(
+    return this.unmatchedParts.filter(
       (one) => one.description === description && (one.step === this.step || !one.isOpen),
     );
   }
@@ -209,11 +215,11 @@ export class StartJoiner {
     const { start, description, text, delta } = part;
     const sent = earlier ?? { start, description, step: this.step, text: "", isOpen: true };
     if (earlier === undefined) {
-      this.closeBroken(start["toolCallId"]);
-      this.parts.push(sent);
+      this.closeInterruptedParts(start["toolCallId"]);
+      this.sentParts.push(sent);
       this.send(start);
     } else {
-      this.unmatched = this.unmatched.filter((one) => one !== earlier);
+      this.unmatchedParts = this.unmatchedParts.filter((one) => one !== earlier);
     }
 
     part.sent = sent;
@@ -224,9 +230,13 @@ export class StartJoiner {
     return sent;
   }
 
-  /** @param restarted a call that begins again. The chat UI replaces its input by itself */
-  private closeBroken(restarted?: unknown): void {
-    for (const part of this.unmatched.filter(({ isOpen, step }) => isOpen && step <= this.step)) {
+  /**
+   * Closes the parts that an earlier run left open, so that the chat UI does not show them as
+   * streaming for ever.
+   * @param restartedCallId a call that begins again. The chat UI replaces its input by itself
+   */
+  private closeInterruptedParts(restartedCallId?: unknown): void {
+    for (const part of this.unmatchedParts.filter(({ isOpen, step }) => isOpen && step <= this.step)) {
       const { type, id, toolCallId, providerMetadata } = part.start;
       part.isOpen = false;
       if (toolCallId === undefined) {
@@ -235,9 +245,9 @@ export class StartJoiner {
         this.send({ type: type.replace("start", "end"), id, ...metadata });
         continue;
       }
-      this.parts.splice(this.parts.indexOf(part), 1);
-      this.unmatched = this.unmatched.filter((one) => one !== part);
-      if (toolCallId !== restarted) {
+      this.sentParts.splice(this.sentParts.indexOf(part), 1);
+      this.unmatchedParts = this.unmatchedParts.filter((one) => one !== part);
+      if (toolCallId !== restartedCallId) {
         this.calls.broken++;
         this.send({ ...part.start, type: "tool-input-error", input: {}, errorText: BROKEN_CALL });
       }
@@ -247,7 +257,7 @@ export class StartJoiner {
   private addStandaloneChunk(chunk: UiChunk): void {
     const { type } = chunk;
     this.step += Number(type === "start-step");
-    if (chunk["transient"] !== true && !this.count(chunk)) {
+    if (chunk["transient"] !== true && !this.countAndCheckNew(chunk)) {
       return;
     }
     if (chunk["preliminary"] === true && !this.isProgress(chunk)) {
@@ -257,13 +267,13 @@ export class StartJoiner {
     if (type === "start-step") {
       this.calls = { whole: 0, broken: 0 };
       if (this.runningCalls.size === 0) {
-        this.forgetEarlierStarts();
+        this.forgetEarlierRuns();
       }
     } else if (type === "tool-input-available") {
       this.calls.whole++;
-      this.closeBroken(chunk["toolCallId"]);
-    } else if (ENDS.includes(type)) {
-      this.closeBroken();
+      this.closeInterruptedParts(chunk["toolCallId"]);
+    } else if (END_TYPES.includes(type)) {
+      this.closeInterruptedParts();
     }
     // If the last step has only calls that have ended, the chat UI may send the chat again by
     // itself. An empty last step prevents that.
@@ -274,7 +284,7 @@ export class StartJoiner {
   }
 
   /** Called at a step that the chat UI does not have yet, so all chunks that follow are new. */
-  private forgetEarlierStarts(): void {
+  private forgetEarlierRuns(): void {
     this.sentCounts.clear();
     for (const [key, count] of this.seenCounts) {
       this.sentCounts.set(key, count);
@@ -296,7 +306,7 @@ export class StartJoiner {
   }
 
   /** Returns whether the chat UI lacks the chunk. */
-  private count(chunk: UiChunk): boolean {
+  private countAndCheckNew(chunk: UiChunk): boolean {
     const key = toDeduplicationKey(chunk);
     const count = (this.seenCounts.get(key) ?? 0) + 1;
     const isNew = count > (this.sentCounts.get(key) ?? 0);
@@ -326,9 +336,9 @@ const withSentId = ({ start: { id } }: SentPart, chunk: UiChunk): UiChunk =>
 
 function toDeduplicationKey(chunk: UiChunk): string {
   const { type, toolCallId } = chunk;
-  if (FRAMES.includes(type) || toolCallId !== undefined) {
+  if (FRAMING_TYPES.includes(type) || toolCallId !== undefined) {
     return `${type} ${toolCallId}`;
   }
-  // An automatic approval has another id in each start.
+  // An automatic approval has another id in each run.
   return type === "tool-approval-response" ? type : JSON.stringify(chunk);
 }

@@ -33,36 +33,45 @@ import { Pace } from "../views/pace.ts";
 const EVENTS_MAX = 4_096;
 const NOTE_LIMITS = { entriesMax: 128, lengthMax: OMITTED_CALLS_LENGTH_MAX };
 
+/**
+ * The worker's query says what the model's request leaves out. `ranges` are events of the
+ * conversation; with `keepsCalls`, only their results are left out. `member` is an agent of an
+ * ensemble that also omits rounds of its current step. From the event `hiddenFrom` on, the
+ * application may have hidden events too.
+ */
 export async function findOmittedCalls(
   state: StateReader,
   task: TaskRecord,
   { ranges, member, hiddenFrom }: OmittedCallsQuery,
 ): Promise<OmittedCalls> {
   const collector = new FoundSteps(state);
-  const states = new ResultStates(state);
+  const placeholders = new ResultStates(state);
   const pace = new Pace();
   if (member !== undefined) collector.addStep(task, task.steps + 1, member);
 
   let eventsRead = 0;
   const lastEvent = state.conversation(task.conversation)?.events ?? 0;
-  const removed = hiddenFrom === undefined ? [] : await listRemovedEvents(state, task, hiddenFrom);
-  for (const { from, to, keepsCalls } of [...ranges, ...removed].toSorted((a, b) => b.to - a.to)) {
+  const removedRanges = hiddenFrom === undefined ? [] : await listRemovedEvents(state, task, hiddenFrom);
+  for (const { from, to, keepsCalls } of [...ranges, ...removedRanges].toSorted((a, b) => b.to - a.to)) {
     for (let seq = Math.min(to, lastEvent); seq >= from && eventsRead++ < EVENTS_MAX; seq--) {
       const event = state.event(task.conversation, seq);
-      const owner = event && state.task(event.task);
-      if (event === undefined || owner === undefined) continue;
+      const eventTask = event && state.task(event.task);
+      if (event === undefined || eventTask === undefined) continue;
       // An event by CLUSTER_VOICE is a note that Triad itself has written.
-      if (event.by === CLUSTER_VOICE) collector.addReportedTasks(owner, task);
+      if (event.by === CLUSTER_VOICE) collector.addReportedTasks(eventTask, task);
       // A task that ends early has a step without an event.
-      const calls = collector.addStep(owner, event.type === "ended" ? owner.steps + 1 : event.step);
-      if (keepsCalls) states.add(seq, calls);
+      const calls = collector.addStep(eventTask, event.type === "ended" ? eventTask.steps + 1 : event.step);
+      if (keepsCalls) placeholders.add(seq, calls);
       if (pace.shouldYield(event.text.length, 2 + calls.length)) await pace.yield();
     }
   }
-  return { summary: collector.summarize(eventsRead <= EVENTS_MAX), states: states.words };
+  return { summary: collector.summarize(eventsRead <= EVENTS_MAX), states: placeholders.words };
 }
 
-/** The events that a route has removed, unless a copy shows their step. */
+/**
+ * Lists the events that the application's chat route has pruned from the history. A step does not
+ * count as removed if another event, such as a copy, still shows it to the model.
+ */
 async function listRemovedEvents(
   state: StateReader,
   { id, conversation }: TaskRecord,

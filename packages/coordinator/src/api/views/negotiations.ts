@@ -1,8 +1,11 @@
 /**
- * Computes the negotiation of a task: the consensus of its agents' context vectors, and how far
- * they agree after each step. It is only for display and metrics, so it is computed when the task
- * is read, by replaying its steps. The results for recently read tasks are cached, so reading a
- * task again costs only its new steps.
+ * Computes how far the agents of a task agree after each step. This is the "negotiation" of the
+ * paper that Triad implements: each agent has a context vector (a numeric summary of its work), and
+ * steps move these vectors towards a consensus.
+ *
+ * The result decides nothing and is only for display and metrics. So it is not stored, but computed
+ * when the task is read, by replaying its steps. The results for recently read tasks are cached, so
+ * reading a task again costs only its new steps.
  */
 
 import { CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
@@ -46,7 +49,10 @@ export class Negotiations {
     this.state = state;
   }
 
-  /** @param steps committed steps of the task, in order */
+  /**
+   * Adds the agreement to each step.
+   * @param steps committed steps of the task, in order
+   */
   async agreed(task: string, steps: readonly StepRecord[]): Promise<readonly AgreedStep[]> {
     const last = steps.at(-1)?.n ?? 0;
     // The first step has one agent, which agrees with itself.
@@ -59,15 +65,15 @@ export class Negotiations {
 
   /**
    * Replays at least the steps up to `last`, as far as they still exist.
-   * @param read steps that the caller has read already
+   * @param loadedSteps steps that the caller has read already
    */
-  async after(task: string, last: number, read: readonly StepRecord[] = []): Promise<Negotiated> {
+  async after(task: string, last: number, loadedSteps: readonly StepRecord[] = []): Promise<Negotiated> {
     const stepAt = (n: number): StepRecord | undefined =>
-      read[n - 1]?.n === n ? read[n - 1] : this.state.step(task, n);
+      loadedSteps[n - 1]?.n === n ? loadedSteps[n - 1] : this.state.step(task, n);
     const cached = this.cache.get(task);
     // Taken out of the cache, so that no other reader changes it while this one yields.
     this.cache.delete(task);
-    const negotiated: Negotiated =
+    const negotiation: Negotiated =
       cached !== undefined && stepAt(cached.agreements.length)?.fences[0] === cached.fence
         ? cached
         : {
@@ -78,23 +84,23 @@ export class Negotiations {
             rejected: null,
           };
     const pace = new Pace();
-    for (let n = negotiated.agreements.length + 1; n <= last; n++) {
+    for (let n = negotiation.agreements.length + 1; n <= last; n++) {
       const step = stepAt(n);
-      if (step === undefined) return negotiated;
-      replay(negotiated, step);
+      if (step === undefined) return negotiation;
+      applyStep(negotiation, step);
       if (pace.shouldYield(step.outcome === "continue" ? 0 : STEP_COST)) await pace.yield();
     }
     this.cache.set(
       task,
-      negotiated,
-      ENTRY_BYTES + negotiated.team.bytes + 8 * negotiated.agreements.length,
+      negotiation,
+      ENTRY_BYTES + negotiation.team.bytes + 8 * negotiation.agreements.length,
     );
-    return negotiated;
+    return negotiation;
   }
 
   /**
-   * The mean evidence of each agent's latest steps that still exist. An agent without steps at
-   * feature level 2 has the profile that was stored.
+   * Returns each agent's context vector (its profile): the mean embedding of its latest steps that
+   * still exist. An agent without steps since feature level 2 has a stored vector instead.
    */
   async profilesOf(agents: readonly AgentRecord[]): Promise<readonly Float32Array[]> {
     const profiles: Float32Array[] = [];
@@ -118,22 +124,23 @@ export class Negotiations {
 }
 
 /**
- * A step from before feature level 2 has no terms. Its agreement is stored, and the negotiation
- * begins after it. A round has no output, so it moves nothing.
+ * Advances the negotiation by one step. A step from before feature level 2 lacks the inputs for
+ * that (`terms`), and has a stored agreement instead. A round of a tool loop has no output, so it
+ * moves no vector.
  */
-function replay(negotiated: Negotiated, step: StepRecord): void {
+function applyStep(negotiation: Negotiated, step: StepRecord): void {
   const { agent, facts, terms, fences, agreement } = step;
   const isRound = step.outcome === "continue";
   const move =
     terms === undefined || isRound
       ? undefined
-      : negotiated.team.step(agent, readStepText(step), facts, terms);
-  negotiated.agreements.push(
-    agreement ?? (isRound ? (negotiated.agreements.at(-1) ?? 1) : negotiated.team.agreement),
+      : negotiation.team.step(agent, readStepText(step), facts, terms);
+  negotiation.agreements.push(
+    agreement ?? (isRound ? (negotiation.agreements.at(-1) ?? 1) : negotiation.team.agreement),
   );
-  negotiated.fence = fences[0];
-  negotiated.secantSquare = move?.secantSquare ?? 0;
-  negotiated.rejected = move?.rejected ?? null;
+  negotiation.fence = fences[0];
+  negotiation.secantSquare = move?.secantSquare ?? 0;
+  negotiation.rejected = move?.rejected ?? null;
 }
 
 /**

@@ -1,7 +1,10 @@
 /**
- * Finds the steps and events of a task that its timeline shows. Consecutive rounds of an agent are
- * joined into one bar. For a long task, the joined rounds and the ranges of hidden events are
- * cached, so a dashboard that follows the task reads each round only once.
+ * Selects the steps and events of a task for the dashboard's timeline, a Gantt chart. Each round of
+ * a tool loop is a step, so a task may have thousands. Consecutive rounds of an agent are therefore
+ * merged into one bar: a `Joined` record, which spans the steps from `joined.from` to `n`.
+ *
+ * For a long task, the bars and the ranges of hidden events are cached, so a dashboard that follows
+ * the task reads each round only once. A `routed` event marks each time that a worker got a step.
  */
 
 import type { Body } from "@triad/protocol";
@@ -18,14 +21,14 @@ const STEPS_MAX = 1_000;
  * goes further back.
  */
 const STEPS_READ_MAX = 20_000;
-/** A step has only a few starts. */
-const STARTS_MAX = 2 * STEPS_MAX;
+/** The most `routed` events in one response. A step rarely runs more than twice. */
+const RUNS_MAX = 2 * STEPS_MAX;
 const CACHE_BYTES = 8 * 1024 * 1024;
 const GAP_BYTES = 100;
 /** A task is cached if joining has saved this many steps. */
 const ROUNDS_MIN = 100;
 
-/** How many more steps an answer may show, and read. */
+/** The budget of one response: how many more bars it may show, and how many steps it may read. */
 export interface Room {
   shown: number;
   read: number;
@@ -39,7 +42,7 @@ export interface Outline {
   readonly firstStep: number;
   /** The first step of each bar → the bar's number. The last bar is the open step. */
   readonly bars: ReadonlyMap<number, number>;
-  /** The starts of the bars and the waits in them, newest first. */
+  /** The `routed` and `waiting` events of the bars, newest first. */
   readonly events: readonly TaskEventRecord[];
 }
 
@@ -86,13 +89,13 @@ export class Outlines {
       fenceAt(entry.last.n) === entry.last.fence
         ? entry
         : undefined;
-    const steps = await this.latestSteps(task, budget, pace, cached);
+    const steps = await this.readLatestBars(task, budget, pace, cached);
     const firstStep = steps[0] === undefined ? task.steps + 1 : firstStepNumber(steps[0]);
     const bars = new Map(steps.map((step) => [firstStepNumber(step), step.n])).set(
       task.steps + 1,
       task.steps + 1,
     );
-    const { events, gaps } = await this.shownEvents(task, { firstStep, bars }, pace, cached);
+    const { events, gaps } = await this.readVisibleEvents(task, { firstStep, bars }, pace, cached);
     if (last.fence !== undefined && task.steps + 1 - firstStep - steps.length >= ROUNDS_MIN) {
       // A bar shows no output.
       const joined = steps
@@ -108,21 +111,21 @@ export class Outlines {
     return { steps, firstStep, bars, events };
   }
 
-  /** Rounds are joined, except those with more to show: a second start, or a call of an agent. */
-  private async latestSteps(
+  /** Merges rounds, except those with more to show: a second run, or a call of a subagent. */
+  private async readLatestBars(
     task: TaskRecord,
     budget: Room,
     pace: Pace,
     cached: CachedOutline | undefined,
   ): Promise<readonly Joined<StepRecord>[]> {
-    const isPlain = ({ n, start }: StepRecord): boolean =>
+    const isMergeable = ({ n, start }: StepRecord): boolean =>
       start <= 1 && (this.state.journal(task.id, n, 0)?.calls ?? 0) === 0;
     const steps: Joined<StepRecord>[] = [];
     for (let n = task.steps; n >= 1 && budget.read > 0; ) {
       const step = cached?.joined.get(n) ?? this.state.step(task.id, n);
       if (step === undefined) break;
       const later = steps.at(-1);
-      if (later !== undefined && goesOnIn(step, later) && isPlain(step) && isPlain(later))
+      if (later !== undefined && goesOnIn(step, later) && isMergeable(step) && isMergeable(later))
         steps[steps.length - 1] = join(step, later);
       else if (steps.length < budget.shown) steps.push(step);
       else break;
@@ -135,7 +138,7 @@ export class Outlines {
   }
 
   /** Reads backwards, so that the events of omitted steps are not read. */
-  private async shownEvents(
+  private async readVisibleEvents(
     task: TaskRecord,
     { firstStep, bars }: Pick<Outline, "firstStep" | "bars">,
     pace: Pace,
@@ -147,7 +150,9 @@ export class Outlines {
     const events: TaskEventRecord[] = [];
     const gaps = new Map<number, Gap>();
     let currentGap: Gap | undefined;
-    for (let [n, starts] = [task.events, 0]; n >= 1 && starts < STARTS_MAX; ) {
+    for (let [n, runCount] = [task.events, 0]; n >= 1 && runCount < RUNS_MAX; ) {
+      // A cached gap is skipped at once. A hidden event counts as a gap of one, and adjacent gaps
+      // are merged for the next read.
       const gap = cached?.gaps.get(n);
       const event = gap === undefined ? this.state.taskEvent(task.id, n) : undefined;
       if (gap === undefined && (event === undefined || event.event === "accepted")) break;
@@ -155,7 +160,7 @@ export class Outlines {
       if (step < firstStep) break;
       if (event !== undefined && isShown(event)) {
         events.push(event);
-        if (event.event === "routed") starts++;
+        if (event.event === "routed") runCount++;
         currentGap = undefined;
       } else if (currentGap === undefined) {
         currentGap = { from, step };

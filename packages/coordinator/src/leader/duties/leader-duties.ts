@@ -285,6 +285,8 @@ export class LeaderDuties {
   noteReport(message: Heartbeat): void {
     const worker = this.ports.state.worker(message.worker);
     if (worker?.state === "up" && worker.token === message.token) this.teamWait.noteWorker();
+    // `applied(true)` tells the assigner that capacity may be free, so it tries the waiting tasks
+    // again.
     if (this.ports.directory.noteReport(message)) this.assigner.applied(true);
   }
 

@@ -84,8 +84,8 @@ export class ModelSlots {
    * The number of concurrent calls that the endpoint accepts, learned from rejections. Undefined if
    * it has rejected nothing.
    */
-  private learned: number | undefined;
-  /** When `learned` last changed. 0 after a rejection, until `learned` has been lowered. */
+  private adaptiveLimit: number | undefined;
+  /** When `adaptiveLimit` last changed. 0 after a rejection, until the limit has been lowered. */
   private limitChangedAtMs = 0;
   private nextIncrease = 1;
   /** Calls that ended since the endpoint last rejected one. */
@@ -103,9 +103,9 @@ export class ModelSlots {
 
   get load(): ModelLoad {
     const { concurrency = Number.POSITIVE_INFINITY } = this.limits;
-    const { underWay, waiting, learned = concurrency } = this;
+    const { underWay, waiting, adaptiveLimit: adaptiveLimit = concurrency } = this;
     // If calls wait, some limit is reached, perhaps that of a minute.
-    const places = waiting > 0 ? underWay : Math.min(concurrency, learned);
+    const places = waiting > 0 ? underWay : Math.min(concurrency, adaptiveLimit);
     return { calls: underWay + waiting, places };
   }
 
@@ -239,7 +239,7 @@ export class ModelSlots {
     if (nowMs < this.pausedUntilMs) return 0;
     const { concurrency = Number.POSITIVE_INFINITY } = this.limits;
     return Math.min(
-      Math.min(concurrency, this.learned ?? concurrency) - this.underWay,
+      Math.min(concurrency, this.adaptiveLimit ?? concurrency) - this.underWay,
       Math.floor(this.callBucket.left),
     );
   }
@@ -253,7 +253,7 @@ export class ModelSlots {
   private backOff(pauseMs: number, nowMs: number): void {
     if (nowMs >= this.pausedUntilMs) this.endedSincePause = 0;
     this.pausedUntilMs = Math.max(this.pausedUntilMs, nowMs + pauseMs);
-    this.learned ??= Number.POSITIVE_INFINITY;
+    this.adaptiveLimit ??= Number.POSITIVE_INFINITY;
     this.limitChangedAtMs = 0;
     this.nextIncrease = 1;
   }
@@ -262,15 +262,15 @@ export class ModelSlots {
    * After a backoff, sets the limit to the number of calls that the endpoint accepted during it.
    */
   private adaptConcurrency(nowMs: number): void {
-    if (this.learned === undefined || nowMs < this.pausedUntilMs) return;
+    if (this.adaptiveLimit === undefined || nowMs < this.pausedUntilMs) return;
     if (this.limitChangedAtMs === 0) {
       // The old limit was rejected, so the new one is lower by at least one.
-      this.learned = Math.max(1, Math.min(this.learned - 1, this.underWay + this.endedSincePause));
+      this.adaptiveLimit = Math.max(1, Math.min(this.adaptiveLimit - 1, this.underWay + this.endedSincePause));
       this.limitChangedAtMs = nowMs;
     }
     // Time without calls counts too.
     while (nowMs - this.limitChangedAtMs >= INCREASE_INTERVAL_MS) {
-      this.learned += this.nextIncrease;
+      this.adaptiveLimit += this.nextIncrease;
       this.nextIncrease *= INCREASE_FACTOR;
       this.limitChangedAtMs += INCREASE_INTERVAL_MS;
     }

@@ -93,12 +93,12 @@ export class AgentChooser {
     const text = this.readRoutedText(tx, task);
     const isFirstStep = step.n <= 1;
     const takenAgents = listTakenAgents(task, step, member, entryPicks);
-    const avoided = listAvoidedAgents(
+    const avoidedAgents = listAvoidedAgents(
       tx,
       task,
       step.askedBy ?? (isFirstStep ? null : text.incumbent),
     );
-    const excludedAgents = [...takenAgents, ...avoided];
+    const excludedAgents = [...takenAgents, ...avoidedAgents];
 
     // 1. Collect the candidates. A member may have its agent already, as after a hand-off by name.
     const needs = { requires: step.requires, asker: getAsker(task) };
@@ -106,48 +106,48 @@ export class AgentChooser {
       member.agent === null
         ? this.selector.selectCandidates(tx, needs, text, excludedAgents, entryPicks, task.id)
         : { candidates: this.selector.buildCandidates(tx, [member.agent], entryPicks, task.id) };
-    const { candidates, matched } = selection;
+    const { candidates, matched: textMatch } = selection;
 
     // 2. Score them.
     const request: RoutingRequest = {
       requires: step.requires ?? undefined,
       hasText: text.embedding !== null,
       incumbent: isFirstStep ? (text.incumbent ?? undefined) : undefined,
-      incumbentBonus: matched?.incumbentBonus,
+      incumbentBonus: textMatch?.incumbentBonus,
       exclude: takenAgents,
       explore: this.ports.rng(),
       customer: hashCustomer(task),
     };
     const best =
       member.agent === null
-        ? routeAvoiding(request, avoided, candidates, settings)
+        ? routeAvoiding(request, avoidedAgents, candidates, settings)
         : routeNamed(member.agent, request, candidates, settings);
     if ("refused" in best) return undefined;
     this.selector.updateShortlist(selection, best);
 
     // 3. With a low confidence, the fallback or the routing agent takes a first step instead.
-    let routed = best;
+    let choice = best;
     if (isFirstStep && task.strategy.kind === "single") {
       const mayHandOff = task.maxTransitions > 0;
-      routed = applyConfidence(
+      choice = applyConfidence(
         tx,
         addRule(findRule(tx, task, step), best),
         text,
-        matched,
+        textMatch,
         mayHandOff,
       );
     }
 
     // 4. Otherwise the step may still go to another agent with the same job.
-    if (routed.agent === best.agent)
-      routed = chooseWithinJob(
+    if (choice.agent === best.agent)
+      choice = chooseWithinJob(
         tx,
-        routed,
+        choice,
         { ...request, exclude: excludedAgents },
         candidates,
         jobs,
       );
-    return { routed: keepFirstDecision(tx, member, routed), candidates };
+    return { routed: keepFirstDecision(tx, member, choice), candidates };
   }
 
   /**
@@ -167,7 +167,8 @@ export class AgentChooser {
       requires: Object.fromEntries(skills.map((skill) => [skill, step.requires?.[skill] || 1])),
       hasText: false,
       incumbent: findIncumbentBeforeRouting(tx, task, step),
-      // A task that has met a failure gets the best agent.
+      // `start` counts the step's runs. After a failed run, the value 1 turns exploration off, so
+      // the best agent gets the step.
       explore: member.start === 0 ? this.ports.rng() : 1,
       customer: hashCustomer(task),
     };
@@ -233,19 +234,19 @@ export class AgentChooser {
     const settings = getRouterSettings(tx.team());
     const jobs = this.createJobPorts(tx, NO_PICKS, "");
     const asksForSkills = listRequiredSkills(requires ?? {}).length > 0;
-    const fixed = asksForSkills ? undefined : findFixedAgent(tx, conversation);
+    const fixedAgent = asksForSkills ? undefined : findFixedAgent(tx, conversation);
     const request: RoutingRequest = {
-      requires: fixed?.requires ?? requires,
+      requires: fixedAgent?.requires ?? requires,
       hasText: text.embedding !== null,
       incumbent: text.incumbent ?? undefined,
       // Turns exploration off, so that the explanation follows from the numbers alone.
       explore: 1,
     };
-    if (fixed !== undefined && fixed.requires === undefined) {
-      const named = routeNamed(fixed.agent, request, jobs.buildCandidates([fixed.agent]), settings);
-      return "refused" in named ? undefined : addRule(fixed.rule, named);
+    if (fixedAgent !== undefined && fixedAgent.requires === undefined) {
+      const named = routeNamed(fixedAgent.agent, request, jobs.buildCandidates([fixedAgent.agent]), settings);
+      return "refused" in named ? undefined : addRule(fixedAgent.rule, named);
     }
-    const { candidates, matched } = this.selector.selectCandidates(
+    const { candidates, matched: textMatch } = this.selector.selectCandidates(
       tx,
       { requires: request.requires ?? null, asker: "user" },
       text,
@@ -254,15 +255,15 @@ export class AgentChooser {
       "",
     );
     const routed = route(
-      { ...request, incumbentBonus: matched?.incumbentBonus },
+      { ...request, incumbentBonus: textMatch?.incumbentBonus },
       candidates,
       settings,
     );
     if ("refused" in routed) return undefined;
-    const confirmed = applyConfidence(tx, addRule(fixed?.rule, routed), text, matched, true);
-    return confirmed.agent === routed.agent
-      ? chooseWithinJob(tx, confirmed, request, candidates, jobs)
-      : confirmed;
+    const finalChoice = applyConfidence(tx, addRule(fixedAgent?.rule, routed), text, textMatch, true);
+    return finalChoice.agent === routed.agent
+      ? chooseWithinJob(tx, finalChoice, request, candidates, jobs)
+      : finalChoice;
   }
 
   /** The task's message. For its first step, adds what the earlier messages say about it. */
@@ -334,8 +335,14 @@ function findIncumbentBeforeRouting(
   return previousStep.routing.candidates.find(({ parts }) => parts.incumbent > 0)?.agent;
 }
 
-/** The team's rule that has named the agent or the skill of a first step, if no request has. */
+/**
+ * Names the team's rule that has decided a first step, so that the decision can be explained.
+ * "keeps" means that the previous agent keeps the conversation, and "entry" that the team's entry
+ * agent or its skill gets it. No rule applies if the request itself named an agent (`to`), skills
+ * or an ensemble.
+ */
 function findRule(tx: StateReader, task: TaskRecord, step: OpenStep): RoutingDecision["rule"] {
+  // This task steers a running one, so its `to` may come from that task.
   if (task.inheritedJob !== undefined) return task.to === undefined ? undefined : "keeps";
   if (task.to !== undefined || !isForAnybody(task)) return undefined;
   if (listRequiredSkills(step.requires ?? {}).length > 0) return "entry";
@@ -356,13 +363,13 @@ function applyConfidence(
   tx: StateReader,
   routed: RoutedAgent,
   text: RoutedText,
-  matched: MatchResult | undefined,
+  textMatch: MatchResult | undefined,
   mayHandOff: boolean,
 ): RoutedAgent {
-  if (matched?.assessChoice === undefined) return routed;
-  const assessed = matched.assessChoice(routed.agent);
-  const textKind = classifyText(tx, text, assessed.confidence);
-  const decision = { ...routed.decision, ...assessed, ...(textKind && { textKind }) };
+  if (textMatch?.assessChoice === undefined) return routed;
+  const assessment = textMatch.assessChoice(routed.agent);
+  const textKind = classifyText(tx, text, assessment.confidence);
+  const decision = { ...routed.decision, ...assessment, ...(textKind && { textKind }) };
   const fallback = chooseFallbackAgent(tx, decision, text, mayHandOff);
   if (fallback === undefined) return { ...routed, decision };
   const skills = Object.keys(tx.agent(fallback.agent)?.skills ?? {});
@@ -373,7 +380,10 @@ function applyConfidence(
   };
 }
 
-/** A step that runs again keeps its requirements, and what it reads of the first decision. */
+/**
+ * A replay must get the same input as the step's first run. So it keeps its requirements, and the
+ * fields of the first routing decision that the step can read.
+ */
 function keepFirstDecision(tx: StateReader, member: Member, routed: RoutedAgent): RoutedAgent {
   const firstDecision = member.routing;
   if (member.start === 0 || firstDecision === null) return routed;

@@ -34,7 +34,10 @@ const BARE_GREETING_LETTERS_MAX = 9;
 const CHINESE_GREETING_LETTERS_MAX = 10;
 const WORDS = new Intl.Segmenter("en", { granularity: "word" });
 
-/** Transfers need it with any defaults, or greetings would teach the router. */
+/**
+ * If agents may transfer a misrouted message, detection is on whatever the `defaults`. The router
+ * learns from transfers, and must not learn from a greeting.
+ */
 const detectsShortMessages = (tx: StateReader, defaults: Defaults): boolean =>
   defaults.detectsShortMessages || readRoutingSettings(tx)?.transfers === true;
 
@@ -44,8 +47,10 @@ function countWords(text: string): number {
 }
 
 /**
- * Undefined for a text that needs an ordinary decision.
- * @param confidence that of the agent which the text has chosen
+ * Classifies a short message. With an incumbent, it may be a "reply". Without one, it is a
+ * "greeting" if its words say little, or "vague" if no agent fits better than chance. Returns
+ * undefined for a message that needs an ordinary decision.
+ * @param confidence the router's confidence in the best agent for this message
  */
 export function classifyText(
   tx: StateReader,
@@ -87,9 +92,10 @@ export function isBareReply(input: string, { textKind, confidence = 0 }: Routing
 }
 
 /**
- * Adds what the earlier messages say about a new one. If none of them had a subject, the last
- * agent was a guess, and has no bonus.
- * @param position that of the new message
+ * Adjusts a new message for routing by the conversation so far. If no earlier message had a
+ * subject, the last agent was only a guess, so it does not count as the incumbent. Otherwise
+ * `follows` says how the last answer ended, which decides the incumbent's bonus.
+ * @param position the new message's number in the conversation
  */
 export function addContext(
   tx: StateReader,
@@ -119,9 +125,9 @@ export function addContext(
 
 function lacksSubject(tx: StateReader, texts: TeamTexts, text: RoutedText): boolean {
   if (classifyText(tx, text, 0) !== "greeting") return false;
-  const matched = texts.getMatch(tx).match(text, [], 1);
-  return [...(matched?.fits.keys() ?? [])].every(
-    (agent) => (matched?.assessChoice?.(agent).confidence ?? 0) < CONFIDENCE_OF_CHANCE,
+  const textMatch = texts.getMatch(tx).match(text, [], 1);
+  return [...(textMatch?.fits.keys() ?? [])].every(
+    (agent) => (textMatch?.assessChoice?.(agent).confidence ?? 0) < CONFIDENCE_OF_CHANCE,
   );
 }
 

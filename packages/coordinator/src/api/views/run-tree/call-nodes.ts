@@ -1,4 +1,14 @@
-/** Turns the record of a call, a question or a sleep into a node of the tree. */
+/**
+ * Turns an effect (the record of a call, a question or a sleep) into a node of the tree that the
+ * dashboard shows for a task. Failed tries become the node's children.
+ *
+ * An effect without an outcome may be running or abandoned, and only its step can tell which.
+ * `step.unfinished` is the state of such effects, and is "unknown" once the step is over. An undo
+ * (`undoes`) runs after that, as long as `step.work` is "undoing".
+ *
+ * `effectKind` says what an effect does (`work`), and what completes it (`endedBy`): a worker, a
+ * person, a time or a subagent's task.
+ */
 import {
   answerWords,
   approvedCall,
@@ -98,8 +108,10 @@ function createPlainNode(
 }
 
 /**
- * `work: "deed"` marks a call that may have side effects. If such a call threw or was interrupted,
- * its outcome may be unknown, so `getEffectState` decides.
+ * The early returns handle what the tree shows in its own way: open questions, running undos,
+ * denied approvals, and calls without side effects, which are simply cancelled or failed. A call
+ * that may have side effects (`work: "deed"`) can have an unknown outcome if it threw or was
+ * interrupted, so `getEffectState` decides.
  */
 function readState(effect: EffectRecord, step: StepState): TreeNode["state"] {
   const { outcome, undoes } = effect;
@@ -180,16 +192,16 @@ function describeQuestion(
   result: string | undefined,
   person: string | undefined,
 ): Description {
-  const approved = approvedCall(effect);
+  const toolCall = approvedCall(effect);
   const answer = result === undefined ? undefined : (shownValue(result) ?? result);
   const by = person === undefined ? "" : ` by ${person}`;
-  if (approved !== undefined) {
+  if (toolCall !== undefined) {
     const edit = changedArguments(answer) === undefined ? "" : ", with other arguments";
     const verdict = isDenied(effect) ? `refused${by}` : `approved${by}${edit}`;
     return {
       kind: "question",
-      name: `approval of ${approved.name}`,
-      text: approved.arguments,
+      name: `approval of ${toolCall.name}`,
+      text: toolCall.arguments,
       note: answer === undefined ? undefined : verdict,
     };
   }

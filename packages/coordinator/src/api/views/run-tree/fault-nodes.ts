@@ -19,31 +19,35 @@ const isCall = ({ kind }: TreeNode): boolean =>
 const endedBeforeCrash = (node: TreeNode, crashedAt: number): boolean =>
   isCall(node) && node.endedAt !== undefined && node.endedAt <= crashedAt;
 
-/** Whether the call was under way at a crash, and a later start has made it again. */
+/**
+ * Whether the call was under way at a crash, and a replay has made it again. Each run of a step has
+ * a higher `fence` (fencing token) than the run before.
+ */
 export function isRepeated(
   { kind, state, startedAt }: TreeNode,
   { fence, who, round }: EffectRecord,
   crashes: readonly CrashRecord[],
 ): boolean {
-  // A later start may also ask a person what has happened, or report an unknown outcome.
-  const isLeftOpen =
+  // A replay may instead report an unknown outcome, or ask a person (`who`) what has happened.
+  // `round` counts the repeats under a new idempotency key.
+  const wasNotRerun =
     state === "waiting" || state === "unknown" || (who !== undefined && round === 0);
-  if (isLeftOpen || (kind !== "model" && kind !== "tool" && kind !== "undo")) return false;
+  if (wasNotRerun || (kind !== "model" && kind !== "tool" && kind !== "undo")) return false;
   return crashes.some((crash) => startedAt <= crash.at && fence > crash.fence);
 }
 
-/** The node of a crash, which lasts until the step's next start. */
+/** The node of a crash, which lasts until a worker runs the step again. */
 export function createCrashNode(
   { at, lost, worker, fence }: CrashRecord,
   { place, starts, endedAt }: StepPart,
 ): TreeNode {
-  const next = starts.find((start) => start.fence > fence);
+  const nextRun = starts.find((start) => start.fence > fence);
   const cause = lost === "worker" ? `worker ${worker} was lost` : `a thread of ${worker} died`;
-  const resumedAt = next?.at ?? endedAt;
+  const resumedAt = nextRun?.at ?? endedAt;
   return {
     kind: "crash",
     name: "crash",
-    text: next === undefined ? cause : `${cause}; resumed on ${next.worker}`,
+    text: nextRun === undefined ? cause : `${cause}; resumed on ${nextRun.worker}`,
     state: resumedAt === undefined ? "waiting" : "done",
     place,
     startedAt: at,
@@ -92,7 +96,8 @@ export function createAttemptNode(
 ): TreeNode {
   const { attempt, agent, endedAt, error } = failure;
   const isCausedByCall = effects.some((effect) => hasEndedAttempt(effect, failure));
-  // A call that each attempt repeats has only its last record.
+  // Finds the agent's own tool call that caused the failure. A call that each attempt repeats has
+  // only its last record, so later attempts count too.
   const tool = effects.find(
     (effect) =>
       isAgentsDeed(effect) &&
