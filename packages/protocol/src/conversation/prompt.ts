@@ -47,16 +47,16 @@ export function renderEvents(events: readonly DecodedEvent[], reader: Reader): r
     events.flatMap((entry) => (getEnding(entry) === "refused" ? [entry.task] : [])),
   );
   // Tools may have run before an agent's own guardrails refused the message.
-  const accepted = events.filter(
+  const visibleEvents = events.filter(
     (entry) =>
       (!refusedTasks.has(entry.task) || entry.type === "round") && getSummary(entry) === undefined,
   );
   const entries = applyOmissions(
-    omitRefusedThoughts(applyRewrites(accepted, reader), events, reader),
+    omitRefusedThoughts(applyRewrites(visibleEvents, reader), events, reader),
     findOmissions(events, reader),
     reader,
   );
-  const originalEvents = entries === accepted ? undefined : new Set(accepted);
+  const originalEvents = entries === visibleEvents ? undefined : new Set(visibleEvents);
   const historyTraits = {
     isShared: isShared(events),
     // The provider requires a reasoning field in every assistant message.
@@ -160,6 +160,10 @@ const renderCache = new WeakMap<
   { readonly key: string; readonly messages: readonly PromptMessage[] }
 >();
 
+/**
+ * Renders one event. The neighbours matter because a step's output may repeat the text of the round
+ * before it, and is the task's answer only if the task's end follows it.
+ */
 function renderEvent(
   entry: DecodedEvent,
   previous: DecodedEvent | undefined,
@@ -193,6 +197,7 @@ function renderEvent(
     ...messages,
     ...notes.flatMap(({ text }) => (text === undefined ? [] : [createNote(text)])),
   ];
+  // An agent's event directly after a task's end belongs to an earlier task that has resumed.
   if (
     messages.length > 0 &&
     previous?.type === "ended" &&
@@ -252,6 +257,11 @@ function renderRound(
     : rendered;
 }
 
+/**
+ * Renders an event that is not a round. A user's message gets the role `user`, and what was said to
+ * the user gets the role `assistant`. Any other text, such as an agent's output before a hand-off,
+ * is quoted in a note.
+ */
 function renderPlainEvent(
   entry: DecodedEvent,
   previous: DecodedEvent | undefined,
@@ -302,6 +312,7 @@ function renderPlainEvent(
     isSameStep(previous, entry) &&
     isReadersRound(previous, reader) &&
     previous.messages.at(-1)?.role !== "tool";
+  // The reader's own round, just before this event, already contains the answer.
   if (isAnswer && isInRound) return [];
   // An answer to the user, a question in the chat, or an answer in the history that a chat client
   // has sent.

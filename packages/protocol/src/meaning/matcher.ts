@@ -1,10 +1,12 @@
 /**
- * Compares a text with the agents of a team, so that the router can choose one. It works with the
- * built-in vectors and with those of an embedding model.
+ * Compares the embedding of a message with the agents of a team, so that the router can choose an
+ * agent without calling a model. It works with the built-in vectors and with those of an embedding
+ * model. An agent's declared texts (`Purposes`) are its examples and phrases from its description.
+ * Its affinity says how well a message fits those texts and its routing feedback.
  *
- * Each agent has one summary vector. The summaries find the nearest agents, and only those agents
- * are then compared text by text. The part that all texts of the team have in common is subtracted
- * first, because it does not distinguish any agent from another.
+ * Each agent has one summary vector, the centroid of its texts. The summaries find the nearest
+ * agents, and only those agents are then compared text by text. All vectors are mean-centred first,
+ * because what all texts of the team have in common does not distinguish any agent from another.
  */
 
 import type { TextRating } from "../wire/near-lessons.ts";
@@ -28,7 +30,7 @@ export interface Lessons {
 
 const NO_EVIDENCE: Evidence = { fits: [], misfits: [], ratings: [], distant: 0 };
 
-function listRightTexts({ fits, ratings }: Evidence): readonly Known[] {
+function listPositiveExamples({ fits, ratings }: Evidence): readonly Known[] {
   return [...fits, ...ratings.filter(({ isGood }) => isGood)];
 }
 
@@ -59,7 +61,7 @@ interface Profile {
 export class Matcher {
   /** The number of declared texts, and the number of right texts from routing feedback. */
   readonly counts = { declared: 0, taught: 0 };
-  private readonly vectorOf: (text: string) => Float32Array;
+  private readonly embed: (text: string) => Float32Array;
   /** The number of declared texts, without those of copies. */
   private readonly distinctTexts: number = 0;
   private readonly teamMean: Float32Array;
@@ -72,7 +74,7 @@ export class Matcher {
   private readonly feedbackCache = new WeakMap<Uint8Array, Known>();
 
   /**
-   * @param vectorOf returns `dim` values for each of `textsFor(purposes)`. A vector that is shorter
+   * @param embed returns `dim` values for each of `textsFor(purposes)`. A vector that is shorter
    *   than 1 counts less.
    * @param spares agents that have the job of another one, and add no texts to the team
    */
@@ -82,7 +84,7 @@ export class Matcher {
     vectorOf: (text: string) => Float32Array,
     spares: ReadonlySet<string> = new Set(),
   ) {
-    this.vectorOf = vectorOf;
+    this.embed = vectorOf;
     this.teamMean = new Float32Array(dim);
     const means = [...purposes].map(([agent, texts]) => {
       const summaryTexts = listSummaryTexts(texts, purposes.size);
@@ -95,7 +97,9 @@ export class Matcher {
       }
       return { agent, texts, mean };
     });
-    // Less than the mean, because the mean of a few texts is mostly these texts.
+    // Divides the sum by the number of texts plus 4 (`resize` sets a vector's length). This shrinks
+    // the mean of a small team, where subtracting the full mean would remove much of each text
+    // itself.
     resize(this.teamMean, lengthOf(this.teamMean) / (this.counts.declared + 4));
     const originals = new Map<string, string>();
     for (const { agent, texts, mean } of means) {
@@ -131,8 +135,8 @@ export class Matcher {
     const profile = this.profiles.get(agent);
     if (profile === undefined) return;
     const learned = this.readFeedback(lessons);
-    const positives = listRightTexts(learned);
-    this.counts.taught += positives.length - listRightTexts(profile.learned).length;
+    const positives = listPositiveExamples(learned);
+    this.counts.taught += positives.length - listPositiveExamples(profile.learned).length;
     profile.learned = learned;
     const declared = resize(profile.declared.slice(), Math.sqrt(profile.texts.length));
     profile.summary = resize(
@@ -152,7 +156,7 @@ export class Matcher {
     const shortlist =
       agents.length <= 2 * TIED_MAX
         ? agents
-        : selectTop(agents, this.columnsOf(agents).roughCosines(centred), TIED_MAX);
+        : selectTop(agents, this.getSummaryMatrix(agents).roughCosines(centred), TIED_MAX);
     return selectTop(
       shortlist,
       shortlist.map((agent) => dot(centred, this.profiles.get(agent)!.summary)),
@@ -160,7 +164,7 @@ export class Matcher {
     );
   }
 
-  private columnsOf(agents: readonly string[]): Columns {
+  private getSummaryMatrix(agents: readonly string[]): Columns {
     let columns = this.columns.get(agents);
     if (columns === undefined) {
       columns = new Columns(agents.length, this.teamMean.length);
@@ -198,13 +202,13 @@ export class Matcher {
   ): number {
     const findOriginal = (name: string): string =>
       this.profiles.get(jobs?.get(name) ?? name)?.original ?? name;
-    const best = new Map<string, number>();
+    const bestByOriginal = new Map<string, number>();
     for (const [name, affinity] of affinities) {
       const original = findOriginal(name);
-      best.set(original, Math.max(affinity, best.get(original) ?? affinity));
+      bestByOriginal.set(original, Math.max(affinity, bestByOriginal.get(original) ?? affinity));
     }
-    const none = computeNoneAffinity(this.distinctTexts, this.measureUnrelated(agent));
-    return computeProbability(best.get(findOriginal(agent)) ?? 0, [...best.values(), none]);
+    const noMatchAffinity = computeNoneAffinity(this.distinctTexts, this.measureUnrelated(agent));
+    return computeProbability(bestByOriginal.get(findOriginal(agent)) ?? 0, [...bestByOriginal.values(), noMatchAffinity]);
   }
 
   /**
@@ -235,7 +239,7 @@ export class Matcher {
   private embedCached(text: string): Known {
     let embedding = this.textCache.get(text);
     if (embedding === undefined) {
-      const vector = this.vectorOf(text);
+      const vector = this.embed(text);
       embedding = { vector: this.own(vector), weight: Math.min(1, lengthOf(vector)) };
       if (this.textCache.size >= CACHE_SIZE_MAX) this.textCache.clear();
       this.textCache.set(text, embedding);
@@ -253,6 +257,9 @@ export class Matcher {
   }
 }
 
+/**
+ * The `most` agents with the highest values, in their given order, and up to TIED_MAX with ties.
+ */
 function selectTop(
   agents: readonly string[],
   values: ArrayLike<number>,
@@ -268,8 +275,8 @@ function selectTop(
 /** The texts of an agent's summary. In a large team, several are joined into one. */
 function listSummaryTexts(texts: readonly string[], agents: number): readonly string[] {
   const count = Math.min(texts.length, Math.ceil(SUMMARY_VECTORS_MAX / agents));
-  const joined = Map.groupBy(texts, (_, i) => i % count);
-  return [...joined.values()].map((some) =>
+  const textGroups = Map.groupBy(texts, (_, i) => i % count);
+  return [...textGroups.values()].map((some) =>
     some.join("\n").slice(0, Math.ceil(SUMMARY_CHARACTERS_MAX / agents / count)),
   );
 }

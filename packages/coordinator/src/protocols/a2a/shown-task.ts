@@ -133,6 +133,8 @@ export class ShownTask {
       yield* this.streamText(part);
       if (initial.task.phase === "ended") continue;
       if (openQuestionId === undefined) yield* this.streamDataPart(part);
+      // Only two parts change the A2A status: the task begins to wait for a person (`waits`), or
+      // its open question is answered. The status is then read from the current state (`standing`).
       if (part.type !== "waits" && (part.type !== "answer" || part.id !== openQuestionId)) continue;
       const snapshot = await this.session.standing(taskId);
       const question = part.type === "waits" ? snapshot.question?.id : undefined;

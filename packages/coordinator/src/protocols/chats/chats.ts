@@ -71,7 +71,7 @@ export interface ChatTask {
 /** The prefix of the id of every answer that came as a chat message. */
 const FROM_CHAT = "chat ";
 /** An answer's id has this many hex digits from each of its two digests. */
-const DIGITS = 32;
+const ID_HEX_DIGITS = 32;
 const TEXT_ONLY = "Answer this question in words, and send your file again afterwards:";
 export const OVERTAKEN = "Your message answers a question that is over. This one is open now:";
 
@@ -90,9 +90,14 @@ export class ChatMessage {
   private readonly request: ChatRequest;
   private readonly session: Session;
   private readonly digests: ChatDigests;
+  /**
+   * The hashes under which the task is recorded. `digest` covers the whole request, and identifies
+   * a retry (rule C2). `chat` covers the chat's messages, so that a later request can find the task
+   * from its history. `repeats` says that the request may be a retry.
+   */
   readonly sender: RequestSender;
   /** The last task of the same message or chat. A new one inherits its idempotency keys. */
-  private regenerates: string | undefined;
+  private keySourceTaskId: string | undefined;
   /** The position of the agent's last message, or -1. */
   private readonly lastAnswerIndex: number;
   /**
@@ -118,17 +123,17 @@ export class ChatMessage {
       chat,
       ...(repeats || idempotencyKey !== undefined ? { repeats: true as const } : {}),
     };
-    const ofChat = `${FROM_CHAT}${chat.slice(0, DIGITS)}`;
-    this.answerId = { ofChat, whole: `${ofChat}${digest.slice(0, DIGITS)}` };
+    const ofChat = `${FROM_CHAT}${chat.slice(0, ID_HEX_DIGITS)}`;
+    this.answerId = { ofChat, whole: `${ofChat}${digest.slice(0, ID_HEX_DIGITS)}` };
   }
 
   /** Finds or opens the task, by the rules above. */
   async take(): Promise<ChatTask> {
     const { state } = this.ports;
-    const tries = this.earlierTries();
+    const tries = this.listTasksOfSameMessage();
     const { task, notice } = planRegeneration(state, tries);
-    this.regenerates = tries.at(-1)?.id;
-    if (task === undefined) return { ...(await this.takeNew()), notice };
+    this.keySourceTaskId = tries.at(-1)?.id;
+    if (task === undefined) return { ...(await this.handleNewMessage()), notice };
     // A client that lost its connection has not seen the answer yet, so it gets no notice.
     const isReconnect =
       state
@@ -142,7 +147,7 @@ export class ChatMessage {
    * The earlier tasks of this same message (rule C5). None if the client sends an idempotency key,
    * because the key alone then decides which requests are the same.
    */
-  private earlierTries(): readonly TaskRecord[] {
+  private listTasksOfSameMessage(): readonly TaskRecord[] {
     const { ports, request, sender } = this;
     const isRetry = request.repeats && ports.state.request(sender.digest) !== undefined;
     if (
@@ -157,10 +162,10 @@ export class ChatMessage {
     return findTasksByDigest(ports.state, sender.chat).filter(wasOpenedByMessage);
   }
 
-  private async takeNew(): Promise<ChatTask> {
+  private async handleNewMessage(): Promise<ChatTask> {
     const { ports, request, digests, sender, answerId } = this;
     const { state } = ports;
-    if (request.after !== undefined) return this.follow(request.after);
+    if (request.after !== undefined) return this.continueAfterResponse(request.after);
     const isRepeatedIn = (task: TaskRecord): boolean =>
       sender.repeats === true && listAnswerIds(state, task).includes(answerId.whole);
     const earlier = findEarlierTask(
@@ -176,16 +181,16 @@ export class ChatMessage {
    */
   private async continueUnfinished(earlier: Earlier | undefined): Promise<ChatTask | undefined> {
     const { ports, request, digests } = this;
-    const previous = request.said.slice(0, -1).findLastIndex(({ by }) => by === "user");
-    if (earlier !== undefined && (previous < this.lastAnswerIndex || this.isAnswer(earlier)))
+    const previousUserIndex = request.said.slice(0, -1).findLastIndex(({ by }) => by === "user");
+    if (earlier !== undefined && (previousUserIndex < this.lastAnswerIndex || this.isAnswer(earlier)))
       return undefined;
-    const unfinished = await findUnfinishedTask(ports, request, digests, previous);
+    const unfinished = await findUnfinishedTask(ports, request, digests, previousUserIndex);
     if (unfinished === undefined) return undefined;
     const question = findQuestion(ports.state, unfinished);
     const openBefore = listOpenAsked(ports.state, unfinished);
     const task = await this.continueConversation(
       unfinished,
-      Math.max(previous, this.lastAnswerIndex),
+      Math.max(previousUserIndex, this.lastAnswerIndex),
     );
     // The conversation has taken the message as the answer to a question with `inChat`.
     if (task === unfinished.id && question !== undefined)
@@ -193,6 +198,11 @@ export class ChatMessage {
     return task === undefined ? undefined : this.toChatTask(task);
   }
 
+  /**
+   * Whether this message is the answer to the question that the chat shows: the question is still
+   * open, or this message or an equal text has already answered it. A chat never answers a
+   * reviewer's question.
+   */
   private isAnswer({ task, question }: Earlier): boolean {
     return (
       question !== undefined &&
@@ -218,7 +228,7 @@ export class ChatMessage {
   }
 
   /** Handles a request that has no history, and only names the response that it follows. */
-  private async follow({
+  private async continueAfterResponse({
     task: id,
     answers,
   }: NonNullable<ChatRequest["after"]>): Promise<ChatTask> {
@@ -258,6 +268,10 @@ export class ChatMessage {
     return [...new Set(texts)].join("\n");
   }
 
+  /**
+   * Submits this message as the question's answer, unless the question is closed or this is a
+   * retry.
+   */
   async answer(task: TaskRecord, question: AskedQuestion): Promise<ChatTask> {
     await this.session.note(this.sender.chat, task.id);
     if (!question.isOpen || this.hasAnswered(task)) return toAnsweredTask(task, question);
@@ -298,7 +312,7 @@ export class ChatMessage {
   private async beginConversation(unsent: readonly PlainChatMessage[]): Promise<string> {
     const id = this.digests.id();
     const latest = id === undefined ? undefined : findTasksByDigest(this.ports.state, id).at(-1);
-    this.regenerates = latest?.id ?? this.regenerates;
+    this.keySourceTaskId = latest?.id ?? this.keySourceTaskId;
     const task = await this.submit({}, [...unsent, ...this.request.said.slice(0, -1)]);
     if (id !== undefined) await this.session.note(id, task);
     return task;
@@ -323,9 +337,9 @@ export class ChatMessage {
       return undefined;
     const system = filterSystemMessages(messages.slice(0, lastKnownIndex + 1));
     // Follows C3.
-    const changed = system.length === 0 || hasSystemMessages(state, earlier, system) ? [] : system;
+    const changedSystemMessages = system.length === 0 || hasSystemMessages(state, earlier, system) ? [] : system;
     const history = [
-      ...changed,
+      ...changedSystemMessages,
       ...findUnheardMessages(state, earlier),
       ...messages.slice(lastKnownIndex + 1, -1),
     ];
@@ -345,6 +359,13 @@ export class ChatMessage {
     }
   }
 
+  /**
+   * Stores the message's files and submits it. Returns the id of the new task, or of an existing
+   * task if the conversation takes the message as the answer to that task's question.
+   * @param history the earlier messages that the conversation lacks
+   * @param follows the task that must still be the conversation's newest
+   * @throws TriadError TRIAD_TASK_CONFLICT if another task has followed it first
+   */
   async submit(
     target: Pick<SubmitRequest, "conversation" | "whenBusy">,
     history: readonly PlainChatMessage[],
@@ -354,10 +375,10 @@ export class ChatMessage {
     const { said: messages, agent, caller } = this.request;
     const { user = caller.name } = resolveChatNames(this.request);
     const input = getTaskInput(messages);
-    const last = messages.at(-1)?.files ?? [];
-    const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
-    const files = await storeFiles(this.ports, caller, caller.user ?? user, last, earlier);
-    const attached = [...earlier, ...last].filter((file) => files.has(file));
+    const newFiles = messages.at(-1)?.files ?? [];
+    const historyFiles = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
+    const files = await storeFiles(this.ports, caller, caller.user ?? user, newFiles, historyFiles);
+    const attached = [...historyFiles, ...newFiles].filter((file) => files.has(file));
     const observations = toObservations(
       history,
       utf8Length(input),
@@ -378,7 +399,7 @@ export class ChatMessage {
       ...(follows === undefined ? {} : { follows }),
       ...(place === undefined ? {} : { place }),
       ...(otherVersions && { otherVersions }),
-      ...(this.regenerates !== undefined && { regenerates: this.regenerates }),
+      ...(this.keySourceTaskId !== undefined && { regenerates: this.keySourceTaskId }),
     };
     const task = await this.session.open(submitRequest, sender, {
       history: locateUserMessages(history, observations, attached),

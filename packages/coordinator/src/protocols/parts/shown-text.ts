@@ -1,10 +1,10 @@
 /**
- * Joins a step's recorded text with its live text, and works out what a reader has not got yet. The
- * code is pure.
+ * Joins a step's recorded text with its live text, and works out what a reader (a streaming client)
+ * has not got yet. The code is pure.
  *
- * A step may start several times, and then repeats its text. So new text is compared with what the
- * reader already has. Equal text is skipped, and text is retracted (a `void` part) only from the
- * first difference on.
+ * A step may run several times, for example after a crash, and then repeats its text. So new text
+ * is compared with what the reader already has. Equal text is skipped, and text is retracted (a
+ * `void` part) only from the first difference on.
  */
 import type { AnyPart } from "@triad/protocol";
 import type { UiPart } from "./ui-parts.ts";
@@ -24,7 +24,9 @@ interface Thoughts {
 export type Scene = readonly (string | Thoughts | NonTextPart)[];
 
 /**
- * Puts what the running start has emitted into the recorded scene.
+ * Merges the text that the worker is streaming into the recorded scene. Each recorded text is
+ * looked up in the live text, in order, and takes along the live text before it. If it is not
+ * found, it is appended to the remaining live text without their overlap.
  * @param live the live text. It may lack its end, or texts that are recorded already
  */
 export function withLive(recorded: Scene, live: string): Scene {
@@ -67,7 +69,7 @@ export class ShownStep {
   private readonly step: number;
   private text: string;
   private thoughts = "";
-  private readonly reported = new Set<string>();
+  private readonly sentPartKeys = new Set<string>();
   /** The calls whose errors the chat UI shows. Another attempt may still make them succeed. */
   private readonly failedCalls = new Set<string>();
   private readonly isChatUi: boolean;
@@ -94,7 +96,7 @@ export class ShownStep {
         at += item.length;
       } else if (item.type === "thoughts") yield* this.diffReasoning(item);
       else if (this.isNew(item)) {
-        this.reported.add(`${item.type} ${item.id}`);
+        this.sentPartKeys.add(`${item.type} ${item.id}`);
         if (item.type === "result") this.trackFailure(item);
         yield item;
       }
@@ -111,8 +113,8 @@ export class ShownStep {
   private isNew(item: NonTextPart): boolean {
     if (item.type === "result" && this.failedCalls.has(item.id)) return item.error === undefined;
     return (
-      !this.reported.has(`${item.type} ${item.id}`) &&
-      !(item.type === "progress" && this.reported.has(`result ${item.call}`))
+      !this.sentPartKeys.has(`${item.type} ${item.id}`) &&
+      !(item.type === "progress" && this.sentPartKeys.has(`result ${item.call}`))
     );
   }
 
@@ -141,12 +143,12 @@ export class ShownStep {
  * How many UTF-16 units of `text` the reader already has from `at` on. The result never splits a
  * surrogate pair.
  */
-function measureCommonPrefix(shown: string, at: number, text: string): number {
+function measureCommonPrefix(sentText: string, at: number, text: string): number {
   // Usually one text continues the other, and comparing whole strings is much faster than a loop.
-  const overlap = shown.slice(at, at + text.length);
+  const overlap = sentText.slice(at, at + text.length);
   if (overlap === text.slice(0, overlap.length)) return overlap.length;
   let same = 0;
-  while (same < text.length && shown[at + same] === text[same]) same++;
+  while (same < text.length && sentText[at + same] === text[same]) same++;
   const unit = text.charCodeAt(same - 1);
-  return at + same < shown.length && same > 0 && unit >= 0xd800 && unit <= 0xdbff ? same - 1 : same;
+  return at + same < sentText.length && same > 0 && unit >= 0xd800 && unit <= 0xdbff ? same - 1 : same;
 }

@@ -63,7 +63,7 @@ export class Webhooks {
    * The tenants that may have messages → address → queue. Undefined while another coordinator
    * leads.
    */
-  private spaces: Map<string, Map<string, AddressQueue>> | undefined;
+  private queuesByTenant: Map<string, Map<string, AddressQueue>> | undefined;
   private readonly requests = new SharedSlots(REQUESTS_MAX);
   private readonly stopping = new AbortController();
   private readonly stopListening: () => void;
@@ -73,8 +73,8 @@ export class Webhooks {
 
   constructor(parts: WebhookParts, { urls, secret, isOrdered }: WebhookOptions) {
     const secrets = urls.length === 0 ? [] : secret.split(",");
-    const signing = secrets.flatMap((one) => keyOf(one.trim()) ?? []);
-    if (signing.length < secrets.length)
+    const signingKeys = secrets.flatMap((one) => keyOf(one.trim()) ?? []);
+    if (signingKeys.length < secrets.length)
       throw new TriadError(
         "TRIAD_CONFIG_INVALID",
         "TRIAD_WEBHOOK_SECRET must be `whsec_` and 16 to 64 random bytes in base64.",
@@ -82,7 +82,7 @@ export class Webhooks {
     this.parts = parts;
     this.isOrdered = isOrdered;
     this.receivers = new Map(
-      urls.map((url) => [parts.sha256(Buffer.from(url)), { url, keys: signing }]),
+      urls.map((url) => [parts.sha256(Buffer.from(url)), { url, keys: signingKeys }]),
     );
     this.stopListening = parts.replica.onApplied(({ events }) => {
       if (!parts.replica.leads) this.closeQueues();
@@ -101,13 +101,13 @@ export class Webhooks {
   }
 
   private watch(space: string): void {
-    if (this.spaces?.has(space) === false) this.spaces.set(space, new Map());
+    if (this.queuesByTenant?.has(space) === false) this.queuesByTenant.set(space, new Map());
   }
 
   private closeQueues(): void {
-    if (this.spaces === undefined) return;
-    for (const queues of this.spaces.values()) for (const queue of queues.values()) queue.close();
-    this.spaces = undefined;
+    if (this.queuesByTenant === undefined) return;
+    for (const queues of this.queuesByTenant.values()) for (const queue of queues.values()) queue.close();
+    this.queuesByTenant = undefined;
     this.parts.metrics.webhooksPending.set(0);
   }
 
@@ -129,7 +129,7 @@ export class Webhooks {
       this.write("", { type: "SetNoticeAddresses", addresses: [...this.receivers.keys()] });
       return;
     }
-    this.spaces ??= new Map(
+    this.queuesByTenant ??= new Map(
       [...state.list(keys.spaceOutboxes).keys()].map((key) => [
         key.slice(keys.spaceOutboxes.length),
         new Map(),
@@ -137,14 +137,20 @@ export class Webhooks {
     );
     this.watch("");
     let pending = 0;
-    for (const [space, queues] of this.spaces) {
+    for (const [space, queues] of this.queuesByTenant) {
       this.pollOutbox(space, queues);
       for (const { size } of queues.values()) pending += size;
-      if (queues.size === 0) this.spaces.delete(space);
+      if (queues.size === 0) this.queuesByTenant.delete(space);
     }
     metrics.webhooksPending.set(pending);
   }
 
+  /**
+   * Updates a tenant's queues from its outbox, and commits their progress to the log. The outbox
+   * holds the messages numbered from `first` up to, but not including, `next`. `addresses` has each
+   * receiver's cursor: the first message that it has not accepted. A receiver has a queue only
+   * while it is behind.
+   */
   private pollOutbox(space: string, queues: Map<string, AddressQueue>): void {
     const { first = 0, next = 0, addresses = {} } = this.parts.state.outbox(space) ?? {};
     for (const [address, queue] of queues) {
@@ -205,6 +211,10 @@ export class Webhooks {
       .finally(() => this.writing.delete(name));
   }
 
+  /**
+   * An address is the digest of one of the cluster's URLs, or OWN_ADDRESS for the tenant's own
+   * webhook. While a tenant's secret is being rotated, both secrets sign.
+   */
   private findReceiver(space: string, address: string): Receiver | undefined {
     const tenantWebhook = address === OWN_ADDRESS ? this.parts.state.webhook(space) : undefined;
     if (tenantWebhook === undefined) return this.receivers.get(address);
@@ -214,6 +224,11 @@ export class Webhooks {
     return { url, keys: secrets.flatMap((one) => keyOf(one) ?? []) };
   }
 
+  /**
+   * Tries once to send message `n`. Returns true if it was accepted or there is nothing to send.
+   * Otherwise returns the delay in milliseconds that the receiver has asked for, or 0 if it has
+   * asked for none.
+   */
   private async deliver(
     space: string,
     address: string,

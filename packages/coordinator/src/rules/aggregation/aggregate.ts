@@ -89,14 +89,14 @@ export function aggregate(
   const isClosed = closing || votes.every((vote) => vote.state !== "open");
   const first = finished[0];
   if (first === undefined) return { decided: false, impossible: isClosed };
-  const picked = { decided: true, votes: 1, share: 1, majority: false, enough: true } as const;
-  if (kind === "first") return { ...picked, winner: first.member, complete: true, missing: [] };
+  const singleWinner = { decided: true, votes: 1, share: 1, majority: false, enough: true } as const;
+  if (kind === "first") return { ...singleWinner, winner: first.member, complete: true, missing: [] };
   if (kind === "best") {
     if (!isClosed) return { decided: false, impossible: false };
     if (missing.length > 0 && finished.length < quorum) return { decided: false, impossible: true };
     const best = finished.reduce((one, other) => (ratingOf(other) > ratingOf(one) ? other : one));
     return {
-      ...picked,
+      ...singleWinner,
       winner: best.member,
       complete: missing.length === 0,
       missing: missing.map((vote) => vote.member),
@@ -135,7 +135,7 @@ const ratingOf = ({ quality = -1 }: MemberVote): number => quality;
  * The text by which outputs are compared. Unicode keeps NFC stable for the characters of a version,
  * and all coordinators run the same version.
  */
-function answerOf(vote: MemberVote): string {
+function normalizeAnswer(vote: MemberVote): string {
   return plainText(vote.output);
 }
 
@@ -150,7 +150,7 @@ function groupByAnswer(
 ): readonly Group[] {
   const groups = new Map<string, Group>();
   for (const vote of finished) {
-    const answer = answerOf(vote);
+    const answer = normalizeAnswer(vote);
     const group = groups.get(answer) ?? { members: 0, lowest: vote.member, weight: 0 };
     groups.set(answer, {
       members: group.members + 1,
@@ -181,7 +181,7 @@ function canOvertake(
   if (lowestOther === undefined) return false;
   let weight = 0;
   for (const vote of others) weight += weightOf(vote);
-  const joined = (group: Group): Group => ({
+  const addMissingVotes = (group: Group): Group => ({
     members: group.members + others.length,
     lowest: Math.min(group.lowest, lowestOther),
     weight: group.weight + weight,
@@ -189,6 +189,6 @@ function canOvertake(
   const newcomer: Group = { members: others.length, lowest: lowestOther, weight };
   return (
     isAhead(newcomer, leader) ||
-    groups.some((group) => group !== leader && isAhead(joined(group), leader))
+    groups.some((group) => group !== leader && isAhead(addMissingVotes(group), leader))
   );
 }

@@ -50,6 +50,12 @@ export interface UiReader {
 export const chooseUiDetail = (state: StateReader, task: string, isRoute = false): UiDetail =>
   isRoute || getTaskDefaults(state, state.task(task)).showsSdkParts ? "sdk" : "basic";
 
+/**
+ * Streams one assistant message. `parts` always begins at the task's beginning. If the message
+ * follows the answer to a question, the parts before that answer are buffered, so that
+ * `MessageWriter.begin` can pick those that the UI lacks. The stream ends when the task ends or
+ * waits for a person (the part `waits`).
+ */
 export async function* streamMessageChunks(
   parts: AsyncIterable<UiPart> | Iterable<UiPart>,
   message: AnswerMessage,
@@ -58,7 +64,7 @@ export async function* streamMessageChunks(
   const { answered, complaint, continued, laterAnswers = [answered] } = message;
   const writer = new MessageWriter(message, reader);
   // Some chat UIs keep resending an approval until its call has a result, whichever step it is in.
-  const isRepeating = continued?.parts.at(-1)?.type === "step-start";
+  const isResentAnswer = continued?.parts.at(-1)?.type === "step-start";
   let partsBeforeAnswer: UiPart[] | undefined = answered === undefined ? undefined : [];
   if (partsBeforeAnswer === undefined) yield* writer.begin([]);
   for await (const part of parts) {
@@ -75,7 +81,7 @@ export async function* streamMessageChunks(
       yield* writer.begin(partsBeforeAnswer);
       partsBeforeAnswer = undefined;
     }
-    if (part.type === "waits" && isRepeating && !writer.isAsking) continue;
+    if (part.type === "waits" && isResentAnswer && !writer.isAsking) continue;
     yield* writer.write(part);
     if (isLast) return;
   }
@@ -117,33 +123,32 @@ class MessageWriter {
     return this.layout.isAsking;
   }
 
-  /**
-   * Starts the message, by rules P1 and P2 above.
-   * @param earlier the task's parts before the answer
-   */
-  *begin(earlier: readonly UiPart[]): Generator<UIMessageChunk> {
+  /** Starts the message, by rules P1 and P2 above. */
+  *begin(partsBeforeAnswer: readonly UiPart[]): Generator<UIMessageChunk> {
     const { continued, complaint, answered, mark } = this.message;
-    for (const part of earlier) this.registerId(part);
+    for (const part of partsBeforeAnswer) this.registerId(part);
     yield this.chunks.start;
     if (continued === undefined) {
       yield { type: "start-step" };
-      this.chunks.skipText(readStepText(earlier));
-    } else yield* this.catchUp(earlier.filter((part) => !isToolPart(part) || this.isShown(part)));
+      this.chunks.skipText(readStepText(partsBeforeAnswer));
+    } else yield* this.catchUp(partsBeforeAnswer.filter((part) => !isToolPart(part) || this.isInUiMessage(part)));
     if (complaint) yield* this.write({ type: "text", step: 0, text: complaint });
 
-    const missed = earlier.filter(isToolPart).filter((part) => !this.isShown(part));
+    const missingParts = partsBeforeAnswer.filter(isToolPart).filter((part) => !this.isInUiMessage(part));
     const closedIds = new Set(
-      missed.flatMap(({ type, id }) => (type === "result" || type === "answer" ? id : [])),
+      missingParts.flatMap(({ type, id }) => (type === "result" || type === "answer" ? id : [])),
     );
     if (complaint === undefined && answered !== undefined) closedIds.add(answered);
-    for (const part of missed) if (mark === "" || !closedIds.has(part.id)) yield* this.write(part);
+    // The task's first message gets all missing parts (P1). A further message, which has a `mark`,
+    // gets only those that are still open (P2).
+    for (const part of missingParts) if (mark === "" || !closedIds.has(part.id)) yield* this.write(part);
   }
 
   *write(part: UiPart): Generator<UIMessageChunk> {
     this.registerId(part);
     // Skips the streamed input of calls in a further message, where the calls have other ids.
     if (part.type === "data" && part.name === INPUT_DATA && this.message.mark !== "") return;
-    if (part.type === "call" && part.needsApproval !== true && this.isShown(part)) return;
+    if (part.type === "call" && part.needsApproval !== true && this.isInUiMessage(part)) return;
     yield* this.translate(this.layout.next(part));
   }
 
@@ -170,7 +175,7 @@ class MessageWriter {
           ...("toolCallId" in rawChunk && { toolCallId: this.toUiId(rawChunk.toolCallId) }),
           ...("approvalId" in rawChunk && { approvalId: this.toUiId(rawChunk.approvalId) }),
         };
-        const isKnown =
+        const hasDecisionAlready =
           chunk.type === "tool-approval-response" &&
           this.existingCalls.get(chunk.approvalId)?.approval?.approved === chunk.approved;
         // A route masks error messages. An error that its own UI has reported must not be masked,
@@ -179,7 +184,7 @@ class MessageWriter {
           chunk.type === "tool-output-error" &&
           this.reader.route !== undefined &&
           this.existingCalls.get(chunk.toolCallId)?.state === "output-error";
-        if (!isKnown && !isBrowserError) yield chunk;
+        if (!hasDecisionAlready && !isBrowserError) yield chunk;
       }
   }
 
@@ -189,10 +194,15 @@ class MessageWriter {
     if (sharedId !== undefined && isToolPart(part)) this.sharedIds.set(part.id, sharedId);
   }
 
-  private isShown({ id }: ToolPart): boolean {
+  private isInUiMessage({ id }: ToolPart): boolean {
     return this.existingCalls.has(this.toUiId(id));
   }
 
+  /**
+   * Converts Triad's id of a call or question to its id in the UI. A call that the provider has
+   * executed keeps its id. A route may later pass its saved messages to a provider, so it gets the
+   * model's own id if possible, and otherwise an id in a format that providers accept.
+   */
   private toUiId(id: string): string {
     const { task, mark } = this.message;
     if (this.providerCalls.has(id)) return id;

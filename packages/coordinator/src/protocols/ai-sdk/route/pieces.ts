@@ -1,8 +1,11 @@
 /**
- * Imports the pieces of a route's history into the conversation. A piece is one text or tool call
- * that no task has recorded in this form, such as a message that the route has added or rewritten.
- * A piece is identified by its content, so it is imported only once, although the route sends it
- * with every request.
+ * Imports the missing pieces of a chat's history into the conversation. The history comes from a
+ * route: the application's HTTP handler, which calls `client.streamChat` with the messages from its
+ * own database.
+ *
+ * A piece is one text or tool call that no task has recorded in this form, such as a message that
+ * the route has added or rewritten. A piece is identified by its content, so it is imported only
+ * once, although the route sends it with every request.
  */
 import { hash } from "node:crypto";
 import { CLUSTER_VOICE, type ImportedMessage, limits } from "@triad/protocol";
@@ -22,7 +25,10 @@ export interface Piece {
   readonly files: NonNullable<EventRecord["files"]>;
 }
 
-/** An item of the history that the model should read: recorded already, or still to import. */
+/**
+ * An item of the history that the model should read: a recorded event, or a piece that is still to
+ * be imported. The test `"key" in item` identifies a piece.
+ */
 export type Wanted = EventRecord | Piece;
 
 const digest = (content: unknown): string => hash("sha256", JSON.stringify(content)).slice(0, 32);
@@ -52,7 +58,11 @@ interface ImportContext {
   readonly warnings: string[];
 }
 
-/** Replaces each piece by its stored event, or by what the request must import. */
+/**
+ * Replaces each piece by its stored event, or by a message to import. Such a message has `events`
+ * for the model, and `shown`, the JSON of the message for the chat UI. If the new pieces exceed the
+ * limits, the oldest are dropped.
+ */
 export function importPieces(
   history: readonly Wanted[],
   context: ImportContext,
@@ -61,13 +71,13 @@ export function importPieces(
   const items = findStoredPieces(history, context);
   const newPieces = items.filter((item) => "key" in item);
   // Guardrails check a limited number of pieces per request, so older pieces are dropped.
-  const firstChecked = hasGuardrails
+  const oldestCheckablePiece = hasGuardrails
     ? newPieces.filter(({ needsCheck }) => needsCheck).at(-limits.SHAPED_CHECKS_MAX)
     : undefined;
-  const allowed = newPieces.slice(firstChecked === undefined ? 0 : newPieces.indexOf(firstChecked));
-  const messages = allowed.map(({ message }, n) => ({
+  const importablePieces = newPieces.slice(oldestCheckablePiece === undefined ? 0 : newPieces.indexOf(oldestCheckablePiece));
+  const messages = importablePieces.map(({ message }, n) => ({
     ...message,
-    id: message.id === allowed[n - 1]?.message.id ? `${message.id}-${n}` : message.id,
+    id: message.id === importablePieces[n - 1]?.message.id ? `${message.id}-${n}` : message.id,
     parts: message.parts.map((part) => explainDenial(part, hasGuardrails)),
   }));
   // The filter removes the truncation note that `importMessages` may put first.
@@ -81,7 +91,7 @@ export function importPieces(
       `the history is too long to import, so the model lacks its oldest ${droppedCount} texts and calls`,
     );
 
-  let count = 0;
+  let piecesVisited = 0;
   return items.flatMap((item, at): (EventRecord | ImportedMessage)[] => {
     if (!("key" in item)) return [item];
     const {
@@ -90,11 +100,11 @@ export function importPieces(
       needsCheck,
       files,
     } = item;
-    const imported = importedMessages[count++ - droppedCount];
+    const imported = importedMessages[piecesVisited++ - droppedCount];
     const emptyUiMessage = JSON.stringify({ id, role, parts: [] });
     // The last of the dropped pieces becomes a note that stands for them all.
     if (imported === undefined)
-      return count < droppedCount
+      return piecesVisited < droppedCount
         ? []
         : [
             {
@@ -126,10 +136,10 @@ function findStoredPieces(
   { stored, warnings }: ImportContext,
 ): readonly Wanted[] {
   const cutAt = history.findLastIndex((item) => "key" in item && stored.has(getCutKey(item)));
-  let isRefused = false;
+  let isInRejectedExchange = false;
   return history.flatMap((item, at) => {
     if (!("key" in item)) {
-      isRefused = false;
+      isInRejectedExchange = false;
       return item;
     }
     if (at <= cutAt) return at === cutAt ? (stored.get(getCutKey(item)) ?? []) : [];
@@ -139,12 +149,13 @@ function findStoredPieces(
     const isEmpty = event?.text === "" && (event.messages ?? event.files) === undefined;
     if (isEmpty)
       warnings.push(`a guardrail has refused a text of the message ${JSON.stringify(id)}`);
-    if (role === "user") isRefused = isEmpty;
-    else if (isRefused && !parts.some(isCall)) return [];
+    if (role === "user") isInRejectedExchange = isEmpty;
+    else if (isInRejectedExchange && !parts.some(isCall)) return [];
     return event ?? item;
   });
 }
 
+/** Returns warnings about files and text that the import has left out of a piece. */
 function describeLosses(
   { message: { id, role, parts } }: Piece,
   { text, messages = "" }: ImportedMessage["events"][number],

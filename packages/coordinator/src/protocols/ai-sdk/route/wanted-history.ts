@@ -1,7 +1,9 @@
 /**
  * Works out what the model should read for the messages that a route has passed: a list of recorded
- * events and of pieces to import (pieces.ts). The messages originally come from a browser and can't
- * be fully trusted, so Triad's record has the last word on tool calls.
+ * events and of pieces to import (pieces.ts). A route is the application's HTTP handler that calls
+ * `client.streamChat`. It owns the chat's history, and may trim or rewrite it. But the messages
+ * originally come from a browser and can't be fully trusted, so Triad's record has the last word on
+ * tool calls.
  *
  * - H1: An unchanged message or answer is replaced by its recorded events, which have the signed
  *   reasoning and the unmasked errors.
@@ -48,12 +50,15 @@ import {
  */
 interface Exchange {
   readonly message?: SentMessage;
+  /** Set if `message` has opened a task: that task, and whether the message is unchanged. */
   readonly known?: KnownMessage | undefined;
+  /** The assistant's messages, and the answers that the user has typed between them. */
   readonly rest: SentMessage[];
   /** How many of `rest` are unchanged typed answers to the task's questions. */
   replies: number;
 }
 
+/** One recorded model response with its tool calls and their results. */
 interface Round {
   readonly event: EventRecord;
   readonly text: string;
@@ -94,36 +99,44 @@ export class WantedHistory {
     const exchanges = groupExchanges(messages, known);
     for (const [index, exchange] of exchanges.entries()) {
       const next = exchanges[index + 1];
-      const previous =
+      const taskBeforeNextExchange =
         next === undefined ? after : next.known && this.chat.parentOf(next.known.task);
-      await this.addExchange(exchange, previous, after);
+      await this.addExchange(exchange, taskBeforeNextExchange, after);
       if (this.pace.shouldYield()) await this.pace.yield();
     }
     this.flushEvents();
     return this.items;
   }
 
+  /**
+   * Which of the task's user message and answer the route has dropped or changed. Call `collect`
+   * first.
+   */
   listRemoved(task: string): HistoryShape["tasks"][number]["removed"] {
     return (["message", "answer"] as const).filter((what) => !this.includedTasks[what].has(task));
   }
 
   /**
-   * @param previous the task before the next exchange. The route may have dropped that task's user
-   *   message and kept its answer
+   * Adds the user's message, then its task's answer, then any further assistant messages.
+   * @param taskBeforeNextExchange the route may have dropped this task's user message and kept its
+   * answer, which then appears at the end of this exchange
+   * @param lastTask the task that the request's new message will follow
    */
   private async addExchange(
     { message, known, rest, replies }: Exchange,
-    previous: TaskRecord | undefined,
-    after: TaskRecord | undefined,
+    taskBeforeNextExchange: TaskRecord | undefined,
+    lastTask: TaskRecord | undefined,
   ): Promise<void> {
-    const others = [...rest];
+    const remainingMessages = [...rest];
     if (known === undefined) {
       if (message !== undefined) this.addUserMessage(message);
     } else {
       const { task, isSame } = known;
-      const answer = await this.dropChangedDenials(task, takeAnswer(others, replies));
+      const answer = await this.dropChangedDenials(task, takeAnswer(remainingMessages, replies));
       const taskEvents = this.events.byTask.get(task.id);
-      const isPending = task.phase !== "ended" && task.conversation === after?.conversation;
+      const isPending = task.phase !== "ended" && task.conversation === lastTask?.conversation;
+      // An unchanged message is replaced by its events. If it has none, it is imported, unless its
+      // task is still open and will write them, or a guardrail has rejected it (rule H4).
       if (isSame) this.includedTasks.message.add(task.id);
       if (isSame && isPending && taskEvents === undefined) this.includedTasks.answer.add(task.id);
       if (isSame && taskEvents?.message[0]?.type === "opened")
@@ -131,18 +144,18 @@ export class WantedHistory {
       else if (!isSame || !(isPending || task.refusal === "input"))
         this.addUserMessage(message as SentMessage, taskEvents?.message[0]);
 
-      const hasReplies =
+      const hasAllReplies =
         replies === (readChatMessage(this.ports.state, task.id).replies?.length ?? 0);
-      const isAdded = hasReplies && (await this.addUnchanged(task, answer));
+      const isAdded = hasAllReplies && (await this.addUnchanged(task, answer));
       if (!isAdded && task.refusal !== "input") await this.addChangedAnswer(task, answer);
     }
-    for (const other of others) {
+    for (const other of remainingMessages) {
       const mayBeAnswer =
-        other === others.at(-1) &&
-        previous !== undefined &&
-        !this.includedTasks.answer.has(previous.id) &&
-        previous.status === "completed";
-      if (!(mayBeAnswer && (await this.addUnchanged(previous, [other]))))
+        other === remainingMessages.at(-1) &&
+        taskBeforeNextExchange !== undefined &&
+        !this.includedTasks.answer.has(taskBeforeNextExchange.id) &&
+        taskBeforeNextExchange.status === "completed";
+      if (!(mayBeAnswer && (await this.addUnchanged(taskBeforeNextExchange, [other]))))
         await this.addOtherAnswer(other);
     }
   }
@@ -192,8 +205,8 @@ export class WantedHistory {
         event.step === task.steps &&
         task.status === "completed" &&
         !recorded.text.includes(condense(event.text));
-      const unsaid = events.flatMap((event, at) => (isHiddenStep(event) ? at : []));
-      return { calls: [...recorded.calls.keys()], unsaid };
+      const hiddenEventIndexes = events.flatMap((event, at) => (isHiddenStep(event) ? at : []));
+      return { calls: [...recorded.calls.keys()], unsaid: hiddenEventIndexes };
     });
     if (unchanged === undefined) return false;
     for (const id of unchanged.calls) this.addedCallIds.add(id);
@@ -230,14 +243,17 @@ export class WantedHistory {
         calls.every(({ toolCallId }) => unchangedCallIds.has(toolCallId)) &&
         texts.has(text),
     );
-    const ending = task.status === "completed" ? events.slice(-2) : [];
+    const finalEvents = task.status === "completed" ? events.slice(-2) : [];
     const output =
-      ending[0]?.type === "step"
-        ? condense(joinTextParts(await readMessages(this.ports, ending[0])))
+      finalEvents[0]?.type === "step"
+        ? condense(joinTextParts(await readMessages(this.ports, finalEvents[0])))
         : undefined;
     if (output !== undefined && readText(parts).includes(output))
       this.includedTasks.answer.add(task.id);
 
+    // Each part is taken from the record if possible. A call brings its whole round if that is
+    // intact, so the round's text is skipped. The task's output brings its final events. Any other
+    // text or file is imported.
     const roundTexts = intactRounds.map(({ text }) => text);
     for (const message of answer) {
       if (message.role === "user") this.addUserMessage(message);
@@ -252,8 +268,8 @@ export class WantedHistory {
             if (unchangedCallIds.has(id))
               this.addRecordedCall(message, recorded.calls.get(id) as Part, round, intactRounds);
           } else if (roundTexts.includes(text)) roundTexts.splice(roundTexts.indexOf(text), 1);
-          else if (keepsEvents && text === output && ending.length > 0)
-            this.add(...ending.splice(0));
+          else if (keepsEvents && text === output && finalEvents.length > 0)
+            this.add(...finalEvents.splice(0));
           else
             this.add(createPiece(message, [part], { needsCheck: !recorded.text.includes(text) }));
         }
@@ -279,10 +295,10 @@ export class WantedHistory {
     // `toModelOutput`.
     const { type, value = null } =
       round?.results.find(({ toolCallId }) => toolCallId === id)?.output ?? {};
-    const end = type?.startsWith("error")
+    const resultFields = type?.startsWith("error")
       ? { state: "output-error", errorText: textOf(value) }
       : { state: "output-available", output: value };
-    this.add(createPiece(message, [type === undefined ? call : { ...call, ...end }]));
+    this.add(createPiece(message, [type === undefined ? call : { ...call, ...resultFields }]));
   }
 
   /**

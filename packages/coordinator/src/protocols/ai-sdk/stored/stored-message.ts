@@ -77,17 +77,22 @@ export interface Position {
 }
 
 /** The most ids of open questions that are stored with a typed answer. */
-const OPEN_KEPT = 16;
+const STORED_QUESTION_IDS_MAX = 16;
 const NO_EDIT =
   "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
 
 /** The disconnect handler (`ChatTask.left`) of a request that needs none. */
 export const nothingLeft = async (): Promise<void> => undefined;
 
-/** One try to find the task. route/route-message.ts extends it for the messages of a route (S6). */
+/**
+ * One try to find the task. route/route-message.ts extends it for the messages of a route (S6). In
+ * the names here, a `reply` is a user's message that answers a task's question instead of opening a
+ * task.
+ */
 export class StoredMessage {
   readonly ports: AdapterPorts;
   readonly chat: StoredChat;
+  /** The parsed request of the chat UI. */
   readonly asked: UiRequest;
   protected readonly caller: ChatRequest["caller"];
   /** The last task of the branch that the chat shows. */
@@ -95,11 +100,11 @@ export class StoredMessage {
   /** The request's last message, in the AI SDK's format. */
   protected readonly sent: SentMessage;
   /** The message that an edit or a regenerate names. */
-  private readonly named: FoundMessage | undefined;
+  private readonly replacedMessage: FoundMessage | undefined;
   /** The task that this very message has opened before. */
-  private readonly repeated: TaskRecord | undefined;
+  private readonly previousTask: TaskRecord | undefined;
   /** The same message, reduced to its text and files. */
-  private readonly said: PlainChatMessage;
+  private readonly plainMessage: PlainChatMessage;
 
   constructor(
     ports: AdapterPorts,
@@ -119,8 +124,8 @@ export class StoredMessage {
     const isSame =
       storedMessage !== undefined && (last === undefined || chat.isUnchanged(storedMessage, last));
     const replaced = isRegenerate || messageId === undefined ? undefined : chat.find(messageId);
-    this.named = replaced ?? (isRegenerate || !isSame ? storedMessage : undefined);
-    this.repeated = isSame && storedMessage.reply === undefined ? storedMessage.task : undefined;
+    this.replacedMessage = replaced ?? (isRegenerate || !isSame ? storedMessage : undefined);
+    this.previousTask = isSame && storedMessage.reply === undefined ? storedMessage.task : undefined;
     // For a known message, the stored version is used. The browser's copy may be redacted, or have
     // its files at URLs that Triad does not fetch.
     const sent =
@@ -131,7 +136,7 @@ export class StoredMessage {
       throw new TriadError("TRIAD_BAD_REQUEST", "The chat has no such message.");
     this.sent = sent;
     const read = asked.route === undefined ? readUiMessage : readRouteMessage;
-    this.said = { ...read(sent), name: sent.id };
+    this.plainMessage = { ...read(sent), name: sent.id };
   }
 
   /** A regenerate need not name a message. */
@@ -141,9 +146,14 @@ export class StoredMessage {
     return head !== undefined && chat.shows(head) ? { task: head } : undefined;
   }
 
-  /** Finds or opens the task, by the rules above. */
+  /**
+   * Finds or opens the task, by the rules above. The cases in which the message is already known
+   * come first, so that a retry never answers or opens anything twice: a recorded reply, a
+   * regenerate, and a message that has a task. Only a new message may answer an open question, or
+   * else opens a task.
+   */
   async take(): Promise<Taken> {
-    const { asked, named, repeated, head, sent } = this;
+    const { asked, replacedMessage: named, previousTask: repeated, head, sent } = this;
     const { state } = this.ports;
     const earlierTasks = findTasksByDigest(state, this.request().sender.chat).filter(
       ({ id }) => this.chat.task(id) !== undefined,
@@ -175,7 +185,7 @@ export class StoredMessage {
     place?: ChatPlace,
     otherVersions?: ChatRequest["otherVersions"],
   ): ChatMessage {
-    const { caller, chat, said, asked } = this;
+    const { caller, chat, plainMessage: said, asked } = this;
     const body = [said.text, said.files?.map(({ hash }) => hash), digestSalt];
     const names = { inBody: {}, inHeaders: { chat: chat.id, user: chat.user } };
     return new ChatMessage(this.ports, {
@@ -198,7 +208,7 @@ export class StoredMessage {
    * browser has, so the new message follows the head.
    */
   private choosePosition(): Position {
-    const { named, head, chat } = this;
+    const { replacedMessage: named, head, chat } = this;
     const { parentId } = this.asked;
     if (head === undefined) return { after: undefined, history: this.readFirstHistory() };
     if (named !== undefined) return this.findPositionBefore(named);
@@ -225,29 +235,34 @@ export class StoredMessage {
       ({ id }, at) =>
         id === this.sent.id || id === messageId || (oldMessages[at - 1]?.id ?? null) === parentId,
     );
-    const kept = end < 0 ? oldMessages : oldMessages.slice(0, end);
+    const retainedMessages = end < 0 ? oldMessages : oldMessages.slice(0, end);
     checkSpeakers(
       this.caller,
-      kept.map(({ role }) => ({ by: role })),
+      retainedMessages.map(({ role }) => ({ by: role })),
     );
     // The replaced messages only become a note of their calls, so every team has the lower limits here.
-    const replaced = importMessages(oldMessages.slice(kept.length), {
+    const replaced = importMessages(oldMessages.slice(retainedMessages.length), {
       sizeLimits: OLDER_SIZE_LIMITS,
     });
     const imported = [
-      ...importMessages(kept, { sizeLimits: getSizeLimits(this.chat.defaults()) }),
+      ...importMessages(retainedMessages, { sizeLimits: getSizeLimits(this.chat.defaults()) }),
       ...noteReplacedCalls(replaced),
     ];
     return [...imported.map(wrapImported), ...sent.filter(({ by }) => by === "system")];
   }
 
+  /**
+   * The position for a message that replaces this one. A branch from the chat's beginning inherits
+   * nothing, so the imported history is imported again, up to the index `earlier` if the replaced
+   * message is part of it.
+   */
   private findPositionBefore({ task, earlier }: FoundMessage): Position {
     const after = this.chat.parentOf(task);
     if (after !== undefined) return { after, history: [] };
     const history = readImportedMessages(this.ports.state, task.id);
-    const kept = history.slice(0, earlier);
-    const replaced = history.slice(kept.length).flatMap(({ imported }) => imported ?? []);
-    return { after, history: [...kept, ...noteReplacedCalls(replaced).map(wrapImported)] };
+    const retainedMessages = history.slice(0, earlier);
+    const replaced = history.slice(retainedMessages.length).flatMap(({ imported }) => imported ?? []);
+    return { after, history: [...retainedMessages, ...noteReplacedCalls(replaced).map(wrapImported)] };
   }
 
   /**
@@ -257,7 +272,7 @@ export class StoredMessage {
    */
   protected async repeat(task: TaskRecord, earlierTasks: readonly TaskRecord[]): Promise<Taken> {
     const { notice } = readChatMessage(this.ports.state, task.id);
-    const isEdit = this.named !== undefined && this.head?.id !== task.id;
+    const isEdit = this.replacedMessage !== undefined && this.head?.id !== task.id;
     if (isEdit && this.chat.defaults().editReplacesTasks) {
       if (task.status === "cancelled" || task.undoing !== undefined)
         return this.open(this.choosePosition(), earlierTasks.map(({ id }) => id).join());
@@ -269,6 +284,10 @@ export class StoredMessage {
       : { task: task.id, mark: "", notice, left: nothingLeft };
   }
 
+  /**
+   * Runs the message again in a new branch, unless this request is a retry or `planRegeneration`
+   * chooses to show an existing answer (rule S4).
+   */
   private async regenerate(task: TaskRecord, earlierTasks: readonly TaskRecord[]): Promise<Taken> {
     const { state } = this.ports;
     const { tryDigest } = this.asked;
@@ -291,6 +310,9 @@ export class StoredMessage {
     );
   }
 
+  /**
+   * Makes an existing task the chat's head, so that its answer is shown without running it again.
+   */
   protected async showAgain(task: string, notice: string | undefined): Promise<Taken> {
     const shownAgain = { task, ...(notice === undefined ? {} : { notice }) };
     await this.ports.commands.write({
@@ -309,7 +331,8 @@ export class StoredMessage {
     notice?: string,
   ): Promise<Taken> {
     const { state } = this.ports;
-    const { chat, head, sent, said } = this;
+    const { chat, head, sent, plainMessage: said } = this;
+    // `opened` is the position (`place`) of the conversation's newest task.
     const continuesBranch =
       after !== undefined && state.conversation(after.conversation)?.opened === after.place;
     const branchPoint =
@@ -317,9 +340,9 @@ export class StoredMessage {
     const upTo = (branchPoint ?? (after && state.conversation(after.conversation)))?.events ?? 0;
     const plan = route && (await planShape(this.ports, chat, this.asked.messages, route, upTo));
     const history = plan?.imported.map(wrapImported) ?? missingHistory;
-    const first = history.find(({ by }) => by === "user") ?? said;
+    const firstUserMessage = history.find(({ by }) => by === "user") ?? said;
     const position: ChatPlace = {
-      ...chat.names(first.imported?.events[0]?.text ?? getTaskInput([first])),
+      ...chat.names(firstUserMessage.imported?.events[0]?.text ?? getTaskInput([firstUserMessage])),
       message: sent.id,
       form: encodeMessageForm(sent, said, history),
       ...(head === undefined ? {} : { head: head.id }),
@@ -327,6 +350,8 @@ export class StoredMessage {
       ...(branchPoint && { after: branchPoint }),
       ...(plan && { shape: plan.shape }),
     };
+    // If an agent with instructions is still working on the previous message, the new one steers
+    // that work instead of waiting behind it.
     const steers =
       continuesBranch &&
       route?.isNext !== false &&
@@ -382,15 +407,15 @@ export class StoredMessage {
   }
 
   private buildReply({ id: question }: AskedQuestion): ChatReply {
-    const { sent, said } = this;
-    const open =
+    const { sent, plainMessage: said } = this;
+    const openQuestionIds =
       this.head &&
       listOpenQuestions(this.ports.state, this.head)
-        .slice(0, OPEN_KEPT)
+        .slice(0, STORED_QUESTION_IDS_MAX)
         .map(({ id }) => id);
     return {
       message: sent.id,
-      form: encodeMessageForm(sent, said, [], open),
+      form: encodeMessageForm(sent, said, [], openQuestionIds),
       text: said.text,
       question,
     };
@@ -411,14 +436,18 @@ export class StoredMessage {
     return complaint === undefined ? result : this.recordReply(task.id, { ...reply, complaint });
   }
 
+  /**
+   * Handles a reply that is sent again. It must be unchanged and the task's latest. If an earlier
+   * try recorded it but did not get to answer the question, the question is answered now.
+   */
   protected async repeatReply(task: TaskRecord, reply: ChatReply): Promise<Taken> {
     const { state } = this.ports;
     if (
-      reply.text !== this.said.text ||
+      reply.text !== this.plainMessage.text ||
       readChatMessage(state, task.id).replies?.at(-1)?.message !== reply.message
     )
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
-    if (this.named !== undefined)
+    if (this.replacedMessage !== undefined)
       await this.ports.commands.write({ type: "ChangeChat", chat: this.chat.key, head: task.id });
     const [question] =
       [...listQuestions(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ??

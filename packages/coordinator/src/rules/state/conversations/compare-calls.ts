@@ -38,29 +38,29 @@ export interface Comparison extends CallChanges {
  */
 export function compareCalls(
   tx: StateReader,
-  before: WatchedTask,
+  storedEntry: WatchedTask,
   task: TaskRecord,
   search: CallSearch,
   startingStep: number | undefined,
 ): Comparison {
-  const { settled, isStale, ...watched } = before;
+  const { settled, isStale, ...watched } = storedEntry;
   const allCalls = search.find(task);
   const changed = allCalls.filter(
     (call) =>
       getOutermostCall(call).step !== startingStep &&
-      toReportedState(call) !== before.told[call.id],
+      toReportedState(call) !== storedEntry.told[call.id],
   );
-  const toReport = changed.filter((call) => needsReport(tx, before, call));
+  const toReport = changed.filter((call) => needsReport(tx, storedEntry, call));
   // A call that was never reported is not remembered. It is compared again next time, because its
   // caller may be undone later.
-  const toRemember = changed.filter((call) => call.id in before.told || toReport.includes(call));
+  const toRemember = changed.filter((call) => call.id in storedEntry.told || toReport.includes(call));
   const told = Object.fromEntries(toRemember.map((call) => [call.id, toReportedState(call)]));
   return {
     task,
-    origin: before.origin,
+    origin: storedEntry.origin,
     calls: toReport,
     isComplete: search.isComplete,
-    watched: { ...watched, told: { ...before.told, ...told } },
+    watched: { ...watched, told: { ...storedEntry.told, ...told } },
     hasChanged: toRemember.length > 0 || settled !== undefined || isStale !== undefined,
     isSettled: task.phase === "ended" && allCalls.every(({ state }) => state !== "undoing"),
   };
@@ -76,7 +76,10 @@ export function toReportedState({ state, hasBegun }: FoundCall): string {
 const getOutermostCall = (call: FoundCall): FoundCall => call.callers[0] ?? call;
 
 /**
- * Whether the note must name this call, whose state differs from what the conversation was told.
+ * Whether the note must name this call, whose state differs from what the conversation was told. A
+ * call is named if the model would otherwise believe something false (the call was undone, or an
+ * earlier note is outdated), or would not know of a side effect. A call that the history already
+ * shows correctly is left out.
  */
 function needsReport(
   tx: StateReader,

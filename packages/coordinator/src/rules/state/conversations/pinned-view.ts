@@ -1,12 +1,13 @@
 /**
  * Gives a step a snapshot of its conversation. A step's code may run several times: after a crash,
- * after a person's answer, or to undo its work. Each run is called a start. Other tasks may change
- * the conversation in between, so without a snapshot the step could ask about one order and refund
- * another.
+ * after a person's answer, or to undo its work. The field `start` counts these runs. Other tasks
+ * may change the conversation in between, so without a snapshot the step could ask about one order
+ * and refund another.
  *
- * So the view is pinned to the events and facts (named values) of the first start. `sees` is the
- * number of its last event. Only the task's own questions in the chat, and their answers, are
- * added. A step that recorded its first call (effect) before pinning existed sees the newest state.
+ * So the view is pinned to the events and facts (named values) that the first run saw. `sees` is
+ * the number of the view's last event. Only the task's own questions in the chat, and their
+ * answers, are added. A step that recorded its first call (effect) before pinning existed sees the
+ * newest state.
  */
 import { effectKind, type Facts } from "@triad/protocol";
 import type { ConversationRecord, EffectRecord, Member, TaskRecord } from "../records/records.ts";
@@ -36,8 +37,8 @@ export interface PinnedView {
  * conversation of the scored task.
  */
 export function getPinnedView(tx: StateReader, task: TaskRecord, member: number): PinnedView {
-  const scored = task.scores === undefined ? undefined : tx.task(task.scores.task);
-  const conversation = tx.conversation((scored ?? task).conversation);
+  const scoredTask = task.scores === undefined ? undefined : tx.task(task.scores.task);
+  const conversation = tx.conversation((scoredTask ?? task).conversation);
   const stepMember = task.step?.members[member];
   if (conversation === undefined || task.step === null || stepMember === undefined)
     throw new Error(`task ${task.id} has no open step`);
@@ -47,33 +48,33 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
   const pin =
     task.scores?.sees ??
     (journal === undefined || journal.count === 0 ? stepMember.sees : journal.sees);
-  const seenAtFirstStart = pin ?? conversation.events;
+  const firstRunSeq = pin ?? conversation.events;
   // `redone` is the last event at the time of a retry after an undo.
-  const sees = journal?.redone ?? seenAtFirstStart;
+  const sees = journal?.redone ?? firstRunSeq;
   // The task lists the events of its questions. Each answer is the next event.
   const answered = (task.answered ?? []).flatMap((seq) => (seq > sees ? [seq, seq + 1] : []));
   const facts = (): Facts => {
-    if (sees === seenAtFirstStart) return readFactsAt(tx, conversation, seenAtFirstStart);
-    const setters = [...readChangesSince(tx, conversation, seenAtFirstStart, sees)].flatMap(
+    if (sees === firstRunSeq) return readFactsAt(tx, conversation, firstRunSeq);
+    const setters = [...readChangesSince(tx, conversation, firstRunSeq, sees)].flatMap(
       (change) => change.setters,
     );
-    const ownNames = new Set(
+    const namesSetByTask = new Set(
       setters.flatMap(([name, setterTask, step]) =>
         setterTask === task.id && step < n ? [name] : [],
       ),
     );
-    const pinnedFacts = Object.entries(readFactsAt(tx, conversation, seenAtFirstStart)).filter(
-      ([name]) => !ownNames.has(name),
+    const pinnedFacts = Object.entries(readFactsAt(tx, conversation, firstRunSeq)).filter(
+      ([name]) => !namesSetByTask.has(name),
     );
     return Object.fromEntries([
       ...pinnedFacts,
-      ...Object.entries(readFactsAt(tx, conversation, sees)).filter(([name]) => ownNames.has(name)),
+      ...Object.entries(readFactsAt(tx, conversation, sees)).filter(([name]) => namesSetByTask.has(name)),
     ]);
   };
   return {
     conversation,
     isPinned: pin !== undefined,
-    isMixed: sees !== seenAtFirstStart,
+    isMixed: sees !== firstRunSeq,
     sees,
     answered,
     facts,
@@ -94,24 +95,25 @@ export function findLastModelCall(
 }
 
 /**
- * Returns the last event that the start which begins now will see. A round is pinned only once its
- * model has answered. A model that is asked anew must know what other tasks have done meanwhile,
- * such as a payment.
+ * Returns the number of the last event that the step will see in the run that begins now. Usually
+ * the first run fixes that number. But a round of a tool loop is pinned only once its model has
+ * answered, because a model that is asked anew must know what other tasks have done meanwhile, such
+ * as a payment. In that case, this also moves the pin in the journal.
  */
 export function pinStart(
   app: Application,
   task: TaskRecord,
   { member, agent, sees, start }: Member,
 ): number {
-  const newest = app.tx.conversation(task.conversation)?.events ?? 0;
+  const newestSeq = app.tx.conversation(task.conversation)?.events ?? 0;
   if (start === 0 || agent === null || task.step === null || task.undoing !== undefined)
-    return sees ?? newest;
-  if (isInGuardrailStep(task) || !isInRounds(app.tx, task, agent)) return sees ?? newest;
+    return sees ?? newestSeq;
+  if (isInGuardrailStep(task) || !isInRounds(app.tx, task, agent)) return sees ?? newestSeq;
   const address = { task: task.id, step: task.step.n, member };
   const call = findLastModelCall(app.tx, address);
   const replaysAnswer = call?.outcome?.kind === "returned" && call.again !== true;
-  if (replaysAnswer) return sees ?? newest;
+  if (replaysAnswer) return sees ?? newestSeq;
   const { redone: _, ...journal } = readJournal(app.tx, address);
-  if (journal.sees !== undefined) putJournal(app, address, { ...journal, sees: newest });
-  return newest;
+  if (journal.sees !== undefined) putJournal(app, address, { ...journal, sees: newestSeq });
+  return newestSeq;
 }

@@ -51,8 +51,9 @@ export function readRoutingSettings(tx: StateReader): AgentManifest["routing"] {
 }
 
 /**
- * The agent that finished a task learns its text, if the router had chosen another one or had to
- * ask the user.
+ * Teaches the router that the task's message fits the agent that finished the task, if the router
+ * had chosen another agent or had to ask the user. The early returns skip the tasks that are no
+ * evidence of a wrong choice, such as those without a hand-off and those routed by required skills.
  */
 export function learnRouting(app: Application, task: TaskRecord, finalAgent: string): void {
   const { tx } = app;
@@ -75,19 +76,23 @@ export function learnRouting(app: Application, task: TaskRecord, finalAgent: str
     addFeedback(app, { task, agent: finalAgent, text }, "fits");
 }
 
-/** @param rated the step that the feedback is about */
+/**
+ * Turns a clearly good or bad rating into routing feedback. The rating counts only if it is about
+ * the first agent that worked on the message, because only that says whether the message went to
+ * the right agent.
+ */
 export function learnFromFeedback(
   app: Application,
   task: TaskRecord,
-  rated: StepRecord,
+  ratedStep: StepRecord,
   { quality, embedding }: Feedback,
 ): void {
   if (embedding === undefined || !mayTeach(task) || isGreetingOrReply(app.tx, task)) return;
-  if (task.strategy.kind !== "single" || findFirstWorkingStep(app.tx, task)?.agent !== rated.agent)
+  if (task.strategy.kind !== "single" || findFirstWorkingStep(app.tx, task)?.agent !== ratedStep.agent)
     return;
   if (quality > BAD_UP_TO && quality < GOOD_FROM) return;
-  const rater = identifyRater(app, task, rated.agent);
-  addRating(app, { task, agent: rated.agent, text: embedding }, rater, quality >= GOOD_FROM);
+  const rater = identifyRater(app, task, ratedStep.agent);
+  addRating(app, { task, agent: ratedStep.agent, text: embedding }, rater, quality >= GOOD_FROM);
 }
 
 /** Identifies the rater by a digest, because routing feedback outlives the user's other records. */

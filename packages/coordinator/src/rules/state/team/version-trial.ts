@@ -49,7 +49,12 @@ export function isVersionFailing(tx: StateReader, version: string): boolean {
   return trial !== undefined && trial.failures > 0 && hasWorkerUp(tx, before);
 }
 
-/** Call this when a step has succeeded in any version, with the records from before its end. */
+/**
+ * Call this when a step has succeeded in any version, with the records from before its end. A
+ * success on the new version (`current`) may let the agent pass (T1). A success on the previous
+ * version (`before`) of a step that failed on the new one shows that the new version was at fault
+ * (T3).
+ */
 export function recordVersionSuccess(
   app: Application,
   task: TaskRecord,
@@ -128,9 +133,9 @@ export function recordVersionFailure(
   if (before === undefined || !isOnTrial(rollout, agent) || !hasWorkerUp(tx, before))
     return undefined;
 
-  const isOwnError = error.code === "TRIAD_STEP_FAILED";
+  const isTeamCodeError = error.code === "TRIAD_STEP_FAILED";
   // A provisional failure counts only as long as no agent has passed (T2).
-  const isProvisional = willRetry || isOwnError;
+  const isProvisional = willRetry || isTeamCodeError;
   if (isProvisional && trial.passed !== undefined) return undefined;
 
   const trialFailure = { version, agent, error, isProvisional };
@@ -173,12 +178,12 @@ function countFailure(
 
   const { current: version, before, trial } = rollout;
   const task = findRootTask(tx, failedTask).id;
-  const earlier = listCountedFailures(trial);
+  const previousFailures = listCountedFailures(trial);
   const isOutdated = isProvisional && trial.passed !== undefined;
-  if (isOutdated || earlier.some((one) => one.task === task)) return;
+  if (isOutdated || previousFailures.some((one) => one.task === task)) return;
 
   const cause = `${error.code}: ${error.message}`.slice(0, REASON_LENGTH).toWellFormed();
-  const counted = [...earlier, { agent, task, reason: cause, isProvisional }];
+  const counted = [...previousFailures, { agent, task, reason: cause, isProvisional }];
   const failures = counted.length;
   if (failures < limits.VERSION_TRIES) {
     tx.put(keys.rollout, { ...rollout, trial: { ...trial, failures, counted } });

@@ -4,7 +4,7 @@
  *
  * - The task that has asked stores the approval's state. So deleting another chat does not make the
  *   approval usable again, and without that task there is no approval.
- * - The AI SDK creates a new approval id in each start of a step. All ids of one call share its
+ * - The AI SDK creates a new approval id in each run of a step. All ids of one call share its
  *   state.
  */
 import type { CommandResult, EffectOutcome } from "@triad/protocol";
@@ -17,7 +17,9 @@ import type { StateReader } from "../../store/state-reader.ts";
 import { readChatRequestAt } from "./chat-agents.ts";
 
 interface ApprovalMatch {
+  /** The task that has requested the approval. */
   readonly asker: TaskRecord;
+  /** The approval's state. Its `use` names the task that has consumed it. */
   readonly asked: AskedCall;
 }
 
@@ -25,8 +27,8 @@ const listApprovals = (tx: StateReader, task: string): readonly AskedCall[] =>
   tx.get(keys.askedCalls(task))?.calls ?? [];
 
 function findApproval(tx: StateReader, key: string): ApprovalMatch | undefined {
-  const listed = tx.get(keys.chatApproval(key));
-  const asker = listed && tx.task(listed.task);
+  const indexEntry = tx.get(keys.chatApproval(key));
+  const asker = indexEntry && tx.task(indexEntry.task);
   const asked = asker && listApprovals(tx, asker.id).findLast((one) => one.keys.includes(key));
   return asker && asked && { asker, asked };
 }
@@ -78,24 +80,30 @@ function registerApproval(
   app: Application,
   { task, key, call, effect }: ChatApproval,
 ): CommandResult {
-  const all = listApprovals(app.tx, task);
-  const before = all.find((one) => one.effect === effect);
-  if (before === undefined && all.length >= CHAT_APPROVALS_MAX) {
+  const approvals = listApprovals(app.tx, task);
+  const existingApproval = approvals.find((one) => one.effect === effect);
+  if (existingApproval === undefined && approvals.length >= CHAT_APPROVALS_MAX) {
     return refuseCommand(
       "TRIAD_EFFECTS_TOO_MANY",
       `one answer may ask for ${CHAT_APPROVALS_MAX} approvals`,
     );
   }
   putApproval(app, task, {
-    ...before,
+    ...existingApproval,
     effect,
-    keys: [...new Set(before?.keys).add(key)],
-    inputs: [...new Set(before?.inputs).add(call)],
+    keys: [...new Set(existingApproval?.keys).add(key)],
+    inputs: [...new Set(existingApproval?.inputs).add(call)],
   });
   app.tx.put(keys.chatApproval(key), { task });
   return ok;
 }
 
+/**
+ * Lets the first task that presents the approval run the call (`granted`), also in that task's
+ * replays. Any other task gets `used`, with the call's outcome if there is one. The status is
+ * `closed` if the approval is unknown, is for other arguments, was denied, or is no longer in its
+ * chat.
+ */
 function consumeApproval(app: Application, task: TaskRecord, command: ChatApproval): CommandResult {
   const { tx } = app;
   const match = findApproval(tx, command.key);
@@ -107,7 +115,7 @@ function consumeApproval(app: Application, task: TaskRecord, command: ChatApprov
     return { ...ok, status: "granted" };
   }
 
-  // Another start of the asking task may have decided that the call needs no approval.
+  // Another run of the asking task may have decided that the call needs no approval.
   const outcome = findOutcome(tx, asked.use ?? { task: asker.id, effect: asked.effect });
   if (asked.use !== undefined || outcome !== undefined) {
     return { ...ok, status: "used", details: outcome ?? null };
@@ -137,11 +145,11 @@ function wasDropped(
   approvingTask: TaskRecord,
 ): boolean {
   const { conversation } = asker;
-  const last =
+  const lastPosition =
     approvingTask.conversation === conversation
       ? approvingTask.place - 1
       : (tx.conversation(conversation)?.opened ?? 0);
-  for (let position = asker.place + 1; position <= last; position++) {
+  for (let position = asker.place + 1; position <= lastPosition; position++) {
     const { kept: remainingKeys = [] } = readChatRequestAt(tx, conversation, position) ?? {};
     if (!asked.keys.some((key) => remainingKeys.includes(key))) {
       return true;

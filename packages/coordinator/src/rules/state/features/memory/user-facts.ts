@@ -4,8 +4,8 @@
  * it saw and what it replaced, for replays and undos.
  *
  * - U1: They never enter a conversation, which other people may share.
- * - U2: All starts of a step see them as they were at its first start, whatever other conversations
- *   set meanwhile. The task keeps a copy when they have changed.
+ * - U2: All runs of a step see them as they were at its first run, whatever other conversations set
+ *   meanwhile. The task keeps a copy when they have changed.
  * - U3: An undo gives them their earlier values back, like the facts of a conversation. Values that
  *   were deleted meanwhile stay deleted.
  * - U4: Once another user has answered a question of a task, that task changes no fact of its user.
@@ -155,7 +155,10 @@ export function recordAnswerer(
 export const hasOthersAnswer = (tx: StateReader, task: TaskRecord): boolean =>
   listCallChain(tx, task).at(-1)?.hasOthersAnswer === true;
 
-/** The facts that the task may set (U4). */
+/**
+ * The facts that the task may set. User facts are dropped in an operator's trial run, in a
+ * temporary chat, and after another user's answer (U4).
+ */
 export function selectAllowedFacts(
   tx: StateReader,
   task: TaskRecord,
@@ -182,7 +185,7 @@ export type FactsSet =
 export function setFacts(
   app: Application,
   task: TaskRecord,
-  before: ConversationRecord,
+  storedConversation: ConversationRecord,
   requestedFacts: FactsDelta,
   origin: FactProvenance,
 ): FactsSet {
@@ -190,7 +193,7 @@ export function setFacts(
   const delta = selectAllowedFacts(tx, task, requestedFacts);
   const userFactNames = listUserFactNames(tx, task, delta);
   if (userFactNames.length === 0) {
-    const conversation = mergeFacts(app, before, delta, origin);
+    const conversation = mergeFacts(app, storedConversation, delta, origin);
     return conversation === undefined
       ? { error: FACTS_TOO_LARGE }
       : { task, conversation, facts: delta };
@@ -212,21 +215,22 @@ export function setFacts(
   // the user fact removes that fact too.
   const isForConversation = (name: string): boolean =>
     !userFactNames.includes(name) ||
-    (delta[name] === null && tx.get(keys.fact(before.id, name)) !== undefined);
+    (delta[name] === null && tx.get(keys.fact(storedConversation.id, name)) !== undefined);
   const facts = Object.fromEntries(
     Object.entries(delta).filter(([name]) => isForConversation(name)),
   );
-  const conversation = mergeFacts(app, before, facts, origin);
+  const conversation = mergeFacts(app, storedConversation, facts, origin);
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
-  const earlier = readUser(tx, person)?.facts ?? {};
+  const previousUserFacts = readUser(tx, person)?.facts ?? {};
   changeUserFacts(app, person, changes, task);
-  const replaced: FactNoteRecord = {
+  const undoNote: FactNoteRecord = {
     step: origin.step,
-    before: userFactNames.map((name) => [name, earlier[name] ?? null, delta[name] == null]),
+    // Each entry has the fact's name, its previous value, and whether this change removes it.
+    before: userFactNames.map((name) => [name, previousUserFacts[name] ?? null, delta[name] == null]),
   };
   // Lists the task as holding old values, so that a deletion of the user's data finds them.
-  setHolder(app, task.id, person, replaced, true);
-  return { task: addNote(app, task, replaced), conversation, facts };
+  setHolder(app, task.id, person, undoNote, true);
+  return { task: addNote(app, task, undoNote), conversation, facts };
 }
 
 /**
@@ -288,6 +292,7 @@ export function undoUserFacts(app: Application, task: TaskRecord, walk: NotesWal
   }
 
   if (changes.length === 0) return;
+  // If the previous values no longer fit the user's size limit, the facts are deleted instead.
   changeUserFacts(
     app,
     person,

@@ -61,12 +61,12 @@ export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeR
   // The tasks of subagents, those that compute scores, and an operator's trial runs don't count.
   const isUserRequest = task.parent === undefined && task.scores === undefined && !task.isStaffTry;
   const counted = isUserRequest ? listScoreValues(app, task, outcome) : [];
-  for (const [subject, before] of outcome.counted)
+  for (const [subject, oldScore] of outcome.counted)
     if (!counted.some(([other]) => isSameSubject(subject, other)))
-      replaceScore(app, task, subject, before, undefined);
+      replaceScore(app, task, subject, oldScore, undefined);
   for (const [subject, value] of counted) {
-    const before = outcome.counted.find(([other]) => isSameSubject(subject, other))?.[1];
-    if (before !== value) replaceScore(app, task, subject, before, value);
+    const oldScore = outcome.counted.find(([other]) => isSameSubject(subject, other))?.[1];
+    if (oldScore !== value) replaceScore(app, task, subject, oldScore, value);
   }
   app.tx.put(keys.outcome(task.id), { ...outcome, counted });
   noteChatChange(app, task);
@@ -88,6 +88,11 @@ export function countReplaced(app: Application, task: TaskRecord, agent: string)
   });
 }
 
+/**
+ * Returns the value that the task contributes to each subject. A subject is `["version", version,
+ * score name, since]` or `["agent", agent, variant, since]`. `since` is the number of the command
+ * that created the subject's statistics, so an old task can't change statistics that were reset.
+ */
 function listScoreValues(
   app: Application,
   task: TaskRecord,
@@ -136,21 +141,23 @@ function replaceScore(
   app: Application,
   task: TaskRecord,
   subject: ScoreSubject,
-  before: number | undefined,
-  after: number | undefined,
+  oldScore: number | undefined,
+  newScore: number | undefined,
 ): void {
   const { tx } = app;
-  const trial = tx.conversationTrial(task.conversation) ?? NO_TRIAL;
-  const storedMean = trial.means.find((one) => isSameSubject(one.subject, subject));
+  const conversationStats = tx.conversationTrial(task.conversation) ?? NO_TRIAL;
+  const storedMean = conversationStats.means.find((one) => isSameSubject(one.subject, subject));
   const target = findEvidence(app, subject);
-  const wasMeanDropped = storedMean === undefined && before !== undefined;
+  const wasMeanDropped = storedMean === undefined && oldScore !== undefined;
   if (target === undefined || wasMeanDropped) return;
-  const sum = (storedMean?.sum ?? 0) - (before ?? 0) + (after ?? 0);
+  const sum = (storedMean?.sum ?? 0) - (oldScore ?? 0) + (newScore ?? 0);
   const count =
-    (storedMean?.count ?? 0) - Number(before !== undefined) + Number(after !== undefined);
+    (storedMean?.count ?? 0) - Number(oldScore !== undefined) + Number(newScore !== undefined);
   const mean = count === 0 ? undefined : Math.min(1, Math.max(0, sum / count));
   const { evidence } = target;
   let serial = storedMean?.serial ?? NOT_COUNTED;
+  // A mean that the evidence already has is corrected in place. Otherwise it is added, unless the
+  // customer has reached the daily limit for ratings.
   if (storedMean !== undefined && serial !== NOT_COUNTED) {
     target.put(
       withChange(
@@ -167,9 +174,9 @@ function replaceScore(
       target.put(withValue(evidence, mean, customer, app.at));
     }
   }
-  const others = trial.means.filter((one) => one !== storedMean).slice(1 - MEANS_KEPT);
+  const others = conversationStats.means.filter((one) => one !== storedMean).slice(1 - MEANS_KEPT);
   tx.put(keys.conversationTrial(task.conversation), {
-    ...trial,
+    ...conversationStats,
     means: count === 0 ? others : [...others, { subject, sum, count, serial }],
   });
 }

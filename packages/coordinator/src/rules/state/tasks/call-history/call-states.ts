@@ -180,21 +180,26 @@ function getStateFromInnerEffects(
   effects: readonly EffectRecord[],
   end: EffectRecord["toolEnd"],
 ): CallState {
-  const inner = effects
+  const innerStates = effects
     .filter((effect) => isAction(effect) && effect.readOnly !== true)
     .map((effect) => getEffectState(step, effect))
     .filter((state) => state !== "failed");
-  if (inner.length > 0 && inner.every(isInUndo))
-    return inner.includes("undoing") ? "undoing" : "undone";
+  if (innerStates.length > 0 && innerStates.every(isInUndo))
+    return innerStates.includes("undoing") ? "undoing" : "undone";
   if (end?.kind === "returned") return "done";
-  if (end?.kind === "threw") return inner.length === 0 ? "failed" : "unknown";
-  if (inner.includes("unknown")) return "unknown";
+  if (end?.kind === "threw") return innerStates.length === 0 ? "failed" : "unknown";
+  if (innerStates.includes("unknown")) return "unknown";
   // Until level 5, the end of such a tool was not recorded.
   const hasEnded = step.isCommitted && effects.every(({ outcome }) => outcome !== null);
   return hasEnded ? "done" : step.unfinished;
 }
 
-/** The state of one call of a tool, a service or an agent, without its approval. */
+/**
+ * The state of one call of a tool, a service or an agent, without its approval. The order of the
+ * checks matters. A call that will be retried has not failed yet. A call that has certainly changed
+ * nothing is `failed`, and has nothing to undo. Otherwise an undo overrides the recorded outcome.
+ * `doubt` means that a try may have taken effect although it gave no result.
+ */
 export function getEffectState(step: StepState, effect: EffectRecord): CallState {
   const { outcome, doubt, state } = effect;
   const isInBackoff = effect.retryAt !== undefined && step.unfinished !== "unknown";
@@ -216,7 +221,7 @@ function getUndoState(step: StepState, effect: EffectRecord): "undoing" | "undon
       ? "undone"
       : undefined;
   if (undone) return "undone";
-  // Another task has reused the result, and its record (the heir) has the duty to undo the call.
+  // Another task has reused the result, so that task's record (the successor) must undo the call.
   if (undoneBy !== undefined) {
     const [successorTaskId, successorStep, member, successorEffect] = undoneBy;
     const [task, successor] = [

@@ -1,13 +1,14 @@
 /**
  * Begins an effect that effect-intended.ts has allowed, and writes its record into the step's
- * journal. There are three cases:
+ * journal. The record is written ahead of the call, so that after a crash it is known that the call
+ * may have happened. There are three cases:
  *
  * - A call of a tool or a model is marked as intended, and the worker makes it.
  * - A call of a subagent (`command.call`) also opens the subagent's task.
  * - A question or a sleep (`command.question`) parks the step: suspends it, and frees its worker.
  *
- * `owner` is the task and the member (one agent's part in the step) that the worker runs. A start
- * is one run of the step's code, and its fence (fencing token) identifies it.
+ * `owner` is the task and the member (one agent's part in the step) that the worker runs. A fence
+ * (fencing token) identifies one run of the step's code.
  */
 
 import {
@@ -117,11 +118,12 @@ export function beginEffect(
   if (mayActOutside) noteActingTask(app, task);
   // Adds what earlier calls with the same tool and input mean for it, such as a warning in its
   // approval.
-  const compared = compareWithEqualCalls(app, task, command, newRecord);
+  const recordWithRepeats = compareWithEqualCalls(app, task, command, newRecord);
   const previousRecord = app.tx.effect(command.task, command.step, command.member, command.n);
+  // `draws` are the random values that the code drew before this call. Those of the first try stay.
   const draws = previousRecord?.draws ?? command.draws;
   const record = {
-    ...inheritStepKey(app, command, draws ? { ...compared, draws } : compared, previousRecord),
+    ...inheritStepKey(app, command, draws ? { ...recordWithRepeats, draws } : recordWithRepeats, previousRecord),
     ...retainInputTexts(app, command),
   };
 
@@ -142,7 +144,7 @@ export function beginEffect(
   return reply;
 }
 
-/** Stores the effect as intended by this start. The reply lets the worker make the call. */
+/** Stores the effect as intended by this run. The reply lets the worker make the call. */
 export function markIntended(
   app: Application,
   { task, member }: OwnedStep,
@@ -166,8 +168,8 @@ export function waitForAnswer(
   record: EffectRecord,
   command: EffectIntended,
 ): CommandResult {
-  const described = isFailedUndo(record) ? describeFailedUndo(app, command, record) : record;
-  const openWait: EffectRecord = { ...described, fence: member.fence, state: "asked" };
+  const waitRecord = isFailedUndo(record) ? describeFailedUndo(app, command, record) : record;
+  const openWait: EffectRecord = { ...waitRecord, fence: member.fence, state: "asked" };
   writeEffect(app, command, openWait);
   indexOpenWait(app, command, record.n);
   if (openWait.signal !== undefined) awaitSignal(app, command, openWait);
@@ -175,12 +177,12 @@ export function waitForAnswer(
 
   // A question that was already announced is not announced again when another branch continues.
   const isNewQuestion = record.state !== "asked" && openWait.signal === undefined;
-  const announced = isNewQuestion
+  const updatedTask = isNewQuestion
     ? { ...announceQuestion(app, task, member, record), step: task.step }
     : task;
   const isParked = command.more !== true;
-  if (isParked) parkStep(app, announced, member, command);
-  else app.putTask({ ...announced, status: isSleep(openWait) ? announced.status : "waiting" });
+  if (isParked) parkStep(app, updatedTask, member, command);
+  else app.putTask({ ...updatedTask, status: isSleep(openWait) ? updatedTask.status : "waiting" });
   return { ...ok, task: task.id, effect: { round: record.round, parked: isParked } };
 }
 

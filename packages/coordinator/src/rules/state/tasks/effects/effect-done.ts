@@ -3,9 +3,10 @@
  * again. The worker has announced the call before (effect-intended.ts), so the step's journal has a
  * record of it: the effect. An effect never gets a second outcome.
  *
- * A start is one run of the step's code, and its fence (fencing token) identifies it. `owner` is
- * the task and the member (one agent's part in the step) that the worker runs. `seq` is a result's
- * position in the order in which replays get the results.
+ * A fence (fencing token) identifies one run of the step's code. `owner` is the task and the member
+ * (one agent's part in the step) that the worker runs. `seq` is a result's position in the order in
+ * which replays get the results. `doubt` marks a call that may have taken effect although it gave
+ * no result.
  */
 
 import {
@@ -45,7 +46,7 @@ import { countOutcomeBytes } from "./results.ts";
 import { isKnownTry, noteEndOfTry } from "./retry-records.ts";
 
 export function applyEffectDone(app: Application, command: EffectDone): CommandResult {
-  // 1. Only the start that began a call may end it. A sleep may have begun in an earlier start.
+  // 1. Only the run that began a call may end it. A sleep may have begun in an earlier run.
   const owner = findJournalWriter(app, command);
   if (!isOwned(owner)) return owner;
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
@@ -163,7 +164,7 @@ function updateCallStatistics(
   effect: EffectRecord,
   command: EffectDone,
 ): void {
-  // A note is no progress: it calls no service, and a step may make a new one at each start.
+  // A note is no progress: it calls no service, and a step may make a new one at each run.
   const isProgress = command.reached !== undefined || effectKind(effect).work !== "note";
   if (isProgress) updateOutageAfterCall(app, clearCrashSuspicion(app, owner), command);
   addUsageOfCall(app, owner.member, effect, command);

@@ -3,16 +3,15 @@
  * the worker sends `EffectIntended`, and afterwards `EffectDone` (effect-done.ts). Both go into the
  * step's journal. If the step runs again, the journal prevents a second refund.
  *
- * An effect is the journal's record of a call, a question or a sleep. A start is one run of the
- * step's code, and each has a new fence (fencing token). `owner` is the task and the member (one
- * agent's part in the step) that the worker runs. Raising an effect's `round` gives the call a new
- * idempotency key.
+ * An effect is the journal's record of a call, a question or a sleep. Each run of the step's code
+ * has a new fence (fencing token). `owner` is the task and the member (one agent's part in the
+ * step) that the worker runs. Raising an effect's `round` gives the call a new idempotency key.
  *
  * - J1: One (step, member, n) never has two outcomes.
  * - J2: Only the fence that holds the step may write. Repeating a command of the same fence changes
  *   nothing.
  * - J3: If another fence recorded an intent without an outcome, the effect's outcome is unknown. It
- *   is called again only as the rule recorded with it allows.
+ *   is called again only as the rule recorded with it (`onDoubt`) allows.
  */
 
 import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
@@ -61,6 +60,11 @@ function awaitsHumanDecision({ tx }: Application, command: EffectIntended): bool
   return tx.effect(task, step, member, n)?.state !== "intended";
 }
 
+/**
+ * Compares the intent with the journal's record at the same position. Work that exists already is
+ * reused first: a result that the worker has not received, or a subagent's task. Otherwise the
+ * intent must match the record. It is then a retry, a duplicate message, or a replay.
+ */
 function recordIntent(app: Application, owner: OwnedStep, command: EffectIntended): CommandResult {
   const { task, member } = owner;
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
@@ -74,25 +78,25 @@ function recordIntent(app: Application, owner: OwnedStep, command: EffectIntende
 
   const hasUsableOutcome = before.outcome !== null && before.again !== true;
   if (hasUsableOutcome && isUndelivered(before, member))
-    return waitForNextStart(app, owner, before, command);
+    return waitForReplay(app, owner, before, command);
   if (!hasUsableOutcome && wasSubagentCall && command.call !== undefined)
     return callSubagentAgain(app, owner, before, command, command.call);
 
-  const isSameStart = before.fence === member.fence;
+  const isSameRun = before.fence === member.fence;
   const isSameCall = before.name === command.name && before.inputDigest === command.inputDigest;
-  // A failed effect is known not to have happened, so a later start may do something else instead.
-  const mayDiffer = before.state === "failed" && !isSameStart;
+  // A failed effect is known not to have happened, so a later run may do something else instead.
+  const mayDiffer = before.state === "failed" && !isSameRun;
   if (!isSameCall && !mayDiffer) return refuseMismatch(before, command);
-  if (isSameStart && isNextTry(before, command)) {
+  if (isSameRun && isNextTry(before, command)) {
     // For the order of a replay, a retry keeps the position (`after`) of the call's first try.
     return handleEarlierRecord(app, owner, before, { ...command, after: before.after ?? 0 });
   }
-  if (isSameStart)
+  if (isSameRun)
     return { outcome: "duplicate", task: task.id, effect: { round: before.round, parked: false } };
   return handleEarlierRecord(app, owner, before, command);
 }
 
-/** An earlier start has recorded this effect. What follows depends on how far it got. */
+/** An earlier run has recorded this effect. What follows depends on how far it got. */
 function handleEarlierRecord(
   app: Application,
   owner: OwnedStep,
@@ -159,7 +163,7 @@ function callWithNewKey(
 }
 
 /**
- * An earlier start recorded the intent but no outcome. Its worker may have died before, during or
+ * An earlier run recorded the intent but no outcome. Its worker may have died before, during or
  * after the call (J3).
  */
 function handleUnknownOutcome(
@@ -209,10 +213,10 @@ function handleApprovedRepeat(
 }
 
 /**
- * A person, a timer or a subagent has supplied the result since this start began. Only the next
- * start gets it, so the step is parked (suspended).
+ * A person, a timer or a subagent has supplied the result since this run began. Only the next run
+ * gets it, so the step is parked (suspended).
  */
-function waitForNextStart(
+function waitForReplay(
   app: Application,
   { task, member }: OwnedStep,
   { round }: EffectRecord,

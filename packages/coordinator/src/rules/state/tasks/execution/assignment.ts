@@ -5,7 +5,7 @@
  *
  * The leader chooses beforehand, and writes picks into the command: an agent and a worker for each
  * member of a step. A step has one member, or one for each agent of an ensemble. Each assignment
- * begins a new start (run) of the member's code.
+ * begins a new run of the member's code, and the field `start` counts these runs.
  */
 
 import { type Assignment, limits, type TaskError } from "@triad/protocol";
@@ -65,6 +65,7 @@ export function assignPicks(
     if (pick.task !== task.id || current.step === null || pick.step !== current.step.n) continue;
     const member = current.step.members[pick.member];
     if (member === undefined || member.state !== "waiting" || member.retryAt > app.at) continue;
+    // `alternatives` are agents with the same job, among which the router may still choose.
     const isAlternative = member.alternatives?.agents.includes(pick.agent) === true;
     if (member.agent !== null && member.agent !== pick.agent && !isAlternative) continue;
     // The budget may have run out since the leader made the pick.
@@ -168,7 +169,7 @@ export const clearWaits = ({
   ...member
 }: Member): Member => clearOutage(member);
 
-/** Fixes the chosen agent. Later starts replay its calls, so no other agent may get the step. */
+/** Fixes the chosen agent. Later runs replay its calls, so no other agent may get the step. */
 const clearAlternatives = (
   { alternatives: _, ...member }: Member,
   { agent }: Assignment,
@@ -176,7 +177,7 @@ const clearAlternatives = (
 
 const clearVariant = ({ variant: _, ...member }: Member): Member => member;
 
-/** The member that waits for its next start, or the reason why the step can't start again. */
+/** The member that waits for its next run, or the reason why the step can't start again. */
 export type ReleaseResult = { readonly member: Member } | { readonly unstable: TaskError };
 
 /**

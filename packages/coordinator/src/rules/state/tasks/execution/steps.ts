@@ -94,11 +94,11 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     view: command.view ?? null,
   };
   // A step with `joins` merges or judges the answers of an ensemble.
-  const joined =
+  const joinResult =
     task.step.joins === true && command.refusal === undefined
       ? buildJoinedAnswer(app, task, partial)
       : undefined;
-  if (joined !== undefined && "code" in joined) return failAsInvalid(joined);
+  if (joinResult !== undefined && "code" in joinResult) return failAsInvalid(joinResult);
   app.emit({
     kind: "attempt",
     agent: member.agent ?? "",
@@ -113,7 +113,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   if (!isEnsembleStep(task) || refusal !== undefined) {
     abortOtherMembers(app, task.step, member.member);
     if (refusal !== undefined) removePartials(app, task.id);
-    const verdict = joined === undefined ? {} : { verdict: joined.verdict };
+    const verdict = joinResult === undefined ? {} : { verdict: joinResult.verdict };
     const commitOptions = {
       picks: command.assign,
       missing: [],
@@ -124,7 +124,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
       refusal,
       ...verdict,
     };
-    commitStep(app, task, member, joined?.partial ?? partial, command.next, commitOptions);
+    commitStep(app, task, member, joinResult?.partial ?? partial, command.next, commitOptions);
     recordVersionSuccess(app, task, member, command);
     return { ...ok, task: task.id };
   }

@@ -233,7 +233,7 @@ export function applyStepLost(app: Application, command: StepLost): CommandResul
 }
 
 /**
- * The worker or thread is gone. The same attempt gets another start, and this does not count as a
+ * The worker or thread is gone. The same attempt gets another run, and this does not count as a
  * failure.
  */
 export function loseAssignment(

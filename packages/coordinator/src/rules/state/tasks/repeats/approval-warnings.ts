@@ -60,7 +60,11 @@ export function indexCallOfTool(app: Application, newCall: PlacedEffect): void {
   writeList(app, root, list, [...others, newCall]);
 }
 
-/** Lists a new approval, and returns it with its warnings. */
+/**
+ * Adds a new approval to the indexes of open approvals, so that later calls can update its
+ * warnings. Returns the approval with its current warnings.
+ * @param digest the hash of the tool and its input. Calls with the same digest are called equal
+ */
 export function indexApproval(
   app: Application,
   newApproval: PlacedEffect,
@@ -68,18 +72,18 @@ export function indexApproval(
 ): EffectRecord {
   const { tx } = app;
   const root = findRootTask(tx, newApproval.task);
-  const addTo = (list: string): readonly PlacedEffect[] => {
-    const open = readOpenApprovals(tx, root, list).filter((one) => !isSameEffect(one, newApproval));
-    writeList(app, root, getApprovalList(list), [...open, newApproval]);
-    return open;
+  const addToIndex = (list: string): readonly PlacedEffect[] => {
+    const otherApprovals = readOpenApprovals(tx, root, list).filter((one) => !isSameEffect(one, newApproval));
+    writeList(app, root, getApprovalList(list), [...otherApprovals, newApproval]);
+    return otherApprovals;
   };
-  addTo(getToolList(approvedCall(newApproval.effect)?.name ?? ""));
-  const isAskedTwice = addTo(digest).some(({ task }) => task.id !== newApproval.task.id);
-  const holder = findKeyHolder(tx, newApproval, readEqualCallsOfChat(tx, root, digest));
+  addToIndex(getToolList(approvedCall(newApproval.effect)?.name ?? ""));
+  const isAskedTwice = addToIndex(digest).some(({ task }) => task.id !== newApproval.task.id);
+  const keyHolder = findKeyHolder(tx, newApproval, readEqualCallsOfChat(tx, root, digest));
   // The approval of another try of the same call has no `toolCall`, and its arguments are fixed.
   const isNewCall = newApproval.effect.toolCall !== undefined;
   const effect = isNewCall
-    ? proposeEdit(newApproval.effect, holder?.effect.edit)
+    ? proposeEdit(newApproval.effect, keyHolder?.effect.edit)
     : newApproval.effect;
   return {
     ...addWarnings(app, root, { ...newApproval, effect }),
@@ -132,15 +136,15 @@ function readOpenApprovals(
 export function updateOpenApprovals(
   app: Application,
   task: TaskRecord,
-  changed: EffectRecord,
+  changedEffect: EffectRecord,
 ): void {
   const { tx } = app;
-  const lists = [...listDigests(changed), findToolList(changed) ?? []].flat();
+  const lists = [...listDigests(changedEffect), findToolList(changedEffect) ?? []].flat();
   if (lists.length === 0) return;
   const root = findRootTask(tx, task);
   for (const conversation of listRelatedConversations(tx, root))
-    for (const open of lists.flatMap((list) => readOpenApprovals(tx, root, list, conversation)))
-      putEffect(app, { ...open, effect: addWarnings(app, findRootTask(tx, open.task), open) });
+    for (const openApproval of lists.flatMap((list) => readOpenApprovals(tx, root, list, conversation)))
+      putEffect(app, { ...openApproval, effect: addWarnings(app, findRootTask(tx, openApproval.task), openApproval) });
 }
 
 /**
@@ -163,6 +167,8 @@ function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEff
   );
   const usesPromisedKey = (call: ListedCall): boolean =>
     usesKey(call) && listKeys(app, call).some((key) => promisedKeys?.includes(key));
+  // Predicts which earlier call's idempotency key the approved call will get (W2). The order must
+  // match that of `chooseKey` in idempotency-keys.ts.
   const callWithSameKey =
     findKeyHolder(tx, openApproval, equalCalls) ??
     findKeyBorrower(tx, openApproval, equalCalls) ??

@@ -65,7 +65,7 @@ function isKnownToStep(tx: StateReader, call: ListedCall, address: JournalAddres
   if (call.state === "done" && call.effect.parent !== undefined) return false;
   const agent = call.task.step?.members[address.member]?.agent ?? "";
   if (call.state !== "done" || !isInRounds(tx, call.task, agent)) return true;
-  // Each start of a step has a higher fence than the one before.
+  // Each run of a step has a higher fence than the one before.
   const { fence: answerFence = 0 } = findLastModelCall(tx, address) ?? {};
   return call.effect.fence >= answerFence;
 }

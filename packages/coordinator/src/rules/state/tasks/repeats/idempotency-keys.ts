@@ -32,25 +32,29 @@ const PROMISED_KEYS_MAX = 64;
 const KEY_ORIGINS_MAX = 16;
 
 /**
- * Returns the call's record with the key that it must use. In a record, `doubt` marks an unknown
- * outcome, and `round` counts the repeats with a new key. `keyUse` says what earlier tries did with
- * the key: nothing was sent, the service rejected it ("refused"), or something may have happened
- * ("used"). `writes` lists their successful write requests.
- * @param others the calls with the same tool and input in all versions of the chat, the oldest
+ * Returns the call's record with the key that it must use. The closest relation decides: an earlier
+ * try of this same call, its run before a question, a failed equal call (K1, K2), and last a key
+ * that another call is using (K5, K4). If there is none, the call has its own key.
+ *
+ * In a record, `doubt` marks an unknown outcome, and `round` counts the repeats with a new key.
+ * `keyUse` says what earlier tries did with the key: nothing was sent, the service rejected it
+ * ("refused"), or something may have happened ("used"). `writes` lists their successful write
+ * requests.
+ * @param equalCalls the calls with the same tool and input in all versions of the chat, the oldest
  * first
  */
 export function chooseKey(
   app: Application,
   newCall: PlacedEffect,
-  others: readonly ListedCall[],
+  equalCalls: readonly ListedCall[],
 ): EffectRecord {
   const { place, effect } = newCall;
   const isRefused = effect.keyUse === "refused" && !effect.doubt;
   const wasTriedBefore = effect.doubt || effect.round > 0 || effect.keyUse !== undefined;
-  if (wasTriedBefore && !isRefused) return keepOwnKey(app, newCall, others);
+  if (wasTriedBefore && !isRefused) return keepOwnKey(app, newCall, equalCalls);
 
   // After a question, a tool goes on with its first key.
-  const runThatAsked = others.find(
+  const runThatAsked = equalCalls.find(
     (call) =>
       isSameStep(call.place, place) &&
       hasAsked(call.effect) &&
@@ -69,7 +73,7 @@ export function chooseKey(
 
   const fitsEdit = (other: ListedCall): boolean =>
     effect.edit === undefined || other.effect.equality?.digest === effect.equality?.digest; // K3
-  const candidates = effect.round > 0 ? [] : others.filter(fitsEdit);
+  const candidates = effect.round > 0 ? [] : equalCalls.filter(fitsEdit);
   if (candidates.length === 0) return effect;
   const holder = findKeyHolder(app.tx, newCall, candidates);
   if (holder !== undefined) return takeOverKey(app, newCall, holder);
@@ -77,21 +81,21 @@ export function chooseKey(
   const callUsingKey =
     findKeyBorrower(app.tx, newCall, candidates) ?? findPromisedCall(app, newCall, candidates);
   if (callUsingKey === undefined) return effect;
-  const sharing: EffectRecord = { ...effect, key: getKey(app, callUsingKey), sharesKey: true };
-  return shareKey(app, { ...newCall, effect: sharing }, callUsingKey);
+  const recordWithKey: EffectRecord = { ...effect, key: getKey(app, callUsingKey), sharesKey: true };
+  return shareKey(app, { ...newCall, effect: recordWithKey }, callUsingKey);
 }
 
 /** Finds the earlier call whose key this call's approval has promised to use (K4). */
 function findPromisedCall(
   app: Application,
   newCall: PlacedEffect,
-  others: readonly ListedCall[],
+  equalCalls: readonly ListedCall[],
 ): ListedCall | undefined {
   const { equality, inTool } = newCall.effect;
   // Only a tool that may need an approval is worth the search.
   if (!equality?.mayNeedApproval && inTool?.digest === undefined) return undefined;
   const promised = listRecordsOfCall(app.tx, newCall).flatMap((one) => one.promisedKeys ?? []);
-  return others.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
+  return equalCalls.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
 }
 
 /**
@@ -101,12 +105,12 @@ function findPromisedCall(
 export function findKeyBorrower(
   tx: StateReader,
   repeat: PlacedEffect,
-  others: readonly ListedCall[],
+  equalCalls: readonly ListedCall[],
 ): ListedCall | undefined {
   const root = findRootTask(tx, repeat.task).id;
   const isUsedSince = (key: string | undefined): boolean =>
-    others.some((call) => call.effect.key === key && hasSameRoot(tx, call, repeat));
-  return others.findLast((call) => {
+    equalCalls.some((call) => call.effect.key === key && hasSameRoot(tx, call, repeat));
+  return equalCalls.findLast((call) => {
     const key = getInheritedKey(call.effect);
     const isBorrowed = key !== undefined && call.effect.keyOrigins?.includes(root) === true;
     return isBorrowed && usesKey(call) && !isUsedSince(key);
@@ -133,9 +137,9 @@ export function listKeys(app: Application, listed: ListedCall): readonly string[
 export function findKeyHolder(
   tx: StateReader,
   repeat: PlacedEffect,
-  others: readonly ListedCall[],
+  equalCalls: readonly ListedCall[],
 ): ListedCall | undefined {
-  return others.findLast((other) => {
+  return equalCalls.findLast((other) => {
     if (!other.holdsKey) return false;
     if (hasSameRoot(tx, other, repeat)) return true;
     const { startedAt = 0, endedAt = startedAt, onDoubt } = other.effect;
@@ -176,21 +180,27 @@ function listRecordsOfCall(tx: StateReader, { place, effect }: PlacedEffect): Ef
 function keepOwnKey(
   app: Application,
   newCall: PlacedEffect,
-  others: readonly ListedCall[],
+  equalCalls: readonly ListedCall[],
 ): EffectRecord {
   const { effect } = newCall;
   // Inside a tool, earlier calls may have had this key too, so their outcomes must not change it.
   if (effect.parent !== undefined) return effect;
-  const repeat = others.findLast(
+  const repeat = equalCalls.findLast(
     (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, newCall),
   );
   if (repeat === undefined) return effect;
   if (repeat.holdsKey) return takeOverKey(app, newCall, repeat);
   if (usesKey(repeat)) return shareKey(app, newCall, repeat);
+  // The provider would replay an error or an undone result for the old key, so the call gets a new
+  // one.
   const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = effect;
   return { ...fresh, round: effect.round + 1 };
 }
 
+/**
+ * The new call has the same key as `repeat`, which is still in effect. Only `repeat` may be undone
+ * (K1).
+ */
 function shareKey(app: Application, newCall: PlacedEffect, repeat: ListedCall): EffectRecord {
   const { effect } = newCall;
   if (hasSameRoot(app.tx, repeat, newCall)) return supersede(effect);
@@ -206,6 +216,10 @@ export const supersede = ({ undo: _, ...effect }: EffectRecord): EffectRecord =>
   isSuperseded: true,
 });
 
+/**
+ * Moves the key and its history from a call that has failed or has no result (`holder`) to its
+ * repeat (K1). Stores the holder as superseded, and returns the repeat's record.
+ */
 function takeOverKey(app: Application, repeat: PlacedEffect, holder: ListedCall): EffectRecord {
   const { effect, state } = holder;
   const mayHaveHappened = state !== "failed" || effect.writes !== undefined;
@@ -253,16 +267,16 @@ export const getInheritedKey = ({ key, round }: EffectRecord): string | undefine
  * Adds the try that has just ended to the history of the call's key. Once the call has a result,
  * the history is no longer needed.
  */
-export function addToKeyHistory(before: EffectRecord, done: EffectDone): KeyHistory {
+export function addToKeyHistory(storedEffect: EffectRecord, done: EffectDone): KeyHistory {
   if (done.outcome.kind === "returned" && !isQuestionOutcome(done.outcome)) return {};
   // A try whose requests were not observed may have done anything, so its key counts as used.
-  const earlier = before.keyUse ?? (before.doubt && "used");
-  const isUnwatchedFailure = done.outcome.kind === "threw" && (earlier ?? done.doubt) !== undefined;
-  const latest = done.keyUse ?? (isUnwatchedFailure ? "used" : earlier);
-  const writes = [...new Set([before.writes ?? [], done.writes ?? []].flat())];
+  const previousKeyUse = storedEffect.keyUse ?? (storedEffect.doubt && "used");
+  const isUnwatchedFailure = done.outcome.kind === "threw" && (previousKeyUse ?? done.doubt) !== undefined;
+  const latestKeyUse = done.keyUse ?? (isUnwatchedFailure ? "used" : previousKeyUse);
+  const writes = [...new Set([storedEffect.writes ?? [], done.writes ?? []].flat())];
   return {
-    ...(latest && before.equality?.rule && { keyUse: addTry(earlier, latest) }),
+    ...(latestKeyUse && storedEffect.equality?.rule && { keyUse: addTry(previousKeyUse, latestKeyUse) }),
     ...(writes.length > 0 && { writes: writes.slice(0, WRITES_KEPT) }),
-    ...((before.isWatchDoubt || done.isWatchDoubt) && { isWatchDoubt: true }),
+    ...((storedEffect.isWatchDoubt || done.isWatchDoubt) && { isWatchDoubt: true }),
   };
 }

@@ -4,9 +4,8 @@
  * ends the task also records the result. So no crash can separate them.
  *
  * For example, a planner calls a researcher (`openCall`) and is suspended (`parkStep`). When the
- * researcher ends, `settleCalls` stores its answer, and `resumeStep` runs the planner's code again.
- * Each such run is a start. Picks are the agents and workers that the leader has chosen for steps
- * that open now.
+ * researcher ends, `settleCalls` stores its answer, and `resumeStep` replays the planner's code.
+ * Picks are the agents and workers that the leader has chosen for steps that open now.
  *
  * - C1: A called task has its own conversation. It starts with the texts and facts that its caller
  *   sees (call-context.ts), and writes nothing there.
@@ -131,17 +130,17 @@ function undoCall(
  * Returns whether it is open now, and will answer to effect `n`.
  */
 function requestUndo(app: Application, calledTaskId: string, n: number): boolean {
-  const called = app.tx.task(calledTaskId);
-  if (called?.parent === undefined) return false;
-  const conversation = app.tx.conversation(called.conversation);
+  const calledTask = app.tx.task(calledTaskId);
+  if (calledTask?.parent === undefined) return false;
+  const conversation = app.tx.conversation(calledTask.conversation);
   if (conversation === undefined) return false;
-  const parent = { ...called.parent, n };
-  if (called.phase !== "ended") {
-    app.putTask({ ...called, parent });
+  const parent = { ...calledTask.parent, n };
+  if (calledTask.phase !== "ended") {
+    app.putTask({ ...calledTask, parent });
     return true;
   }
-  if (findStepToUndo(app.tx, called) === undefined) return false;
-  const reopened = { ...markTaskOpen(app, called), parent };
+  if (findStepToUndo(app.tx, calledTask) === undefined) return false;
+  const reopened = { ...markTaskOpen(app, calledTask), parent };
   const error = { code: "TRIAD_CANCELLED", message: "the step that called it has undone its work" };
   return beginUndo(app, reopened, conversation, { status: "cancelled", error, step: null });
 }
@@ -159,18 +158,18 @@ export function continueCall(
   order: CallOrder,
   picks: readonly Assignment[],
 ): boolean {
-  const called = app.tx.task(effect.call ?? "");
-  if (called === undefined) return false;
-  if (called.phase === "ended" && called.status !== "completed") {
-    if (called.failedStep !== undefined) {
+  const calledTask = app.tx.task(effect.call ?? "");
+  if (calledTask === undefined) return false;
+  if (calledTask.phase === "ended" && calledTask.status !== "completed") {
+    if (calledTask.failedStep !== undefined) {
       const { deadlineAt = null } = computeCallLimits(app, caller, order);
       // Its answer must go to this effect. `parent.n` may still name the effect that undid it.
       const parent =
-        called.parent === undefined ? {} : { parent: { ...called.parent, n: effect.n } };
-      reopenTask(app, { ...called, ...parent, deadlineAt }, picks);
-    } else if (called.status !== "failed") return false;
+        calledTask.parent === undefined ? {} : { parent: { ...calledTask.parent, n: effect.n } };
+      reopenTask(app, { ...calledTask, ...parent, deadlineAt }, picks);
+    } else if (calledTask.status !== "failed") return false;
   }
-  const current = app.tx.task(called.id);
+  const current = app.tx.task(calledTask.id);
   if (current?.phase === "ended" && indexOrPostpone(app, current)) {
     chargeCallers(app, current.id);
     writeResult(app, address, effect, createCallResult(app, current));
@@ -203,23 +202,24 @@ export function settleCalls(app: Application, picks: readonly Assignment[]): voi
 
 function answerCaller(
   app: Application,
-  called: TaskRecord,
+  calledTask: TaskRecord,
   parent: ParentRecord,
   picks: readonly Assignment[],
 ): void {
-  chargeCallers(app, called.id);
+  chargeCallers(app, calledTask.id);
   const caller = app.tx.task(parent.task);
   const effect = app.tx.effect(parent.task, parent.step, parent.member, parent.n);
   if (caller === undefined || caller.phase === "ended") return;
-  const isAwaited = effect?.call === called.id && effect.outcome === null;
+  const isAwaited = effect?.call === calledTask.id && effect.outcome === null;
   if (!isAwaited) return;
-  if (!indexOrPostpone(app, called)) return;
+  if (!indexOrPostpone(app, calledTask)) return;
   const journal = readJournal(app.tx, parent);
   const openCalls = Math.max(0, (journal.calls ?? 0) - 1);
   putJournal(app, parent, { ...journal, calls: openCalls });
-  writeResult(app, parent, effect, createCallResult(app, called));
+  writeResult(app, parent, effect, createCallResult(app, calledTask));
   const member = caller.step?.members[parent.member];
-  // An earlier answer has set the time of the next start, and only the last one changes it.
+  // If an earlier answer has scheduled the caller's replay, only the last answer brings that replay
+  // forward.
   const isReplayScheduled = member?.state === "waiting" && member.awaits === true;
   if (!isReplayScheduled || openCalls === 0) resumeStep(app, parent, picks);
 }
@@ -228,14 +228,14 @@ function answerCaller(
  * Returns whether the task's result can be built now. A long task from before level 4 must be
  * indexed first, and a later command may have to answer its caller.
  */
-function indexOrPostpone(app: Application, called: TaskRecord): boolean {
+function indexOrPostpone(app: Application, calledTask: TaskRecord): boolean {
   if (
-    called.status !== "completed" ||
-    called.steps < PAGE_STEPS ||
-    indexSteps(app.tx, called, createWorkBudget())
+    calledTask.status !== "completed" ||
+    calledTask.steps < PAGE_STEPS ||
+    indexSteps(app.tx, calledTask, createWorkBudget())
   )
     return true;
-  postponeEnd(app, called.id, {});
+  postponeEnd(app, calledTask.id, {});
   return false;
 }
 
@@ -245,14 +245,17 @@ function failCall(app: Application, address: JournalAddress, n: number, error: T
   writeResult(app, address, effect, { kind: "threw", error });
 }
 
-/** The result for the caller: JSON text, or the output apart from the rest. */
-function createCallResult(app: Application, called: TaskRecord): EffectResult | EffectOutcome {
-  const { id, status, output, quality, usage } = called;
+/**
+ * The result for the caller. An inline output comes in two forms: `whole` is stored if it fits.
+ * Otherwise the metadata (`value`) stays inline, and the output (`apart`) is stored separately.
+ */
+function createCallResult(app: Application, calledTask: TaskRecord): EffectResult | EffectOutcome {
+  const { id, status, output, quality, usage } = calledTask;
   if (status !== "completed" || output === null)
-    return { kind: "threw", error: createCallError(called, reportToCaller(app.tx, called)) };
-  const facts = readCalledTaskFacts(app.tx, called);
-  const agent = app.tx.step(id, called.steps)?.agent ?? "";
-  const callReport = reportsAllCalls(app.tx, called) ? reportToCaller(app.tx, called) : "";
+    return { kind: "threw", error: createCallError(calledTask, reportToCaller(app.tx, calledTask)) };
+  const facts = readCalledTaskFacts(app.tx, calledTask);
+  const agent = app.tx.step(id, calledTask.steps)?.agent ?? "";
+  const callReport = reportsAllCalls(app.tx, calledTask) ? reportToCaller(app.tx, calledTask) : "";
   const metadata = {
     task: id,
     agent,
@@ -264,9 +267,9 @@ function createCallResult(app: Application, called: TaskRecord): EffectResult | 
   const value = JSON.stringify(metadata);
   // The result is private if the subagent could read its user's memory, because a subagent's answer
   // is not shown in the conversation.
-  const person = findTaskPerson(app.tx, called);
+  const person = findTaskPerson(app.tx, calledTask);
   const isPrivate = person !== undefined && readUser(app.tx, person) !== undefined;
-  const marks = { ...buildFilesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
+  const marks = { ...buildFilesField(calledTask.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
   if (typeof output === "string")
     return { whole: JSON.stringify({ ...metadata, output }), value, apart: output, marks };
   return { ...createStoredResult(output, value), ...marks };

@@ -40,68 +40,72 @@ import { canUndo, findLatestStart, findMember, findStepToUndo } from "./undoable
 import { revertUndoneWork } from "./undone-work.ts";
 
 /**
- * Starts to undo the task's work. Returns false if there is nothing to undo. If that takes too many
- * records to find out, the task only stops, and later ticks call this again.
- * @param progress what the last of those calls has stored
+ * Starts to undo the task's work. Returns false if there is nothing to undo. If finding that out
+ * takes too many records for one command, the task only stops, and later ticks call this function
+ * again.
+ * @param undoing the status and the error with which the task will end, and the step that was open
+ * when it stopped
+ * @param progress what the previous call has stored
  */
 export function beginUndo(
   app: Application,
-  before: TaskRecord,
+  task: TaskRecord,
   conversation: ConversationRecord,
   undoing: NonNullable<TaskRecord["undoing"]>,
   progress?: PostponedRecord["undo"],
 ): boolean {
-  if (before.undoing !== undefined || undoing.status === "completed") return false;
+  if (task.undoing !== undefined || undoing.status === "completed") return false;
   const postponeUndo = (walks?: UndoWalks): true => {
-    if (progress === undefined && before.step !== null)
-      abortOtherMembers(app, before.step, NO_MEMBER);
+    if (progress === undefined && task.step !== null)
+      abortOtherMembers(app, task.step, NO_MEMBER);
     // An open task needs a step. Its member counts as finished, so that no worker gets it.
-    const idle: Member = { ...createMember(0, null), state: "finished" };
+    const placeholderMember: Member = { ...createMember(0, null), state: "finished" };
     const step = {
-      n: before.step?.n ?? before.steps + 1,
+      n: task.step?.n ?? task.steps + 1,
       requires: null,
       named: null,
-      members: [idle],
+      members: [placeholderMember],
     };
     app.putConversation(conversation);
-    app.putTask({ ...before, phase: "open", status: "running", deadlineAt: null, undoing, step });
-    postponeEnd(app, before.id, {
-      undo: { step: before.step, deadlineAt: before.deadlineAt, ...(walks && { walks }) },
+    app.putTask({ ...task, phase: "open", status: "running", deadlineAt: null, undoing, step });
+    postponeEnd(app, task.id, {
+      undo: { step: task.step, deadlineAt: task.deadlineAt, ...(walks && { walks }) },
     });
     return true;
   };
-  if (!indexSteps(app.tx, before, createWorkBudget())) return postponeUndo();
-  const step = findStepToUndo(app.tx, before);
+  if (!indexSteps(app.tx, task, createWorkBudget())) return postponeUndo();
+  const step = findStepToUndo(app.tx, task);
   if (step === undefined) return false;
-  if (!isHeldByGuardrail(before)) watchTasks(app, conversation, [before.id], "own");
-  const reverted = revertUndoneWork(app, before, conversation, progress?.walks);
+  if (!isHeldByGuardrail(task)) watchTasks(app, conversation, [task.id], "own");
+  const revertResult = revertUndoneWork(app, task, conversation, progress?.walks);
   // `walks` is the progress of a search for the facts' earlier values that has not finished.
-  if ("walks" in reverted) return postponeUndo(reverted.walks);
-  app.putConversation(reverted);
-  if (before.step !== null) {
-    abortOtherMembers(app, before.step, NO_MEMBER);
-    removePartials(app, before.id);
+  if ("walks" in revertResult) return postponeUndo(revertResult.walks);
+  app.putConversation(revertResult);
+  if (task.step !== null) {
+    abortOtherMembers(app, task.step, NO_MEMBER);
+    removePartials(app, task.id);
     // Called tasks that still run are cancelled, and undo their own work.
-    app.over.push({ task: before.id, step: before.step.n });
+    app.over.push({ task: task.id, step: task.step.n });
   }
-  app.putTask({ ...before, phase: "open", status: "running", deadlineAt: null, undoing, step });
-  passOnSharedUndos(app, before, step);
-  app.emit({ kind: "waiting", task: before.id });
-  app.undoing.push(before.id);
+  app.putTask({ ...task, phase: "open", status: "running", deadlineAt: null, undoing, step });
+  passOnSharedUndos(app, task, step);
+  app.emit({ kind: "waiting", task: task.id });
+  app.undoing.push(task.id);
   return true;
 }
 
 /**
  * Marks the step's calls as undone, so that a retry makes them again under new idempotency keys.
- * Then opens the next step to undo, if there is one.
- * @param end ends the task
+ * Then opens the next step to undo, if there is one. `undoing.from` tracks the step at which a
+ * retry of the task would begin.
+ * @param onAllUndone called if no step is left. It must end and store the task
  */
 export function applyStepUndone(
   app: Application,
-  before: TaskRecord,
-  end: (task: TaskRecord, undoing: NonNullable<TaskRecord["undoing"]>) => void,
+  storedTask: TaskRecord,
+  onAllUndone: (task: TaskRecord, undoing: NonNullable<TaskRecord["undoing"]>) => void,
 ): CommandResult {
-  const { id, undoing, step } = before;
+  const { id, undoing, step } = storedTask;
   if (undoing === undefined || step === null) throw new Error(`task ${id} undoes nothing`);
   // Members are undone one at a time, and the reopened step ends with the one whose turn it is.
   const memberIndex = step.members.length - 1;
@@ -116,14 +120,14 @@ export function applyStepUndone(
         effect.outcome !== null && (effect.state !== "failed" || effect.call !== undefined);
       app.tx.put(key, { ...effect, undone: true, ...(isMadeAgain ? { again: true } : {}) });
       markSharersUndone(app, {
-        task: before,
+        task: storedTask,
         place: { task: id, step: step.n, member: memberIndex },
         effect,
       });
-      updateOpenApprovals(app, before, effect);
+      updateOpenApprovals(app, storedTask, effect);
     }
   }
-  const task = dropEffectFiles(before, app.tx.effects(id, step.n, memberIndex).filter(losesFiles));
+  const task = dropEffectFiles(storedTask, app.tx.effects(id, step.n, memberIndex).filter(losesFiles));
   const { undoing: _, ...rest } = task;
   const taskAsStopped = { ...task, step: undoing.step };
   const address = { task: id, step: step.n, member: memberIndex };
@@ -134,12 +138,12 @@ export function applyStepUndone(
   const taskInSecondPass = { ...taskAsStopped, undoing: { ...undoing, mayAsk: true as const } };
   const isStepUndone = findStepToUndo(app.tx, taskInSecondPass, step.n)?.n !== step.n;
   if (isStepUndone) unmarkUndoable(app.tx, id, step.n, true);
-  const { from: retryStepBefore = undoing.step } = undoing;
+  const { from: previousRetryStep = undoing.step } = undoing;
   // A retry begins at the earliest undone step, but does not repeat the input guardrails
   // (CHECK_STEP) that the message has passed.
   const retryStep =
-    (retryStepBefore !== null && retryStepBefore.n <= step.n) || step.n === CHECK_STEP
-      ? retryStepBefore
+    (previousRetryStep !== null && previousRetryStep.n <= step.n) || step.n === CHECK_STEP
+      ? previousRetryStep
       : rebuildStep(app.tx, taskAsStopped, step.n);
   const nextUndoing =
     retryStep === null
@@ -152,7 +156,7 @@ export function applyStepUndone(
           },
         };
   const next = findNextUndo(app.tx, task, nextUndoing, step.n);
-  if (next === undefined) end({ ...rest, step: undoing.step }, nextUndoing);
+  if (next === undefined) onAllUndone({ ...rest, step: undoing.step }, nextUndoing);
   else openUndoStep(app, task, next);
   return { ...ok, task: task.id };
 }

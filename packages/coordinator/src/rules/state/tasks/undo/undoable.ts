@@ -112,11 +112,11 @@ export function findMember(
     : { agent: member.agent, ...findLatestStart(tx.effects(id, n, memberIndex)) };
 }
 
-/** The attempt and the latest start that recorded these effects. */
+/** The latest attempt, and the number of the latest run (`start`), that recorded these effects. */
 export function findLatestStart(
   effects: readonly EffectRecord[],
 ): Pick<Member, "attempt" | "start"> {
-  // Each start (run of the step's code) numbers its results in its own range of 2 * SEQS_APART.
+  // Each run of the step's code numbers its results in its own range of 2 * SEQS_APART.
   const starts = effects.map(({ seq = 0 }) => Math.floor(seq / (2 * SEQS_APART)));
   return {
     attempt: Math.max(1, ...effects.map(({ attempt }) => attempt)),

@@ -82,27 +82,27 @@ export function revertUndoneWork(
   let facts: FactsDelta = Object.fromEntries(
     [...earlierFacts].map(([name, fact]) => [name, fact?.value ?? null]),
   );
-  let merged = mergeFacts(app, conversation, facts, origin, earlierFacts);
-  if (merged === undefined) {
+  let updatedConversation = mergeFacts(app, conversation, facts, origin, earlierFacts);
+  if (updatedConversation === undefined) {
     // There is no room for the earlier values any more, so the facts are deleted (null).
     facts = Object.fromEntries(Object.keys(facts).map((name) => [name, null]));
-    merged = mergeFacts(app, conversation, facts, origin) ?? conversation;
+    updatedConversation = mergeFacts(app, conversation, facts, origin) ?? conversation;
   }
-  if (earlierFacts.size === 0) return merged;
+  if (earlierFacts.size === 0) return updatedConversation;
   const mixedFacts = new Set([...stepCache.values()].flatMap((step) => step?.mixedFacts ?? []));
-  const lost = [...earlierFacts.keys()].filter((name) => mixedFacts.has(name));
-  if (lost.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lost });
-  return appendNote(app, merged, {
+  const lostNames = [...earlierFacts.keys()].filter((name) => mixedFacts.has(name));
+  if (lostNames.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lostNames });
+  return appendNote(app, updatedConversation, {
     task: task.id,
     step: firstStep.n,
-    text: describeUndo(lost),
+    text: describeUndo(lostNames),
     facts,
   });
 }
 
-function describeUndo(lost: readonly string[]): string {
-  if (lost.length === 0) return FACTS_RESTORED;
-  return `${FACTS_RESTORED} Calls that still stand had changed some of them too. Their changes could not be joined with the earlier values, and are lost: ${formatNames(lost)}.`;
+function describeUndo(lostNames: readonly string[]): string {
+  if (lostNames.length === 0) return FACTS_RESTORED;
+  return `${FACTS_RESTORED} Calls that still stand had changed some of them too. Their changes could not be joined with the earlier values, and are lost: ${formatNames(lostNames)}.`;
 }
 
 function findFirstUndoneStep(tx: StateReader, task: TaskRecord): UndoneStep | undefined {
@@ -148,7 +148,7 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
 const listFactNames = ({ outcome }: EffectRecord): readonly string[] =>
   outcome?.kind === "returned" ? Object.keys(outcome.facts ?? {}) : [];
 
-interface UndoneSteps {
+interface UndoScope {
   readonly task: string;
   /** The conversation's last event before the undone steps. */
   readonly sees: number;
@@ -156,13 +156,17 @@ interface UndoneSteps {
 }
 
 /**
- * Finds the values that these steps replaced, as far as the budget allows. Changes are numbered
- * from 1, and `left` is the next to read. A fact that somebody else has set since stays as it is.
+ * Finds the values that these steps replaced, as far as the budget allows. A fact that somebody
+ * else has set since stays as it is.
+ *
+ * Changes are numbered from 1. In the stored progress, `from` is the change at which the walk
+ * began, `left` the next one to read, `earlier` has the values to restore, and `touched` names the
+ * facts with a later change that stays.
  */
 function walkFacts(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
-  { task, sees, isUndone }: UndoneSteps,
+  { task, sees, isUndone }: UndoScope,
   budget: WorkBudget,
   progress: FactsWalk = { from: factChanges, left: factChanges, earlier: [], touched: [] },
 ): FactsWalk {
@@ -180,13 +184,13 @@ function walkFacts(
       (change.task === task && change.step === NO_STEP)
     )
       return { ...progress, left: 0, earlier: [...valuesToRestore] };
-    for (const [name, before] of change.before) {
+    for (const [name, replacedFact] of change.before) {
       const fact = valuesToRestore.has(name) ? valuesToRestore.get(name) : currentFacts.get(name);
       // A deleted fact does not name its writer, so the later changes must tell.
       const isLatestChange =
         fact == null ? !changedLater.has(name) : fact.task === task && fact.step === change.step;
       if (isLatestChange && change.task === task && isUndone(change.step, name))
-        valuesToRestore.set(name, before);
+        valuesToRestore.set(name, replacedFact);
       else changedLater.add(name);
     }
   }

@@ -1,7 +1,7 @@
 /**
  * Suspends (parks) a step that only waits, so that it occupies no worker, and resumes it when a
  * result arrives. To resume, its code is replayed with the effects (calls and waits) that its
- * journal has recorded. Each such run is a start.
+ * journal has recorded.
  *
  * A step that waits for several subagents is replayed when all have ended, or shortly after one
  * has, because it may need only the first answer. If a worker keeps the step in memory
@@ -39,7 +39,7 @@ import { awaitSignal } from "./signal-waits.ts";
 
 /**
  * The delay between the first answer and the step's replay, for each EFFECTS_PER_DELAY effects.
- * Each start replays all effects, so a step with more of them is replayed less often.
+ * Each run replays all effects, so a step with more of them is replayed less often.
  */
 const REPLAY_DELAY_MS = 1_000;
 const EFFECTS_PER_DELAY = 256;
@@ -55,7 +55,11 @@ export function applyStepWaits(app: Application, command: StepWaits): CommandRes
   return { ...ok, task: owner.task.id };
 }
 
-/** Suspends the step: frees its worker, and revokes its fence (fencing token). */
+/**
+ * Suspends the step: frees its worker, and revokes its fence (fencing token).
+ * @param wait `asks` has the numbers of the open questions that this run has reached, `isKept` says
+ * that the worker keeps the step in memory, and `wakeInMs` is the time until a call's backoff ends
+ */
 export function parkStep(
   app: Application,
   task: OwnedStep["task"],
@@ -68,7 +72,7 @@ export function parkStep(
   for (const effect of openWaits)
     if (effect.signal !== undefined) awaitSignal(app, address, effect);
   reindexUndeliveredResults(app, address, member);
-  const parked = replaceMember(task, {
+  const parkedTask = replaceMember(task, {
     ...rest,
     state: "parked",
     fence: 0,
@@ -85,10 +89,10 @@ export function parkStep(
     }),
   });
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
-  const waiting: TaskRecord = { ...parked, status: getOpenStatus(app.tx, parked) };
-  app.putTask(waiting);
+  const waitingTask: TaskRecord = { ...parkedTask, status: getOpenStatus(app.tx, parkedTask) };
+  app.putTask(waitingTask);
   // A task that waits for a person does not block its conversation.
-  freeConversation(app, waiting);
+  freeConversation(app, waitingTask);
   // A result, or the decision to repeat a call, may have arrived while the step still ran.
   const isApprovedForRepeat = (n: number): boolean =>
     app.tx.effect(task.id, address.step, address.member, n)?.state === "released";
@@ -129,8 +133,8 @@ function describeWait(
 }
 
 /**
- * Returns the open questions. Those that this start did not reach are withdrawn, because the code
- * was edited or has taken another way after an error.
+ * Returns the open questions. Those that this run did not reach are withdrawn, because the code was
+ * edited or has taken another way after an error.
  */
 function keepReachedQuestions(
   app: Application,
@@ -138,15 +142,15 @@ function keepReachedQuestions(
   fence: number,
   asks: StepWaits["asks"],
 ): readonly EffectRecord[] {
-  const asked = readAskedEffects(app.tx, { task, step, member });
+  const openQuestions = readAskedEffects(app.tx, { task, step, member });
   const reached = new Set(asks);
   const isReached = (effect: EffectRecord): boolean =>
     effect.fence === fence || reached.has(effect.n);
-  for (const effect of asked) {
+  for (const effect of openQuestions) {
     if (!isReached(effect))
       app.tx.put(keys.effect(task, step, member, effect.n), { ...effect, state: "intended" });
   }
-  return asked.filter(isReached);
+  return openQuestions.filter(isReached);
 }
 
 /**
@@ -163,16 +167,18 @@ export function resumeStep(
   const task = app.tx.task(id);
   const member = task?.step?.n === step ? task.step.members[memberIndex] : undefined;
   if (task === undefined || member === undefined || member.state === "assigned") return;
+  // A member that is `waiting` and has `awaits` has a delayed replay scheduled, which a new result
+  // may bring forward.
   const isSuspended = member.state === "parked" || member.awaits === true;
   if (!isSuspended) return;
 
   const { awaits: _awaits, sleepsUntil: _sleeps, wakeAt: _wakeAt, ...rest } = member;
   // `waiting` means waiting for a worker. As after a lost worker, the same attempt goes on.
-  const ready: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
+  const readyMember: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
   const address = { task: id, step, member: memberIndex };
   const newResults = readUndeliveredResults(app.tx, address, member);
   if (isKept(member)) {
-    if (newResults.length > 0 || mustRepeatCall) resumeTask(app, replaceMember(task, ready), picks);
+    if (newResults.length > 0 || mustRepeatCall) resumeTask(app, replaceMember(task, readyMember), picks);
     return;
   }
   const awaitsSubagents = hasOpenCalls(app.tx, address);
@@ -185,6 +191,6 @@ export function resumeStep(
   const delayMs =
     REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, address).count / EFFECTS_PER_DELAY);
   const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
-  const next: Member = resumesAtOnce ? ready : { ...ready, awaits: true, retryAt: replayAt };
+  const next: Member = resumesAtOnce ? readyMember : { ...readyMember, awaits: true, retryAt: replayAt };
   resumeTask(app, replaceMember(task, next), picks);
 }
