@@ -81,15 +81,15 @@ export class Matcher {
   constructor(
     purposes: Purposes,
     dim: number,
-    vectorOf: (text: string) => Float32Array,
+    embed: (text: string) => Float32Array,
     spares: ReadonlySet<string> = new Set(),
   ) {
-    this.embed = vectorOf;
+    this.embed = embed;
     this.teamMean = new Float32Array(dim);
     const means = [...purposes].map(([agent, texts]) => {
       const summaryTexts = listSummaryTexts(texts, purposes.size);
       const mean = new Float32Array(dim);
-      for (const vector of summaryTexts.map((text) => vectorOf(text)))
+      for (const vector of summaryTexts.map((text) => embed(text)))
         addTo(mean, vector, 1 / summaryTexts.length / (lengthOf(vector) || 1));
       if (!spares.has(agent)) {
         addTo(this.teamMean, mean, texts.length);
