@@ -2,6 +2,7 @@
  * `triad top`: shows the cluster live in the terminal, or once as text. It reads everything over
  * HTTP and changes nothing.
  */
+import { addAbortListener } from "node:events";
 import { TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
 import { apiToken } from "../../settings/configuration.ts";
@@ -105,7 +106,7 @@ class LiveTop {
     let before: Look | undefined;
     while (!this.#ended.signal.aborted) {
       const startedAt = performance.now();
-      const snapshot = await Promise.race([this.#poller.look(), this.#waitForQuit()]);
+      const snapshot = await this.#unlessQuit(this.#poller.look());
       if (snapshot === undefined) return;
       const model = topModel(before, snapshot);
       if (model === undefined) this.#silentSince ??= Date.now();
@@ -119,23 +120,21 @@ class LiveTop {
     }
   }
 
-  /** Resolves when the user quits, so that a hanging request does not block the terminal. */
-  #waitForQuit(): Promise<undefined> {
-    return new Promise((resolve) => {
-      if (this.#ended.signal.aborted) resolve(undefined);
-      else this.#ended.signal.addEventListener("abort", () => resolve(undefined), { once: true });
-    });
+  /** Resolves early if the user quits, so that a hanging request does not block the terminal. */
+  async #unlessQuit<T>(work: Promise<T>): Promise<T | undefined> {
+    const quit = Promise.withResolvers<undefined>();
+    using _listener = addAbortListener(this.#ended.signal, () => quit.resolve(undefined));
+    return await Promise.race([work, quit.promise]);
   }
 
   async #pause(ms: number): Promise<void> {
     if (ms <= 0) return;
     let timer: NodeJS.Timeout | undefined;
-    await Promise.race([
-      this.#waitForQuit(),
+    await this.#unlessQuit(
       new Promise((resolve) => {
         timer = setTimeout(resolve, ms);
       }),
-    ]);
+    );
     clearTimeout(timer);
   }
 
