@@ -15,7 +15,7 @@ import { NatsServer } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ClusterFiles, mintIdentity } from "../src/cluster/cluster-files.ts";
 import { checkServers, judgeServer } from "../src/doctor/bus.ts";
-import { type CoordinatorProbe, judgeCluster, lookAt } from "../src/doctor/cluster.ts";
+import { type CoordinatorProbe, judgeCluster, probeCoordinator } from "../src/doctor/cluster.ts";
 import { checkDisk, judgeDisk, percentile } from "../src/doctor/disk.ts";
 import { type Finding, sizeText } from "../src/doctor/finding.ts";
 import { checkPorts, judgeClock, judgeMemory, judgeOpenFiles } from "../src/doctor/machine.ts";
@@ -345,11 +345,11 @@ describe("the doctor's check of a cluster", () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     try {
-      const found = await lookAt(url, "word");
+      const found = await probeCoordinator(url, "word");
       expect(found).toMatchObject({ version: "1.0.0", view: { cluster: "triad-x" } });
       expect(found.clockMs?.least).toBeLessThanOrEqual(0);
       expect(found.clockMs?.most).toBeGreaterThanOrEqual(0);
-      expect(await lookAt(url, undefined)).toMatchObject({
+      expect(await probeCoordinator(url, undefined)).toMatchObject({
         unauthorized: true,
         problem: "answered with status 401",
       });
@@ -359,7 +359,7 @@ describe("the doctor's check of a cluster", () => {
         server.closeAllConnections();
       });
     }
-    expect(await lookAt(url, undefined)).toMatchObject({
+    expect(await probeCoordinator(url, undefined)).toMatchObject({
       problem: expect.stringMatching(/ECONNREFUSED|closed/),
     });
   });

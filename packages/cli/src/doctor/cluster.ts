@@ -1,6 +1,6 @@
 /**
  * Checks a running cluster. Every coordinator is asked separately, because a single one may be
- * wrong. `lookAt` collects the answers; `judgeCluster` is pure and evaluates them.
+ * wrong. `probeCoordinator` collects the answers; `judgeCluster` is pure and evaluates them.
  */
 import type { ClusterView } from "@triad/client";
 import {
@@ -30,7 +30,10 @@ export interface CoordinatorProbe {
   readonly clockMs?: { readonly least: number; readonly most: number };
 }
 
-export async function lookAt(http: string, token: string | undefined): Promise<CoordinatorProbe> {
+export async function probeCoordinator(
+  http: string,
+  token: string | undefined,
+): Promise<CoordinatorProbe> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const get = (path: string): Promise<Response> =>
     fetch(`${http}${path}`, { headers, signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });

@@ -49,7 +49,7 @@ export function describeSignalWait({ name, until, misfit }: AwaitedSignal): stri
 }
 
 /** A question, with the task that asks it. */
-export interface AskedBy {
+export interface TaskQuestion {
   readonly task: string;
   readonly waiting: WaitingView;
   /** Whether this is the task's only question. */
@@ -64,7 +64,7 @@ export function rowQuestions({
   task,
   waitingFor,
   alsoWaitingFor = [],
-}: TaskRow): readonly AskedBy[] {
+}: TaskRow): readonly TaskQuestion[] {
   const all = waitingFor === undefined ? [] : [waitingFor, ...alsoWaitingFor];
   return all.map((waiting) => ({ task, waiting, isOnly: all.length === 1 }));
 }
@@ -74,14 +74,14 @@ export async function questionsOf(
   client: TriadClient,
   view: TaskView,
   signal?: AbortSignal,
-): Promise<readonly AskedBy[]> {
+): Promise<readonly TaskQuestion[]> {
   const { task, waitingFor = [], awaits = [] } = view;
   const directQuestions = waitingFor.map((waiting) => ({
     task,
     waiting,
     isOnly: waitingFor.length === 1,
   }));
-  const subagentQuestions: AskedBy[] = [];
+  const subagentQuestions: TaskQuestion[] = [];
   for (const call of awaits.slice(0, SUBAGENTS_MAX)) {
     const options = signal === undefined ? {} : { signal };
     if (call.status !== "queued")

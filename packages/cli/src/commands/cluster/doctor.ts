@@ -8,7 +8,7 @@ import { withLogs } from "../../cluster/known-logs.ts";
 import { natsUrlFor, readPlan } from "../../cluster/plan.ts";
 import { runningProcesses } from "../../cluster/stop-cluster.ts";
 import { checkBinary, checkServers } from "../../doctor/bus.ts";
-import { judgeCluster, lookAt } from "../../doctor/cluster.ts";
+import { judgeCluster, probeCoordinator } from "../../doctor/cluster.ts";
 import { checkDisk } from "../../doctor/disk.ts";
 import { type Finding, fail, ok } from "../../doctor/finding.ts";
 import {
@@ -147,7 +147,7 @@ async function checkCluster(
   if (urls.length === 0)
     return [ok("cluster", "no cluster was started here yet; `triad up` starts one")];
   const token = apiToken();
-  let probes = await Promise.all(urls.map((one) => lookAt(one, token)));
+  let probes = await Promise.all(urls.map((one) => probeCoordinator(one, token)));
   // If the user named only one coordinator, it knows the addresses of the others.
   const [firstProbe] = probes;
   if (
@@ -155,7 +155,9 @@ async function checkCluster(
     firstProbe?.view !== undefined &&
     firstProbe.view.coordinators.length > 1
   )
-    probes = await Promise.all(firstProbe.view.coordinators.map((one) => lookAt(one.http, token)));
+    probes = await Promise.all(
+      firstProbe.view.coordinators.map((one) => probeCoordinator(one.http, token)),
+    );
   if (!running && probes.every(({ problem: silent }) => silent !== undefined) && !named)
     return [
       died

@@ -19,7 +19,7 @@ import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json, jsonLine, note } from "../../terminal/output.ts";
 import { eachTask } from "../tasks/list.ts";
 
-export interface WhoseFlags extends ClusterFlags {
+export interface DataOwnerFlags extends ClusterFlags {
   readonly user?: string;
   readonly conversation?: string;
   /** The tenant. False selects the data that belongs to no tenant. */
@@ -38,7 +38,7 @@ interface PersonalData {
   readonly remembered?: UserView | undefined;
 }
 
-async function find(flags: WhoseFlags): Promise<PersonalData> {
+async function find(flags: DataOwnerFlags): Promise<PersonalData> {
   const { user, conversation } = flags;
   if ((user === undefined) === (conversation === undefined))
     throw new TriadError("TRIAD_USAGE", "name either a --user or a --conversation");
@@ -155,7 +155,7 @@ async function exportMemory(client: TriadClient, { user, space, facts }: UserVie
 }
 
 /** Prints one JSON object a line: conversations, their tasks, and what each step did. */
-export async function runDataExport(flags: WhoseFlags): Promise<number> {
+export async function runDataExport(flags: DataOwnerFlags): Promise<number> {
   const { client, conversations, schedules, remembered, files: userFiles } = await find(flags);
   const files = new Map<string, FileView>(userFiles.map((file) => [file.id, file]));
   for (const schedule of schedules) jsonLine({ schedule });
@@ -229,7 +229,7 @@ async function refuseIfBusy(
   );
 }
 
-export async function runDataDelete(flags: WhoseFlags): Promise<number> {
+export async function runDataDelete(flags: DataOwnerFlags): Promise<number> {
   const { client, conversations, schedules, remembered, files } = await find(flags);
   if (flags.cancel !== true && flags.user !== undefined) await refuseIfBusy(client, conversations);
   // Remove the schedules first, so that they open no more tasks.

@@ -44,15 +44,18 @@ export async function findOmittedCalls(
   task: TaskRecord,
   { ranges, member, hiddenFrom }: OmittedCallsQuery,
 ): Promise<OmittedCalls> {
-  const collector = new FoundSteps(state);
-  const placeholders = new ResultStates(state);
+  const collector = new CallCollector(state);
+  const placeholders = new ResultPlaceholders(state);
   const pace = new Pace();
   if (member !== undefined) collector.addStep(task, task.steps + 1, member);
 
   let eventsRead = 0;
   const lastEvent = state.conversation(task.conversation)?.events ?? 0;
-  const removedRanges = hiddenFrom === undefined ? [] : await listRemovedEvents(state, task, hiddenFrom);
-  for (const { from, to, keepsCalls } of [...ranges, ...removedRanges].toSorted((a, b) => b.to - a.to)) {
+  const removedRanges =
+    hiddenFrom === undefined ? [] : await listRemovedEvents(state, task, hiddenFrom);
+  for (const { from, to, keepsCalls } of [...ranges, ...removedRanges].toSorted(
+    (a, b) => b.to - a.to,
+  )) {
     for (let seq = Math.min(to, lastEvent); seq >= from && eventsRead++ < EVENTS_MAX; seq--) {
       const event = state.event(task.conversation, seq);
       const eventTask = event && state.task(event.task);
@@ -60,7 +63,10 @@ export async function findOmittedCalls(
       // An event by CLUSTER_VOICE is a note that Triad itself has written.
       if (event.by === CLUSTER_VOICE) collector.addReportedTasks(eventTask, task);
       // A task that ends early has a step without an event.
-      const calls = collector.addStep(eventTask, event.type === "ended" ? eventTask.steps + 1 : event.step);
+      const calls = collector.addStep(
+        eventTask,
+        event.type === "ended" ? eventTask.steps + 1 : event.step,
+      );
       if (keepsCalls) placeholders.add(seq, calls);
       if (pace.shouldYield(event.text.length, 2 + calls.length)) await pace.yield();
     }
@@ -99,7 +105,7 @@ async function listRemovedEvents(
 }
 
 /** The calls of several steps, the newest step first. */
-class FoundSteps {
+class CallCollector {
   private readonly state: StateReader;
   private readonly steps = new Map<string, readonly FoundCall[]>();
   private isComplete = true;
@@ -153,7 +159,7 @@ class FoundSteps {
  * The texts that replace omitted results and describe each call's state. A call without an entry
  * refers to the summary.
  */
-class ResultStates {
+class ResultPlaceholders {
   /**
    * By `seq tool`, or by `seq tool toolCallId` if the tool's calls in that event differ in their
    * states.

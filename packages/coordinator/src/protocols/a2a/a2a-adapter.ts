@@ -19,7 +19,7 @@ import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { agentOf, buildAgentCard, sendCard } from "./card.ts";
 import { A2A, errorInfo, noPush } from "./errors.ts";
-import { type Sender, takeMessage } from "./messages.ts";
+import { type Sender, handleA2aMessage } from "./messages.ts";
 import { ShownTask } from "./shown-task.ts";
 import { listTasks } from "./task-list.ts";
 
@@ -81,7 +81,11 @@ async function serve(
   switch (V03_METHODS.get(method) ?? method) {
     case "SendMessage": {
       // `complaint` is set if the message was an invalid answer to a question, and says why.
-      const { task, waits, complaint } = await takeMessage(session, params, readSender(request));
+      const { task, waits, complaint } = await handleA2aMessage(
+        session,
+        params,
+        readSender(request),
+      );
       // A blocking request drains the stream, until the task ends or asks a question.
       if (waits) for await (const _part of session.follow(task, signal));
       if (waits) await session.cancelIfLeft(call, "a2a", task);
@@ -91,7 +95,11 @@ async function serve(
       );
     }
     case "SendStreamingMessage": {
-      const { task, answered, complaint } = await takeMessage(session, params, readSender(request));
+      const { task, answered, complaint } = await handleA2aMessage(
+        session,
+        params,
+        readSender(request),
+      );
       return (async function* (): AsyncGenerator<object> {
         try {
           yield* createView(task).answer(signal, answered, complaint);

@@ -61,7 +61,7 @@ export interface Taken {
   readonly complaint?: string | undefined;
 }
 
-export async function takeMessage(
+export async function handleA2aMessage(
   session: Session,
   params: unknown,
   { agent, user: headerUser }: Sender,

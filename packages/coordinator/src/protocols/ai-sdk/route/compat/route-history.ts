@@ -126,7 +126,7 @@ function removeAnswer(messages: readonly SentMessage[], task: TaskRecord): reado
   return end === -1 ? [] : messages.slice(end);
 }
 
-export async function importLacking(
+export async function importMissingMessages(
   ports: AdapterPorts,
   chat: StoredChat,
   missingMessages: readonly SentMessage[],

@@ -5,7 +5,7 @@
  */
 import { planRegeneration } from "../../../chats/regenerated.ts";
 import type { RouteMessage, RouteResult } from "../route-message.ts";
-import { compareHistory, importLacking } from "./route-history.ts";
+import { compareHistory, importMissingMessages } from "./route-history.ts";
 
 export async function takeWithTriadHistory(message: RouteMessage): Promise<RouteResult> {
   const { ports, chat, asked: request } = message;
@@ -21,7 +21,7 @@ export async function takeWithTriadHistory(message: RouteMessage): Promise<Route
   const { task, notice } = planRegeneration(ports.state, match.repeated ? [match.repeated] : []);
   if (task !== undefined) return message.showEarlierAnswer(match, task, notice);
 
-  const history = await importLacking(ports, chat, match.lacking);
+  const history = await importMissingMessages(ports, chat, match.lacking);
   // A message can answer a question only if no other message has come between the two.
   const answered = match.lacking.length === 0 ? await message.answerOpenQuestion(match) : undefined;
   if (answered !== undefined) return answered;
