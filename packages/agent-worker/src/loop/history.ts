@@ -115,7 +115,11 @@ export class Histories {
     };
     // An ensemble's member reads back to its task's message even beyond the limit, because no
     // summary covers the members' results.
-    for (; seq >= getOldestNeededSeq() && (tokens <= tokensMax || (ensemble && !hasReachedTaskMessage)); seq--) {
+    for (
+      ;
+      seq >= getOldestNeededSeq() && (tokens <= tokensMax || (ensemble && !hasReachedTaskMessage));
+      seq--
+    ) {
       let entry = findBySeq(cached, seq);
       if (entry?.id !== id) entry = createUnreadEntry(await readEvent());
       const head = { seq, type: entry.type, task: entry.task, step: entry.step };
@@ -202,7 +206,9 @@ export function createEntry(event: TranscriptEvent, text: string): Entry {
       ...head,
       text: "",
       tokens:
-        renderedMessages.length === 0 ? 0 : countMessageTokens(renderedMessages) + generatedFiles.length * FILE_TOKENS,
+        renderedMessages.length === 0
+          ? 0
+          : countMessageTokens(renderedMessages) + generatedFiles.length * FILE_TOKENS,
     };
   }
   const stoppedTokens = messages.reduce(

@@ -124,7 +124,13 @@ export async function callRoundModel(
         callsId: key.slice(0, 12),
         ...(cut && { why }),
       };
-      const invocation = await createInvocation(builtRequest, recordFields, key + keySuffix, round, generation);
+      const invocation = await createInvocation(
+        builtRequest,
+        recordFields,
+        key + keySuffix,
+        round,
+        generation,
+      );
       sentRequest = builtRequest.sent;
       return {
         ...invocation,
@@ -238,7 +244,11 @@ async function createInvocation(
       };
     },
     finish: (response) =>
-      storeGeneratedFiles(isSummary ? response : cutForgedNote(renameToolCalls(response)), fileName, turn),
+      storeGeneratedFiles(
+        isSummary ? response : cutForgedNote(renameToolCalls(response)),
+        fileName,
+        turn,
+      ),
   };
 }
 

@@ -50,10 +50,12 @@ export class SmallerRequests {
     const getRequestOrOriginal = async (cut?: BuiltRequest): Promise<BuiltRequest> =>
       cut ?? this.buildWhole(model);
     return {
-      shorten: async (cut, tokensMax) => this.shorten(model, await getRequestOrOriginal(cut), tokensMax),
+      shorten: async (cut, tokensMax) =>
+        this.shorten(model, await getRequestOrOriginal(cut), tokensMax),
       summarize: async (cut) => this.summarize(model, await getRequestOrOriginal(cut)),
       suggestsTooLarge: ({ plan }) => plan.less?.tokens !== undefined,
-      reduce: async (cut, keepsTask) => this.reduce(model, await getRequestOrOriginal(cut), keepsTask),
+      reduce: async (cut, keepsTask) =>
+        this.reduce(model, await getRequestOrOriginal(cut), keepsTask),
       // If the provider is down, the request without the summary fails too, and nothing is lost.
       canBeSkipped: async (cut) =>
         this.isLastChance && (await getRequestOrOriginal(cut)).plan.summaryUpTo !== undefined,
@@ -88,7 +90,8 @@ export class SmallerRequests {
       const summary = await this.build(model, { events: [], tokens });
       const isSmaller =
         summary.plan.summaryUpTo !== undefined && summary.tokens() < rejected.tokens();
-      if (isSmaller && countTruncatedEvents(summary) <= countTruncatedEvents(rejected)) return summary;
+      if (isSmaller && countTruncatedEvents(summary) <= countTruncatedEvents(rejected))
+        return summary;
     }
     return undefined;
   }
@@ -186,7 +189,8 @@ function listSuspects({
   const lastAnswerSeq = lastResponseEvent?.seq ?? first;
   const endEventCount =
     entries.find(({ seq }) => seq === lastAnswerSeq + 1)?.type === "ended" ? 1 : 0;
-  const firstUnreadSeq = lastResponseEvent?.type === "step" ? lastAnswerSeq + 1 + endEventCount : lastAnswerSeq;
+  const firstUnreadSeq =
+    lastResponseEvent?.type === "step" ? lastAnswerSeq + 1 + endEventCount : lastAnswerSeq;
   const allFiles: LeftOut = { from: first, to, what: "files" };
   const olderHalf: LeftOut = {
     from: first,

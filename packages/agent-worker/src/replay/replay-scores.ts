@@ -107,7 +107,8 @@ async function runScore(
     },
   });
   const step: AgentDefinition["step"] = async (turn) => {
-    const generate = fallback === undefined ? turn.generate.bind(turn) : () => resolveAndHalt(fallback);
+    const generate =
+      fallback === undefined ? turn.generate.bind(turn) : () => resolveAndHalt(fallback);
     const tools: ScoreTools = { generate, signal: turn.signal };
     resolve((await runScores({ scores: [score] }, task, () => tools))[score.name] ?? NO_SCORE);
     return turn.finish();

@@ -118,9 +118,13 @@ export class StepInput implements OpenInput {
 
     // `triad replay` tries the new schema's transforms, but keeps the default values that the
     // original task got.
-    const originalRecord = JSON.parse(dependencies.findPastInput?.() ?? "null") as InputRecord | null;
+    const originalRecord = JSON.parse(
+      dependencies.findPastInput?.() ?? "null",
+    ) as InputRecord | null;
     const isReplay = originalRecord?.source === this.source;
-    return this.recordValue(isReplay ? this.merge(originalRecord, parsed.value).changed : parsed.value);
+    return this.recordValue(
+      isReplay ? this.merge(originalRecord, parsed.value).changed : parsed.value,
+    );
   }
 
   private async readWithChangedSchema(last: InputRecord): Promise<unknown> {
@@ -273,7 +277,9 @@ export class StepInput implements OpenInput {
     const { dispatch, schema } = this.parts;
     const recordedFieldDigests = new Set(names);
     return mergeInput(this.applyDiff(diff), parsed, readGivenInput(dispatch.input, schema), {
-      addsField: describeInputSchema(schema).nameDigests.some((name) => !recordedFieldDigests.has(name)),
+      addsField: describeInputSchema(schema).nameDigests.some(
+        (name) => !recordedFieldDigests.has(name),
+      ),
       hadField: (name) => recordedFieldDigests.has(digestName(name)),
     });
   }

@@ -96,7 +96,11 @@ export class MemoryCluster {
   private failure: { readonly error: unknown } | undefined;
 
   /** @throws TriadError if a cluster would reject the team */
-  constructor(team: TeamDefinition, owner: ClusterOwner, manifestOverrides: Partial<TeamManifest> = {}) {
+  constructor(
+    team: TeamDefinition,
+    owner: ClusterOwner,
+    manifestOverrides: Partial<TeamManifest> = {},
+  ) {
     const manifest = manifests.get(team) ?? manifestOf(team);
     manifests.set(team, manifest);
     this.team = team;
@@ -278,8 +282,12 @@ export class MemoryCluster {
     const isWorkerAlive = (): boolean =>
       !("fence" in command && this.lostFences.has(command.fence));
     try {
-      const commandOrResult = (isWorkerAlive() ? await this.owner.intercept?.(command) : undefined) ?? command;
-      if (isWorkerAlive()) return "type" in commandOrResult ? this.leader.propose(this.toLogTime(commandOrResult)) : commandOrResult;
+      const commandOrResult =
+        (isWorkerAlive() ? await this.owner.intercept?.(command) : undefined) ?? command;
+      if (isWorkerAlive())
+        return "type" in commandOrResult
+          ? this.leader.propose(this.toLogTime(commandOrResult))
+          : commandOrResult;
     } catch (error) {
       this.fail(error);
     } finally {

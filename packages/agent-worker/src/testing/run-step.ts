@@ -54,11 +54,16 @@ export async function runStepWith(
   if (definition === undefined)
     return {
       ...EMPTY_RUN,
-      ...describeOutcome(createFailedOutcome("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)),
+      ...describeOutcome(
+        createFailedOutcome("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`),
+      ),
     };
   if (definition.isChat) {
     const message = `test the chat agent "${agent}" with \`testConversation\`; \`runStep\` is for an agent of \`defineAgent\``;
-    return { ...EMPTY_RUN, ...describeOutcome(createFailedOutcome("TRIAD_AGENT_UNKNOWN", message)) };
+    return {
+      ...EMPTY_RUN,
+      ...describeOutcome(createFailedOutcome("TRIAD_AGENT_UNKNOWN", message)),
+    };
   }
   watchVolatileValues();
   const attempt = new Attempt(adapters, team, options, definition.instructed === "rounds");
@@ -91,7 +96,8 @@ export async function runStepWith(
     effects: effects.map(({ again: _, ...entry }) => entry),
     openEffects,
   });
-  const problem = typeof replayOutcome === "string" ? replayOutcome : differenceOf(outcome, replayOutcome, begin);
+  const problem =
+    typeof replayOutcome === "string" ? replayOutcome : differenceOf(outcome, replayOutcome, begin);
   return problem === undefined
     ? run
     : { ...run, ...describeOutcome(createFailedOutcome("TRIAD_EFFECT_MISMATCH", problem)) };
@@ -288,13 +294,19 @@ function validateHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcom
   if (to !== undefined)
     return agents.some(({ name }) => name === to)
       ? outcome
-      : createFailedOutcome("TRIAD_HANDOFF_UNKNOWN_AGENT", `there is no agent "${to}" to hand off to`);
+      : createFailedOutcome(
+          "TRIAD_HANDOFF_UNKNOWN_AGENT",
+          `there is no agent "${to}" to hand off to`,
+        );
   const unknown = Object.keys(requires).filter(
     (skill) => (requires[skill] ?? 0) > 0 && !skills.includes(skill),
   );
   return unknown.length === 0
     ? outcome
-    : createFailedOutcome("TRIAD_HANDOFF_NO_CANDIDATE", `no agent has all of: ${unknown.join(", ")}`);
+    : createFailedOutcome(
+        "TRIAD_HANDOFF_NO_CANDIDATE",
+        `no agent has all of: ${unknown.join(", ")}`,
+      );
 }
 
 const EMPTY_RUN: Omit<StepRun, "outcome"> = {

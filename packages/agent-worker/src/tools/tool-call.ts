@@ -99,7 +99,8 @@ const needsOperatorApproval = ({ tool }: ToolUse, { isStaffTry }: ToolPorts): bo
 /** Returns the call as it was approved, perhaps with edited arguments. Throws if it is denied. */
 async function approveIfNeeded(request: ToolUse, ports: ToolPorts): Promise<ToolUse> {
   // `needsApproval` runs first, because the agent's `toolApproval` may forbid the call.
-  if (!(await needsApproval(request, ports)) && !needsOperatorApproval(request, ports)) return request;
+  if (!(await needsApproval(request, ports)) && !needsOperatorApproval(request, ports))
+    return request;
   const approvedUse = await requestApproval(request, ports);
   if (approvedUse === request) return { ...request, isApproved: true };
   // The person has edited the arguments. `known` is the input as it is shown and recorded.
@@ -120,7 +121,11 @@ async function approveIfNeeded(request: ToolUse, ports: ToolPorts): Promise<Tool
 function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
   const { equalCalls, effects } = ports;
   // Equal calls pass each stage one at a time, so that the second finds the result of the first.
-  const reuseResultOrRun = (stage: string, use: ToolUse, work: () => Promise<unknown>): Promise<unknown> =>
+  const reuseResultOrRun = (
+    stage: string,
+    use: ToolUse,
+    work: () => Promise<unknown>,
+  ): Promise<unknown> =>
     equalCalls.enqueue(`${stage} ${digestUse(use)}`, async () => {
       const toolToFind = { name: use.name, undo: createUndo(use.tool, ports.stepTurn) };
       const earlier = await equalCalls.find(toolToFind, digestUse(use), effects, ports.signal());
@@ -148,7 +153,9 @@ function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise
       return reuseResultOrRun("call", use, () => Promise.reject(error));
     });
   if (!request.tool.needsApproval && !needsOperatorApproval(request, ports)) return call(request);
-  return reuseResultOrRun("approval", request, async () => call(await approveIfNeeded(request, ports)));
+  return reuseResultOrRun("approval", request, async () =>
+    call(await approveIfNeeded(request, ports)),
+  );
 }
 
 async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {

@@ -98,7 +98,8 @@ export class ToolFacts {
     const merge = this.legacyChanges.addCall(call, () => this.readWith(changesAtCallStart));
     let latestTry: TryState = {};
     let readsProposals = call.isReadOnly && call.isRecorded;
-    const readNewest = (): Facts => this.readCurrent(readsProposals ? this.proposedChanges.values() : []);
+    const readNewest = (): Facts =>
+      this.readCurrent(readsProposals ? this.proposedChanges.values() : []);
     const readChanges = (): FactsDelta => latestTry.copy?.readChanges() ?? {};
     const findCollisions = (): readonly string[] => {
       const newest = readNewest();
@@ -114,7 +115,9 @@ export class ToolFacts {
         return () => {
           if (thisTry.copy !== undefined) return thisTry.copy.facts;
           call.onRead();
-          thisTry.copy = new FactCopy(ordersCalls ? readNewest() : this.readWith(changesAtCallStart));
+          thisTry.copy = new FactCopy(
+            ordersCalls ? readNewest() : this.readWith(changesAtCallStart),
+          );
           if (ordersCalls && thisTry === latestTry)
             this.keepCopyUpdated(call, thisTry.copy, readNewest);
           return thisTry.copy.facts;
@@ -175,7 +178,9 @@ export class ToolFacts {
   }
 
   private readCurrent(proposals: Iterable<FactsDelta>): Facts {
-    return this.readWith(Object.assign(this.changed, ...this.publishedChanges.values(), ...proposals));
+    return this.readWith(
+      Object.assign(this.changed, ...this.publishedChanges.values(), ...proposals),
+    );
   }
 
   /** The step's facts with these changes applied. The value null removes a fact. */

@@ -159,7 +159,10 @@ export class WorkspaceFiles {
       const all = this.listVisible(map);
       const blockingFile = foldersOf(path).find((folder) => all.get(folder)?.kind === "file");
       if (blockingFile !== undefined)
-        throw new TriadError("TRIAD_WORKSPACE_PATH", `${blockingFile} is a file, so it can't be a folder`);
+        throw new TriadError(
+          "TRIAD_WORKSPACE_PATH",
+          `${blockingFile} is a file, so it can't be a folder`,
+        );
       const before = all.get(path);
       if (before?.kind === "folder")
         throw new TriadError("TRIAD_WORKSPACE_PATH", `${path} is a folder`);
@@ -273,7 +276,8 @@ export class WorkspaceFiles {
         before,
         storableFiles,
         async (sha256) =>
-          filesByHash.get(sha256) ?? createUnstoredFile(contents?.get(sha256) ?? (await read(sha256))),
+          filesByHash.get(sha256) ??
+          createUnstoredFile(contents?.get(sha256) ?? (await read(sha256))),
       );
       try {
         await this.storeChanges(map, changes);
@@ -287,7 +291,10 @@ export class WorkspaceFiles {
       return {
         ...output,
         ...listChangedPaths(before, changes),
-        ...describeDiscarded([...unsupportedPaths, ...after.filter(isLost).map(({ path }) => path)]),
+        ...describeDiscarded([
+          ...unsupportedPaths,
+          ...after.filter(isLost).map(({ path }) => path),
+        ]),
       };
     });
   }

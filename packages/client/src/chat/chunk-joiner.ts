@@ -74,7 +74,8 @@ export class ChunkJoiner {
   }
 
   private restartStep(): void {
-    for (const key of this.keysInStep.splice(0)) this.seenCounts.set(key, (this.seenCounts.get(key) ?? 1) - 1);
+    for (const key of this.keysInStep.splice(0))
+      this.seenCounts.set(key, (this.seenCounts.get(key) ?? 1) - 1);
     this.repeatableTexts = [...this.sentTexts];
   }
 
@@ -116,7 +117,8 @@ export class ChunkJoiner {
   }
 
   private *close(): Generator<Chunk> {
-    if (this.openText !== undefined) yield { type: `${this.openText.kind}-end`, id: this.openText.id };
+    if (this.openText !== undefined)
+      yield { type: `${this.openText.kind}-end`, id: this.openText.id };
     this.openText = undefined;
   }
 }

@@ -274,7 +274,8 @@ class AnswerDecoder {
 
   constructor({ onError = maskError, messages }: ReaderOptions, form: MessageForm | undefined) {
     this.continuesMessage = Object(messages?.at(-1)).role === "assistant";
-    this.resumedMessage = form && new ResumedMessage(form, (chunk) => void this.readyChunks.push(chunk));
+    this.resumedMessage =
+      form && new ResumedMessage(form, (chunk) => void this.readyChunks.push(chunk));
     this.onError = onError;
   }
 

@@ -236,7 +236,9 @@ export class StartJoiner {
    * @param restartedCallId a call that begins again. The chat UI replaces its input by itself
    */
   private closeInterruptedParts(restartedCallId?: unknown): void {
-    for (const part of this.unmatchedParts.filter(({ isOpen, step }) => isOpen && step <= this.step)) {
+    for (const part of this.unmatchedParts.filter(
+      ({ isOpen, step }) => isOpen && step <= this.step,
+    )) {
       const { type, id, toolCallId, providerMetadata } = part.start;
       part.isOpen = false;
       if (toolCallId === undefined) {

@@ -208,7 +208,10 @@ export class Matcher {
       bestByOriginal.set(original, Math.max(affinity, bestByOriginal.get(original) ?? affinity));
     }
     const noMatchAffinity = computeNoneAffinity(this.distinctTexts, this.measureUnrelated(agent));
-    return computeProbability(bestByOriginal.get(findOriginal(agent)) ?? 0, [...bestByOriginal.values(), noMatchAffinity]);
+    return computeProbability(bestByOriginal.get(findOriginal(agent)) ?? 0, [
+      ...bestByOriginal.values(),
+      noMatchAffinity,
+    ]);
   }
 
   /**

@@ -74,7 +74,12 @@ export function asModelError(
       : {};
     const failure = createModelError(
       message,
-      { ...statusField, ...unsupportedField, retryable: problem?.retryable ?? true, ...partialField },
+      {
+        ...statusField,
+        ...unsupportedField,
+        retryable: problem?.retryable ?? true,
+        ...partialField,
+      },
       cause,
     );
     return attachProviderBody(failure, readWholeError(readStreamError(error)));
@@ -102,7 +107,8 @@ export function asModelError(
     cause,
   );
   // After a 2xx status, the body may be the model's own text, which must not be read as an error.
-  const isModelOutput = !isRefusal && hasSuccessStatus(error) && findResponseError(body) === undefined;
+  const isModelOutput =
+    !isRefusal && hasSuccessStatus(error) && findResponseError(body) === undefined;
   return attachProviderBody(failure, isModelOutput ? "" : readWholeError(body));
 }
 

@@ -12,14 +12,15 @@ type ConversionResult = { readonly value: unknown } | { readonly advice: string 
 
 const SHOWN_LENGTH_MAX = 40;
 
-const CONVERTERS: Readonly<Record<string, (cell: string, schema: JsonSchema) => ConversionResult>> = {
-  string: toText,
-  number: toNumber,
-  integer: toNumber,
-  boolean: toBoolean,
-  array: toJson,
-  object: toJson,
-};
+const CONVERTERS: Readonly<Record<string, (cell: string, schema: JsonSchema) => ConversionResult>> =
+  {
+    string: toText,
+    number: toNumber,
+    integer: toNumber,
+    boolean: toBoolean,
+    array: toJson,
+    object: toJson,
+  };
 
 /**
  * Tries the types in the order of CONVERTERS. Strings come first, so that `007` keeps its zeros if

@@ -148,5 +148,8 @@ export async function checkSetting(
     ? await checkBySchema(value, schema)
     : { problem: "that is no Standard Schema" };
   if ("value" in validation) return validation.value;
-  throw new TriadError("TRIAD_STEP_INVALID", `${settingName} does not fit its schema: ${validation.problem}`);
+  throw new TriadError(
+    "TRIAD_STEP_INVALID",
+    `${settingName} does not fit its schema: ${validation.problem}`,
+  );
 }

@@ -121,7 +121,10 @@ function listProblems(agent: SdkAgent): readonly string[] {
       : [];
   });
   const hasStaticTools = typeof tools !== "function" && prepareCall === undefined;
-  return [...problems, ...listApprovalProblems(toolApproval, hasStaticTools ? Object(tools) : undefined)];
+  return [
+    ...problems,
+    ...listApprovalProblems(toolApproval, hasStaticTools ? Object(tools) : undefined),
+  ];
 }
 
 const toSettingName = (key: string): string =>

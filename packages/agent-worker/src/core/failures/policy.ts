@@ -191,7 +191,10 @@ const createAskDecision = <M>(model: M, form: RequestForm, afterMs = 0): Decisio
 });
 
 /** Returns the next action for one model, if there is one that needs no waiting. */
-function findImmediateAction<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
+function findImmediateAction<M extends ModelState>(
+  model: M,
+  call: CallState,
+): Decision<M> | undefined {
   const last = model.tries.at(-1);
   if (last === undefined) return createAskDecision(model, "whole");
   const { form, failure } = last;
@@ -245,7 +248,9 @@ function decideAfterRefusal<M extends ModelState>(model: M): Decision<M> | undef
   if (isAnswered(best)) {
     if (best === model.summarizableForm) return { action: "shorten", model }; // F2
     const isConfirmed = tries.at(-1)?.form === "whole"; // F4
-    return isConfirmed ? { action: "accept", model, form: best } : createAskDecision(model, "whole");
+    return isConfirmed
+      ? { action: "accept", model, form: best }
+      : createAskDecision(model, "whole");
   }
   if (isAnswered(smallest)) return createAskDecision(model, best);
 

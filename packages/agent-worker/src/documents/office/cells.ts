@@ -44,7 +44,8 @@ interface SheetLayout {
 const LISTED_RANGES_MAX = 30;
 
 const formatRanges = (ranges: readonly string[]): string =>
-  ranges.slice(0, LISTED_RANGES_MAX).join(", ") + (ranges.length > LISTED_RANGES_MAX ? ", and more" : "");
+  ranges.slice(0, LISTED_RANGES_MAX).join(", ") +
+  (ranges.length > LISTED_RANGES_MAX ? ", and more" : "");
 
 export function describeLayout({ merged, conditional, margins }: SheetLayout): string[] {
   const headerAndFooter = margins.join(" ").replace(/\s+/g, " ").trim();
@@ -65,7 +66,8 @@ export function addExactValue(displayText: string, value: number): string {
   const exact = formatPlainNumber(value);
   if (displayText === "") return markRun(exact, { isHidden: true });
   const digits = exact.replace(/\D/g, "").replace(/^0+/, "");
-  const isExact = displayText.replace(/\D/g, "").includes(digits) && (value >= 0 || /[-−(]/.test(displayText));
+  const isExact =
+    displayText.replace(/\D/g, "").includes(digits) && (value >= 0 || /[-−(]/.test(displayText));
   return isExact ? displayText : `${displayText} (${exact})`;
 }
 

@@ -61,10 +61,19 @@ export class OpenStyles {
     if (!beginsListItem && paragraph.name !== "text:h") return "";
     const paragraphListStyle = this.find(paragraph.get("text:style-name"), "style:list-style-name");
     if (!beginsListItem) {
-      if (this.outline === undefined || paragraphListStyle === "" || paragraph.isTrue("text:is-list-header"))
+      if (
+        this.outline === undefined ||
+        paragraphListStyle === "" ||
+        paragraph.isTrue("text:is-list-header")
+      )
         return "";
       const depth = Number(paragraph.get("text:outline-level") ?? 1) - 1;
-      return buildNextLabel(this.outline, this.getOrCreateCounters(this.outline, undefined), depth, paragraph);
+      return buildNextLabel(
+        this.outline,
+        this.getOrCreateCounters(this.outline, undefined),
+        depth,
+        paragraph,
+      );
     }
     const lists: XmlElement[] = [];
     for (let list = item.closest("text:list"); list; list = list.closest("text:list"))
@@ -93,7 +102,12 @@ export class OpenStyles {
  * Advances `counts` for an item, and returns its bullet or its number.
  * @param depth the nesting level from 0. The file counts levels from 1
  */
-function buildNextLabel(style: XmlElement, counts: number[], depth: number, item: XmlElement): string {
+function buildNextLabel(
+  style: XmlElement,
+  counts: number[],
+  depth: number,
+  item: XmlElement,
+): string {
   const getOption = (level: number, name: string): string | undefined =>
     style.children.find((one) => Number(one.get("text:level")) === level + 1)?.get(name);
   countItem(counts, depth, (level) => Number(getOption(level, "text:start-value") ?? 1));

@@ -165,7 +165,9 @@ class WordReader {
     // A tracked deletion of a whole paragraph is stored on its paragraph mark. Such a paragraph
     // must not use up a list number.
     const paragraphMark = paragraph.child("w:pPr")?.child("w:rPr");
-    const isRemoved = paragraph.text === "" && (paragraphMark?.child("w:del") ?? paragraphMark?.child("w:moveFrom"));
+    const isRemoved =
+      paragraph.text === "" &&
+      (paragraphMark?.child("w:del") ?? paragraphMark?.child("w:moveFrom"));
     return isRemoved
       ? ""
       : `${this.styles.numberParagraph(paragraph)}${joinRuns(paragraph.text)}\n`;

@@ -58,7 +58,8 @@ function splitProseColumns(pieces: readonly Piece[]): readonly Piece[][] {
   const runs: Piece[][] = [];
   for (const [i, piece] of pieces.entries()) {
     const previousPiece = pieces[i - 1];
-    if (previousPiece === undefined || piece.y - previousPiece.y > PROSE.lines * piece.size) runs.push([]);
+    if (previousPiece === undefined || piece.y - previousPiece.y > PROSE.lines * piece.size)
+      runs.push([]);
     runs.at(-1)?.push(piece);
   }
   const blocks: Piece[][][] = [];
@@ -100,7 +101,8 @@ function joinCells(line: readonly Piece[]): readonly Cell[] {
     const previousPiece = groups.at(-1)?.at(-1);
     // Some programs make text bold by printing it twice.
     if (previousPiece?.text === piece.text && piece.x - previousPiece.x < piece.size / 10) continue;
-    if (previousPiece === undefined || Math.abs(measureGap(previousPiece, piece)) > COLUMN_GAP) groups.push([]);
+    if (previousPiece === undefined || Math.abs(measureGap(previousPiece, piece)) > COLUMN_GAP)
+      groups.push([]);
     groups.at(-1)?.push(piece);
   }
   return groups.map(joinPieces);
@@ -115,7 +117,8 @@ function joinPieces(pieces: readonly Piece[]): Cell {
   const runs: string[] = [];
   for (const [i, piece] of pieces.entries()) {
     const previousPiece = pieces[i - 1];
-    const gap = previousPiece !== undefined && measureGap(previousPiece, piece) > WORD_GAP ? " " : "";
+    const gap =
+      previousPiece !== undefined && measureGap(previousPiece, piece) > WORD_GAP ? " " : "";
     const rise = (piece.y - base.y) / base.size;
     const isScript =
       Math.abs(rise) > (piece.size < SCRIPT_SIZE * base.size ? SCRIPT_RISE : 4 * SCRIPT_RISE);
@@ -135,8 +138,9 @@ function layOutBlock(pieces: readonly Piece[]): string {
   const leftEdge = pieces.reduce((least, { x }) => Math.min(least, x), Number.POSITIVE_INFINITY);
   const characterWidth = chooseCharacterWidth(lines, findMedian(pieces.map(({ size }) => size)));
   const addCell = (line: string, { x, text }: Cell): string =>
-    (line && `${line}  `).padEnd(Math.min(INDENT_MAX, Math.round((x - leftEdge) / characterWidth))) +
-    text;
+    (line && `${line}  `).padEnd(
+      Math.min(INDENT_MAX, Math.round((x - leftEdge) / characterWidth)),
+    ) + text;
   return lines.map((cells) => cells.reduce(addCell, "")).join("\n");
 }
 

@@ -96,7 +96,7 @@ export class CallMaker {
    * @param record what an earlier run of the step has recorded about the call
    */
   async makeCall(pending: PendingCall, record?: RecordedEffect): Promise<unknown> {
-    const { stepRun: stepRun, results } = this;
+    const { stepRun, results } = this;
     const { phase, queue, ports } = stepRun;
     const { call } = pending;
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
@@ -222,7 +222,7 @@ export class CallMaker {
     pending: PendingCall,
     progress: CallProgress,
   ): Promise<CallOutcome | undefined> {
-    const { stepRun: stepRun } = this;
+    const { stepRun } = this;
     const { phase, activity, log } = stepRun;
     const { call, input } = pending;
 
@@ -382,7 +382,7 @@ export class CallMaker {
     { call, input }: PendingCall,
     record: RecordedEffect | undefined,
   ): Promise<unknown> {
-    const { stepRun: stepRun, results } = this;
+    const { stepRun, results } = this;
     const { phase, activity, log, queue, waits } = stepRun;
     const ref = record ?? stepRun.allocateRecord(input.sought);
     const isAgentCall = getCallKind(call).endedBy === "task";

@@ -114,7 +114,11 @@ export class EffectJournal implements StepJournal {
     parent?: { readonly root: EffectJournal; readonly n: number },
   ) {
     this.root = parent?.root ?? this;
-    this.stepRun = new StepStart(dispatch, ports, parent && { ...parent, root: parent.root.stepRun });
+    this.stepRun = new StepStart(
+      dispatch,
+      ports,
+      parent && { ...parent, root: parent.root.stepRun },
+    );
     this.results = new CallResults(this.stepRun);
     this.maker = new CallMaker(this.stepRun, this.results, this.root);
     this.delivered = this.stepRun.delivered;

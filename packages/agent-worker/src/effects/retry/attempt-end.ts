@@ -154,7 +154,8 @@ export class AttemptEnd {
    */
   explainLackOfProgress(thrown: unknown): string | undefined {
     if (this.hasCalled) return undefined;
-    if (this.failuresByError.size === 0) return this.hasModelResponses ? KEPT_ANSWER_NOTE : undefined;
+    if (this.failuresByError.size === 0)
+      return this.hasModelResponses ? KEPT_ANSWER_NOTE : undefined;
     if (this.listCompensatedFailures(thrown).length > 0) return undefined;
     const [firstError] = this.failuresByError.keys();
     return describeCaughtFailure(firstError);
@@ -166,7 +167,10 @@ export class AttemptEnd {
     if (!(thrown instanceof Error) || depth === 0) return directFailures;
     const aggregated = "errors" in thrown && Array.isArray(thrown.errors) ? thrown.errors : [];
     const nested = [thrown.cause, ...aggregated];
-    return [...directFailures, ...nested.flatMap((error) => this.findThrownFailures(error, depth - 1))];
+    return [
+      ...directFailures,
+      ...nested.flatMap((error) => this.findThrownFailures(error, depth - 1)),
+    ];
   }
 }
 

@@ -73,7 +73,9 @@ export class UndoWork {
     const { effects = [], openEffects = [] } = dispatch;
     this.dispatch = dispatch;
     this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);
-    this.unreachedNumbers = new Set(this.records.flatMap(({ n, undo }) => (undo === true ? [n] : [])));
+    this.unreachedNumbers = new Set(
+      this.records.flatMap(({ n, undo }) => (undo === true ? [n] : [])),
+    );
     if (this.unreachedNumbers.size === 0) this.allReached.resolve();
   }
 
@@ -97,7 +99,8 @@ export class UndoWork {
   ): boolean {
     if (!this.hasBegunUndos && typeof match !== "string") {
       this.reachedCalls.set(match.n, { call, invoke });
-      if (this.unreachedNumbers.delete(match.n) && this.unreachedNumbers.size === 0) this.allReached.resolve();
+      if (this.unreachedNumbers.delete(match.n) && this.unreachedNumbers.size === 0)
+        this.allReached.resolve();
       // With `ask`, a person says whether the call was made, and what it returned.
       const asksPerson =
         call.undo !== undefined && (call.onDoubt === "ask" || match.question !== undefined);

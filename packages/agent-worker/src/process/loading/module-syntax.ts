@@ -102,7 +102,10 @@ export class ModuleSyntax {
   /** The variables of CommonJS that the file relies on. */
   get commonJsNames(): readonly CommonJsName[] {
     return COMMONJS_NAMES.filter(
-      (name) => this.values.has(name) && !this.declaredNames.has(name) && !this.typeofGuardedNames.has(name),
+      (name) =>
+        this.values.has(name) &&
+        !this.declaredNames.has(name) &&
+        !this.typeofGuardedNames.has(name),
     );
   }
 

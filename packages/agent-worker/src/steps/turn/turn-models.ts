@@ -222,7 +222,9 @@ export class TurnModels {
     const { definition } = ports;
     const price = getDefaults(definition).asksPickedModel ? undefined : definition.price;
     const picked = other === undefined ? undefined : { model: other, price, ...options };
-    const modelInfo = isNamed ? { provider: "triad", modelId: selectedModel, supportedUrls: {} } : selectedModel;
+    const modelInfo = isNamed
+      ? { provider: "triad", modelId: selectedModel, supportedUrls: {} }
+      : selectedModel;
     return createRecordedModel(
       {
         provider: modelInfo.provider,
@@ -300,7 +302,10 @@ export class TurnModels {
       const usedInput =
         changed === undefined
           ? Promise.resolve(toolResult.input)
-          : parseToolInput({ id: toolResult.toolCallId, name, input: changed, sent: changed }, tool);
+          : parseToolInput(
+              { id: toolResult.toolCallId, name, input: changed, sent: changed },
+              tool,
+            );
       return usedInput.then(async (input) => addNote(await readOutput(input), note));
     };
     return { ...rest, execute, toModelOutput: toModelOutput as typeof toDefaultModelOutput };

@@ -67,7 +67,11 @@ export class Negotiations {
    * Replays at least the steps up to `last`, as far as they still exist.
    * @param loadedSteps steps that the caller has read already
    */
-  async after(task: string, last: number, loadedSteps: readonly StepRecord[] = []): Promise<Negotiated> {
+  async after(
+    task: string,
+    last: number,
+    loadedSteps: readonly StepRecord[] = [],
+  ): Promise<Negotiated> {
     const stepAt = (n: number): StepRecord | undefined =>
       loadedSteps[n - 1]?.n === n ? loadedSteps[n - 1] : this.state.step(task, n);
     const cached = this.cache.get(task);

@@ -103,7 +103,7 @@ export class ModelSlots {
 
   get load(): ModelLoad {
     const { concurrency = Number.POSITIVE_INFINITY } = this.limits;
-    const { underWay, waiting, adaptiveLimit: adaptiveLimit = concurrency } = this;
+    const { underWay, waiting, adaptiveLimit = concurrency } = this;
     // If calls wait, some limit is reached, perhaps that of a minute.
     const places = waiting > 0 ? underWay : Math.min(concurrency, adaptiveLimit);
     return { calls: underWay + waiting, places };
@@ -265,7 +265,10 @@ export class ModelSlots {
     if (this.adaptiveLimit === undefined || nowMs < this.pausedUntilMs) return;
     if (this.limitChangedAtMs === 0) {
       // The old limit was rejected, so the new one is lower by at least one.
-      this.adaptiveLimit = Math.max(1, Math.min(this.adaptiveLimit - 1, this.underWay + this.endedSincePause));
+      this.adaptiveLimit = Math.max(
+        1,
+        Math.min(this.adaptiveLimit - 1, this.underWay + this.endedSincePause),
+      );
       this.limitChangedAtMs = nowMs;
     }
     // Time without calls counts too.

@@ -243,7 +243,12 @@ export class AgentChooser {
       explore: 1,
     };
     if (fixedAgent !== undefined && fixedAgent.requires === undefined) {
-      const named = routeNamed(fixedAgent.agent, request, jobs.buildCandidates([fixedAgent.agent]), settings);
+      const named = routeNamed(
+        fixedAgent.agent,
+        request,
+        jobs.buildCandidates([fixedAgent.agent]),
+        settings,
+      );
       return "refused" in named ? undefined : addRule(fixedAgent.rule, named);
     }
     const { candidates, matched: textMatch } = this.selector.selectCandidates(
@@ -260,7 +265,13 @@ export class AgentChooser {
       settings,
     );
     if ("refused" in routed) return undefined;
-    const finalChoice = applyConfidence(tx, addRule(fixedAgent?.rule, routed), text, textMatch, true);
+    const finalChoice = applyConfidence(
+      tx,
+      addRule(fixedAgent?.rule, routed),
+      text,
+      textMatch,
+      true,
+    );
     return finalChoice.agent === routed.agent
       ? chooseWithinJob(tx, finalChoice, request, candidates, jobs)
       : finalChoice;

@@ -19,7 +19,7 @@ import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { agentOf, buildAgentCard, sendCard } from "./card.ts";
 import { A2A, errorInfo, noPush } from "./errors.ts";
-import { type Sender, handleA2aMessage } from "./messages.ts";
+import { handleA2aMessage, type Sender } from "./messages.ts";
 import { ShownTask } from "./shown-task.ts";
 import { listTasks } from "./task-list.ts";
 

@@ -182,7 +182,10 @@ export class ChatMessage {
   private async continueUnfinished(earlier: Earlier | undefined): Promise<ChatTask | undefined> {
     const { ports, request, digests } = this;
     const previousUserIndex = request.said.slice(0, -1).findLastIndex(({ by }) => by === "user");
-    if (earlier !== undefined && (previousUserIndex < this.lastAnswerIndex || this.isAnswer(earlier)))
+    if (
+      earlier !== undefined &&
+      (previousUserIndex < this.lastAnswerIndex || this.isAnswer(earlier))
+    )
       return undefined;
     const unfinished = await findUnfinishedTask(ports, request, digests, previousUserIndex);
     if (unfinished === undefined) return undefined;
@@ -337,7 +340,8 @@ export class ChatMessage {
       return undefined;
     const system = filterSystemMessages(messages.slice(0, lastKnownIndex + 1));
     // Follows C3.
-    const changedSystemMessages = system.length === 0 || hasSystemMessages(state, earlier, system) ? [] : system;
+    const changedSystemMessages =
+      system.length === 0 || hasSystemMessages(state, earlier, system) ? [] : system;
     const history = [
       ...changedSystemMessages,
       ...findUnheardMessages(state, earlier),

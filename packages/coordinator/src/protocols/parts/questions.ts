@@ -31,7 +31,7 @@ export function toQuestion({ task, step, member }: Asker, effect: EffectRecord):
     asked: step,
     member,
     n,
-    questionId: questionId,
+    questionId,
     ...(answer.answeredBy && { answeredBy: answer.answeredBy }),
     text: addWarning(
       question ?? `Nobody knows whether "${name}" happened. What did it return?`,

@@ -150,5 +150,7 @@ function measureCommonPrefix(sentText: string, at: number, text: string): number
   let same = 0;
   while (same < text.length && sentText[at + same] === text[same]) same++;
   const unit = text.charCodeAt(same - 1);
-  return at + same < sentText.length && same > 0 && unit >= 0xd800 && unit <= 0xdbff ? same - 1 : same;
+  return at + same < sentText.length && same > 0 && unit >= 0xd800 && unit <= 0xdbff
+    ? same - 1
+    : same;
 }

@@ -286,7 +286,7 @@ export class Session {
     const { task, n, asked: step, member, questionId } = question;
     const target = {
       n,
-      step: step,
+      step,
       member,
       questionId,
       expectsMessage,

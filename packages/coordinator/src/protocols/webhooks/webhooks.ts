@@ -106,7 +106,8 @@ export class Webhooks {
 
   private closeQueues(): void {
     if (this.queuesByTenant === undefined) return;
-    for (const queues of this.queuesByTenant.values()) for (const queue of queues.values()) queue.close();
+    for (const queues of this.queuesByTenant.values())
+      for (const queue of queues.values()) queue.close();
     this.queuesByTenant = undefined;
     this.parts.metrics.webhooksPending.set(0);
   }

@@ -89,8 +89,15 @@ export function aggregate(
   const isClosed = closing || votes.every((vote) => vote.state !== "open");
   const first = finished[0];
   if (first === undefined) return { decided: false, impossible: isClosed };
-  const singleWinner = { decided: true, votes: 1, share: 1, majority: false, enough: true } as const;
-  if (kind === "first") return { ...singleWinner, winner: first.member, complete: true, missing: [] };
+  const singleWinner = {
+    decided: true,
+    votes: 1,
+    share: 1,
+    majority: false,
+    enough: true,
+  } as const;
+  if (kind === "first")
+    return { ...singleWinner, winner: first.member, complete: true, missing: [] };
   if (kind === "best") {
     if (!isClosed) return { decided: false, impossible: false };
     if (missing.length > 0 && finished.length < quorum) return { decided: false, impossible: true };

@@ -196,7 +196,9 @@ export class ReplayProgress {
 
   /** Lists all unclaimed writes of other versions, and the other records that may lie ahead. */
   listUnclaimed(): readonly RecordedEffect[] {
-    return [...new Set([...this.expectedRecords, ...this.expectedWrites])].filter((one) => this.isUnclaimed(one));
+    return [...new Set([...this.expectedRecords, ...this.expectedWrites])].filter((one) =>
+      this.isUnclaimed(one),
+    );
   }
 
   private get hasSuspension(): boolean {
@@ -281,7 +283,9 @@ function omitAbandonedCalls(
   attempt: number,
 ): readonly RecordedEffect[] {
   // A person has said whether a call with another input was the same one (decide-call.ts).
-  const decidedWrites = calls.filter((one) => isPossibleRepeat(one.like) && isWrite(one) && !isWait(one));
+  const decidedWrites = calls.filter(
+    (one) => isPossibleRepeat(one.like) && isWrite(one) && !isWait(one),
+  );
   const decidedUpTo = new Map(decidedWrites.map(({ name, n }) => [name, n]));
 
   // A call that a later attempt repeats may lead elsewhere than it did at first.

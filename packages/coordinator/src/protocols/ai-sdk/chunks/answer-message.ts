@@ -131,17 +131,23 @@ class MessageWriter {
     if (continued === undefined) {
       yield { type: "start-step" };
       this.chunks.skipText(readStepText(partsBeforeAnswer));
-    } else yield* this.catchUp(partsBeforeAnswer.filter((part) => !isToolPart(part) || this.isInUiMessage(part)));
+    } else
+      yield* this.catchUp(
+        partsBeforeAnswer.filter((part) => !isToolPart(part) || this.isInUiMessage(part)),
+      );
     if (complaint) yield* this.write({ type: "text", step: 0, text: complaint });
 
-    const missingParts = partsBeforeAnswer.filter(isToolPart).filter((part) => !this.isInUiMessage(part));
+    const missingParts = partsBeforeAnswer
+      .filter(isToolPart)
+      .filter((part) => !this.isInUiMessage(part));
     const closedIds = new Set(
       missingParts.flatMap(({ type, id }) => (type === "result" || type === "answer" ? id : [])),
     );
     if (complaint === undefined && answered !== undefined) closedIds.add(answered);
     // The task's first message gets all missing parts (P1). A further message, which has a `mark`,
     // gets only those that are still open (P2).
-    for (const part of missingParts) if (mark === "" || !closedIds.has(part.id)) yield* this.write(part);
+    for (const part of missingParts)
+      if (mark === "" || !closedIds.has(part.id)) yield* this.write(part);
   }
 
   *write(part: UiPart): Generator<UIMessageChunk> {

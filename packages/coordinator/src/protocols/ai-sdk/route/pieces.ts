@@ -74,7 +74,9 @@ export function importPieces(
   const oldestCheckablePiece = hasGuardrails
     ? newPieces.filter(({ needsCheck }) => needsCheck).at(-limits.SHAPED_CHECKS_MAX)
     : undefined;
-  const importablePieces = newPieces.slice(oldestCheckablePiece === undefined ? 0 : newPieces.indexOf(oldestCheckablePiece));
+  const importablePieces = newPieces.slice(
+    oldestCheckablePiece === undefined ? 0 : newPieces.indexOf(oldestCheckablePiece),
+  );
   const messages = importablePieces.map(({ message }, n) => ({
     ...message,
     id: message.id === importablePieces[n - 1]?.message.id ? `${message.id}-${n}` : message.id,

@@ -125,7 +125,8 @@ export class StoredMessage {
       storedMessage !== undefined && (last === undefined || chat.isUnchanged(storedMessage, last));
     const replaced = isRegenerate || messageId === undefined ? undefined : chat.find(messageId);
     this.replacedMessage = replaced ?? (isRegenerate || !isSame ? storedMessage : undefined);
-    this.previousTask = isSame && storedMessage.reply === undefined ? storedMessage.task : undefined;
+    this.previousTask =
+      isSame && storedMessage.reply === undefined ? storedMessage.task : undefined;
     // For a known message, the stored version is used. The browser's copy may be redacted, or have
     // its files at URLs that Triad does not fetch.
     const sent =
@@ -261,8 +262,13 @@ export class StoredMessage {
     if (after !== undefined) return { after, history: [] };
     const history = readImportedMessages(this.ports.state, task.id);
     const retainedMessages = history.slice(0, earlier);
-    const replaced = history.slice(retainedMessages.length).flatMap(({ imported }) => imported ?? []);
-    return { after, history: [...retainedMessages, ...noteReplacedCalls(replaced).map(wrapImported)] };
+    const replaced = history
+      .slice(retainedMessages.length)
+      .flatMap(({ imported }) => imported ?? []);
+    return {
+      after,
+      history: [...retainedMessages, ...noteReplacedCalls(replaced).map(wrapImported)],
+    };
   }
 
   /**

@@ -53,7 +53,9 @@ export function compareCalls(
   const toReport = changed.filter((call) => needsReport(tx, storedEntry, call));
   // A call that was never reported is not remembered. It is compared again next time, because its
   // caller may be undone later.
-  const toRemember = changed.filter((call) => call.id in storedEntry.told || toReport.includes(call));
+  const toRemember = changed.filter(
+    (call) => call.id in storedEntry.told || toReport.includes(call),
+  );
   const told = Object.fromEntries(toRemember.map((call) => [call.id, toReportedState(call)]));
   return {
     task,

@@ -68,7 +68,9 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
     );
     return Object.fromEntries([
       ...pinnedFacts,
-      ...Object.entries(readFactsAt(tx, conversation, sees)).filter(([name]) => namesSetByTask.has(name)),
+      ...Object.entries(readFactsAt(tx, conversation, sees)).filter(([name]) =>
+        namesSetByTask.has(name),
+      ),
     ]);
   };
   return {

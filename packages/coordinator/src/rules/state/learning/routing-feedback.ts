@@ -88,7 +88,10 @@ export function learnFromFeedback(
   { quality, embedding }: Feedback,
 ): void {
   if (embedding === undefined || !mayTeach(task) || isGreetingOrReply(app.tx, task)) return;
-  if (task.strategy.kind !== "single" || findFirstWorkingStep(app.tx, task)?.agent !== ratedStep.agent)
+  if (
+    task.strategy.kind !== "single" ||
+    findFirstWorkingStep(app.tx, task)?.agent !== ratedStep.agent
+  )
     return;
   if (quality > BAD_UP_TO && quality < GOOD_FROM) return;
   const rater = identifyRater(app, task, ratedStep.agent);

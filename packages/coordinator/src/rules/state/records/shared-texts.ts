@@ -41,7 +41,7 @@ export function shareTexts(
     if (valuePieces === undefined && inputPieces === undefined) continue;
     tx.put(keys.effect(task, step, 0, effect.n), {
       ...rest,
-      ...(inputPieces === undefined && input !== undefined ? { input: input } : {}),
+      ...(inputPieces === undefined && input !== undefined ? { input } : {}),
       outcome: valuePieces === undefined ? outcome : { ...outcome, value: "" },
       shares: [conversation, seq, valuePieces ?? null, inputPieces ?? null],
     });

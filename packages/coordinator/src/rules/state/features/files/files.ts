@@ -260,7 +260,7 @@ export function takeFiles(
     return file === undefined ? [] : [{ id, name, type: file.type, bytes: file.bytes }];
   });
   holdFiles(app, command, files);
-  return files.length === 0 ? {} : { files: files };
+  return files.length === 0 ? {} : { files };
 }
 
 /** Adds a reference from the conversation to each file, which then no longer expires as unused. */

@@ -226,7 +226,11 @@ export function setFacts(
   const undoNote: FactNoteRecord = {
     step: origin.step,
     // Each entry has the fact's name, its previous value, and whether this change removes it.
-    before: userFactNames.map((name) => [name, previousUserFacts[name] ?? null, delta[name] == null]),
+    before: userFactNames.map((name) => [
+      name,
+      previousUserFacts[name] ?? null,
+      delta[name] == null,
+    ]),
   };
   // Lists the task as holding old values, so that a deletion of the user's data finds them.
   setHolder(app, task.id, person, undoNote, true);

@@ -123,7 +123,12 @@ export function beginEffect(
   // `draws` are the random values that the code drew before this call. Those of the first try stay.
   const draws = previousRecord?.draws ?? command.draws;
   const record = {
-    ...inheritStepKey(app, command, draws ? { ...recordWithRepeats, draws } : recordWithRepeats, previousRecord),
+    ...inheritStepKey(
+      app,
+      command,
+      draws ? { ...recordWithRepeats, draws } : recordWithRepeats,
+      previousRecord,
+    ),
     ...retainInputTexts(app, command),
   };
 

@@ -73,7 +73,9 @@ export function indexApproval(
   const { tx } = app;
   const root = findRootTask(tx, newApproval.task);
   const addToIndex = (list: string): readonly PlacedEffect[] => {
-    const otherApprovals = readOpenApprovals(tx, root, list).filter((one) => !isSameEffect(one, newApproval));
+    const otherApprovals = readOpenApprovals(tx, root, list).filter(
+      (one) => !isSameEffect(one, newApproval),
+    );
     writeList(app, root, getApprovalList(list), [...otherApprovals, newApproval]);
     return otherApprovals;
   };
@@ -143,8 +145,13 @@ export function updateOpenApprovals(
   if (lists.length === 0) return;
   const root = findRootTask(tx, task);
   for (const conversation of listRelatedConversations(tx, root))
-    for (const openApproval of lists.flatMap((list) => readOpenApprovals(tx, root, list, conversation)))
-      putEffect(app, { ...openApproval, effect: addWarnings(app, findRootTask(tx, openApproval.task), openApproval) });
+    for (const openApproval of lists.flatMap((list) =>
+      readOpenApprovals(tx, root, list, conversation),
+    ))
+      putEffect(app, {
+        ...openApproval,
+        effect: addWarnings(app, findRootTask(tx, openApproval.task), openApproval),
+      });
 }
 
 /**

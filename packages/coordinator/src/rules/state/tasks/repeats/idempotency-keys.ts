@@ -81,7 +81,11 @@ export function chooseKey(
   const callUsingKey =
     findKeyBorrower(app.tx, newCall, candidates) ?? findPromisedCall(app, newCall, candidates);
   if (callUsingKey === undefined) return effect;
-  const recordWithKey: EffectRecord = { ...effect, key: getKey(app, callUsingKey), sharesKey: true };
+  const recordWithKey: EffectRecord = {
+    ...effect,
+    key: getKey(app, callUsingKey),
+    sharesKey: true,
+  };
   return shareKey(app, { ...newCall, effect: recordWithKey }, callUsingKey);
 }
 
@@ -271,11 +275,13 @@ export function addToKeyHistory(storedEffect: EffectRecord, done: EffectDone): K
   if (done.outcome.kind === "returned" && !isQuestionOutcome(done.outcome)) return {};
   // A try whose requests were not observed may have done anything, so its key counts as used.
   const previousKeyUse = storedEffect.keyUse ?? (storedEffect.doubt && "used");
-  const isUnwatchedFailure = done.outcome.kind === "threw" && (previousKeyUse ?? done.doubt) !== undefined;
+  const isUnwatchedFailure =
+    done.outcome.kind === "threw" && (previousKeyUse ?? done.doubt) !== undefined;
   const latestKeyUse = done.keyUse ?? (isUnwatchedFailure ? "used" : previousKeyUse);
   const writes = [...new Set([storedEffect.writes ?? [], done.writes ?? []].flat())];
   return {
-    ...(latestKeyUse && storedEffect.equality?.rule && { keyUse: addTry(previousKeyUse, latestKeyUse) }),
+    ...(latestKeyUse &&
+      storedEffect.equality?.rule && { keyUse: addTry(previousKeyUse, latestKeyUse) }),
     ...(writes.length > 0 && { writes: writes.slice(0, WRITES_KEPT) }),
     ...((storedEffect.isWatchDoubt || done.isWatchDoubt) && { isWatchDoubt: true }),
   };

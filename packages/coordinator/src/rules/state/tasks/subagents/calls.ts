@@ -252,7 +252,10 @@ function failCall(app: Application, address: JournalAddress, n: number, error: T
 function createCallResult(app: Application, calledTask: TaskRecord): EffectResult | EffectOutcome {
   const { id, status, output, quality, usage } = calledTask;
   if (status !== "completed" || output === null)
-    return { kind: "threw", error: createCallError(calledTask, reportToCaller(app.tx, calledTask)) };
+    return {
+      kind: "threw",
+      error: createCallError(calledTask, reportToCaller(app.tx, calledTask)),
+    };
   const facts = readCalledTaskFacts(app.tx, calledTask);
   const agent = app.tx.step(id, calledTask.steps)?.agent ?? "";
   const callReport = reportsAllCalls(app.tx, calledTask) ? reportToCaller(app.tx, calledTask) : "";
@@ -269,7 +272,10 @@ function createCallResult(app: Application, calledTask: TaskRecord): EffectResul
   // is not shown in the conversation.
   const person = findTaskPerson(app.tx, calledTask);
   const isPrivate = person !== undefined && readUser(app.tx, person) !== undefined;
-  const marks = { ...buildFilesField(calledTask.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
+  const marks = {
+    ...buildFilesField(calledTask.outputFiles ?? []),
+    ...(isPrivate && { isPrivate }),
+  };
   if (typeof output === "string")
     return { whole: JSON.stringify({ ...metadata, output }), value, apart: output, marks };
   return { ...createStoredResult(output, value), ...marks };

@@ -56,8 +56,7 @@ export function beginUndo(
 ): boolean {
   if (task.undoing !== undefined || undoing.status === "completed") return false;
   const postponeUndo = (walks?: UndoWalks): true => {
-    if (progress === undefined && task.step !== null)
-      abortOtherMembers(app, task.step, NO_MEMBER);
+    if (progress === undefined && task.step !== null) abortOtherMembers(app, task.step, NO_MEMBER);
     // An open task needs a step. Its member counts as finished, so that no worker gets it.
     const placeholderMember: Member = { ...createMember(0, null), state: "finished" };
     const step = {
@@ -127,7 +126,10 @@ export function applyStepUndone(
       updateOpenApprovals(app, storedTask, effect);
     }
   }
-  const task = dropEffectFiles(storedTask, app.tx.effects(id, step.n, memberIndex).filter(losesFiles));
+  const task = dropEffectFiles(
+    storedTask,
+    app.tx.effects(id, step.n, memberIndex).filter(losesFiles),
+  );
   const { undoing: _, ...rest } = task;
   const taskAsStopped = { ...task, step: undoing.step };
   const address = { task: id, step: step.n, member: memberIndex };

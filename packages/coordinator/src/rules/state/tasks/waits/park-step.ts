@@ -178,7 +178,8 @@ export function resumeStep(
   const address = { task: id, step, member: memberIndex };
   const newResults = readUndeliveredResults(app.tx, address, member);
   if (isKept(member)) {
-    if (newResults.length > 0 || mustRepeatCall) resumeTask(app, replaceMember(task, readyMember), picks);
+    if (newResults.length > 0 || mustRepeatCall)
+      resumeTask(app, replaceMember(task, readyMember), picks);
     return;
   }
   const awaitsSubagents = hasOpenCalls(app.tx, address);
@@ -191,6 +192,8 @@ export function resumeStep(
   const delayMs =
     REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, address).count / EFFECTS_PER_DELAY);
   const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
-  const next: Member = resumesAtOnce ? readyMember : { ...readyMember, awaits: true, retryAt: replayAt };
+  const next: Member = resumesAtOnce
+    ? readyMember
+    : { ...readyMember, awaits: true, retryAt: replayAt };
   resumeTask(app, replaceMember(task, next), picks);
 }
