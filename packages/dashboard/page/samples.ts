@@ -15,17 +15,18 @@ interface Timed {
 }
 
 /**
- * Merges the `known` samples, oldest first, with those that another coordinator has `told`. For the
- * time before that coordinator's start, the known samples are more complete, so they are kept. The
- * seconds of two coordinators start at different moments, so overlapping samples would count twice.
+ * Merges the page's `known` samples with those `received` from another coordinator, oldest first.
+ * That coordinator's samples from before its start are `restored` and lack most figures, so known
+ * samples are preferred to them. The seconds of two coordinators start at different moments, so
+ * overlapping samples are dropped, or they would count twice.
  */
-export function joined<T extends Timed>(known: readonly T[], told: readonly T[]): readonly T[] {
-  const begin = (samples: readonly T[]): number =>
+export function joined<T extends Timed>(known: readonly T[], received: readonly T[]): readonly T[] {
+  const getStartMs = (samples: readonly T[]): number =>
     (samples[0]?.at ?? Number.POSITIVE_INFINITY) - SAMPLE_MS;
-  const seen = told.filter(({ restored }) => restored !== true);
-  const kept = known.filter(({ at }) => at <= begin(seen));
-  const restored = told.filter((sample) => sample.restored === true && sample.at <= begin(kept));
-  return [...restored, ...kept, ...seen].slice(-SAMPLES_KEPT);
+  const liveSamples = received.filter(({ restored }) => restored !== true);
+  const olderKnown = known.filter(({ at }) => at <= getStartMs(liveSamples));
+  const restored = received.filter((sample) => sample.restored === true && sample.at <= getStartMs(olderKnown));
+  return [...restored, ...olderKnown, ...liveSamples].slice(-SAMPLES_KEPT);
 }
 
 /**

@@ -4,9 +4,8 @@
  */
 
 /**
- * - "stop": the task was cancelled, so the answer will not start again.
- * - "restart": another start will write the answer, after an outage or on another worker.
- * - "failure": the answer has failed or timed out.
+ * With "stop", the user has cancelled the task, so it will not run again. With "restart", the step
+ * will run again, after an outage or on another worker. With "failure", it has failed or timed out.
  */
 export type EndCause = "stop" | "restart" | "failure";
 
@@ -54,14 +53,18 @@ export class AnswerEnd {
   }
 
   /**
-   * Makes a call that Stop does not end. A cancelled task records nothing more, so after Stop
-   * `unrecorded` takes over. It must wait for the call if `recorded` has already begun it.
+   * Makes a call that may finish in the grace period after Stop. A cancelled task can't write to
+   * its journal, so Stop switches from the first callback to the second.
+   * @param recorded makes the call through the journal
+   * @param unrecorded makes it directly. If `recorded` has already begun the call, it must await
+   * that one instead
    */
   async finishDespiteStop<T>(recorded: () => Promise<T>, unrecorded: () => Promise<T>): Promise<T> {
     if (this.allowsUnrecordedCalls()) {
       return unrecorded();
     }
     try {
+      // The wrapper tells a result of undefined from the start of the grace period.
       const call = recorded().then((value) => ({ value }));
       const result = await Promise.race([call, this.graceBegan.promise]);
       if (result !== undefined) {

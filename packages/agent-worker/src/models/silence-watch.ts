@@ -20,6 +20,7 @@ export interface SilenceLimits {
 }
 
 export class SilenceWatch implements WatchedRequest {
+  /** When the request began or last received data, by `clock.ownMs`, which excludes pauses. */
   heardAtMs: number;
   /** Set once the request is cut off. */
   failure: Failure | undefined;
@@ -67,6 +68,10 @@ export class SilenceWatch implements WatchedRequest {
     if (isText && this.limits.limitsPausesInText) this.setTimer("did not go on");
   }
 
+  /**
+   * Called at the step's timeout. Aborts the request with a retryable model error, or returns false
+   * if the step should time out instead.
+   */
   cutAtTimeout(): boolean {
     if (!this.hasText && !this.limits.mayWait) return false;
     this.cut(

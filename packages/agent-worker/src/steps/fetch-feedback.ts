@@ -9,6 +9,8 @@ export async function fetchFeedback(
   query: LessonQuery,
 ): Promise<readonly NearLessons[] | undefined> {
   if (query.vector.length > limits.LESSON_DIM_MAX) return undefined;
+  // `readMemory` carries several kinds of query. Its paging fields `before` and `most` are
+  // required, but a feedback query needs neither.
   const reply = await reader.ask({ kind: "readMemory", task, before: 0, most: 0, lessons: query });
   return reply.kind === "memory" ? reply.lessons : undefined;
 }

@@ -1,6 +1,10 @@
 /**
  * Reads a backup file in one pass and checks every part against its SHA-256. Callers may take the
  * parts as they come, but must not use them until the whole file has been read without an error.
+ *
+ * The file is a tar archive, and its entries are the parts. The state is either one entry, or
+ * several entries of records, called slices. A chunk is a content-addressed blob, named by its
+ * SHA-256. A piece is one buffer of bytes read from a part.
  */
 import { createHash } from "node:crypto";
 import { createReadStream, statSync } from "node:fs";
@@ -52,15 +56,15 @@ export async function readBackup(
       reading.progress?.(bytesRead, size);
     }),
   ) as ReadableStream<Uint8Array>;
-  const check = new Check(file, reading);
+  const verifier = new Check(file, reading);
   const entries = bytes.pipeThrough(createTarDecoder({ strict: true })).getReader();
   try {
     for (;;) {
       const { done, value } = await entries.read().catch((cause: unknown) => {
-        throw unreadable(file, check.begun, cause);
+        throw unreadable(file, verifier.begun, cause);
       });
-      if (done) return check.end();
-      await check.entry(value);
+      if (done) return verifier.end();
+      await verifier.entry(value);
     }
   } catch (error) {
     await entries.cancel(error).catch(() => undefined);

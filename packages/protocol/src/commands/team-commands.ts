@@ -1,4 +1,7 @@
-/** The commands about the team and its workers. */
+/**
+ * The log commands that register a team's versions and its workers. A manifest is the team's
+ * declaration as data. The schema `token` is a short identifier, and `who` names the operator.
+ */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
@@ -63,6 +66,7 @@ export interface StageTeam extends Shape<typeof stageTeam> {}
 export const registerWorker = z.object({
   type: z.literal("RegisterWorker"),
   worker: token,
+  /** Identifies one run of the worker's process. */
   bootId: token,
   digest,
   pid: whole,
@@ -86,7 +90,9 @@ export interface DrainWorker extends Shape<typeof drainWorker> {}
 export const workerLost = z.object({
   type: z.literal("WorkerLost"),
   worker: token,
+  /** The fencing token of the registration that has ended. */
   token: whole,
+  /** `silent`: its heartbeats have stopped. `left`: it has shut down. */
   reason: z.enum(["silent", "left"]),
 });
 export interface WorkerLost extends Shape<typeof workerLost> {}

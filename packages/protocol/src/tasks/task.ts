@@ -1,6 +1,9 @@
 /**
  * The schemas of the values that commands and messages use to describe tasks, steps and routing
  * decisions: required skills, ensembles, facts, assignments, errors and hand-offs.
+ *
+ * The schema `token` is a short identifier, and `whole` a non-negative integer. Fields such as
+ * `tokensIn` and `factTokens` count a language model's tokens.
  */
 import { z } from "zod";
 import * as limits from "../limits.ts";
@@ -93,8 +96,10 @@ export const storedObservationSchema = observationSchema.extend({
 const scoreParts = z.object({
   time: finite,
   cost: finite,
+  /** How well the message's text fits the agent. */
   affinity: finite,
   quality: finite,
+  /** The bonus for the agent that answered last in the conversation. */
   incumbent: finite,
 });
 
@@ -105,7 +110,10 @@ const routing = z.object({
   runnerUp: name.nullable(),
   /** Best first. */
   candidates: list(candidate, 8),
-  /** If a text has chosen a job: its agents, as the matrix scores them. */
+  /**
+   * Set if the text was routed to a job: a kind of work, such as billing, that several
+   * interchangeable agents can do. These are its agents, scored by the capability matrix.
+   */
   jobCandidates: optional(list(candidate, 8)),
   reason: z.enum(ALL_ROUTE_REASONS),
   /**
@@ -117,8 +125,8 @@ const routing = z.object({
   /** Set if the text says little (leader/router/short-messages.ts). */
   textKind: optional(z.enum(["greeting", "vague", "reply"])),
   /**
-   * Set if a rule of the team has decided. `entry`: the agent or its skill is the team's entry.
-   * `keeps`: the agent answered last, and keeps the conversation.
+   * Set if a rule of the team has decided. `entry`: the team names this agent, or its skill, as the
+   * default recipient of messages. `keeps`: the agent answered last, and keeps the conversation.
    */
   rule: optional(z.enum(["entry", "keeps"])),
   /**
@@ -136,12 +144,14 @@ export const pickSchema = z.object({
   member: whole.max(limits.ENSEMBLE_MAX),
   agent: token,
   worker: token,
+  /** The fencing token of the worker's registration. */
   workerToken: whole,
   requires: requirementsSchema,
   routing,
   /**
-   * Clipped log-odds × 1024, only for ensembles. The leader computes this, because the code that
-   * applies the log must not use a logarithm.
+   * How much this member's answer counts in an ensemble's weighted vote: the log-odds of the
+   * agent's quality, clipped to [0, 3], times 1024. The leader computes it, because applying the
+   * log must be deterministic, and logarithms may differ between machines.
    */
   voteWeight: optional(whole),
   /** Run the step on a thread of its own, because its last thread died with several steps. */
@@ -185,7 +195,7 @@ export const nextSchema = z.discriminatedUnion("kind", [
     kind: z.literal("handoff"),
     to: optional(name),
     requires: optional(requirementsSchema),
-    /** The number of the step's note that has the next agent's input. */
+    /** The number of the record in this step's effect journal that has the next agent's input. */
     inputEffect: optional(whole),
   }),
 ]);

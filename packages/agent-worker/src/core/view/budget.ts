@@ -4,10 +4,14 @@ import { limits } from "@triad/protocol";
 export interface Budget {
   readonly factTokens: number;
   readonly textTokens: number;
-  /** For the text that was handed on. Other text gets what is then left of `textTokens`. */
+  /**
+   * For what earlier agents of this task wrote before their hand-offs. Other text gets what is then
+   * left of `textTokens`.
+   */
   readonly handedOnTokens: number;
 }
 
+// The shares are separate limits, as fractions of the whole prompt. They need not add up to 1.
 const TEXT_SHARE = 1 / 4;
 const TEXT_TOKENS_MAX = 8_192;
 const FACT_SHARE = 1 / 8;
@@ -37,9 +41,9 @@ export function fillBudget(
   tokens: number,
   needed: { readonly rest: number; readonly facts: number },
 ): Budget {
-  const least = budgetOf(tokens);
-  const room = Math.floor((tokens - needed.rest) * FILLED_SHARE);
-  const factTokens = Math.max(least.factTokens, Math.floor(room / 2));
-  const textTokens = Math.max(least.textTokens, room - Math.min(needed.facts, factTokens));
-  return { factTokens, textTokens, handedOnTokens: Math.max(least.handedOnTokens, textTokens) };
+  const minimum = budgetOf(tokens);
+  const availableTokens = Math.floor((tokens - needed.rest) * FILLED_SHARE);
+  const factTokens = Math.max(minimum.factTokens, Math.floor(availableTokens / 2));
+  const textTokens = Math.max(minimum.textTokens, availableTokens - Math.min(needed.facts, factTokens));
+  return { factTokens, textTokens, handedOnTokens: Math.max(minimum.handedOnTokens, textTokens) };
 }

@@ -5,20 +5,21 @@
 import type { DispatchItem } from "@triad/protocol";
 
 export class DispatchParts {
-  private begun: { readonly key: string; readonly bodies: Uint8Array[]; bytes: number } | undefined;
+  private partialDispatch: { readonly key: string; readonly bodies: Uint8Array[]; bytes: number } | undefined;
 
   /** Returns the dispatch once it is whole. */
   add(term: number, item: DispatchItem): DispatchItem | undefined {
     if (item.part === undefined) return item;
     const { part, body, ...head } = item;
+    // `no` numbers the dispatches to this worker, from 1 in each Raft term.
     const key = `${term} ${head.no}`;
-    if (part.offset === 0) this.begun = { key, bodies: [], bytes: 0 };
-    const { begun } = this;
+    if (part.offset === 0) this.partialDispatch = { key, bodies: [], bytes: 0 };
+    const { partialDispatch: begun } = this;
     if (begun?.key !== key || begun.bytes !== part.offset) return undefined;
     begun.bodies.push(body);
     begun.bytes += body.length;
     if (begun.bytes < part.total) return undefined;
-    this.begun = undefined;
+    this.partialDispatch = undefined;
     return { ...head, body: Buffer.concat(begun.bodies) };
   }
 }

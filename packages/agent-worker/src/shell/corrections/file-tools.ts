@@ -18,6 +18,10 @@ const correctTarget: Correction = async (args, run) => {
   return run.runOriginal(args);
 };
 
+/**
+ * The `cp` of just-bash has neither `-a` nor `-f`. So `-a` becomes `-rp`, and `-f` becomes `-p`
+ * (preserve) as a placeholder, because removing the letter could leave a bare `-`.
+ */
 const correctCp: Correction = (args, run) =>
   correctTarget(
     args.map((arg) => (/^-[a-zA-Z]+$/.test(arg) ? arg.replace("a", "rp").replace("f", "p") : arg)),

@@ -1,6 +1,7 @@
 /**
- * The part of a turn that an agent with instructions needs: its system message, its history, and
- * its rounds.
+ * Provides the system message and the history for an agent with `instructions`. Such an agent runs
+ * either its own step code, or the built-in agent loop (`instructed: "rounds"`), in which each step
+ * is one round: a model call and the tool calls that it requests.
  */
 import { type Dispatch, type TranscriptEvent, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
@@ -34,24 +35,25 @@ export interface TurnLoopPorts {
   answered(): readonly TranscriptEvent[];
 }
 
-/** How many tokens of a conversation without a summary the loop reads, and then summarizes. */
+/** How many tokens of unsummarized history the built-in loop reads, and then summarizes. */
 const UNSUMMARIZED_TOKENS_MAX = 400_000;
 const CHOICE = z.object({ answer: z.string(), why: z.string() });
 
 export class TurnLoop {
   private readonly ports: TurnLoopPorts;
   /**
-   * Loaded in advance for a step with its own code, and for a member of an ensemble. The loop
-   * itself reads both only when it calls the model, so never in a replay.
+   * Set by `gather` for a step with its own code, and for a member of an ensemble. It stays
+   * undefined in an ordinary step of the built-in loop, which loads both only when it calls the
+   * model, and so never in a replay.
    */
-  private gathered: { readonly instructions: string; readonly history: History } | undefined;
+  private preloaded: { readonly instructions: string; readonly history: History } | undefined;
 
   constructor(ports: TurnLoopPorts) {
     this.ports = ports;
   }
 
   get instructions(): string {
-    return this.gathered?.instructions ?? "";
+    return this.preloaded?.instructions ?? "";
   }
 
   /** Preloads the instructions and the history. Returns undefined if nothing has to be loaded. */
@@ -63,21 +65,21 @@ export class TurnLoop {
       dependencies.memory.histories.load(dispatch, getContextTokens(definition)),
     ]);
     return loading.then(([instructions, history]) => {
-      this.gathered = { instructions, history };
+      this.preloaded = { instructions, history };
     });
   }
 
   /**
-   * Returns the history as messages. Undefined in a step of the loop, which has not gathered it.
+   * Returns the preloaded history as messages, or undefined if the step preloads none.
    * @param tools the tools that the model will be given
    */
   messages(
     tools: Readonly<Record<string, unknown>> = this.ports.definition.tools ?? {},
   ): ModelMessage[] | undefined {
     const { dispatch, definition, answered } = this.ports;
-    if (this.gathered === undefined) return undefined;
+    if (this.preloaded === undefined) return undefined;
     checkMessageFits(dispatch, definition);
-    const { instructions, history } = this.gathered;
+    const { instructions, history } = this.preloaded;
     const entries = [
       ...history.entries,
       ...answered().map((event) => createEntry(event, event.text)),
@@ -91,20 +93,24 @@ export class TurnLoop {
       definition.fallbacks === undefined && definition.model !== undefined
         ? getModelLabel(definition.model)
         : undefined;
-    // A member of an ensemble in the style of release 0.5.0 gets every round as if another model
-    // had written it. But a start that an earlier release has recorded must send what it sent then.
-    const isMember =
+    // An agent of the built-in loop gets here only as a member of an ensemble. It uses the current
+    // message format, unless an older release has begun this step, which shows in a recorded effect
+    // without a `kind`. A replay must then send the same messages as that release.
+    const usesCurrentFormat =
       definition.instructed === "rounds" &&
       [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(
         ({ kind }) => kind !== undefined,
       );
-    if (isMember)
+    if (usesCurrentFormat)
       return selectNewestMessages(
         { ...history, entries },
         dispatch,
+        // No model is named, so every round is rendered as if another model had written it.
         undefined,
         Math.max(historyTokensMax, 1),
       ) as ModelMessage[];
+    // The legacy format. Steps with their own code always use it, because the messages identify
+    // their recorded model calls.
     return buildStepMessages(
       { ...history, entries },
       createReader(dispatch, model, tools, Math.max(historyTokensMax, 1)),
@@ -113,7 +119,7 @@ export class TurnLoop {
 
   /** The options of `turn.generate`, with the instructions and the history where they name none. */
   withDefaults(options: GenerateOptions): GenerateOptions {
-    if (this.gathered === undefined) return options;
+    if (this.preloaded === undefined) return options;
     const hasPrompt = options.prompt !== undefined || options.messages !== undefined;
     return {
       system: this.instructions,
@@ -142,7 +148,7 @@ export class TurnLoop {
         return history;
       },
     };
-    const { gathered } = this;
+    const { preloaded: gathered } = this;
     if (!dispatch.ensemble || gathered === undefined) return runAgentStep(context);
 
     const { joins } = dispatch;
@@ -159,6 +165,7 @@ export class TurnLoop {
 
   private async readInstructions(): Promise<string> {
     const { turn, definition, dispatch } = this.ports;
+    // `staffTry` is an operator's trial run of an earlier step, possibly with other instructions.
     const instructions = dispatch.staffTry?.instructions ?? definition.instructions;
     const text =
       typeof instructions === "function"

@@ -69,7 +69,11 @@ export const SUBMIT_RULE: Rule = {
     },
   },
 };
-/** The rule of `parseStart`. */
+/**
+ * The forms of a start time that `parseStart` reads, in this order: a timestamp
+ * ("2027-01-05T09:00Z"), a delay ("2h"), and a day with a time and zone ("tomorrow at 9:00
+ * Europe/Berlin").
+ */
 export const START_RULE: Rule = {
   pattern: [
     "^\\d{4}-\\d\\d-\\d\\d[Tt]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?(?:[Zz]|[+\\-]\\d\\d:\\d\\d)$",

@@ -4,17 +4,17 @@
  */
 import type { AppliedEntry } from "../../leader/replica.ts";
 
-const collected = new WeakMap<AppliedEntry, ReadonlySet<string>>();
+const tasksByEntry = new WeakMap<AppliedEntry, ReadonlySet<string>>();
 
-export function tasksOf(notice: AppliedEntry): ReadonlySet<string> {
-  let tasks = collected.get(notice);
+export function tasksOf(entry: AppliedEntry): ReadonlySet<string> {
+  let tasks = tasksByEntry.get(entry);
   if (tasks === undefined) {
     tasks = new Set(
-      notice.events.flatMap((event) =>
+      entry.events.flatMap((event) =>
         "task" in event && event.task !== undefined ? [event.task] : [],
       ),
     );
-    collected.set(notice, tasks);
+    tasksByEntry.set(entry, tasks);
   }
   return tasks;
 }

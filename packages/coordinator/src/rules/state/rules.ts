@@ -43,6 +43,7 @@ export const rules: Rules = {
   applyEntry,
   rehearse(state, command, at, sha256) {
     const tx = new Transaction(state);
+    // `true` is `isDryRun`, which skips the work that routing does not need.
     return { ...applyCommand(tx, command, at, sha256, true), after: tx };
   },
   isCheckpointDue,

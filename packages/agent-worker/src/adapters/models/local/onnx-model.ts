@@ -119,6 +119,7 @@ async function load(
     ]!;
     const sum = new Float32Array(dims.at(-1)!);
     for (let i = 0; i < data.length; i++) sum[i % sum.length]! += data[i]!;
+    // `resize` normalizes to unit length, so the sum gives the same vector as the mean.
     return { vector: resize(sum), tokens: ids.length };
   };
 }

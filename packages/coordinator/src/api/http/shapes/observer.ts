@@ -118,6 +118,7 @@ export const askedView = z.object({
   askedAt: time,
   endedAt: optional(time),
 });
+/** A period in which a step slept, or waited for a task that it had called. */
 export const awayView = z.object({
   ...effectOf,
   startedAt: time,
@@ -144,6 +145,8 @@ export const taskTimelineView = z.object({
     "The files that its agents have made for the answer.",
   ),
   steps: z.array(stepBarView),
+  // Consecutive model rounds of one agent are shown as one "joined" step. It has the assignment of
+  // its first round, and the step number of its last.
   starts: z
     .array(startView)
     .describe(
@@ -254,6 +257,7 @@ export const openStepView = z
     next: optional(whole).describe("If there are more effects: the `after` of the next page."),
     failedAttempts: z.array(attemptView),
     waitingFor: optional(z.array(waitingView)),
+    // Why the task waits, and when it continues or ends by itself.
     ...goesOnView.shape,
     error: optional(taskError),
   })

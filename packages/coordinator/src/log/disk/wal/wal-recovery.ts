@@ -48,7 +48,10 @@ export const END_OF_EMPTY_LOG: LogEnd = {
 
 export interface RecoveredLog {
   readonly segments: readonly number[];
-  /** Files before this number may be removed, because the log says that it was cut there. */
+  /**
+   * Files before this number may be removed: a `cut` record says that the log's prefix was
+   * truncated there.
+   */
   readonly firstKept: number;
   readonly end: LogEnd;
   /**
@@ -99,7 +102,7 @@ class Recovery {
   readonly #visit: RecordVisitor;
   end: LogEnd = END_OF_EMPTY_LOG;
   firstKept: number = SEGMENT_NUMBER_FIRST;
-  /** The log was cut, so the number of its first batch is unknown. */
+  /** The log's prefix was truncated, so the number of its first batch is unknown. */
   #acceptsAnyBatchNumber = false;
   /** The first place where the chain broke since the last accepted batch. Shown to the operator. */
   #chainBreak: ChainBreak | undefined;
@@ -234,6 +237,7 @@ class Recovery {
         ? decodeRecord(bytes, offset)
         : undefined;
       if (decoded?.kind !== "record") {
+        // Records begin at multiples of 8 bytes, so this is the next possible start.
         offset += 8;
         continue;
       }

@@ -1,13 +1,16 @@
 /**
- * Adds warnings about earlier calls to an approval, such as "this refund was already made". It
- * covers all versions of the chat. leader/questions/waiting-view.ts turns the warnings into text.
+ * Adds warnings about earlier calls to an approval, such as "this refund was already made". Editing
+ * or regenerating a message branches a chat, but undoes no refund, so the calls of all branches
+ * count. leader/questions/waiting-view.ts turns the warnings into text.
  *
- * - W1: The approval shows the equal calls that stand (have happened or still may, and are not
- *   undone), and this user's recent calls of the tool whatever their arguments. That includes calls
- *   that run while the approval is open.
- * - W2: The approval says whether the call will have the idempotency key of an earlier one.
- * - W3: If a person had edited that earlier call, the approval proposes the edited arguments. The
- *   model may ask for 650 euros again, but the key belongs to the 65 that were approved.
+ * W1: The approval shows `earlierCalls`: those with the same tool and input that have happened or
+ * still may, and are not undone (`isStanding` tests this). It also shows this user's `recent` calls
+ * of the tool, whatever their arguments. Both include calls that run while the approval is open.
+ *
+ * W2: The approval says whether the call will have the idempotency key of an earlier one.
+ *
+ * W3: If a person had edited that earlier call, the approval proposes the edited arguments. The
+ * model may ask for 650 euros again, but the key belongs to the 65 that were approved.
  */
 import { approvedCall, calledName, kindOf } from "@triad/protocol";
 import { writeApprovalQuestion } from "@triad/protocol/internal";
@@ -42,22 +45,22 @@ const CALLS_SHOWN = 5;
 const SHOWN_LENGTH_MAX = 200;
 
 /** The names of the lists. Open approvals are listed by their digest, and by their tool. */
-const getToolList = (tool: string): string => `tool ${encodeURIComponent(tool.toWellFormed())}`;
-const getApprovalList = (calls: string): string => `asked ${calls}`;
+const getToolListName = (tool: string): string => `tool ${encodeURIComponent(tool.toWellFormed())}`;
+const getApprovalListName = (callListName: string): string => `asked ${callListName}`;
 
-/** The list of the call's tool, if that may need an approval. */
-function findToolList(effect: EffectRecord): string | undefined {
+/** Returns the name of the list of this tool's calls, if the tool may need an approval. */
+function findToolListName(effect: EffectRecord): string | undefined {
   const { inTool, equality } = effect;
-  if (inTool?.digest !== undefined) return getToolList(inTool.name);
-  return equality?.mayNeedApproval && getToolList(calledName(effect));
+  if (inTool?.digest !== undefined) return getToolListName(inTool.name);
+  return equality?.mayNeedApproval && getToolListName(calledName(effect));
 }
 
 export function indexCallOfTool(app: Application, newCall: PlacedEffect): void {
-  const list = findToolList(newCall.effect);
-  if (list === undefined) return;
+  const listName = findToolListName(newCall.effect);
+  if (listName === undefined) return;
   const root = findRootTask(app.tx, newCall.task);
-  const others = readList(app.tx, root, list).filter((one) => !isSameToolCall(one, newCall));
-  writeList(app, root, list, [...others, newCall]);
+  const others = readList(app.tx, root, listName).filter((one) => !isSameToolCall(one, newCall));
+  writeList(app, root, listName, [...others, newCall]);
 }
 
 /**
@@ -72,17 +75,18 @@ export function indexApproval(
 ): EffectRecord {
   const { tx } = app;
   const root = findRootTask(tx, newApproval.task);
-  const addToIndex = (list: string): readonly PlacedEffect[] => {
-    const otherApprovals = readOpenApprovals(tx, root, list).filter(
+  const addToIndex = (listName: string): readonly PlacedEffect[] => {
+    const otherApprovals = readOpenApprovals(tx, root, listName).filter(
       (one) => !isSameEffect(one, newApproval),
     );
-    writeList(app, root, getApprovalList(list), [...otherApprovals, newApproval]);
+    writeList(app, root, getApprovalListName(listName), [...otherApprovals, newApproval]);
     return otherApprovals;
   };
-  addToIndex(getToolList(approvedCall(newApproval.effect)?.name ?? ""));
+  addToIndex(getToolListName(approvedCall(newApproval.effect)?.name ?? ""));
   const isAskedTwice = addToIndex(digest).some(({ task }) => task.id !== newApproval.task.id);
   const keyHolder = findKeyHolder(tx, newApproval, readEqualCallsOfChat(tx, root, digest));
-  // The approval of another try of the same call has no `toolCall`, and its arguments are fixed.
+  // `toolCall` is the model's id for the call. An approval without it asks whether to retry a call
+  // that has already run, so its arguments can't change.
   const isNewCall = newApproval.effect.toolCall !== undefined;
   const effect = isNewCall
     ? proposeEdit(newApproval.effect, keyHolder?.effect.edit)
@@ -126,27 +130,30 @@ export function applyProposedEdit(approval: EffectRecord, answer: string): strin
 function readOpenApprovals(
   tx: StateReader,
   root: TaskRecord,
-  list: string,
+  listName: string,
   conversation?: string,
 ): readonly PlacedEffect[] {
-  return readList(tx, root, getApprovalList(list), conversation).filter(
+  return readList(tx, root, getApprovalListName(listName), conversation).filter(
     ({ task, place, effect }) => effect.state === "asked" && task.step?.n === place.step,
   );
 }
 
-/** Call this when a call begins, ends, is undone or loses its key (W1). */
+/**
+ * Refreshes the warnings (W1). Call this when a call begins, ends or is undone, or when its
+ * idempotency key may no longer be reused.
+ */
 export function updateOpenApprovals(
   app: Application,
   task: TaskRecord,
   changedEffect: EffectRecord,
 ): void {
   const { tx } = app;
-  const lists = [...listDigests(changedEffect), findToolList(changedEffect) ?? []].flat();
-  if (lists.length === 0) return;
+  const listNames = [...listDigests(changedEffect), findToolListName(changedEffect) ?? []].flat();
+  if (listNames.length === 0) return;
   const root = findRootTask(tx, task);
   for (const conversation of listRelatedConversations(tx, root))
-    for (const openApproval of lists.flatMap((list) =>
-      readOpenApprovals(tx, root, list, conversation),
+    for (const openApproval of listNames.flatMap((listName) =>
+      readOpenApprovals(tx, root, listName, conversation),
     ))
       putEffect(app, {
         ...openApproval,
@@ -155,9 +162,8 @@ export function updateOpenApprovals(
 }
 
 /**
- * Recomputes an approval's warnings. `earlierCalls` are the calls with the same tool and input that
- * stand, and `recent` the latest calls of the tool. `promisedKeys` are the idempotency keys that
- * the approval has said the new call will reuse.
+ * Recomputes an approval's warnings (W1, W2). `promisedKeys` are the idempotency keys that the
+ * approval has said the new call will reuse.
  */
 function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEffect): EffectRecord {
   const { tx } = app;
@@ -174,41 +180,44 @@ function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEff
   );
   const usesPromisedKey = (call: ListedCall): boolean =>
     usesKey(call) && listKeys(app, call).some((key) => promisedKeys?.includes(key));
-  // Predicts which earlier call's idempotency key the approved call will get (W2). The order must
-  // match that of `chooseKey` in idempotency-keys.ts.
+  // Predicts which earlier call's idempotency key the approved call will get (W2). A holder has
+  // failed or has no result, and passes its key on to a repeat. A borrower is another task's call
+  // that has taken over this task's key in that way. The order must match that of `chooseKey` in
+  // idempotency-keys.ts.
   const callWithSameKey =
     findKeyHolder(tx, openApproval, equalCalls) ??
     findKeyBorrower(tx, openApproval, equalCalls) ??
     (promisedKeys && equalCalls.findLast(usesPromisedKey));
-  const callsInEffect = equalCalls.filter(({ state }) => isStanding(state)).slice(-CALLS_SHOWN);
+  const earlierCalls = equalCalls.filter(({ state }) => isStanding(state)).slice(-CALLS_SHOWN);
 
-  const toolList = getToolList(approvedCall(approval)?.name ?? "");
+  const toolListName = getToolListName(approvedCall(approval)?.name ?? "");
   const otherCallsOfTool = listRelatedConversations(tx, root)
-    .flatMap((conversation) => readList(tx, root, toolList, conversation))
+    .flatMap((conversation) => readList(tx, root, toolListName, conversation))
     .filter((one) => !equalCalls.some((call) => isSameToolCall(call, one)))
     .flatMap((one) => readListedCall(tx, one, "tool") ?? []);
   const calls = [...equalCalls, ...otherCallsOfTool]
     .sort(compareStarts)
     .filter((call, i, all) => call === callWithSameKey || i >= all.length - CALLS_SHOWN);
-  // A repeat of a tool with `effect: false` takes over one key after the other.
+  // A tool with `effect: false` has a key for each effect inside it. A repeat takes these over one
+  // at a time, so the keys that were promised before must stay in the list.
   const keys = [
     ...(promisedKeys ?? []),
     ...(callWithSameKey ? listKeys(app, callWithSameKey) : []),
   ];
   if (calls.length === 0) return approval;
 
-  // With older `defaults`, the question keeps its wording and lists no recent calls, unless
-  // something could otherwise be paid twice unnoticed.
+  // `isInQuestion` says whether the question's text lists the recent calls. With older `defaults`
+  // it does so only for a proposed edit, or if something could otherwise be paid twice unnoticed.
   const { listsRecentCalls } = getTaskDefaults(tx, openApproval.task);
   const isRisky = ({ state, effect }: ListedCall): boolean =>
     state === "unknown" || (state === "failed" && effect.writes !== undefined);
   return {
     ...approval,
     ...(keys.length > 0 && { promisedKeys: [...new Set(keys)] }),
-    ...(callsInEffect.length > 0 && { earlierCalls: callsInEffect.map(toEarlierCall) }),
+    ...(earlierCalls.length > 0 && { earlierCalls: earlierCalls.map(toEarlierCall) }),
     recent: {
       calls: calls.map((call) =>
-        toRecentCall(call, call === callWithSameKey, callsInEffect.includes(call)),
+        toRecentCall(call, call === callWithSameKey, earlierCalls.includes(call)),
       ),
       isInQuestion: listsRecentCalls || approval.edit !== undefined || calls.some(isRisky),
     },
@@ -226,7 +235,8 @@ function toEarlierCall({ task, effect, state, call }: ListedCall): EarlierCall {
   if (state === "undoing")
     return { ...earlier, state: effect.state === "done" ? "done" : "unknown", isBeingUndone: true };
   if (state !== "done") return { ...earlier, state: state === "unknown" ? state : "waiting" };
-  // Only the result of a tool is shown, and not that of an effect inside it.
+  // `effect` is the listed record, which may be an effect inside a tool. `call.effect` then stands
+  // for the whole tool call. Only the tool's result is shown.
   const outcome = kindOf(effect) === "tool" ? effect.outcome : call?.effect.outcome;
   const result = outcome?.kind === "returned" ? formatResult(outcome) : "";
   return { ...earlier, state, ...(result && { result: truncateText(result, SHOWN_LENGTH_MAX) }) };
