@@ -124,7 +124,7 @@ export async function useStoredChats(site: ChatSite, checks: Checks): Promise<vo
     () => open(laptop),
   );
   const bob = await Visitor.signIn(site, "Bob", mistakes);
-  await checks.check("Bob gets none of it", () => requireSignIn(bob, laptop));
+  await checks.check("Bob gets none of it", () => keepOut(bob, laptop));
   await checks.check("she approves, and edits a message without losing the facts", () =>
     edit(laptop, phone),
   );
@@ -159,7 +159,7 @@ async function open(ada: Visitor): Promise<void> {
   for (const look of LOOKS.slice(1)) await ada.look("opened", look);
 }
 
-async function requireSignIn(bob: Visitor, { page }: Visitor): Promise<void> {
+async function keepOut(bob: Visitor, { page }: Visitor): Promise<void> {
   const chat = `/api/chat/${new URL(page.url()).hash.slice(1)}`;
   const picture = (await page.locator(".picture").getAttribute("src")) ?? "";
   await bob.page.goto(page.url());

@@ -25,7 +25,9 @@ export function joined<T extends Timed>(known: readonly T[], received: readonly 
     (samples[0]?.at ?? Number.POSITIVE_INFINITY) - SAMPLE_MS;
   const liveSamples = received.filter(({ restored }) => restored !== true);
   const olderKnown = known.filter(({ at }) => at <= getStartMs(liveSamples));
-  const restored = received.filter((sample) => sample.restored === true && sample.at <= getStartMs(olderKnown));
+  const restored = received.filter(
+    (sample) => sample.restored === true && sample.at <= getStartMs(olderKnown),
+  );
   return [...restored, ...olderKnown, ...liveSamples].slice(-SAMPLES_KEPT);
 }
 

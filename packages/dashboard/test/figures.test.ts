@@ -22,13 +22,13 @@ test.each([
 
 test("the dearest tasks of all pages stay, and later pages must beat the last one", () => {
   const filter = { status: [], agent: "", q: "", order: "dearest" } as const;
-  const createDashboard = (first: number): TaskRow[] =>
+  const createPage = (first: number): TaskRow[] =>
     Array.from(
       { length: 100 },
       (_, n) => ({ task: `${first + 2 * n}`, usage: { costUsd: first + 2 * n } }) as TaskRow,
     );
   const { shown } = [0, 1].reduce(
-    (rows, first) => withPage(rows, createDashboard(first), false, [], filter),
+    (rows, first) => withPage(rows, createPage(first), false, [], filter),
     NO_ROWS,
   );
   expect([shown.length, shown[0]?.task, shown.at(-1)?.task]).toEqual([100, "199", "100"]);

@@ -45,7 +45,7 @@ const OTHER_PERCENT = 7;
 const WITH_QUESTION_PERCENT = 25;
 const LEFT_OUT_PERCENT = 30;
 
-const isJournalAddress = (domain: string): domain is PlaceDomain =>
+const isPlace = (domain: string): domain is PlaceDomain =>
   domain === "hotel" || domain === "restaurant" || domain === "attraction";
 
 export class Agenda {
@@ -163,7 +163,7 @@ export class Agenda {
       const wish = this.#settleOn(fickle.slot);
       if (wish) return this.#move("rethink", [wish]);
     }
-    const served = isJournalAddress(domain) ? heard.places[domain].length > 0 : this.#served(heard);
+    const served = isPlace(domain) ? heard.places[domain].length > 0 : this.#served(heard);
     if (served) return this.#offered(heard, random);
     if (heard.asks.size > 0 && !heard.nothing) {
       const move = this.#answer(heard, [...this.#wanted.values()]);
@@ -185,7 +185,7 @@ export class Agenda {
   /** Reacts to an offer: corrects it, refines the search, or accepts it. */
   #offered(heard: Heard, random: Random): Move | undefined {
     const { domain, kind } = this.errand;
-    const offer = isJournalAddress(domain) ? heard.places[domain][0] : undefined;
+    const offer = isPlace(domain) ? heard.places[domain][0] : undefined;
     const wrong = this.#contradicted(offer, heard).filter(({ slot }) => this.#told.has(slot));
     if (wrong.length > 0) {
       if (--this.#patience <= 0) return this.#end();
@@ -262,7 +262,7 @@ export class Agenda {
   /** The chosen place's name, if the team booked another one instead. */
   #bookedElsewhere({ places }: Heard): Wish | undefined {
     const { domain } = this.errand;
-    const named = isJournalAddress(domain) ? places[domain] : [];
+    const named = isPlace(domain) ? places[domain] : [];
     if (this.#taken === undefined || named.length === 0 || named.includes(this.#taken))
       return undefined;
     return { slot: "name", value: this.#taken.name };

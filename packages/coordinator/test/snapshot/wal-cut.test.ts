@@ -228,11 +228,11 @@ describe("a log that restarts after a snapshot", () => {
         },
       );
       for (let step = 0; step < seed % 4; step++) target.queue.step();
-      const hasSystemMessages = told;
+      const wasTold = told;
       target.crash();
       const again = target.open(SMALL);
       const isNew = again.firstIndex() === 501;
-      if (hasSystemMessages) expect(isNew, `seed ${seed}`).toBe(true);
+      if (wasTold) expect(isNew, `seed ${seed}`).toBe(true);
       expect(everything(again), `seed ${seed}`).toEqual(isNew ? range(501, 503, 4) : range(1, 40));
       expect(again.initialState().hardState.term, `seed ${seed}`).toBe(isNew ? 4 : 1);
     }

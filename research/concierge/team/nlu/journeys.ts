@@ -6,7 +6,7 @@
 import type { Facts } from "./frame.ts";
 import { ANY, factText, knownFact } from "./frame.ts";
 import { mentionAt, type Reading } from "./reading.ts";
-import { findOwnFrame, NOUNS_OF, trailOf } from "./references.ts";
+import { NOUNS_OF, placeIn, trailOf } from "./references.ts";
 import { anyFor } from "./slots.ts";
 import { findTimes, type TimeMention } from "./times.ts";
 
@@ -153,7 +153,7 @@ function placeNamed(
   }
   for (const domain of ["hotel", "restaurant", "attraction"] as const) {
     if (!new RegExp(`\\b(?:${NOUNS_OF[domain]})\\b`).test(phrase)) continue;
-    const name = findOwnFrame(facts, domain);
+    const name = placeIn(facts, domain);
     return name === undefined ? undefined : { name, carried: true };
   }
   return undefined;
@@ -164,7 +164,7 @@ function placesOfTrip(facts: Facts): readonly string[] {
   const order = [...new Set([...trailOf(facts), "restaurant", "attraction", "hotel"])];
   return order
     .filter((domain) => domain !== "taxi" && domain !== "train")
-    .flatMap((domain) => findOwnFrame(facts, domain) ?? []);
+    .flatMap((domain) => placeIn(facts, domain) ?? []);
 }
 
 const TAXI_FROM =
@@ -237,7 +237,7 @@ function bookedTime(journey: Journey, masked: string, facts: Facts): void {
   const toTheTable =
     timed === undefined &&
     journey.destination !== undefined &&
-    journey.destination === findOwnFrame(facts, "restaurant");
+    journey.destination === placeIn(facts, "restaurant");
   if (booked === undefined || !(BOOKED_TIME.test(masked) || toTheTable)) return;
   journey.arriveBy = booked;
   journey.carried.push("arriveBy");

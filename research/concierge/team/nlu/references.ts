@@ -34,7 +34,7 @@ export function trailOf(facts: Facts): readonly Domain[] {
 /**
  * The place that a domain is about: the last one named or offered there, else the user's choice.
  */
-export function findOwnFrame(facts: Facts, domain: string): string | undefined {
+export function placeIn(facts: Facts, domain: string): string | undefined {
   return knownFact(facts, `${domain}.offered`) ?? knownFact(facts, `${domain}.name`);
 }
 
@@ -45,7 +45,7 @@ export function valueIn(
   domain: string,
   slot: string,
 ): string | undefined {
-  const place = findOwnFrame(facts, domain);
+  const place = placeIn(facts, domain);
   const ofPlace =
     place === undefined ? undefined : reading.ontology.venues.get(place)?.fields[slot];
   return knownFact(facts, `${domain}.${slot}`) ?? ofPlace;

@@ -44,6 +44,9 @@ export function fillBudget(
   const minimum = budgetOf(tokens);
   const availableTokens = Math.floor((tokens - needed.rest) * FILLED_SHARE);
   const factTokens = Math.max(minimum.factTokens, Math.floor(availableTokens / 2));
-  const textTokens = Math.max(minimum.textTokens, availableTokens - Math.min(needed.facts, factTokens));
+  const textTokens = Math.max(
+    minimum.textTokens,
+    availableTokens - Math.min(needed.facts, factTokens),
+  );
   return { factTokens, textTokens, handedOnTokens: Math.max(minimum.handedOnTokens, textTokens) };
 }

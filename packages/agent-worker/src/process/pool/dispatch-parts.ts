@@ -5,7 +5,9 @@
 import type { DispatchItem } from "@triad/protocol";
 
 export class DispatchParts {
-  private partialDispatch: { readonly key: string; readonly bodies: Uint8Array[]; bytes: number } | undefined;
+  private partialDispatch:
+    | { readonly key: string; readonly bodies: Uint8Array[]; bytes: number }
+    | undefined;
 
   /** Returns the dispatch once it is whole. */
   add(term: number, item: DispatchItem): DispatchItem | undefined {
