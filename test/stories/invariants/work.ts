@@ -39,12 +39,14 @@ function checkSecondOrders(
 ): void {
   for (const { call: first, tries, receipt, isConfirmedByHand } of world.bank.ledger) {
     if (isConfirmedByHand) continue;
-    for (const { call } of tries.filter((one) => one.call.order !== first.order)) {
+    for (const { call, at } of tries.filter((one) => one.call.order !== first.order)) {
       if (story.hasOwnLoop && isRegenerated(world.model, first, call)) continue;
       const result = results.get(call) ?? "";
-      // A chat agent gets each result as it is, so the error of the first call must say it.
-      const told = story.hasOwnLoop ? (results.get(first) ?? "") : result;
-      if (result.includes(receipt) && !tellsOfSharedKey(told)) {
+      // A chat agent gets each result as it is, so the error of an earlier call must say it. The
+      // model may never read the first error, if an approval in the same round has ended its loop.
+      const earlier = tries.filter((one) => one.at < at).map((one) => results.get(one.call) ?? "");
+      const texts = story.hasOwnLoop ? earlier : [result];
+      if (result.includes(receipt) && !texts.some(tellsOfSharedKey)) {
         trace.fail("work/second-order-swallowed", `${call.id} reads ${result.slice(0, 200)}`);
       }
     }
