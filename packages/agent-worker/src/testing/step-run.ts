@@ -33,7 +33,10 @@ export type EffectMock = (input: unknown, key: string, tool?: ToolContext) => un
 export interface MockOptions {
   /** The variant of all agents that have it. Default: the prompt as written. */
   readonly variant?: string;
-  /** Scripted answers, or `recordedAnswers` with a file. */
+  /**
+   * Scripted answers, or `recordedAnswers` with a file. Default: the agent's model object. A model
+   * that is given by its name is rejected.
+   */
   readonly model?: ModelScript | RecordedAnswers;
   /**
    * Functions to run instead of the step's own, by the name of the effect: that of a `turn.effect`,
@@ -43,7 +46,8 @@ export interface MockOptions {
   readonly effects?: Readonly<Record<string, EffectMock>>;
   /**
    * Answers of subagents, by name or A2A address, or `*` for any. Either a text or a function
-   * of the input.
+   * of the input. Default: `testConversation` runs the team's own agent, and in `runStep` the call
+   * fails.
    */
   readonly calls?: Readonly<Record<string, string | ((input: string) => string)>>;
   /**

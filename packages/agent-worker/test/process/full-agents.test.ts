@@ -39,7 +39,7 @@ test.each([
     }
     expect(said).toEqual(
       Array.from({ length: warnings }, () =>
-        expect.stringMatching(/"clerk".*`concurrency`.*`instructions`.*docs\/agents\/agents\.md/),
+        expect.stringMatching(/"clerk".*`concurrency`.*`instructions`.*hand-written-steps\.md/),
       ),
     );
   },
