@@ -353,3 +353,9 @@ describe("the answer to a question", () => {
     );
   });
 });
+
+it("shows a chat tool's chunks beside its result only if asked to", () => {
+  const recorded = { output: { found: 1 }, "triad:chunks": [] };
+  expect(shownValue(JSON.stringify(recorded))).toEqual({ found: 1 });
+  expect(shownValue(JSON.stringify(recorded), true)).toEqual(recorded);
+});

@@ -70,10 +70,11 @@ it("takes the change of a stop of feature level 8 from its question", () => {
   });
 });
 
-it("lists a subagent's question in its own task, and invents none for its caller", () => {
+it("lists a subagent's question in its own task, and marks the entry of its caller", () => {
   const state = createRuns();
   const waits = { event: "waiting", step: 1, member: 0, agent: "bob", effect: 1, at: 1 };
   const find = (task: string): unknown => askedView(state, task, waits as TaskEventRecord);
   expect(find("asking")).toMatchObject({ question: "Pay?" });
-  expect(find("called-150")).toBeUndefined();
+  expect(find("asking")).not.toHaveProperty("isFromSubagent");
+  expect(find("called-150")).toMatchObject({ isFromSubagent: true });
 });

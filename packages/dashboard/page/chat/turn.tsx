@@ -229,7 +229,8 @@ export function Turn({
   // One entry of `steps` may stand for several steps, from `joined.from` to `n`.
   const renderAnsweredQuestions = (n: number, from = n) => {
     const answers = asked.filter(
-      (one) => one.step >= from && one.step <= n && one.endedAt !== undefined,
+      (one) =>
+        !one.isFromSubagent && one.step >= from && one.step <= n && one.endedAt !== undefined,
     );
     return answers.length === 0 ? null : (
       <ul key={`asked ${n}`} class="asked" aria-label="Questions to people">

@@ -133,6 +133,8 @@ export interface AskedView {
   readonly question?: string;
   /** The id of the stop, if the code no longer fits the task. */
   readonly stop?: string;
+  /** The entry is a call of a subagent that has asked. The question is in the subagent's own task. */
+  readonly isFromSubagent?: true;
   /** The answer, or the beginning of it. */
   readonly answer?: Json;
   /** Who answered, by the name that came with the answer. */

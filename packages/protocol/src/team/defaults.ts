@@ -457,11 +457,11 @@ const ROWS = {
   resumesChatWork: defineRow({
     "1.0": [
       true,
-      "a [chat agent](../connect/chat-agents.md) also records the calls inside its tools, and finishes a title and `turn.effect` after Stop. `chats.resume` returns the whole message, and a finished one only with `answerTo`",
+      "a [chat agent](../connect/chat-agents.md) also records the calls inside its tools, and finishes a title and `turn.effect` after Stop. `chats.resume` returns the whole message, and a finished one only with `answerTo`. Steps and exports show only a tool's result",
     ],
     without: [
       false,
-      "a restart repeats all the work of an unfinished tool, Stop ends every call, and `chats.resume` also returns the last finished answer, and starts at the last click",
+      "a restart repeats all the work of an unfinished tool, Stop ends every call, and `chats.resume` also returns the last finished answer, and starts at the last click. If a tool has written chunks, steps and exports show its result as `output` beside them",
     ],
   }),
   keepsRejectedAnswer: defineRow({

@@ -119,7 +119,8 @@ function TaskLine({
   readonly conversation: string;
   readonly task: TaskTimelineView;
 }) {
-  const { asked = [], status, error, calledBy, refusal, steeredBy } = task;
+  const { status, error, calledBy, refusal, steeredBy } = task;
+  const asked = task.asked?.filter((one) => !one.isFromSubagent) ?? [];
   const path = `/v1/tasks/${encodeURIComponent(task.task)}`;
   const failedStep = stepCount(task) + 1;
   return (

@@ -112,6 +112,9 @@ export const askedView = z.object({
   name: z.string(),
   question: optional(z.string()),
   stop: optional(z.string()).describe("The id of the stop, if the code no longer fits the task."),
+  isFromSubagent: optional(z.literal(true)).describe(
+    "The entry is a call of a subagent that has asked. The question is in the subagent's own task.",
+  ),
   answer: optional(json).describe("The answer, or the beginning of it."),
   answeredBy: optional(z.string()).describe("Who answered, by the name that came with the answer."),
   sentBy,

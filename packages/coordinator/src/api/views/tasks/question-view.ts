@@ -23,8 +23,7 @@ export function askedView(
   const { step, member, agent, effect: n, at } = event;
   if (n === undefined) return undefined;
   const effect = history.effect(task, step, member, n);
-  // A caller waits while its subagent does. The question is in the subagent's own task.
-  if (effect === undefined || isSleep(effect) || effect.call !== undefined) return undefined;
+  if (effect === undefined || isSleep(effect)) return undefined;
   const { name, question, by, who, outcome, endedAt } = effect;
   return {
     step,
@@ -34,6 +33,7 @@ export function askedView(
     name,
     askedAt: iso(at),
     ...(question === null ? {} : { question }),
+    ...(effect.call === undefined ? {} : { isFromSubagent: true }),
     ...(effect.stop === undefined ? {} : { stop: effect.stop.group }),
     ...(outcome === null ? {} : formatAnswer(outcome)),
     ...(by === undefined ? {} : { answeredBy: by }),

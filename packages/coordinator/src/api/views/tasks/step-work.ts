@@ -27,6 +27,7 @@ import { listJournalSteps } from "../../../rules/state/store/guardrail-state.ts"
 import type { JournalAddress } from "../../../rules/state/store/journal.ts";
 import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
+import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
 import {
   listCalls,
   readStepState,
@@ -107,6 +108,7 @@ export async function stepWork(
   const budget: PageBudget = { bytes: VALUES_BYTES_MAX, isWhole };
   // If the step or the task is over, a question without an answer is no longer waiting.
   const isOver = step <= task.steps || task.phase === "ended";
+  const keepsChunks = !getTaskDefaults(history, task).resumesChatWork;
   let last = after + limit;
   for (const { effect, member, inCheck, callState } of listed) {
     if (effect.n > last) break;
@@ -115,6 +117,7 @@ export async function stepWork(
       member,
       budget,
       readBody,
+      keepsChunks,
     );
     const request = hasRequests
       ? await requestView(history, task.conversation, effect, readBody)
@@ -255,6 +258,7 @@ async function effectView(
   member: number,
   budget: PageBudget,
   readBody: ReadBody,
+  keepsChunks: boolean,
 ): Promise<EffectView> {
   const { n, name, state, attempt, input, question, answer, by, who, outcome, startedAt, endedAt } =
     effect;
@@ -262,7 +266,7 @@ async function effectView(
   const outcomeFields =
     outcome === null
       ? { ...(effect.error && { error: effect.error }) }
-      : await outcomeView(outcome, budget, readBody);
+      : await outcomeView(outcome, budget, readBody, keepsChunks);
   return {
     n,
     member,
@@ -291,13 +295,14 @@ async function outcomeView(
   outcome: EffectOutcome,
   budget: PageBudget,
   readBody: ReadBody,
+  keepsChunks: boolean,
 ): Promise<Pick<EffectView, "output" | "outputBytes" | "error" | "usage">> {
   if (outcome.kind === "threw") return { error: outcome.error };
   const bytes = outcome.body?.bytes ?? utf8Length(outcome.value);
   if (budget.isWhole) {
     budget.bytes -= bytes;
     const text = outcome.body === undefined ? outcome.value : await readBody(outcome.body);
-    const output = shownValue(text);
+    const output = shownValue(text, keepsChunks);
     return output === undefined ? { output: text } : { output, ...usageOf(output) };
   }
   if (bytes <= Math.min(VALUE_BYTES_MAX, budget.bytes)) {
@@ -306,7 +311,7 @@ async function outcomeView(
       outcome.body === undefined
         ? outcome.value
         : await readBody(outcome.body).catch(() => undefined);
-    const output = text === undefined ? undefined : shownValue(text);
+    const output = text === undefined ? undefined : shownValue(text, keepsChunks);
     if (output !== undefined) return { output, ...usageOf(output) };
   }
   return { output: outcome.body?.head ?? bodyHead(outcome.value), outputBytes: bytes };
