@@ -23,7 +23,7 @@ interface Remedy {
   /** Another status that the rejection may have, besides the usual ones. */
   readonly status?: number;
   /** Returns the same request if it already follows the rule. */
-  mend(params: Options): Options;
+  repair(params: Options): Options;
   /** The remedy is not remembered, because the fault is in this history and not in the model. */
   readonly isOnce?: true;
 }
@@ -53,18 +53,18 @@ const REMEDIES: readonly Remedy[] = [
     says: /\bitems?\b.*(?:not found|expired)/i,
     status: 404,
     isOnce: true,
-    mend: (params) => mapAssistantMessages(params, inlineStoredItems),
+    repair: (params) => mapAssistantMessages(params, inlineStoredItems),
   },
   // The provider rejects the signature of earlier reasoning.
   {
     says: /signature|thinking/i,
     isOnce: true,
-    mend: (params) => (params.prompt.some(findThought) ? withoutThinking(params) : params),
+    repair: (params) => (params.prompt.some(findThought) ? withoutThinking(params) : params),
   },
   // Some endpoints send reasoning, but reject it in a later request.
   {
     says: new RegExp(`^(?=.*reasoning)(?=.*(?:${UNSUPPORTED_FIELD.source}))`, "is"),
-    mend: (params) =>
+    repair: (params) =>
       mapAssistantMessages(params, (message) =>
         hasReasoning(message)
           ? {
@@ -78,7 +78,7 @@ const REMEDIES: readonly Remedy[] = [
   // releases.
   {
     says: new RegExp(`^(?=.*reasoning_content)(?!.*(?:${UNSUPPORTED_FIELD.source}))`, "is"),
-    mend: (params) =>
+    repair: (params) =>
       mapAssistantMessages(params, (message) =>
         hasReasoning(message)
           ? message
@@ -94,7 +94,7 @@ const REMEDIES: readonly Remedy[] = [
   // Mistral's models take no message of a user right after a tool's result.
   {
     says: /after role|must alternate|role.*order/i,
-    mend: (params) => {
+    repair: (params) => {
       const prompt = params.prompt.flatMap((message, i): LanguageModelV4Message[] =>
         message.role === "user" && params.prompt[i - 1]?.role === "tool"
           ? [{ role: "assistant", content: [{ type: "text", text: "Noted." }] }, message]
@@ -107,7 +107,7 @@ const REMEDIES: readonly Remedy[] = [
   // call of such a tool gets an error as its result.
   {
     says: /^(?=.*(?:tool|function))(?=.*(?:declar|defin|not found|unknown|not in|no such|must be provided|required|without))/is,
-    mend: (params) => {
+    repair: (params) => {
       const { prompt, tools = [] } = params;
       const calledNames = prompt.flatMap(({ role, content }) =>
         role === "tool"
@@ -151,7 +151,10 @@ export function historyRemedies(label: string): LanguageModelMiddleware {
   ): Promise<T> => {
     const cachedRemedies = remediesByModel.get(label) ?? [];
     const appliedRemedies = [...cachedRemedies];
-    for (let request = cachedRemedies.reduce((repaired, { mend }) => mend(repaired), params); ; ) {
+    for (
+      let request = cachedRemedies.reduce((repaired, { repair }) => repair(repaired), params);
+      ;
+    ) {
       try {
         const response = await call(request);
         if (appliedRemedies.length > cachedRemedies.length)
@@ -170,11 +173,11 @@ export function historyRemedies(label: string): LanguageModelMiddleware {
             (REJECTION_STATUSES.has(statusCode) || statusCode === candidate.status) &&
             !appliedRemedies.includes(candidate) &&
             candidate.says.test(error.message) &&
-            candidate.mend(rejectedRequest) !== rejectedRequest,
+            candidate.repair(rejectedRequest) !== rejectedRequest,
         );
         if (remedy === undefined) throw error;
         appliedRemedies.push(remedy);
-        request = withoutKey(remedy.mend(rejectedRequest));
+        request = withoutKey(remedy.repair(rejectedRequest));
       }
     }
   };
