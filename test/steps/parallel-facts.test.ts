@@ -14,6 +14,11 @@ const count: ToolTraits = {
     facts["count"] = Number(facts["count"] ?? 0) + 1;
   },
 };
+const paint: ToolTraits = {
+  changeFacts(facts, colour) {
+    facts["colour"] = colour;
+  },
+};
 
 test.each<[Json, Json, Json, Json | undefined]>([
   [["a"], [], ["a", "b"], ["b"]],
@@ -67,6 +72,26 @@ test("between two messages, the call that ends last wins, and the model is told"
   await shop.answer("countLater");
   expect(shop.cluster.facts("chat")).toEqual({ cart: ["sofa"], count: 1 });
   expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*cart\W+(and )?\W*count/);
+});
+
+test("the call that ends last also wins if it sets a fact back to its first value", async () => {
+  const shop = new Shop({ paint, confirm: { needsApproval: true } });
+  await shop.order([["paint red"]]);
+  await shop.order([["paint blue", "confirm"]]);
+  await shop.order([["paint green"], ["paint red"]]);
+  await shop.answer("confirm");
+  expect(shop.cluster.facts("chat")).toEqual({ colour: "red" });
+  expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*colour/);
+});
+
+test("nothing is lost if another message has set a fact back before the call changes it", async () => {
+  const shop = new Shop({ paint, paintLater: { ...paint, needsApproval: true } });
+  await shop.order([["paint red"]]);
+  await shop.order([["paintLater blue"]]);
+  await shop.order([["paint green"], ["paint red"]]);
+  await shop.answer("paintLater");
+  expect(shop.cluster.facts("chat")).toEqual({ colour: "blue" });
+  expect(shop.lastRequest).not.toContain("could not be joined");
 });
 
 test("a call that is cut off by a crash sees the recorded changes, and leaves no doubt about the next", async () => {
