@@ -291,3 +291,24 @@ describe("the next message", () => {
     expect(team.agentsOf("sneaked")).toEqual(["desk"]);
   });
 });
+
+describe("right after a deployment that renames an agent", () => {
+  function deployRenamed(): Team {
+    const team = new Team([DESK, agent("old", "Refunds payments.", { capabilities: { a: 1 } })]);
+    team.install([DESK, agent("new", "Refunds orders.", { capabilities: { a: 0.5 } })]);
+    expect(team.state.tx.team()?.extras).toEqual(["old"]);
+    return team;
+  }
+
+  it.each([{}, { requires: { a: 1 } }])("a message with %j goes to the new agent", (request) => {
+    const team = deployRenamed();
+    team.open("t", request);
+    expect(team.agentsOf("t")).toEqual(["new"]);
+  });
+
+  it("a message to the old agent waits for a worker that has it", () => {
+    const team = deployRenamed();
+    expect(team.open("t", { to: "old" }).outcome).toBe("ok");
+    expect(team.agentsOf("t")).toEqual([]);
+  });
+});

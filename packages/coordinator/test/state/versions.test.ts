@@ -114,6 +114,14 @@ describe("a new version", () => {
     expect(takes("t")).toEqual(["w2", "(w1)"]);
   });
 
+  it("gets no step of an agent that it lacks while the previous version's worker restarts", () => {
+    join("w2", "two", withAgents("alice"), { share: 0.1 });
+    leave("w1");
+    expect([takes("t", "alice"), takes("t", "bob")]).toEqual([["w2"], []]);
+    join("w1", "one", manifest(), { bootId: "restarted" });
+    expect(takes("t", "bob")).toEqual(["w1"]);
+  });
+
   it.each([
     [false, 1],
     [true, 0],

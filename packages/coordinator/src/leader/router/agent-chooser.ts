@@ -39,6 +39,7 @@ import type {
 } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
+import { listAgentsWithoutWorkers } from "../../rules/state/store/version-choice.ts";
 import { listAnswersToJoin } from "../../rules/state/tasks/ensembles/joined-answer.ts";
 import type { ModelGate } from "../model-limits/model-gate.ts";
 import {
@@ -308,14 +309,18 @@ function listTakenAgents(
   return taken;
 }
 
-/** The agent that has just handed off, and the agents whose answers this step is to join. */
+/**
+ * The agent that has just handed off, the agents whose answers this step is to join, and the agents
+ * that a deployment has removed from all workers.
+ */
 function listAvoidedAgents(
   tx: StateReader,
   task: TaskRecord,
   handedOffBy: string | null,
 ): readonly string[] {
   const answered = listAnswersToJoin({ tx }, task).map(({ agent }) => agent);
-  return handedOffBy === null ? answered : [handedOffBy, ...answered];
+  const avoided = [...answered, ...listAgentsWithoutWorkers(tx)];
+  return handedOffBy === null ? avoided : [handedOffBy, ...avoided];
 }
 
 /** Chooses one of the `avoided` agents only if no other can take the step. */
