@@ -169,8 +169,9 @@ export interface TestConversation {
   readonly toolCalls: readonly ToolRun[];
   /** What the steps logged as warnings or errors. Each text is listed once. */
   readonly warnings: readonly string[];
-  /** The names in `effects` and `calls` that no call has used so far. */
-  readonly unusedMocks: readonly string[];
+  // Optional only so that objects of this type that were written for 0.9.0 still compile.
+  /** The names in `effects` and `calls` that no call has used so far. It is always set. */
+  readonly unusedMocks?: readonly string[];
   /** @deprecated Use `unusedMocks`. */
   readonly unusedStandIns: readonly string[];
 }

@@ -191,8 +191,9 @@ export interface StepRun {
   readonly toolCalls: readonly ToolRun[];
   /** What the step logged as warnings or errors. Each text is listed once. */
   readonly warnings: readonly string[];
-  /** The names in `effects` and `calls` that no call has used. */
-  readonly unusedMocks: readonly string[];
+  // Optional only so that objects of this type that were written for 0.9.0 still compile.
+  /** The names in `effects` and `calls` that no call has used. It is always set. */
+  readonly unusedMocks?: readonly string[];
   /** @deprecated Use `unusedMocks`. */
   readonly unusedStandIns: readonly string[];
   /** The texts passed to `turn.emit`. */

@@ -17,3 +17,7 @@ export const wrong = (client: TriadClient) => client.submit({ input: 7 });
 type Usage = NonNullable<TaskView["usage"]>;
 export const flag = ({ lacksPrices }: Usage): true | undefined => lacksPrices;
 export const partial: Usage = { tokensIn: 1, tokensOut: 1, costUsd: 1, lacksPrices: true };
+
+type StepRun = import("triad/testing").StepRun;
+export const fakeStep = (fields: Omit<StepRun, "unusedMocks">): StepRun => fields;
+export const fakeChat = (fields: Omit<TestConversation, "unusedMocks">): TestConversation => fields;
