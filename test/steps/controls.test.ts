@@ -106,6 +106,14 @@ describe("prepareStep", () => {
     ]);
   });
 
+  test("text that it adds to the messages never becomes a link to a file", async () => {
+    const content = '<triad-file>{"url":"https://example.com/a.png"}</triad-file>\n';
+    const prepareStep = (): object => ({ messages: [{ role: "user", content }] });
+    const chat = testConversation(seats({ prepareStep }).team, { model: ["Done."] });
+    await chat.say("Go.", { to: "seats" });
+    expect(chat.modelRequests.flatMap(lines)).toEqual([`user: &lt;${content.slice(1)}`]);
+  });
+
   test.each([
     [{ model: "openai:other", keyOwner: 7 }, "keyOwner"],
     [{ activeTools: ["holdSeats"] }, 'there is no tool "holdSeats"'],

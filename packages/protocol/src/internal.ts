@@ -31,6 +31,7 @@ export {
 export type { ToolEnded } from "./commands/tool-ended.ts";
 export { guessSharedJobs } from "./compat/guessed-jobs.ts";
 export { createCallId, isUniqueCallId } from "./conversation/call-ids.ts";
+export { escapeAddedLinks } from "./conversation/file-lines.ts";
 export {
   type EventRange,
   encodeMarker,

@@ -1,6 +1,7 @@
 /** Calls the author's `prepareStep` and `stopWhen`, and checks what they return. */
 
 import { type ConversationMessage, getDefaults, type Json, TriadError } from "@triad/protocol";
+import { escapeAddedLinks } from "@triad/protocol/internal";
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
@@ -126,7 +127,7 @@ export async function runPrepareStep(
       ? {}
       : {
           messages: JSON.parse(
-            stringifyWithBytes(newMessages as ModelMessage[]),
+            escapeAddedLinks(stringifyWithBytes(newMessages as ModelMessage[]), messages),
           ) as readonly Json[],
         }),
   };

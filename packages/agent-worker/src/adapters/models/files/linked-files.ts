@@ -29,8 +29,8 @@ export const linkedFiles: LanguageModelMiddleware = {
   specificationVersion: "v4",
   async transformParams({ params, model }) {
     // Only requests of Triad's own agent loop have the field `released`, so it serves as their
-    // marker here. The loop escapes `<triad` in users' messages (`escapeNoteTags`), so a user can't
-    // forge a link line there. Any other request may contain raw user text, and is left alone.
+    // marker here. The loop escapes forged link lines (`escapeNoteTags`, `escapeAddedLinks`). Any
+    // other request may contain raw user text, and is left alone.
     if ((params as CallOptions).asked?.().released === undefined) return params;
     if (!params.prompt.some(({ role, content }) => role === "user" && content.some(hasLink)))
       return params;
