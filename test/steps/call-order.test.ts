@@ -166,6 +166,22 @@ test("of two calls that read late, the last one wins, and a replay tells the mod
   expect([chat.facts, isTold()]).toEqual([{ log: "a" }, true]);
 });
 
+test("a replay tells the model if a lookup and a tool with `effect: false` ended together", async () => {
+  const { promise: hasPaid, resolve } = Promise.withResolvers<void>();
+  const pay = async (): Promise<void> => {
+    await pause(5);
+    // The lookup returns before the step gets this result, but its own result comes second.
+    setImmediate(resolve);
+  };
+  const { chat, isTold } = await playRound({
+    a: [appendAfter(() => hasPaid), { readOnly: true }],
+    b: [appendAfter(({ turn }) => turn.effect("pay", {}, pay)), { effect: false }],
+    c: [() => "ok", { needsApproval: true }],
+  });
+  await chat.answer("yes");
+  expect([chat.facts["log"], isTold()]).toEqual(["a", true]);
+});
+
 test.each([0, 20])("a call that ends %i ms after one in doubt is not made again", async (ms) => {
   const meet = createBarrier(2);
   let mails = 0;

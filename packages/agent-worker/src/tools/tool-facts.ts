@@ -59,6 +59,8 @@ interface TryState {
   copy?: FactCopy;
   /** The facts in which this try overwrites another call's change. Set when it is published. */
   overwritten?: readonly string[];
+  /** The length of `unrecordedChanges` when the try was published. */
+  publishedAt?: number;
 }
 
 export class ToolFacts {
@@ -77,6 +79,8 @@ export class ToolFacts {
   /** The changes of the tools that have returned, but whose results the step has not got yet. */
   private readonly publishedChanges = new Map<CallInfo, FactsDelta>();
   private readonly proposedChanges = new Map<CallInfo, FactsDelta>();
+  /** The names of the facts that tools with `effect: false` have changed, in order. */
+  private readonly unrecordedChanges: string[] = [];
   /** For each running call: updates its copy. */
   private readonly copyUpdaters = new Map<CallInfo, () => void>();
 
@@ -135,6 +139,7 @@ export class ToolFacts {
         if (!ordersCalls || latestTry.copy === undefined) return;
         const changes = readChanges();
         latestTry.overwritten = findCollisions();
+        latestTry.publishedAt = this.unrecordedChanges.length;
         this.copyUpdaters.delete(call);
         this.proposedChanges.delete(call);
         this.publishedChanges.set(call, changes);
@@ -142,8 +147,8 @@ export class ToolFacts {
       },
       takeChanges: () => {
         this.publishedChanges.delete(call);
-        const { overwritten } = latestTry;
         const changes = readChanges();
+        const overwritten = this.listOverwritten(latestTry, changes);
         // A tool that has only asked a person runs again from its beginning.
         const isUnfinished = ordersCalls && overwritten === undefined;
         if (isUnfinished || Object.keys(changes).length === 0) return {};
@@ -151,6 +156,7 @@ export class ToolFacts {
       },
       keep: (changes, overwritten) => {
         const names = Object.keys(changes);
+        if (!call.isRecorded) this.unrecordedChanges.push(...names);
         // Changes that were recorded without call ordering can be merged only with others of that
         // kind.
         const isInOrder =
@@ -161,6 +167,21 @@ export class ToolFacts {
         if (names.some((name) => name.startsWith(limits.USER_FACT_PREFIX))) markPrivate();
       },
     };
+  }
+
+  /**
+   * A tool with `effect: false` can end after this try was published, but before the step gets its
+   * result. The try then overwrites that tool's change, and a replay only knows so from the record.
+   */
+  private listOverwritten(
+    { overwritten, publishedAt }: TryState,
+    changes: FactsDelta,
+  ): readonly string[] | undefined {
+    if (overwritten === undefined) return undefined;
+    const missed = this.unrecordedChanges
+      .slice(publishedAt)
+      .filter((name) => Object.hasOwn(changes, name) && !isWorkspaceFact(name));
+    return [...new Set([...overwritten, ...missed])];
   }
 
   private keepCopyUpdated(call: CallInfo, copy: FactCopy, readNewest: () => Facts): void {
