@@ -2,7 +2,9 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { TriadClient } from "@triad/client";
+import { limits } from "@triad/protocol";
 import {
   type ClusterView,
   eventually,
@@ -155,6 +157,9 @@ it("has no text or name of a deleted user in any heap, once the caches were idle
     client.users.get(user),
   ]);
   await person.erase();
+  // A worker holds an unanswered request, such as one to a killed leader, until its timeout. That
+  // is well within the idle time, but the probe only skips the time of the caches.
+  await sleep(limits.LATE_ANSWER_MS);
 
   const { coordinators, workers, leader } = await cluster.steady();
   const personal = /(?:secret|person)-[\da-f]{8}/;
