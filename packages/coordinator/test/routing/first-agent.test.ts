@@ -306,6 +306,23 @@ describe("right after a deployment that renames an agent", () => {
     expect(team.agentsOf("t")).toEqual(["new"]);
   });
 
+  it("a dry run names the new agent, too", () => {
+    const [dryRun, real] = deployRenamed().next("t");
+    expect(dryRun).toMatch(/^new /);
+    expect(dryRun).toBe(real);
+  });
+
+  it.each([{}, { requires: { a: 1 } }])(
+    "an ensemble with %j leaves the old agent out",
+    (request) => {
+      const other = agent("other", "Books trips.", { capabilities: { a: 0.4 } });
+      const team = new Team([other, agent("old", "Refunds payments.", { capabilities: { a: 1 } })]);
+      team.install([other, agent("new", "Refunds orders.", { capabilities: { a: 0.5 } })]);
+      team.open("t", { ...request, ...ensemble(2) });
+      expect(team.agentsOf("t").toSorted()).toEqual(["new", "other"]);
+    },
+  );
+
   it("a message to the old agent waits for a worker that has it", () => {
     const team = deployRenamed();
     expect(team.open("t", { to: "old" }).outcome).toBe("ok");

@@ -196,17 +196,32 @@ export class AgentChooser {
     step: OpenStep,
     entryPicks: readonly Assignment[],
   ): readonly EnsemblePick[] | undefined {
+    const avoidedAgents = listAgentsWithoutWorkers(tx);
+    const picks = this.chooseEnsembleWithout(avoidedAgents, tx, task, step, entryPicks);
+    return picks === undefined && avoidedAgents.length > 0
+      ? this.chooseEnsembleWithout([], tx, task, step, entryPicks)
+      : picks;
+  }
+
+  private chooseEnsembleWithout(
+    excludedAgents: readonly string[],
+    tx: StateReader,
+    task: TaskRecord,
+    step: OpenStep,
+    entryPicks: readonly Assignment[],
+  ): readonly EnsemblePick[] | undefined {
     const text = this.readRoutedText(tx, task);
     const request = {
       requires: step.requires ?? undefined,
       hasText: text.embedding !== null,
       incumbent: undefined,
+      exclude: excludedAgents,
     };
     const selection = this.selector.selectCandidates(
       tx,
       { requires: step.requires, asker: getAsker(task) },
       text,
-      [],
+      excludedAgents,
       entryPicks,
       task.id,
       step.members.length,
@@ -252,16 +267,18 @@ export class AgentChooser {
       );
       return "refused" in named ? undefined : addRule(fixedAgent.rule, named);
     }
+    const avoidedAgents = listAgentsWithoutWorkers(tx);
     const { candidates, matched: textMatch } = this.selector.selectCandidates(
       tx,
       { requires: request.requires ?? null, asker: "user" },
       text,
-      [],
+      avoidedAgents,
       NO_PICKS,
       "",
     );
-    const routed = route(
+    const routed = routeAvoiding(
       { ...request, incumbentBonus: textMatch?.incumbentBonus },
+      avoidedAgents,
       candidates,
       settings,
     );
@@ -274,7 +291,7 @@ export class AgentChooser {
       true,
     );
     return finalChoice.agent === routed.agent
-      ? chooseWithinJob(tx, finalChoice, request, candidates, jobs)
+      ? chooseWithinJob(tx, finalChoice, { ...request, exclude: avoidedAgents }, candidates, jobs)
       : finalChoice;
   }
 
