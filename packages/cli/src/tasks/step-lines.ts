@@ -47,7 +47,11 @@ interface TimelineEntry {
 }
 
 /** Empty if the step has ended, made no outside call and never failed. */
-export function stepLines(step: ShownStep, columns: number): readonly string[] {
+export function stepLines(
+  step: ShownStep,
+  status: TaskView["status"],
+  columns: number,
+): readonly string[] {
   const width = (Number.isFinite(columns) ? columns : TEXT_COLUMNS) - INDENT.length;
   const { failedAttempts = [] } = step;
   // The task's input is shown already, and only workers can read this record of it.
@@ -73,10 +77,10 @@ export function stepLines(step: ShownStep, columns: number): readonly string[] {
   // A running step without calls still gets its title, which says where it runs.
   if (entries.length === 0)
     return step.outcome === "open" && step.agent !== null
-      ? [styled("bold", formatTitle(step))]
+      ? [styled("bold", formatTitle(step, status))]
       : [];
   return [
-    styled("bold", formatTitle(step)),
+    styled("bold", formatTitle(step, status)),
     ...entries.flatMap(({ at, lines }) =>
       lines.map((line, i) => (i === 0 ? `  ${formatTime(at)}${line}` : line)),
     ),
@@ -99,15 +103,17 @@ export function memberLines({ n, members = [], verdict }: StepView): readonly st
   return [`\n${styled("bold", `Answers of step ${n}`)}`, answers, ...words];
 }
 
-function formatTitle(step: ShownStep): string {
+function formatTitle(step: ShownStep, status: TaskView["status"]): string {
   // A cancelled or expired task has no record of who had its step.
   if (step.agent === null && step.outcome === "failed") return `What step ${step.n} did`;
   const who =
     step.agent === null
       ? "no agent yet"
       : `${step.agent}${step.worker ? ` on ${step.worker}` : ""}`;
+  // The API calls every step "failed" that the end of its task has interrupted.
+  const ending = status === "cancelled" ? ", cancelled" : ", failed";
   const state =
-    step.outcome === "failed" ? ", failed" : step.outcome === "open" ? ", not finished" : "";
+    step.outcome === "failed" ? ending : step.outcome === "open" ? ", not finished" : "";
   return `What step ${step.n} did (${who}${state})`;
 }
 

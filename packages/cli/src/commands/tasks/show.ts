@@ -95,7 +95,7 @@ async function print(
   data([...formatTimes(task), ...(cost === undefined ? [] : [`cost ${cost}`])].join(", "));
   printSteps(task, details);
   for (const step of details) {
-    const lines = stepLines(step, windowColumns());
+    const lines = stepLines(step, task.status, windowColumns());
     if (lines.length > 0) data(`\n${lines.join("\n")}`);
   }
   const facts = Object.entries(task.facts).map(([name, value]) => [name, JSON.stringify(value)]);
