@@ -60,7 +60,7 @@ interface TryState {
   /** The facts in which this try overwrites another call's change. Set when it is published. */
   overwritten?: readonly string[];
   /** The length of `unrecordedChanges` when the try was published. */
-  publishedAt?: number;
+  unrecordedCount?: number;
 }
 
 export class ToolFacts {
@@ -139,7 +139,7 @@ export class ToolFacts {
         if (!ordersCalls || latestTry.copy === undefined) return;
         const changes = readChanges();
         latestTry.overwritten = findCollisions();
-        latestTry.publishedAt = this.unrecordedChanges.length;
+        latestTry.unrecordedCount = this.unrecordedChanges.length;
         this.copyUpdaters.delete(call);
         this.proposedChanges.delete(call);
         this.publishedChanges.set(call, changes);
@@ -174,12 +174,12 @@ export class ToolFacts {
    * result. The try then overwrites that tool's change, and a replay only knows so from the record.
    */
   private listOverwritten(
-    { overwritten, publishedAt }: TryState,
+    { overwritten, unrecordedCount }: TryState,
     changes: FactsDelta,
   ): readonly string[] | undefined {
     if (overwritten === undefined) return undefined;
     const missed = this.unrecordedChanges
-      .slice(publishedAt)
+      .slice(unrecordedCount)
       .filter((name) => Object.hasOwn(changes, name) && !isWorkspaceFact(name));
     return [...new Set([...overwritten, ...missed])];
   }
