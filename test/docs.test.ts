@@ -31,8 +31,8 @@ describe("the links", () => {
     expect(findDeadLinks(join(root, page))).toEqual([]);
   });
 
-  it("to the pages and headings of the manual of 0.9.0 still work", () => {
-    using released = new ReleasedPrograms("b6b20b4d");
+  it.each(["b6b20b4d", "cdcf2acc"])("to the pages and headings of %s still work", (release) => {
+    using released = new ReleasedPrograms(release);
     const releasedPages = globSync(["README.md", "docs/*/*.md"], { cwd: released.folder });
     expect(releasedPages.length).toBeGreaterThan(50);
 

@@ -9,7 +9,7 @@ import team, { asked, MESSAGES } from "./released/recordings/team.ts";
 
 const ANSWERS = ["Shall I pay it back?", "It is paid back.", "You are welcome."];
 
-describe.each(["c4d135e1", "9db61c2e", "6bba3ddb", "435af713", "8654363c", "b6b20b4d"])(
+describe.each(["c4d135e1", "9db61c2e", "6bba3ddb", "435af713", "8654363c", "b6b20b4d", "cdcf2acc"])(
   "recorded by %s",
   (release) => {
     const file = (ending: string): URL =>
@@ -33,7 +33,7 @@ describe.each(["c4d135e1", "9db61c2e", "6bba3ddb", "435af713", "8654363c", "b6b2
   },
 );
 
-test.each(["435af713", "8654363c", "b6b20b4d"])(
+test.each(["435af713", "8654363c", "b6b20b4d", "cdcf2acc"])(
   "subagents of a long chat that %s has kept",
   async (release) => {
     const file = new URL(`released/recordings/${release}-long-chat.json`, import.meta.url);

@@ -40,7 +40,7 @@ const refund = defineTool({
 
 export default defineTeam({
   name: "shop",
-  defaults: "1.0",
+  defaults: "1.1",
   model: process.env["CHAT_MODEL"] ?? simulatedModel,
   chats: { retention: "365d", title: true },
   agents: [

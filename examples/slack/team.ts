@@ -27,7 +27,7 @@ const refund = defineTool({
 
 export default defineTeam({
   name: "desk",
-  defaults: "1.0",
+  defaults: "1.1",
   model: MODEL,
   agents: [
     defineAgent({

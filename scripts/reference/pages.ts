@@ -40,6 +40,7 @@ export async function referencePages(): Promise<readonly Page[]> {
   const blocks = {
     commands: commandReference(),
     settings: settingsReference(),
+    "defaults-1-1": table(['with `"1.1"`', "before"], describeDefaults("1.1")),
     "defaults-1-0": table(['with `"1.0"`', "before"], describeDefaults("1.0")),
     "defaults-0-9": table(['with `"0.9"`', "before"], describeDefaults("0.9")),
     "defaults-0-8": table(['with `"0.8"`', "before"], describeDefaults("0.8")),

@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "triad-restored-"));
 const backup = join(folder, "old.triad");
 
 beforeAll(async () => {
-  using release = new Installation("b6b20b4d");
+  using release = new Installation("cdcf2acc");
   await using old = await TestCluster.start({
     main: release.main,
     team: release.add(TEAM),
@@ -37,9 +37,9 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each([
+  { keep: "300d", level: 10, left: { chats: 1, hasMemory: true } },
   { keep: "300d", level: 9, left: { chats: 1, hasMemory: true } },
-  { keep: "300d", level: 8, left: { chats: 1, hasMemory: true } },
-  { keep: "30d", level: 9, left: { chats: 0, hasMemory: false } },
+  { keep: "30d", level: 10, left: { chats: 0, hasMemory: false } },
 ])(
   "at level $level, a team that comes with $keep decides what stays",
   async ({ keep, level, left }) => {
@@ -51,7 +51,7 @@ it.each([
       timeoutMs: 60_000,
     });
     expect(restored.stderr).toContain("2 chats are overdue");
-    const args = ["--data-dir", dataDir, ...(level === 8 ? ["--hold-level"] : [])];
+    const args = ["--data-dir", dataDir, ...(level === 9 ? ["--hold-level"] : [])];
     await using cluster = await TestCluster.start({
       team: TEAM,
       coordinators: 1,

@@ -169,20 +169,6 @@ describe("in one process", () => {
   }, 240_000);
 });
 
-describe("at feature level 8", () => {
-  const house = new House({ team: "held-chats.ts", holdLevel: true });
-
-  it("rejects a temporary chat, and stores nothing of it", async () => {
-    const page = new AppPage(house.owner);
-    const body = "a secret ".repeat(50_000);
-    await page.say();
-    await expect(
-      page.request(page.chat.messages, { id: "other", body, temporary: true }),
-    ).rejects.toMatchObject({ code: "TRIAD_NOT_AVAILABLE" });
-    expect([page.chat.error, search(house.folder, "a secret")]).toEqual([undefined, []]);
-  });
-});
-
 it("outlasts a kill, and is erased on each coordinator, also on one that was away", async () => {
   await using cluster = await TestCluster.start({
     team: join(import.meta.dirname, "teams/private-chats.ts"),

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { Installation, type Version } from "./support/installation.ts";
 import { START_MS, teamFile } from "./support/orders-cluster.ts";
 
-const RELEASE = "b6b20b4d";
+const RELEASE = "cdcf2acc";
 const RESTART_MS = 200_000;
 
 let installation: Installation;
@@ -54,16 +54,15 @@ async function untilWaiting(task: string, signal: string): Promise<void> {
   await eventually(`it waits for ${signal}`, waitsForSignal);
 }
 
-it("a task goes on between 0.9.0 and this version", { timeout: 3 * RESTART_MS }, async () => {
+it("a task goes on between the previous release and this version", {
+  timeout: 3 * RESTART_MS,
+}, async () => {
   const task = await client.submit({ to: "order", input: { item: "lamp" } });
   await untilWaiting(task.id, "packed");
 
   await restartWorker("current");
   await client.signal("packed:lamp", {});
   await untilWaiting(task.id, "sent");
-  const early = await client.submit({ to: "review", input: "North" });
-  await eventually("it has failed", async () => (await client.task(early.id)).status === "failed");
-  expect((await client.task(early.id)).error?.code).toBe("TRIAD_NOT_AVAILABLE");
 
   await restartWorker("released");
   await client.signal("sent:lamp", {});
@@ -74,9 +73,8 @@ it("a task goes on between 0.9.0 and this version", { timeout: 3 * RESTART_MS },
   expect(await triad("level", "raise")).toMatchObject({ code: 0 });
   await client.signal("delivered:lamp", {});
 
-  // Only the two starts on this version have the same id.
   const ids = JSON.parse((await task.result()).output ?? "") as string[];
-  expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 1, 2, 1]);
+  expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 0, 0]);
 });
 
 it("a hand-off passes a large input", async () => {

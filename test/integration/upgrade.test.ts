@@ -16,7 +16,7 @@ import { Orders, START_MS, teamFile } from "./support/orders-cluster.ts";
 const RESTART_MS = 200_000;
 const HOPS = 3;
 const COORDINATORS = ["c1", "c2", "c3"];
-const RELEASE = "b6b20b4d";
+const RELEASE = "cdcf2acc";
 const LEVEL = FEATURE_LEVEL - 1;
 
 let installation: Installation;

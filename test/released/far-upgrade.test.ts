@@ -34,6 +34,7 @@ describe.each([
   "6bba3ddb",
   "435af713",
   "8654363c",
+  "b6b20b4d",
 ])("an upgrade from %s", (release) => {
   let installation: Installation;
   let cluster: TestCluster;

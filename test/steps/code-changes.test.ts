@@ -1,5 +1,3 @@
-/** A step's code is edited while its task waits. The model is simulated, and never repeats an answer. */
-import type { Dispatch } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { NonRetryableError, type Turn } from "../../packages/agent-worker/src/index.ts";
 import { StepStarts } from "../../packages/agent-worker/test/support/step-starts.ts";
@@ -11,7 +9,6 @@ type Work = (turn: Turn) => Promise<unknown>;
 class Job {
   readonly starts = new StepStarts((turn) => turn.finish());
   approved = "";
-  dispatch: Partial<Dispatch> = {};
   private latest = "";
 
   static async approve(work: Work, team: object = {}): Promise<Job> {
@@ -37,7 +34,7 @@ class Job {
       await turn.ask("Go on?");
       return turn.finish({ output });
     };
-    const outcome = await this.starts.start(this.dispatch);
+    const outcome = await this.starts.start();
     if (outcome.kind === "again") return this.run(work, version);
     return outcome.kind === "finished"
       ? outcome.output
@@ -145,11 +142,9 @@ it.each<[string, Work, Work]>([
   expect(await job.run(before, "1111")).toBe(job.approved);
 });
 
-it("a renamed effect stops, and an added one runs, at feature level 8", async () => {
-  // The dispatch of that level does not say which records only read.
+it("a renamed effect stops, and an added one runs after an added read", async () => {
   const run = async (edited: Work): Promise<string> => {
     const job = await Job.approve(act("book"), OLDER);
-    job.dispatch = { level: 8 };
     return job.run(edited);
   };
   const look: Work = (turn) => turn.effect("look", {}, () => 1, { readOnly: true });
@@ -157,9 +152,8 @@ it("a renamed effect stops, and an added one runs, at feature level 8", async ()
   expect(await run(inOrder(look, act("audit"), act("book")))).toBe('"book"');
 });
 
-it("a step reports that it has caught up only from feature level 9", async () => {
+it("a step reports that it has caught up", async () => {
   const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask("Go on?") }));
-  expect(await starts.start({ level: 8 })).not.toHaveProperty("hasCaughtUp");
   expect(await starts.start()).toMatchObject({ kind: "waits", hasCaughtUp: true });
 });
 

@@ -69,12 +69,6 @@ describe("a step", () => {
     expect(await run(cluster, "Refund it.")).toContain("turn.handoff({ to, input })");
   });
 
-  it("can't pass an input while a coordinator of level 8 may lead", async () => {
-    const cluster = new SmallCluster(createCheck({ to: "refund", input: { order: 8 } }));
-    cluster.asDispatched = (dispatch) => ({ ...dispatch, level: 8 });
-    expect(await run(cluster)).toContain("TRIAD_NOT_AVAILABLE");
-  });
-
   it("shows its input to a test", async () => {
     const team = createCheck({ to: "refund", input: { order: 8 } });
     expect(await runStep(team, "check", { input: "Go." })).toMatchObject({

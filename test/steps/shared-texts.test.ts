@@ -40,12 +40,12 @@ class Cluster {
   /** Called before each command. The worker dies if it returns true. */
   diesAt: (command: Command) => boolean = () => false;
 
-  constructor(level?: number) {
-    this.state = new Chats(undefined, { defaults: "0.9" }, level);
+  constructor() {
+    this.state = new Chats(undefined, { defaults: "0.9" });
   }
 
   startWorker(): TextSharer {
-    return new TextSharer({ propose: (one) => this.apply(one) }, () => this.state.level());
+    return new TextSharer({ propose: (one) => this.apply(one) });
   }
 
   private async apply(command: Command): Promise<CommandResult> {
@@ -182,19 +182,6 @@ describe("the texts of model calls", () => {
     cluster.worker = cluster.startWorker();
     await cluster.intend("b");
     expect(cluster.read("b")).toEqual([INPUT]);
-  });
-
-  it("are shared only within a task while the cluster is at level 8", async () => {
-    const cluster = new Cluster(8);
-    for (const task of ["a", "b"]) expect(await cluster.answer(task)).toEqual(SHOWN);
-    expect(cluster.countInLog("look")).toBe(2);
-    cluster.state.begin("c", "c");
-    for (const n of [1, 2, 3]) {
-      await cluster.intend("c", n);
-      await cluster.end("c", n);
-    }
-    expect(cluster.countInLog("look")).toBe(3);
-    expect(JSON.stringify(cluster.log)).not.toMatch(/inputTexts|needsTexts|StoreTexts/);
   });
 
   it("give back each input exactly, also one that is cut off", async () => {

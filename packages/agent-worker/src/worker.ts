@@ -196,7 +196,7 @@ async function start(
   const uploader = new NatsBodyUploader({ bus, clock: PROCESS_CLOCK, directory, log });
   const sink = createStepSettler({
     bus,
-    link: new TextSharer(link, () => session.clusterLevel),
+    link: new TextSharer(link),
     uploader,
     metrics,
     log,

@@ -14,4 +14,5 @@ export const LOADERS = [
   () => require("./level-6.js").LEVEL_6,
   () => require("./level-7.js").LEVEL_7,
   () => require("./level-8.js").LEVEL_8,
+  () => require("./level-9.js").LEVEL_9,
 ];

@@ -1,4 +1,4 @@
-/** Agents with a typed input. Release 0.9.0 runs this team too. */
+/** Agents with a typed input. The previous release runs this team too. */
 import { randomUUID } from "node:crypto";
 import { defineAgent, defineTeam } from "@triad/agent-worker";
 import { z } from "zod";

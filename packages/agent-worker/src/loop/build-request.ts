@@ -249,7 +249,7 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
       },
       sent: {
         selection: JSON.stringify(selection),
-        texts: listRecordedTexts(texts, userFactsNote, dispatch.level),
+        texts: listRecordedTexts(texts, userFactsNote),
       },
       tokens: () => systemTokens + countToolTokens(changes) + countMessageTokens(request.messages),
       released: () => buildLegacyRequest(model, changes),
@@ -295,16 +295,15 @@ interface RequestTexts {
 
 /**
  * Returns the texts in their stored order: the instructions, the settings with the tools, and the
- * note about the user. From feature level 9, the messages are a fourth text, because they differ in
+ * note about the user. The messages are a fourth text, because they differ in
  * each round while the tools stay the same.
  */
 function listRecordedTexts(
   { system, setup, messages }: RequestTexts,
   userFactsNote: string | undefined,
-  level = 0,
 ): readonly string[] {
-  if (messages !== undefined && level >= 9) return [system, `{${setup}}`, "", `{${messages}}`];
-  const fields = messages === undefined ? `{${setup}}` : `{${setup},${messages}}`;
+  if (messages !== undefined) return [system, `{${setup}}`, "", `{${messages}}`];
+  const fields = `{${setup}}`;
   return userFactsNote === undefined ? [system, fields] : [system, fields, userFactsNote];
 }
 

@@ -3,7 +3,6 @@ import type { Dispatch, Json } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import { describeInputSchema } from "../authoring/input/input-schema.ts";
 import { parseInput } from "../authoring/input/parse-input.ts";
-import { HANDOFF_INPUT_LEVEL } from "../authoring/results/step-result.ts";
 import type { AnswerSchema, HandoffOptions } from "../authoring/turn.ts";
 import { describeRequest } from "./subagent-request.ts";
 
@@ -55,10 +54,9 @@ const findDeclaredSchema = (
 
 /** A skill has the schema of its first agent, if all of its agents have one. */
 function findReceiverSchema(
-  { agent, team, dispatch }: TransferContext,
+  { agent, team }: TransferContext,
   to: string,
 ): AnswerSchema<unknown> | undefined {
-  if ((dispatch.level ?? 0) < HANDOFF_INPUT_LEVEL) return undefined;
   const schemas = (agent.handoffSkills?.get(to) ?? [to]).map((name) => team.get(name)?.input);
   return schemas.includes(undefined) ? undefined : schemas[0];
 }

@@ -716,51 +716,6 @@ describe("a step that waits for a person", () => {
     expect(done.filter((what) => what !== "finally")).toEqual(["charged"]);
   });
 
-  test.each(["the leader aborts it first", "its time is over first", "the answer is lost"])(
-    "does not notice that level 8 has suspended it with its intent: %s",
-    async (what) => {
-      using _time = virtualTime();
-      const heard: string[] = [];
-      const starts = new StepStarts(async (turn) => {
-        turn.signal.addEventListener("abort", () => heard.push("signal"));
-        const charge = (): never => {
-          throw new DOMException("no answer", "TimeoutError");
-        };
-        try {
-          return turn.finish({
-            output: await turn.effect("charge", {}, charge, { onDoubt: "ask" }),
-          });
-        } catch (error) {
-          heard.push(String(error));
-          throw error;
-        }
-      });
-      expect(await starts.start()).toMatchObject({ kind: "again" });
-      const { journal } = starts;
-      const isLost = what === "the answer is lost";
-      if (what === "its time is over first") starts.timeoutMs = 200;
-      const asked = Promise.withResolvers<void>();
-      const answered = Promise.withResolvers<void>();
-      starts.recorder = {
-        record: async (command) => {
-          const result = await journal.record(command);
-          asked.resolve();
-          await answered.promise;
-          return isLost ? { outcome: "fenced" } : result;
-        },
-      };
-      const start = starts.begin({ level: 8 });
-      await asked.promise;
-      if (isLost) answered.resolve();
-      await pause(5);
-      if (what !== "its time is over first") start.abort();
-      const { kind } = await start.outcome;
-      answered.resolve();
-      await pause(5);
-      expect([kind, heard]).toEqual([what === "its time is over first" ? "failed" : "aborted", []]);
-    },
-  );
-
   test("is unlike a cancelled step, whose code gets the signal", async () => {
     using _time = virtualTime();
     const heard: unknown[] = [];

@@ -15,9 +15,9 @@ it("a feature is refused below its level, and says when it can be used", () => {
   expect(use(FEATURE_LEVEL)).not.toThrow();
 });
 
-it("a cluster of level 8 refuses the defaults that its release does not know", () => {
-  const team = registerTeam(manifest({ defaults: "1.0" }));
-  expect(tooEarly(team, 8)?.code).toBe("TRIAD_NOT_AVAILABLE");
-  expect(tooEarly(team, 9)).toBeUndefined();
-  expect(tooEarly(registerTeam(manifest({ defaults: "0.9" })), 8)).toBeUndefined();
+it("a cluster of level 9 refuses the defaults that its release does not know", () => {
+  const team = registerTeam(manifest({ defaults: "1.1" }));
+  expect(tooEarly(team, 9)?.code).toBe("TRIAD_NOT_AVAILABLE");
+  expect(tooEarly(team, 10)).toBeUndefined();
+  expect(tooEarly(registerTeam(manifest({ defaults: "1.0" })), 9)).toBeUndefined();
 });

@@ -3,10 +3,9 @@ import { type Command, limits, type OpenTask, type TeamManifest } from "@triad/p
 import { TEMPORARY_CHAT_MS } from "@triad/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { TemporaryChats } from "../../src/api/requests/temporary-chats.ts";
-import { tooEarly } from "../../src/rules/released/older-levels.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { Chats, DAY_MS } from "./chat-state.ts";
-import { finished, manifest, openTask, registerTeam, registerWorker } from "./memory-state.ts";
+import { finished, manifest, registerTeam, registerWorker } from "./memory-state.ts";
 
 const agents = manifest().agents.map((agent) =>
   agent.name === "alice" ? { ...agent, isChat: true as const } : agent,
@@ -69,11 +68,6 @@ describe("a temporary chat", () => {
     expect(state.chat("temporary").record()).toBeDefined();
     state.pass(DAY_MS);
     expect([...state.list(keys.chats).values()].map(({ id }) => id)).toEqual(["ordinary"]);
-  });
-
-  it("is refused at level 8, whose rules would store it for ever", () => {
-    expect(tooEarly(openTask("t", TEMPORARY), 8)?.code).toBe("TRIAD_NOT_AVAILABLE");
-    expect(tooEarly(openTask("t", REQUEST), 8)).toBeUndefined();
   });
 });
 

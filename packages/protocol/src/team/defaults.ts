@@ -1,6 +1,6 @@
 /**
  * What each value of a team's `defaults` changes. A team opts into the newer behaviour of a release
- * by setting, for example, `defaults: "1.0"`. Each row below is one setting, with its value and its
+ * by setting, for example, `defaults: "1.1"`. Each row below is one setting, with its value and its
  * description for each version.
  *
  * Other code reads these settings by name, and never compares versions. docs/reference/defaults.md
@@ -14,11 +14,12 @@ export const DEFAULTS_VERSIONS: readonly ["0.6", ...DefaultsVersion[]] = [
   "0.8",
   "0.9",
   "1.0",
+  "1.1",
 ];
-export type DefaultsVersion = "0.6" | "0.7" | "0.8" | "0.9" | "1.0";
+export type DefaultsVersion = "0.6" | "0.7" | "0.8" | "0.9" | "1.0" | "1.1";
 
 /** What the manual describes, and what our own tests, examples and benchmarks use. */
-export const NEWEST_DEFAULTS = "1.0" satisfies DefaultsVersion;
+export const NEWEST_DEFAULTS = "1.1" satisfies DefaultsVersion;
 
 type Cell<Value> = readonly [value: Value, description: string];
 
@@ -30,6 +31,10 @@ type Row<Value> = { readonly without: Cell<Value> } & {
 const defineRow = <Value>(row: Row<Value>): Row<Value> => row;
 
 const ROWS = {
+  unifiesCallRules: defineRow({
+    "1.1": [true, "[the rules](../start/rules.md) apply to a call wherever its code stands"],
+    without: [false, "some rules apply only in a hand-written step"],
+  }),
   memberHooks: defineRow<boolean>({
     "0.6": [
       true,
@@ -521,6 +526,7 @@ const SETTINGS = {
   "0.8": readSettings("0.8"),
   "0.9": readSettings("0.9"),
   "1.0": readSettings("1.0"),
+  "1.1": readSettings("1.1"),
 };
 
 /** @param source a team's manifest, or the definition of a team or of one of its agents */

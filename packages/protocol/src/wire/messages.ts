@@ -167,7 +167,6 @@ export const dispatchBodySchema = z.object({
   staffTry: optional(operatorTrialSchema),
   /** The request for a chat agent. */
   chat: optional(chatDispatchSchema),
-  /** Only for a worker that supports feature level 9. */
   keptSpans: optional(keptSpansSchema),
   /** The chat UI is served through `client.streamChat`, with `defaults: "0.8"` or later. */
   hasRoute: optional(z.literal(true)),

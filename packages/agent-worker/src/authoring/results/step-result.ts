@@ -41,9 +41,6 @@ export const DROPPED_RESULT: string =
   "a result of turn.handoff or turn.finish counts only if the step returns it, so this one was dropped; " +
   "to let a model hand off, give the agent `instructions` and `handoffs`";
 
-/** From this feature level on, a hand-off can pass an input. */
-export const HANDOFF_INPUT_LEVEL = 9;
-
 export interface CheckedResult {
   readonly extras: Extras;
   readonly output: string;

@@ -397,7 +397,7 @@ export class CallMaker {
     }
 
     const isQuestion = !isAgentCall && call.kind !== "sleep";
-    if (stepRun.hasLevel9 && (isQuestion || call.signal !== undefined)) activity.ignoreBackoffs();
+    if (isQuestion || call.signal !== undefined) activity.ignoreBackoffs();
     if (isQuestion) return waits.awaitQuestion(ref.n);
     const answer = await (isAgentCall
       ? waits.awaitAnswer(ref.n)

@@ -146,23 +146,22 @@ export class CallResults {
    * Records the failure of a call and throws its error, unless the step must wait or start again.
    */
   recordFailure(n: number, failure: CallFailure, call: EffectCall): Promise<never> {
-    const { log, phase, delivered, heldFailures, ports, hasLevel9 } = this.stepRun;
+    const { log, phase, delivered, heldFailures, ports } = this.stepRun;
     const { error, serviceMs, keyReport, keyNotes } = failure;
     const errorKind = getErrorKind(failure);
     const outage = this.findOutage(call, failure);
     if (outage !== undefined) return this.waitForService(n, failure, call, outage);
 
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(error) };
-    if (errorKind !== undefined && hasLevel9) this.errorKinds.set(n, errorKind);
+    if (errorKind !== undefined) this.errorKinds.set(n, errorKind);
     switch (decideFailure(call, failure, phase.isOver, ports.defaults)) {
-      case "askPerson":
+      case "askPerson": {
         // The outcome is unknown, so the record stays open. The restarted step finds it, and asks a
         // person whether the call has happened.
-        if (hasLevel9) {
-          const originalError = errorToRecord(failure.ownError ?? error);
-          log.record(n, { kind: "threw", error: originalError }, serviceMs, { staysOpen: true });
-        }
+        const originalError = errorToRecord(failure.ownError ?? error);
+        log.record(n, { kind: "threw", error: originalError }, serviceMs, { staysOpen: true });
         return this.stepRun.restart();
+      }
       case "approveAgain":
         // One approval allows one try, so the restarted step asks for another approval.
         log.record(n, outcome, serviceMs, {
@@ -204,13 +203,12 @@ export class CallResults {
 
   private describeFailure(failure: CallFailure): Partial<EffectDone> {
     const { keyReport, retryUntil } = failure;
-    const { hasLevel9 } = this.stepRun;
     const errorKind = getErrorKind(failure);
     return {
       ...toStoredFlags(failure),
       ...keyReport,
-      ...(hasLevel9 && errorKind && { errorKind }),
-      ...(hasLevel9 && retryUntil !== undefined && { retryUntil }),
+      ...(errorKind && { errorKind }),
+      ...(retryUntil !== undefined && { retryUntil }),
     };
   }
 

@@ -513,10 +513,9 @@ export class EffectJournal implements StepJournal {
 
   /** Whether the suspended step has done all that it can with the results of its records. */
   get hasCaughtUp(): boolean {
-    const { ports, undoing, codeChanges, isIdleSinceSuspension, hasLevel9 } = this.stepRun;
-    const isStoredByCluster = ports.stops !== undefined && hasLevel9;
+    const { ports, undoing, codeChanges, isIdleSinceSuspension } = this.stepRun;
     return (
-      isStoredByCluster &&
+      ports.stops !== undefined &&
       isIdleSinceSuspension &&
       !undoing &&
       codeChanges.progress.findAhead() === undefined

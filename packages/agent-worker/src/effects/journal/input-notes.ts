@@ -3,13 +3,7 @@
  * record of a value, for which nothing is called. The matcher never sees these two kinds, so they
  * play no part in the rules for changed code.
  */
-import {
-  type Dispatch,
-  type EffectOutcome,
-  limits,
-  parsedJson,
-  type TaskError,
-} from "@triad/protocol";
+import { type Dispatch, type EffectOutcome, parsedJson, type TaskError } from "@triad/protocol";
 import {
   HANDOFF_INPUT_NOTE,
   type InputSource,
@@ -85,10 +79,7 @@ export class InputNotes {
   flush(): void {
     const { pending, start } = this;
     this.pending = undefined;
-    // Below level 9 the note counts towards the limit, and must not fail a step that has reached
-    // it.
-    const hasRoom = start.hasLevel9 || start.lastRecordedNumber + 1 < limits.EFFECTS_MAX;
-    if (pending === undefined || !hasRoom) return;
+    if (pending === undefined) return;
 
     const { inputFromStep: fromStep } = start.dispatch;
     const source: InputSource = fromStep === undefined ? {} : { fromStep };

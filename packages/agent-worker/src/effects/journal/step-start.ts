@@ -105,18 +105,13 @@ export class StepStart {
     this.inputNotes = root?.inputNotes ?? new InputNotes(this, scopeRecords);
   }
 
-  /** A cluster below feature level 9 can't store an `errorKind`, or wake a step after a backoff. */
-  get hasLevel9(): boolean {
-    return (this.dispatch.level ?? 0) >= 9;
-  }
-
   /**
    * Whether the step keeps its worker while it asks whether a call has happened, so that it can ask
    * about several calls at once. An undo must not begin before the answer, so it gives up its
    * worker.
    */
   get asksWhileRunning(): boolean {
-    return this.hasLevel9 && this.undoing === undefined;
+    return this.undoing === undefined;
   }
 
   /** Gives a new call the next number. */

@@ -22,8 +22,6 @@ import type { Proposer } from "../../ports.ts";
 import { splitInput } from "./input-parts.ts";
 
 const DIGESTS_KEPT = 16_384;
-/** Below this feature level, a digest may only name a text that the same task has recorded. */
-const SHARING_LEVEL = 9;
 
 /** Size of a text's digest and position in a command. */
 const TEXT_FIELD_BYTES = 64;
@@ -31,8 +29,6 @@ const TEXT_FIELD_BYTES = 64;
 interface SharedText {
   readonly text: string;
   readonly digest: string;
-  /** Its key in `stored`. */
-  readonly key: string;
   readonly isStored: boolean;
 }
 
@@ -44,15 +40,12 @@ interface OpenCommand {
 
 export class TextSharer implements Proposer {
   private readonly link: Proposer;
-  private readonly getLevel: () => number;
   /** The texts that the cluster has accepted from this worker. */
   private readonly stored = new ExpiringMap<true>(DIGESTS_KEPT);
   private readonly openByFence = new Map<number, Set<OpenCommand>>();
 
-  /** @param getLevel returns the cluster's feature level */
-  constructor(link: Proposer, getLevel: () => number) {
+  constructor(link: Proposer) {
     this.link = link;
-    this.getLevel = getLevel;
   }
 
   propose(command: Command, bytes: number): Promise<CommandResult> {
@@ -75,12 +68,11 @@ export class TextSharer implements Proposer {
       kind === "model" &&
       onDoubt !== "ask" &&
       question === undefined &&
-      input.length >= INPUT_TEXT_LENGTH_MIN &&
-      this.getLevel() >= SHARING_LEVEL;
+      input.length >= INPUT_TEXT_LENGTH_MIN;
     const split = isShared ? splitInput(input) : undefined;
     if (!split?.parts.length) return this.link.propose(command, bytes);
 
-    const texts = split.parts.map(({ at, text }) => ({ at, ...this.lookUp(command, text) }));
+    const texts = split.parts.map(({ at, text }) => ({ at, ...this.lookUp(text) }));
     const inputTexts = texts.map((one) => ({ at: one.at, ...toTextOrDigest(one) }));
     return this.send({ ...command, input: split.rest, inputTexts }, bytes, texts);
   }
@@ -91,7 +83,7 @@ export class TextSharer implements Proposer {
     const texts: SharedText[] = [];
     const shortened = request.texts.map((one) => {
       if ("digest" in one) return one;
-      const shared = this.lookUp(command, one.text);
+      const shared = this.lookUp(one.text);
       texts.push(shared);
       return toTextOrDigest(shared);
     });
@@ -116,10 +108,9 @@ export class TextSharer implements Proposer {
     return this.link.propose(command, bytes);
   }
 
-  private lookUp({ task }: EffectIntended | EffectDone, text: string): SharedText {
+  private lookUp(text: string): SharedText {
     const digest = hash("sha256", text, "hex").slice(0, SENT_DIGEST_LENGTH);
-    const key = this.getLevel() >= SHARING_LEVEL ? digest : `${task} ${digest}`;
-    return { text, digest, key, isStored: this.stored.get(key) === true };
+    return { text, digest, isStored: this.stored.get(digest) === true };
   }
 
   /** @param bytes the size of the command with all its texts */
@@ -134,10 +125,10 @@ export class TextSharer implements Proposer {
     const reply = this.link.propose(command, bytesLeft).then(async (result) => {
       const supplied = result.lacksTexts && (await this.storeTexts(texts.map(({ text }) => text)));
       if (supplied?.outcome === "refused") return supplied;
-      if (result.outcome === "ok") for (const { key } of texts) this.stored.set(key, true, 1);
+      if (result.outcome === "ok") for (const { digest } of texts) this.stored.set(digest, true, 1);
       return result;
     });
-    if (omitted.length === 0 || this.getLevel() < SHARING_LEVEL) return reply;
+    if (omitted.length === 0) return reply;
 
     const { fence } = command;
     const entry = { reply, digests: omitted.map(({ digest }) => digest) };

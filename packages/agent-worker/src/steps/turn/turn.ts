@@ -25,11 +25,7 @@ import type { FileContent, FileOptions, RecallOptions } from "../../authoring/fi
 import { checkTypedText } from "../../authoring/guardrails.ts";
 import type { LoopTurn, MemoryTurn, Message } from "../../authoring/loop-turn.ts";
 import type { PickOptions } from "../../authoring/models/model-pick.ts";
-import {
-  createFinishResult,
-  createHandoffResult,
-  HANDOFF_INPUT_LEVEL,
-} from "../../authoring/results/step-result.ts";
+import { createFinishResult, createHandoffResult } from "../../authoring/results/step-result.ts";
 import type { RoutingTurn } from "../../authoring/routing/routing-step.ts";
 import type { ScoringTurn } from "../../authoring/scores/scoring-step.ts";
 import type { ShowOptions } from "../../authoring/show-options.ts";
@@ -557,12 +553,6 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   handoff(options: HandoffOptions): HandoffResult {
     this.traps.madeHandoff();
     this.checkNames("handoff", options);
-    if (options?.input !== undefined && (this.dispatch.level ?? 0) < HANDOFF_INPUT_LEVEL) {
-      throw new TriadError(
-        "TRIAD_NOT_AVAILABLE",
-        "A hand-off can pass an `input` once every coordinator of the cluster runs this version (see `triad level`).",
-      );
-    }
     return createHandoffResult(options);
   }
 

@@ -68,9 +68,6 @@ const PRUNE_SIZE_MIN = 4_096;
  */
 const SLICE_MS = 20;
 
-/** Workers that support this feature level keep the requests of chat agents. */
-const CHAT_CACHE_LEVEL = 9;
-
 export class Dispatcher {
   private readonly ports: DispatcherPorts;
   /** Worker → highest message number used in this term. */
@@ -78,8 +75,6 @@ export class Dispatcher {
   /** By fence. */
   private readonly sent = new Map<number, SentDispatch>();
   private readonly transcripts = new SentTranscripts();
-  /** Worker → the token of its registration, if its heartbeats say that it keeps chats. */
-  private readonly chatCachingWorkers = new Map<string, number>();
   private readonly queuedFences = new Map<string, Set<number>>();
   private pruneAtSize = PRUNE_SIZE_MIN;
   private scheduled = false;
@@ -93,7 +88,6 @@ export class Dispatcher {
     this.lastMessageNumbers.clear();
     this.sent.clear();
     this.transcripts.clear();
-    this.chatCachingWorkers.clear();
     this.queuedFences.clear();
   }
 
@@ -103,7 +97,6 @@ export class Dispatcher {
    */
   forgetWorker(worker: string): void {
     this.transcripts.forget(worker);
-    this.chatCachingWorkers.delete(worker);
     const tx = this.ports.state;
     for (const id of this.lastMessageNumbers.keys())
       if (tx.worker(id) === undefined) this.lastMessageNumbers.delete(id);
@@ -152,8 +145,6 @@ export class Dispatcher {
    * whether they are void.
    */
   compare(heartbeat: Heartbeat, fenceMax: number): void {
-    if ((heartbeat.level ?? 0) >= CHAT_CACHE_LEVEL)
-      this.chatCachingWorkers.set(heartbeat.worker, heartbeat.token);
     const assigned = this.ports.index.getAssignedSteps(heartbeat.worker);
     const running = new Set(heartbeat.fences);
     const nowMs = this.ports.clock.monotonicMs();
@@ -278,9 +269,7 @@ export class Dispatcher {
     const previousChat = this.transcripts.getSentChat(worker, token, conversation);
     const sent = { fence, task: id, openedAt: task.openedAt };
     this.transcripts.noteChat(worker, token, conversation, sent, estimateKeptBytes(request));
-    return this.chatCachingWorkers.get(worker) === token && !this.sent.has(fence)
-      ? previousChat
-      : undefined;
+    return this.sent.has(fence) ? undefined : previousChat;
   }
 
   /**

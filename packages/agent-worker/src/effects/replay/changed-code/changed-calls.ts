@@ -68,8 +68,6 @@ interface ChangedCallsParts {
   readonly isStrict: boolean;
   /** An undo uses tentative matches to find its calls, but never stops. */
   readonly isUndoing: boolean;
-  /** Whether the records of reads have `readOnly`. */
-  readonly knowsReads: boolean;
 }
 
 interface TentativeMatch {
@@ -432,7 +430,7 @@ export class ChangedCalls {
    * input.
    */
   private isGuarded(record: RecordedEffect, call: EffectCall): boolean {
-    const { history, isStrict, knowsReads } = this.parts;
+    const { history, isStrict } = this.parts;
     const isSameName = record.name === call.name;
     if (isSameName && hasOtherId(record, call)) return false;
     if (call.signal !== undefined) return isSameName && (isStrict || history.isEdited);
@@ -440,7 +438,7 @@ export class ChangedCalls {
     const isStrictlyGuarded = isStrict && history.isFollowedByWait(record);
     if (call.kind === "effect") {
       if (isSameName) return isStrictlyGuarded && call.readOnly === true;
-      const isReadForWrite = knowsReads && call.readOnly === true && record.readOnly !== true;
+      const isReadForWrite = call.readOnly === true && record.readOnly !== true;
       return isStrictlyGuarded && history.isEdited && !isReadForWrite;
     }
     return (

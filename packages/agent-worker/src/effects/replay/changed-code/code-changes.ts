@@ -41,9 +41,6 @@ export interface CallOrigin {
   readonly isBeforeSuspension: boolean;
 }
 
-/** From this feature level on, a dispatch says which recorded calls only read. */
-const READ_ONLY_LEVEL = 9;
-
 /**
  * What is kept when the code runs again within one start. All those runs have the same dispatch.
  */
@@ -94,11 +91,10 @@ export class CodeChanges {
       records.every(({ attempt }) => attempt < dispatch.attempt);
     const isUndoing = dispatch.undoes === true;
     const isStrict = ports.stops === "strict" && !isRetry && !isUndoing;
-    const knowsReads = (dispatch.level ?? 0) >= READ_ONLY_LEVEL;
     const history = new RecordedHistory(this.mayStop ? records : [], matcher, version);
     const { positions } = this;
     const parts = { history, positions, matcher, findings, answers };
-    const changedCalls = new ChangedCalls({ ...parts, isStrict, isUndoing, knowsReads });
+    const changedCalls = new ChangedCalls({ ...parts, isStrict, isUndoing });
     const progress = new ReplayProgress(records, {
       dispatch,
       matcher,
