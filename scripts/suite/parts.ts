@@ -151,6 +151,13 @@ const processes: Part = {
     }),
 };
 
+const previous: Part = {
+  name: "previous",
+  does: "runs COUNT random programs from SEED on the previous release and on this code, and compares what they see",
+  isSlow: true,
+  run: (root) => passOrFail(process.execPath, ["test/previous/main.ts"], root),
+};
+
 const stories: Part = {
   name: "stories",
   does: "only if named: plays COUNT random stories against real servers, and shrinks a failure; see docs/internals/stories.md",
@@ -247,6 +254,7 @@ export const PARTS: readonly Part[] = [
   lint,
   unused,
   tests,
+  previous,
   processes,
   tarballs,
   adoption,

@@ -13,7 +13,7 @@ import {
   type Tool,
 } from "../../packages/agent-worker/src/index.ts";
 import type { ModelRequest } from "../../packages/agent-worker/src/model.ts";
-import { defineTestTeam, drawDefaults } from "../test-team.ts";
+import { defineTestTeam } from "../test-team.ts";
 import type { Outside } from "./outside.ts";
 import { oneOf, type Random } from "./random-program.ts";
 
@@ -59,8 +59,9 @@ export function jobsOf(random: Random, message: number): readonly Job[] {
  */
 export const partOf = (label: string): string => label.replace("job", "part");
 
+/** @param defaults an object with the team's option `defaults` */
 export function teamOf(
-  seed: number,
+  defaults: object,
   jobs: readonly (readonly Job[])[],
   outside: Outside,
 ): TeamDefinition {
@@ -85,7 +86,7 @@ export function teamOf(
   };
   const retry = { attempts: 2 };
   return defineTestTeam({
-    ...drawDefaults(seed),
+    ...defaults,
     name: "test",
     model: "openai:simulated",
     entry: "desk",
