@@ -3,8 +3,9 @@
  * model writes them. Later runs need neither an endpoint nor a key.
  *
  * An answer is found by the instructions, the prompt, and the tool results so far. If the file has
- * no such request, it is compared again without Triad's notes and ids, and then without what a
- * summary covers. If that fails too, an error says how to record it.
+ * no such request, it is compared again without Triad's notes and ids, without what a summary
+ * covers, and without the UUIDs that tools have returned. If that fails too, an error says how to
+ * record it.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -85,7 +86,8 @@ export function modelOfAnswers(
       const similar =
         findWithoutNotes(entries, question) ??
         (buildLegacyRequest && findWithoutNotes(entries, toRequestKey(buildLegacyRequest()))) ??
-        findAcrossSummaries(entries.map(normalize), normalize(question));
+        findAcrossSummaries(entries.map(normalize), normalize(question)) ??
+        findWithOtherUuids(entries, question);
       if (similar === undefined) throw createMissError(answersFile, question);
       return entryToAnswer(similar);
     }
@@ -158,6 +160,33 @@ function findWithoutNotes(entries: readonly Entry[], sought: RequestKey): Entry 
   return entries
     .filter((entry) => identify(entry) === identity)
     .sort((a, b) => countOtherWords(a) - countOtherWords(b))[0];
+}
+
+const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+
+/**
+ * Finds an entry that differs only in the UUIDs that tools have returned, and gives it those of this
+ * run. Release 0.9.0 has derived other values for `turn.uuid()` in a chat agent's tool.
+ */
+function findWithOtherUuids(entries: readonly Entry[], sought: RequestKey): Entry | undefined {
+  const uuids = listReturnedUuids(sought);
+  const translate = (entry: Entry): Entry => {
+    const recorded = listReturnedUuids(entry);
+    return JSON.parse(
+      JSON.stringify(entry).replace(UUID, (one) => uuids[recorded.indexOf(one)] ?? one),
+    );
+  };
+  return uuids.length === 0 ? undefined : findWithoutNotes(entries.map(translate), sought);
+}
+
+/** Leaves out the UUIDs of the user's messages, which a tool has only repeated. */
+function listReturnedUuids({ asked, after = [] }: RequestKey): readonly string[] {
+  const parsed = parsedJson(asked);
+  const messages = Array.isArray(parsed) ? parsed : [{ role: "user", content: asked }];
+  const { tool = [], user = [] } = Object.groupBy(messages, (one) => String(Object(one).role));
+  const userText = JSON.stringify(user);
+  const returned = JSON.stringify([tool, after.map(({ result }) => result)]).match(UUID);
+  return [...new Set(returned)].filter((uuid) => !userText.includes(uuid));
 }
 
 function entryToAnswer({ answer, calls = [], cutShort, tokensIn, tokensOut }: Entry): ModelAnswer {
