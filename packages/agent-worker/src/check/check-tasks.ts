@@ -18,6 +18,8 @@ const STEP_BYTES = 1024 ** 2;
 export interface TaskForecast extends Forecast {
   readonly task: string;
   readonly agent: string;
+  /** The task has failed, and the forecast is about its retry. */
+  readonly hasFailed?: true;
 }
 
 /** Returns one forecast for each task. For an ensemble, it is the most serious one of its members. */

@@ -23,6 +23,8 @@ export interface Forecast {
   /** The call that the new code makes, with the beginning of its input. */
   readonly call?: { readonly name: string; readonly input: string };
   readonly remedy?: string;
+  /** The task would or may stop for an operator, as opposed to failing. */
+  readonly needsOperator?: true;
 }
 
 const FITS: Forecast = { verdict: "fits", reason: "The new code fits the recorded calls." };
@@ -70,6 +72,7 @@ function forecastArrival(blockingWrite: string | undefined): Forecast {
     verdict: "unknown",
     reason: `The task may stop: the new code reaches the wait without the recorded "${blockingWrite}". Unless it makes that call after the wait, the task stops at its next write.`,
     remedy: KEEP_OLD_PATH,
+    needsOperator: true,
   };
 }
 
@@ -109,6 +112,7 @@ function describeStop(
   return {
     verdict: "stops",
     reason: question,
+    needsOperator: true,
     ...(recorded && { recorded: { effect: recorded.n, name: recorded.name } }),
     ...(stop?.call && { call: { name: stop.call.name, input: stop.call.arguments } }),
     remedy: `${KEEP_OLD_PATH} Or deploy, and answer the stops with \`triad stops\`.`,

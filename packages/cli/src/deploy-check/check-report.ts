@@ -25,6 +25,8 @@ export interface CheckReport {
   readonly counts: Readonly<Record<CheckVerdict, number>>;
   /** The largest first. */
   readonly groups: readonly CheckGroup[];
+  /** Before `defaults: "1.1"`, failed tasks are listed here, and don't count towards the result. */
+  readonly warnings?: readonly CheckGroup[];
 }
 
 export class CheckReportBuilder {
@@ -74,7 +76,7 @@ function createGroup({ task, reason, call, ...rest }: TaskForecast): CheckGroup 
 }
 
 /** Words with digits are left out, because ids, amounts and times differ between equal causes. */
-function describeCause({ agent, reason, recorded, call }: TaskForecast): string {
+function describeCause({ agent, reason, recorded, call, hasFailed }: TaskForecast): string {
   const words = [reason, recorded?.name, call?.name].join(" ").slice(0, TEXT_LENGTH_MAX).split(" ");
-  return [agent, ...words.filter((word) => !/\d/.test(word))].join(" ");
+  return [agent, hasFailed, ...words.filter((word) => !/\d/.test(word))].join(" ");
 }

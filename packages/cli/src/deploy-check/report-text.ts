@@ -16,28 +16,41 @@ const LABELS: readonly (readonly [CheckVerdict, string])[] = [
   ["stops", "stops"],
 ];
 
-export function formatCheckReport({ version, checked, counts, groups }: CheckReport): string {
+export function formatCheckReport(report: CheckReport): string {
+  return [...formatGroups("warning", report.warnings ?? []), formatResult(report)].join("\n\n");
+}
+
+function formatGroups(label: string, groups: readonly CheckGroup[]): readonly string[] {
+  const shown = groups.slice(0, GROUPS_SHOWN).map((group) => formatGroup(label, group));
+  const hidden = groups.length - shown.length;
+  if (hidden === 0) return shown;
+  return [...shown, `${label}: ${plural(hidden, "more group")}; --json lists them`];
+}
+
+function formatResult({ version, checked, counts, groups }: CheckReport): string {
   if (checked === 0) return "No task is waiting, so there is nothing to check.";
 
-  const sections = LABELS.flatMap(([verdict, label]) => {
-    const own = groups.filter((group) => group.verdict === verdict);
-    const shown = own.slice(0, GROUPS_SHOWN).map((group) => formatGroup(label, group));
-    const hidden = own.length - shown.length;
-    if (hidden === 0) return shown;
-    return [...shown, `${label}: ${plural(hidden, "more group")}; --json lists them`];
-  });
+  const sections = LABELS.flatMap(([verdict, label]) =>
+    formatGroups(
+      label,
+      groups.filter((group) => group.verdict === verdict),
+    ),
+  );
   const sums = LABELS.map(([verdict, label]) => `${label} ${whole(counts[verdict])}`).join(", ");
-  const summary = `Checked ${plural(checked, "waiting task")} against version ${version}:\n${sums}`;
+  const what = groups.some(({ hasFailed }) => hasFailed)
+    ? "waiting or failed task"
+    : "waiting task";
+  const summary = `Checked ${plural(checked, what)} against version ${version}:\n${sums}`;
   return [...sections, summary].join("\n\n");
 }
 
 function formatGroup(label: string, group: CheckGroup): string {
-  const { verdict, count, agent, example, reason, recorded, call, remedy } = group;
-  const title = `${label}: ${plural(count, "task")} of ${agent}, such as ${example}`;
+  const { verdict, count, agent, example, reason, recorded, call, remedy, hasFailed } = group;
+  const title = `${label}: ${plural(count, hasFailed ? "failed task" : "task")} of ${agent}, such as ${example}`;
   if (verdict === "fits") return title;
 
   const details = [
-    reason,
+    hasFailed ? `After a retry: ${reason}` : reason,
     recorded && `Recorded: ${recorded.name} (effect ${recorded.effect})`,
     call && `Now: ${call.name} ${clip(call.input, INPUT_COLUMNS)}`,
     remedy && `Remedy: ${remedy}`,

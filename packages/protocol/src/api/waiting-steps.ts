@@ -10,12 +10,14 @@ export interface WaitingStep {
   readonly head: Omit<DispatchHead, "no">;
   /** The encoded body, in base64. */
   readonly body: string;
+  /** The task has failed, so the step runs only if somebody retries it. */
+  readonly hasFailed?: true;
 }
 
 export interface WaitingStepPage {
   /** One for each waiting member. All members of a task are on the same page. */
   readonly steps: readonly WaitingStep[];
-  /** How many open tasks this page covers, including those that don't wait. */
+  /** How many tasks this page covers, including those that don't wait. */
   readonly covered: number;
   /** How many tasks are open in the cluster. */
   readonly total: number;

@@ -54,18 +54,36 @@ async function check(team: string, urls: readonly string[], say: Say): Promise<C
   const report = new CheckReportBuilder();
   let covered = 0;
   for (let after: string | undefined = ""; after !== undefined; ) {
-    const page = await readPage(client, after);
+    const page = await readPage(client, after, "open");
     for (const forecast of await code.check(page.steps)) report.add(forecast);
     covered += page.covered;
     after = page.next;
     say(`${whole(covered)} of ${plural(Math.max(covered, page.total), "open task")}`);
   }
-  return report.build(code.version);
+
+  // Of a failed task, only a stop is news. A retry that fails again changes nothing.
+  const retries = code.defaults.unifiesCallRules ? report : new CheckReportBuilder();
+  covered = 0;
+  for (let after: string | undefined = ""; after !== undefined; ) {
+    const page = await readPage(client, after, "failed");
+    // A coordinator of 1.0.0 returns the waiting steps again.
+    for (const forecast of await code.check(page.steps.filter(({ hasFailed }) => hasFailed)))
+      if (forecast.needsOperator) retries.add({ ...forecast, hasFailed: true });
+    covered += page.covered;
+    after = page.next;
+    say(`looking for failed tasks among ${plural(covered, "ended task")}`);
+  }
+  const warnings = retries === report ? [] : retries.build(code.version).groups;
+  return { ...report.build(code.version), ...(warnings.length > 0 && { warnings }) };
 }
 
-async function readPage(client: TriadClient, after: string): Promise<WaitingStepPage> {
+async function readPage(
+  client: TriadClient,
+  after: string,
+  tasks: "open" | "failed",
+): Promise<WaitingStepPage> {
   try {
-    return (await client.waitingSteps(after)) as WaitingStepPage;
+    return (await client.waitingSteps(after, tasks)) as WaitingStepPage;
   } catch (error) {
     if (!(error instanceof TriadError) || error.code !== "TRIAD_ROUTE_NOT_FOUND") throw error;
     throw new TriadError(

@@ -1,7 +1,7 @@
 /**
- * Serves `triad deploy --check`, which replays waiting steps on new code. It returns the dispatch
- * (the message to a worker) that each such step would get at its next start, and the data that its
- * replay reads. Nothing is assigned, and nothing is written.
+ * Serves `triad deploy --check`, which replays the steps of waiting and failed tasks on new code. It
+ * returns the dispatch (the message to a worker) that each such step would get at its next start,
+ * and the data that its replay reads. Nothing is assigned, and nothing is written.
  */
 import {
   encodeDispatchBody,
@@ -17,11 +17,14 @@ import { keys } from "../../rules/state/records/keys.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
 import { readJournal } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { previewRetry } from "../../rules/state/tasks/lifecycle/retry.ts";
 import { readTranscript } from "../requests/message-handlers.ts";
 import type { StepRequests } from "../requests/step-requests.ts";
 import { Pace } from "../views/pace.ts";
 
 const PAGE_TASKS = 256;
+/** Few ended tasks have failed, so a page can cover more of them. */
+const PAGE_ENDED_TASKS = 4_096;
 /** A page ends with the task that takes it beyond this length. */
 const PAGE_LENGTH = 768 * 1024;
 /** Building a dispatch takes about as long as so many plain reads. */
@@ -43,25 +46,28 @@ export class WaitingSteps {
     this.ports = ports;
   }
 
-  /** @param after the id of the last task that the previous page has covered */
-  async page(after: string): Promise<WaitingStepPage> {
+  /** @param after the cursor of the last task that the previous page has covered */
+  async page(after: string, tasks: "open" | "failed" = "open"): Promise<WaitingStepPage> {
     const { state, openTasks, current } = this.ports;
     await current();
-    const ids = listOpenTasks(state, after);
+    const isOpen = tasks === "open";
+    const listed = isOpen ? listOpenTasks(state, after) : listEndedTasks(state, after);
+    const coveredMax = isOpen ? PAGE_TASKS : PAGE_ENDED_TASKS;
     const steps: WaitingStep[] = [];
     const pace = new Pace();
     let covered = 0;
     let length = 0;
-    for (const id of ids) {
-      if (covered === PAGE_TASKS || length > PAGE_LENGTH) break;
-      const taskSteps = listWaitingSteps(state, state.task(id));
+    for (const { id } of listed) {
+      if (covered === coveredMax || length > PAGE_LENGTH) break;
+      const task = state.task(id);
+      const taskSteps = isOpen ? listWaitingSteps(state, task) : listFailedSteps(state, task);
       const taskLength = taskSteps.reduce((sum, { body }) => sum + body.length, 0);
       steps.push(...taskSteps);
       covered++;
       length += taskLength;
       if (pace.shouldYield(taskLength, READS_PER_DISPATCH)) await pace.yield();
     }
-    const next = covered < ids.length ? ids[covered - 1] : undefined;
+    const next = covered < listed.length ? listed[covered - 1]?.cursor : undefined;
     return { steps, covered, total: openTasks.size, ...(next !== undefined && { next }) };
   }
 
@@ -85,17 +91,33 @@ export class WaitingSteps {
 const encodeReply = (reply: Message): string =>
   Buffer.from(encodeMessage(reply)).toString("base64");
 
+interface ListedTask {
+  readonly id: string;
+  readonly cursor: string;
+}
+
 /**
- * The ids of the next open tasks in order, more than a page if there are so many. A task moves
+ * The next open tasks in order, more than a page if there are so many. A task moves
  * between two lists when it is suspended or woken, so one cursor covers both.
  */
-function listOpenTasks(state: StateReader, after: string): readonly string[] {
+function listOpenTasks(state: StateReader, after: string): readonly ListedTask[] {
   const ids = [keys.opens, keys.rests].flatMap((prefix) =>
     [...state.first(prefix, PAGE_TASKS + 1, prefix + after).keys()].map((key) =>
       key.slice(prefix.length),
     ),
   );
-  return ids.sort();
+  return ids.sort().map((id) => ({ id, cursor: id }));
+}
+
+function listEndedTasks(state: StateReader, after: string): readonly ListedTask[] {
+  const prefix = keys.dues("task");
+  const ended = state.first(prefix, PAGE_ENDED_TASKS + 1, prefix + after);
+  return [...ended].map(([key, { id }]) => ({ id, cursor: key.slice(prefix.length) }));
+}
+
+function listFailedSteps(state: StateReader, task: TaskRecord | undefined): readonly WaitingStep[] {
+  const steps = listWaitingSteps(state, task && previewRetry(state, task));
+  return steps.map((step) => ({ ...step, hasFailed: true }));
 }
 
 function listWaitingSteps(

@@ -15,7 +15,7 @@ const pageSchema = z.object({
   steps: z
     .array(z.unknown())
     .describe("What a worker would get for each step. The format is internal to Triad."),
-  covered: z.number().describe("How many open tasks this page covers, waiting or not."),
+  covered: z.number().describe("How many tasks this page covers, waiting or not."),
   total: z.number().describe("How many tasks are open."),
   next: z.exactOptional(z.string()).describe("The `after` of the next page, if there is one."),
 });
@@ -45,13 +45,20 @@ export function registerWaitingStepRoutes(
       querystring: z.object({
         after: z
           .string()
-          .max(limits.ID_LENGTH_MAX)
+          .max(2 * limits.ID_LENGTH_MAX)
           .default("")
           .describe("The `next` of the previous page."),
+        tasks: z
+          .enum(["open", "failed"])
+          .default("open")
+          .describe(
+            "With `failed`, the page has the steps that a retry of failed tasks would run.",
+          ),
       }),
       response: { 200: jsonAnswer("A page of steps.", pageSchema), ...errorAnswers() },
     },
-    handler: async ({ query }, reply) => large.send(reply, await getApi().page(query.after)),
+    handler: async ({ query }, reply) =>
+      large.send(reply, await getApi().page(query.after, query.tasks)),
   });
 
   routes.post("/v1/waiting-steps/read", {

@@ -91,6 +91,15 @@ function isAwaited(tx: StateReader, { parent }: TaskRecord): boolean {
   );
 }
 
+/** The task as a retry would run it, or undefined if no retry can reach it. Nothing is stored. */
+export function previewRetry(tx: StateReader, task: TaskRecord): TaskRecord | undefined {
+  const { phase, failedStep, parent, status } = task;
+  if (phase !== "ended" || failedStep === undefined) return undefined;
+  const mayResume = parent === undefined ? status === "failed" : isAwaited(tx, task);
+  if (!mayResume || findRootTask(tx, task).isForChatAgent) return undefined;
+  return { ...task, phase: "open", step: resetStep(failedStep), deadlineAt: null };
+}
+
 /** Opens an ended task again, at the step in which it ended. Returns its status. */
 export function reopenTask(
   app: Application,
