@@ -24,7 +24,6 @@ interface Settings {
   readonly mcpStrict?: boolean;
   readonly chunkGraceMs?: number;
   readonly isDev?: boolean;
-  readonly holdLevel?: boolean;
   readonly log?: Logger;
   readonly signIn?: NonNullable<CoordinatorOptions["signIn"]>;
   readonly chat?: CoordinatorOptions["chat"];

@@ -44,12 +44,7 @@ export class StepConsole {
     const agents = team.agents.map((agent) => ({
       ...agent,
       step: (turn: Turn) => {
-        const labels = {
-          agent: turn.agent,
-          task: turn.task,
-          step: turn.step,
-          attempt: turn.attempt,
-        };
+        const { logLabels: labels } = turn as Turn & { readonly logLabels: StepLabels };
         return this.steps.run(labels, () => agent.step(turn));
       },
     }));

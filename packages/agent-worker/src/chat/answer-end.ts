@@ -2,6 +2,7 @@
  * Aborts a chat agent's answer before it is complete, and remembers why. After the user has pressed
  * Stop, some work may still finish, such as writing the chat's title or saving the answer.
  */
+import { createAbortReason } from "../effects/step-aborted.ts";
 
 /**
  * With "stop", the user has cancelled the task, so it will not run again. With "restart", the step
@@ -40,9 +41,7 @@ export class AnswerEnd {
       return;
     }
     this.cause = cause;
-    // The AI SDK treats only an `AbortError` as an abort.
-    const error = new DOMException("This operation was aborted", "AbortError");
-    const reason = Object.assign(error, { isRestart: cause === "restart" });
+    const reason = createAbortReason(cause === "restart");
     if (this.allowsUnrecordedCalls()) {
       this.graceBegan.resolve();
       setTimeout(() => this.graceController.abort(reason), STOP_GRACE_MS).unref();

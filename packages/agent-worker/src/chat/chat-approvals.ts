@@ -15,7 +15,7 @@ import { hashJson } from "../effects/replay/input-digest.ts";
 import { COMMAND_BYTES } from "../effects/step-command.ts";
 import { asJson } from "../tools/json-value.ts";
 import type { ChatPorts } from "./chat-ports.ts";
-import type { ToolRules } from "./model-record.ts";
+import { NEW_TOOL_RULES, type ToolRules } from "./model-record.ts";
 
 export interface ApprovalCall {
   readonly approvalId: string;
@@ -49,16 +49,16 @@ export async function takeApproval(
     const outcome = details as EffectOutcome | undefined;
     const isResult = outcome?.kind === "returned";
     const loadedOutcome = isResult ? await loadOutcome(outcome, readBody) : (outcome ?? null);
-    return { status, outcome: loadedOutcome, isolatesTools: true };
+    return { status, outcome: loadedOutcome, ...NEW_TOOL_RULES };
   };
   // The cluster's reply is recorded, so that a replay does not find its own approval used up.
-  const { status, outcome, isolatesTools } = (await journal.run(
+  const { status, outcome, ...rules } = (await journal.run(
     { kind: "note", name: "chat.approval", id: call.id, input: null, onDoubt: "sameKey" },
     consumeApproval,
   )) as ToolRules & { readonly status: string; readonly outcome: EffectOutcome | null };
 
   if (status === "granted") {
-    return { isolatesTools };
+    return rules;
   }
   if (status !== "used") {
     throw new Error(NOT_APPROVED);

@@ -24,10 +24,14 @@ export async function recordInnerTool(
   const outer = runningTool.getStore() as RunningTool;
   const inner = outer.inner as InnerCalls;
   const effects = inner.journal as ChatPorts["journal"];
-  const { id, key, release } = takeKey(run, inner);
+  const ownId = readOwnId(run, inner);
+  const { id, key, release } = takeKey(run, inner, ownId);
   const input = describeInput(run.input);
-  const effectId = inner.identify([run.name, input]);
-  const digest = digestCall(run.name, [outer.digest, input]);
+  const identity = {
+    ...inner.identifyByContent([run.name, input]),
+    ...(ownId && { id: inner.identify([run.name, ...ownId]) }),
+  };
+  const digest = digestCall(run.name, [outer.digest, ...(ownId ?? [input])]);
   // The outer tool's code may call `execute` itself, without the options of the AI SDK.
   const { toolCallId = id, abortSignal = inner.options.abortSignal } = run.options ?? {};
   try {
@@ -38,7 +42,7 @@ export async function recordInnerTool(
         options: { ...run.options, toolCallId, abortSignal },
         within: {
           tool: outer,
-          effectId,
+          identity,
           key,
           digest,
           givenKey: findExplicitKey(run, inner),
@@ -46,6 +50,7 @@ export async function recordInnerTool(
         },
         isApproved: false,
         isolatesTools: true,
+        matchesInnerCalls: inner.matchesInnerCalls,
       },
       { ...ports, calls: { ...ports.calls, effects } },
     );
@@ -66,7 +71,7 @@ export function runInnerTool(request: ToolRequest, ports: ChatPorts): unknown {
     return tool.execute?.(input, options);
   }
 
-  const { id, key: derivedKey, release } = takeKey(request, inner);
+  const { id, key: derivedKey, release } = takeKey(request, inner, readOwnId(request, inner));
   const key = findExplicitKey(request, inner) ?? derivedKey;
   RequestWatch.addKey(key);
   const inBranch = ports.runInBranch(id, () => AsyncLocalStorage.snapshot());
@@ -95,8 +100,21 @@ export function runInnerTool(request: ToolRequest, ports: ChatPorts): unknown {
   return result;
 }
 
-function takeKey({ name, tool, input }: ToolRequest, inner: InnerCalls): InnerKey {
-  const innerKey = inner.takeKey([name, describeInput(input)]);
+type OwnId = readonly ["id", string];
+
+/** Reads the tool's option `id`. Provider tools of the AI SDK have an `id` with another meaning. */
+function readOwnId({ tool, input }: ToolRequest, inner: InnerCalls): OwnId | undefined {
+  if (!inner.matchesInnerCalls || tool.type === "provider") return undefined;
+  const id = typeof tool.id === "function" ? tool.id(input) : tool.id;
+  return id === undefined ? undefined : ["id", id];
+}
+
+function takeKey(
+  { name, tool, input }: ToolRequest,
+  inner: InnerCalls,
+  ownId: OwnId | undefined,
+): InnerKey {
+  const innerKey = inner.takeKey([name, ...(ownId ?? [describeInput(input)])]);
   return tool.onDoubt === "repeat" ? { ...innerKey, release: () => undefined } : innerKey;
 }
 

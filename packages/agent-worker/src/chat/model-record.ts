@@ -22,7 +22,15 @@ export interface ToolRules {
    * must then get the same values as before.
    */
   readonly isolatesTools?: true | undefined;
+  /**
+   * Inner calls are matched as in a step. Records of release 1.0.0 lack this flag, and their tools
+   * keep the identities and keys of that release.
+   */
+  readonly matchesInnerCalls?: true | undefined;
 }
+
+/** The rules of a tool call that begins now. */
+export const NEW_TOOL_RULES: ToolRules = { isolatesTools: true, matchesInnerCalls: true };
 
 export interface ModelRecord extends LanguageModelV4GenerateResult, ToolRules {
   /** A number stands for the part at this index in `content`, such as a large picture. */

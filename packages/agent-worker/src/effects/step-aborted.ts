@@ -15,3 +15,7 @@ export class StepAborted extends TriadError {
     this.isRestart = isRestart;
   }
 }
+
+/** The reason of a chat agent's signals. The AI SDK treats only an `AbortError` as an abort. */
+export const createAbortReason = (isRestart: boolean): Error =>
+  Object.assign(new DOMException("This operation was aborted", "AbortError"), { isRestart });

@@ -12,6 +12,7 @@ import { toStepFailure } from "../effects/step-failure.ts";
 import { callInBrowser } from "../tools/browser-call.ts";
 import { asJson, toJsonWithBytes } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
+import { findToolToReplay } from "../tools/removed-tool.ts";
 import {
   addNote,
   type CallChanges,
@@ -79,7 +80,11 @@ async function runTool(
   ports: ToolPorts,
 ): Promise<ToolResult> {
   const { id: toolCallId, name, input, sent = input, problem } = call;
-  const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
+  const current = {
+    tool: Object.hasOwn(tools, name) ? tools[name] : undefined,
+    id: getEffectId?.(toolCallId),
+  };
+  const { tool, id } = findToolToReplay(call, current, ports.effects);
   const isCallable =
     tool !== undefined && (typeof tool.execute === "function" || isBrowserTool(tool));
   if (!isCallable || problem !== undefined)
@@ -99,7 +104,7 @@ async function runTool(
       ordered,
       modelOutput: tool.toModelOutput && new ModelOutput(tool, toolCallId),
       ...collectChanges(changes),
-      ...(getEffectId && { id: getEffectId(toolCallId) }),
+      ...(id !== undefined && { id }),
     };
     const running = isBrowserTool(tool) ? callInBrowser(use, ports) : callTool(use, ports);
     const result = (await running) ?? null;

@@ -8,6 +8,7 @@
 
 import { type Dispatch, messageOf } from "@triad/protocol";
 import type { Logger } from "pino";
+import { never } from "../effects/effect-call.ts";
 import { StepAborted } from "../effects/step-aborted.ts";
 import type { Clock, EffectRecorder } from "../ports.ts";
 import { readTaskState } from "./task-end.ts";
@@ -21,6 +22,8 @@ export class ChatAbort {
    * Holds back the cluster's replies until the abort signal has fired, so no call fails earlier.
    */
   readonly recorder: EffectRecorder;
+  /** Set at a shutdown. The calls that it aborts get no outcome, so the next worker repeats them. */
+  isShutDown = false;
   private readonly task: string;
   private readonly dependencies: TurnDependencies;
   private readonly clock: Clock;
@@ -32,9 +35,11 @@ export class ChatAbort {
     this.clock = clock;
     this.recorder = {
       record: (...command) =>
-        dependencies.effects
-          .record(...command)
-          .then((reply) => this.aborting?.then(() => reply) ?? reply),
+        this.isShutDown
+          ? never()
+          : dependencies.effects
+              .record(...command)
+              .then((reply) => this.aborting?.then(() => reply) ?? reply),
     };
   }
 

@@ -71,15 +71,14 @@ export async function callAsEffect(
       // The runs after a question reuse the first run's idempotency key, unless the policy is
       // "repeat".
       const key = effect.onDoubt === "repeat" ? effectKey : (firstKey ?? effectKey);
-      const run = (): Promise<unknown> =>
-        runUntilQuestion(answers, key, call, isRepeat, ports.effects);
+      const run = (): Promise<unknown> => runUntilQuestion(answers, key, call, isRepeat, ports);
       return runAndPublish(use, facts, run).catch(rethrowWithExplanation);
     });
     const toolQuestion = findToolQuestion(result);
     if (toolQuestion === undefined) return result;
     firstKey = toolQuestion.key;
-    const { question, like } = toolQuestion;
-    answers.push({ question, like, value: await askOnce(question, ports.effects) });
+    const { question, like, position } = toolQuestion;
+    answers.push({ question, like, position, value: await askOnce(question, ports.effects) });
   }
 }
 
@@ -132,6 +131,7 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     onKeyNotes: use.onKeyNotes,
     onRun: use.onRun,
     key: use.key,
+    ...use.content,
     endsAtTimeout: chosenPolicy === undefined && tool.readOnly !== true,
     timeoutMs: tool.timeoutMs,
     ...createSecondApproval(use, ports),

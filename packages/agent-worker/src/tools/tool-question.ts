@@ -4,13 +4,20 @@
  * and the tool is called again with the answer. The second call is an effect of its own. What the
  * tool did before it asked is done again, with the same key.
  *
- * After a deployment, the tool may ask another question than the one that was answered. Then the
+ * In its next run, the tool may ask another question than the one that was answered. Then the
  * person is asked again.
  */
 
 import { ASKED } from "@triad/protocol";
 import { hasSameStableInput, hasSameVersion } from "../core/effects/effect-matcher.ts";
 import { type EffectCall, never, type StepJournal } from "../effects/effect-call.ts";
+import {
+  createChangingQuestionError,
+  mayReuseAnswer,
+  QUESTION_REPEATS_MAX,
+  REUSED_ANSWER_WARNING,
+} from "../effects/replay/changed-input/changed-questions.ts";
+import { withOwnDraws } from "../effects/replay/changed-input/random-values.ts";
 import { StepStorage } from "../step-storage.ts";
 
 interface QuestionResult {
@@ -21,6 +28,8 @@ interface QuestionResult {
    * 0.9.0 or earlier has recorded lack this field.
    */
   readonly like?: string;
+  /** How many answers the run had used before this question. Release 1.0.0 did not record it. */
+  readonly position?: number;
 }
 
 /**
@@ -32,7 +41,13 @@ type Question = Pick<EffectCall, "id" | "words" | "isExact" | "sharing" | "signa
 export interface GivenAnswer {
   readonly question: Question;
   readonly like: string | undefined;
+  readonly position: number | undefined;
   readonly value: unknown;
+}
+
+interface QuestionPorts {
+  readonly effects: StepJournal;
+  warn(message: string): void;
 }
 
 /** One run of a tool's code. */
@@ -45,7 +60,8 @@ interface ToolRun {
   /** Resolves if the run ends with a question. */
   readonly asked: Promise<unknown>;
   endWith(question: EffectCall): void;
-  readLike(question: EffectCall): string;
+  readonly ports: QuestionPorts;
+  usedAnswers: number;
 }
 
 const toolRuns = new StepStorage<ToolRun>();
@@ -61,17 +77,30 @@ function listCandidates({ signal }: Question): readonly GivenAnswer[] {
 }
 
 /**
- * Finds the answer to a question that the tool has asked before. Within one version of the team,
- * answers also match by their order, because the tool runs from its beginning and may put a new
- * link or id into its question each time.
+ * Finds the answer to a question that the tool has asked before.
+ * @throws NonRetryableError if the question keeps changing (changed-questions.ts)
  */
-function findToolsAnswer(asked: EffectCall, fingerprint: string): GivenAnswer | undefined {
+function findToolsAnswer(
+  asked: EffectCall,
+  { ports, usedAnswers }: ToolRun,
+): GivenAnswer | undefined {
+  const fingerprint = ports.effects.readLike(asked);
   const answers = listCandidates(asked).filter(({ question }) => question.isExact !== true);
   const isSame = ({ question, like: recordedFingerprint }: GivenAnswer): boolean =>
     asked.id !== undefined && question.id !== undefined
       ? asked.id === question.id
       : question.words === asked.words || hasSameStableInput(recordedFingerprint, fingerprint);
-  return answers.find(isSame) ?? answers.find((one) => hasSameVersion(one.like, fingerprint));
+  const answer = answers.find(isSame);
+  if (answer !== undefined) return answer;
+
+  const toOtherTexts = answers.filter(({ like }) => hasSameVersion(like, fingerprint));
+  if (mayReuseAnswer(asked, ports.effects.defaults)) {
+    if (toOtherTexts.length > 0) ports.warn(REUSED_ANSWER_WARNING);
+    return toOtherTexts[0];
+  }
+  if (toOtherTexts.filter(({ position }) => position === usedAnswers).length > QUESTION_REPEATS_MAX)
+    throw createChangingQuestionError();
+  return undefined;
 }
 
 /** For a question with `isExact`, which accepts only an answer that was given to the same text. */
@@ -104,14 +133,13 @@ export const repeatsCall = (): boolean => toolRuns.getStore()?.isRepeat === true
 export function askFromTool(question: EffectCall): Promise<unknown> | undefined {
   const run = toolRuns.getStore();
   if (run === undefined) return undefined;
-  const answer = question.isExact
-    ? findExactAnswer(question)
-    : findToolsAnswer(question, run.readLike(question));
+  const answer = question.isExact ? findExactAnswer(question) : findToolsAnswer(question, run);
   if (answer === undefined) {
     run.endWith(question);
     return never();
   }
   run.answers.splice(run.answers.indexOf(answer), 1);
+  run.usedAnswers++;
   return Promise.resolve(answer.value);
 }
 
@@ -125,7 +153,7 @@ export function runUntilQuestion(
   key: string,
   call: (key: string) => unknown,
   isRepeat: boolean,
-  journal: StepJournal,
+  ports: QuestionPorts,
 ): Promise<unknown> {
   const asked = Promise.withResolvers<QuestionResult>();
   const run: ToolRun = {
@@ -135,10 +163,19 @@ export function runUntilQuestion(
     isRepeat,
     asked: asked.promise,
     endWith: (question) =>
-      asked.resolve({ [ASKED]: question, key, like: journal.readLike(question) }),
-    readLike: (question) => journal.readLike(question),
+      asked.resolve({
+        [ASKED]: question,
+        key,
+        like: ports.effects.readLike(question),
+        position: run.usedAnswers,
+      }),
+    ports,
+    usedAnswers: 0,
   };
-  return Promise.race([asked.promise, toolRuns.run(run, async () => call(key))]);
+  return Promise.race([
+    asked.promise,
+    toolRuns.run(run, async () => withOwnDraws(() => call(key))),
+  ]);
 }
 
 /** Asks a person, unless another call of the step has asked the same shared question. */
@@ -153,11 +190,11 @@ export function askOnce(question: EffectCall, journal: StepJournal): Promise<unk
 export function findToolQuestion(
   returned: unknown,
 ):
-  | { readonly question: EffectCall; readonly key: string; readonly like: string | undefined }
+  | (Omit<GivenAnswer, "value"> & { readonly question: EffectCall; readonly key: string })
   | undefined {
   if (typeof returned !== "object" || returned === null || !(ASKED in returned)) return undefined;
-  const { [ASKED]: question, key, like } = returned as QuestionResult;
-  return { question, key, like };
+  const { [ASKED]: question, key, like, position } = returned as QuestionResult;
+  return { question, key, like, position };
 }
 
 /** Callback for effects that are questions. It must never run. */

@@ -15,7 +15,7 @@ export function runWithinLimit(
 ): Promise<unknown> {
   const { name, tool, options } = use;
   const signal = options?.abortSignal ?? ports.signal();
-  if (tool.effect === false) return run(signal);
+  if (tool.effect === false) return ports.callTimeouts.runUntimed(signal, run);
   const listIdentities = (): string[] => [key, `${ports.stepTurn.task} ${digestUse(use)}`];
   const { timeoutMs } = tool;
   const asked = findQuestionPromise();

@@ -46,6 +46,7 @@ export interface ToolUse extends RequestedCall {
   readonly onKeyNotes?: EffectCall["onKeyNotes"];
   readonly onRun?: EffectCall["onRun"];
   readonly key?: EffectCall["key"];
+  readonly content?: Pick<EffectCall, "contentId" | "stableInput"> | undefined;
   /**
    * For a call inside a tool: it shares an idempotency key only with calls that have this digest.
    */

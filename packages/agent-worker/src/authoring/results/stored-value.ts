@@ -7,6 +7,7 @@
  *   later one.
  * - An object of a class is stored as JSON would store it, by its own fields or its `toJSON`. Such
  *   objects are mostly responses of libraries, of which little is used.
+ * - A `Response` has no own fields. It keeps its status, but not its URL, which may hold a secret.
  */
 import { parse, stringify } from "devalue";
 import { appendToPath, whatIs } from "./value-path.ts";
@@ -18,11 +19,18 @@ export class UnstorableValue extends Error {
   override readonly name = "UnstorableValue";
 }
 
+/** Is told of an instance of a class of which nothing can be stored. */
+type OnEmptyInstance = (className: string, path: string) => void;
+
+/** Also recognizes the class of another implementation of `fetch`. */
+export const isResponse = (value: unknown): value is Response =>
+  Object(value)[Symbol.toStringTag] === "Response";
+
 /** Empty for undefined. @throws UnstorableValue */
-export function valueToText(value: unknown, root: string): string {
+export function valueToText(value: unknown, root: string, onEmpty?: OnEmptyInstance): string {
   if (value === undefined) return "";
   try {
-    const copy = new ValueCopy();
+    const copy = new ValueCopy(onEmpty);
     const plain = copy.of(value, root, false);
     return copy.isJson
       ? JSON.stringify(plain)
@@ -77,6 +85,11 @@ class ValueCopy {
   /** Finished and unfinished copies, so that circular references stay circular. */
   private readonly copies = new Map<object, unknown>();
   private readonly ancestors = new Set<object>();
+  private readonly onEmpty: OnEmptyInstance | undefined;
+
+  constructor(onEmpty: OnEmptyInstance | undefined) {
+    this.onEmpty = onEmpty;
+  }
 
   /**
    * @param isOfClass the value is inside an object of a class, where whatever JSON leaves out may
@@ -151,6 +164,12 @@ class ValueCopy {
         writable: true,
       });
     }
+    if (isPlain) return copy;
+    if (isResponse(value)) {
+      const { ok, status, statusText } = value;
+      return Object.assign(copy, { ok, status, statusText });
+    }
+    if (Object.keys(copy).length === 0) this.onEmpty?.(String(value.constructor?.name), path);
     return copy;
   }
 

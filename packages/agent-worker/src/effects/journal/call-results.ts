@@ -108,7 +108,7 @@ export class CallResults {
     call: EffectCall,
   ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.stepRun;
-    const baseOutcome = createOutcome(call, value, marks, ports.defaults);
+    const baseOutcome = createOutcome(call, value, marks, ports);
     const outcome =
       keyNotes && baseOutcome.kind === "returned" ? { ...baseOutcome, keyNotes } : baseOutcome;
     const delivery = this.assignDeliveryOrder(n, call);
@@ -311,7 +311,7 @@ export class CallResults {
    * If a stored result can't be loaded, the journal breaks. The agent's code must not see this as a
    * failure of the call.
    */
-  private async loadBody(body: StoredBody): Promise<string> {
+  async loadBody(body: StoredBody): Promise<string> {
     try {
       return await this.stepRun.ports.readBody(body);
     } catch (error) {

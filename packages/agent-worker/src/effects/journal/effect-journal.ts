@@ -37,7 +37,13 @@
  *   in order.
  */
 
-import { type Defaults, type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
+import {
+  type Defaults,
+  type Dispatch,
+  type EffectOutcome,
+  type Json,
+  TriadError,
+} from "@triad/protocol";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
@@ -51,10 +57,12 @@ import {
 } from "../effect-call.ts";
 import { createOutcome } from "../outcome/effect-outcome.ts";
 import type { CallOrigin } from "../replay/changed-code/code-changes.ts";
+import { withoutVolatileValues } from "../replay/changed-input/volatile-values.ts";
 import { type CallDecision, decideCall, type Match } from "../replay/decide-call.ts";
 import type { DeliveredResults } from "../replay/delivered-results.ts";
 import type { DrawSource } from "../replay/derived-randomness.ts";
 import { markPossibleRepeat, readInput } from "../replay/effect-input.ts";
+import { hashJson } from "../replay/input-digest.ts";
 import {
   describeCompensatedFailure,
   describeUnreachedCalls,
@@ -71,6 +79,7 @@ import { checkCall } from "./check-call.ts";
 import { checkEncoding } from "./check-encoding.ts";
 import type { EffectLog } from "./effect-log.ts";
 import type { InputNotes } from "./input-notes.ts";
+import { matchChangedInput } from "./match-changed-input.ts";
 import { OpenCalls } from "./open-calls.ts";
 import { journalOfRunningCall } from "./running-call.ts";
 import { StepStart } from "./step-start.ts";
@@ -106,12 +115,15 @@ export class EffectJournal implements StepJournal {
   /** The number of model calls so far, including replayed ones. */
   private modelCalls = 0;
   private readonly innerJournals: EffectJournal[] = [];
-  private isFrozen = false;
+  /** Settles when the write guard has read the recorded responses. A failure breaks the journal. */
+  private readonly guardLoading: Promise<unknown> | undefined;
+  /** See `freeze`. */
+  isFrozen = false;
 
   constructor(
     dispatch: Dispatch,
     ports: JournalPorts,
-    parent?: { readonly root: EffectJournal; readonly n: number },
+    parent?: { readonly root: EffectJournal; readonly n: number; readonly isRetry: boolean },
   ) {
     this.root = parent?.root ?? this;
     this.stepRun = new StepStart(
@@ -124,6 +136,8 @@ export class EffectJournal implements StepJournal {
     this.delivered = this.stepRun.delivered;
     this.files = this.results.files;
     this.log = this.stepRun.log;
+    const loading = this.stepRun.codeChanges.choices?.load((body) => this.results.loadBody(body));
+    this.guardLoading = loading && Promise.allSettled([loading]);
   }
 
   /**
@@ -149,15 +163,26 @@ export class EffectJournal implements StepJournal {
    * because the step waits for that tool.
    * @param n the number of the tool's record
    */
-  openInner(n: number): EffectJournal {
+  openInner(n: number, isRetry: boolean): EffectJournal {
     const { root } = this;
     // A step can't be suspended while a tool runs, so inner calls never wait for a service.
     const { outages: _, ...ports } = root.stepRun.ports;
-    const inner = new EffectJournal(root.stepRun.dispatch, ports, { root, n });
+    const inner = new EffectJournal(root.stepRun.dispatch, ports, { root, n, isRetry });
     if (root.aroundTool !== undefined) inner.aroundTool = root.aroundTool.bind(root);
     root.innerJournals.push(inner);
     if (root.isFrozen) inner.freeze();
     return inner;
+  }
+
+  /**
+   * Call this when a chat agent's function, or the tool of an inner journal, has ended.
+   * @throws if its code has changed, and no longer matches its recorded writes
+   */
+  async assertComplete(): Promise<void> {
+    const { codeChanges, phase } = this.stepRun;
+    if (codeChanges.chatGuard === undefined) return;
+    await this.guardLoading;
+    if (!phase.isAborted && !phase.isOver) codeChanges.chatGuard.assertComplete();
   }
 
   closeInner(): void {
@@ -169,6 +194,7 @@ export class EffectJournal implements StepJournal {
    * open calls, so that the code can release its locks (open-calls.ts).
    */
   async release(): Promise<void> {
+    if (this.isFrozen) return;
     await this.stepRun.activity.untilNoCalls();
     this.onRelease?.();
     this.openCalls.release();
@@ -195,6 +221,7 @@ export class EffectJournal implements StepJournal {
     if (phase.isOver) return never();
     this.stepRun.attemptEnd.noteNextCall(call);
     this.stepRun.heldFailures.record();
+    if (this.guardLoading !== undefined) await this.guardLoading;
     if (this.isAsking) await phase.gate;
     if (phase.isOver) return never();
 
@@ -204,7 +231,7 @@ export class EffectJournal implements StepJournal {
       // Other branches of the code first claim the records that match exactly.
       await activity.untilIdle("match");
       if (phase.isOver) return never();
-      initialMatch = matcher.decide(sought, (record) => codeChanges.mayMatchByWords(record));
+      initialMatch = matchChangedInput(call, sought, this.stepRun);
     }
     const isMadeByUndo = undoing === null && this.stepRun.undoing !== undefined;
     const { match, input } = isMadeByUndo
@@ -236,8 +263,8 @@ export class EffectJournal implements StepJournal {
     origin: CallOrigin,
     undoing: UndoWork | null,
   ): Promise<unknown> {
-    const { progress, guard } = this.stepRun.codeChanges;
-    if (typeof match !== "string") progress.noteClaim(match);
+    const { progress, guard, choices } = this.stepRun.codeChanges;
+    this.stepRun.codeChanges.noteCall(pending.call, match);
     // An operator has skipped this effect, but a crash may have come before its outcome was
     // recorded.
     const isSkipped =
@@ -251,7 +278,10 @@ export class EffectJournal implements StepJournal {
     const trackResult = (): void =>
       progress.noteResult(pending.call, match, origin.isBeforeSuspension);
     // The caller gets the same promise, and with it the error.
-    result.then(trackResult, trackResult);
+    result.then((value) => {
+      if (pending.call.kind === "model") choices?.addResponse(value);
+      trackResult();
+    }, trackResult);
     return result;
   }
 
@@ -424,6 +454,11 @@ export class EffectJournal implements StepJournal {
     return readInput(call, this.stepRun.ports.begin).sought.like;
   }
 
+  /** Hashes a value without the current time and the random values of this run. */
+  hashStable(value: Json): string {
+    return hashJson(withoutVolatileValues(value, this.stepRun.ports.begin));
+  }
+
   /** Runs `show` once the code is known to match its records. See CodeChanges. */
   whenConfirmed(show: () => void): void {
     this.stepRun.codeChanges.whenConfirmed(show);
@@ -431,7 +466,8 @@ export class EffectJournal implements StepJournal {
 
   endTool(toolCall: string, readOutcome: () => EffectOutcome): void {
     this.noteActivity();
-    if (this.stepRun.undoing === undefined && !this.stepRun.phase.isOver)
+    const { undoing, phase, hasMismatch } = this.stepRun;
+    if (undoing === undefined && !phase.isOver && !hasMismatch)
       this.log.recordToolEnd(toolCall, readOutcome);
   }
 
@@ -471,6 +507,14 @@ export class EffectJournal implements StepJournal {
   /** The recorded calls of the step that this run has not reached yet. */
   get unreached(): readonly Pick<RecordedEffect, "name" | "like">[] {
     return this.stepRun.matcher.left;
+  }
+
+  noteUnrecordedTool(name: string): void {
+    this.stepRun.codeChanges.choices?.unrecordedTools.add(name);
+  }
+
+  listUnclaimed(name?: string): readonly RecordedEffect[] {
+    return this.stepRun.matcher.listUnclaimed(name);
   }
 
   /** How far the replay has come, for `triad deploy --check`. */
@@ -516,6 +560,7 @@ export class EffectJournal implements StepJournal {
     const { ports, undoing, codeChanges, isIdleSinceSuspension } = this.stepRun;
     return (
       ports.stops !== undefined &&
+      ports.stops !== "fails" &&
       isIdleSinceSuspension &&
       !undoing &&
       codeChanges.progress.findAhead() === undefined
@@ -543,10 +588,14 @@ export class EffectJournal implements StepJournal {
     this.stepRun.isIdleSinceSuspension = false;
   }
 
-  /** The step's code gets no more results or errors, as if its process had crashed. */
+  /**
+   * The step's code gets no more results or errors, as if its process had crashed. Only the calls
+   * inside a tool are rejected, so that the tool can release what it holds.
+   */
   freeze(): void {
     this.isFrozen = true;
     this.stepRun.phase.end("suspended");
+    if (this.root !== this) this.openCalls.release();
     for (const inner of this.innerJournals) inner.freeze();
   }
 
@@ -562,9 +611,8 @@ export class EffectJournal implements StepJournal {
   async closeAfterReturn(isHandoff = false): Promise<void> {
     const { phase, heldFailures, queue, matcher, undoing, ports, codeChanges } = this.stepRun;
     if (this.isAsking) await phase.gate;
-    codeChanges.changedCalls.check();
-    codeChanges.guard?.checkEnd(isHandoff);
-    codeChanges.check();
+    if (this.guardLoading !== undefined) await this.guardLoading;
+    codeChanges.checkReturn(isHandoff);
     if (this.stepRun.hasMismatch) return this.stepRun.exitOnMismatch();
 
     this.stepRun.recordDecisions();
@@ -579,6 +627,7 @@ export class EffectJournal implements StepJournal {
   async closeAfterThrow(thrown: unknown): Promise<void> {
     const { phase, attemptEnd } = this.stepRun;
     if (this.isAsking) await phase.gate;
+    if (this.guardLoading !== undefined) await this.guardLoading;
     this.checkThrow(thrown);
     if (this.stepRun.hasMismatch) return this.stepRun.exitOnMismatch();
 

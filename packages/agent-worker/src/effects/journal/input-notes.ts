@@ -25,7 +25,6 @@ interface Start {
   readonly phase: Phase;
   readonly codeChanges: CodeChanges;
   readonly log: EffectLog;
-  readonly hasLevel9: boolean;
   readonly lastRecordedNumber: number;
   allocateRecord(sought: SoughtEffect): RecordRef;
   exitOnMismatch(): Promise<never>;

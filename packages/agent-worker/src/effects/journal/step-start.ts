@@ -35,6 +35,8 @@ export interface ParentCall {
   /** The StepStart of the step itself, even for a tool inside another tool. */
   readonly root: StepStart;
   readonly n: number;
+  /** The tool has failed before, and this is a retry. */
+  readonly isRetry: boolean;
 }
 
 export class StepStart {
@@ -83,7 +85,8 @@ export class StepStart {
     this.delivered = root?.delivered ?? new DeliveredResults(dispatch);
     this.undoing = dispatch.undoes === true ? new UndoWork(dispatch, ports) : undefined;
     this.matcher = new EffectMatcher(records);
-    this.codeChanges = new CodeChanges(dispatch, withoutInputs, this.matcher, ports);
+    const scope = parent === undefined ? "answer" : parent.isRetry ? "retriedTool" : "tool";
+    this.codeChanges = new CodeChanges(dispatch, withoutInputs, this.matcher, ports, scope);
     this.queue = new ResultQueue(records, () => {
       this.activity.noteActivity();
       ports.onResult?.();

@@ -5,7 +5,6 @@
  */
 import {
   type CommandResult,
-  type Defaults,
   type EffectOutcome,
   errorFromBody,
   FACTS_ADVICE,
@@ -22,8 +21,11 @@ import {
 import { countFactBytes } from "../../authoring/results/step-result.ts";
 import { UnstorableValue, valueToText } from "../../authoring/results/stored-value.ts";
 import { type FactsSize, measureSmallFacts } from "../compat/small-values.ts";
-import type { EffectCall } from "../effect-call.ts";
+import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import type { CallMarks } from "../journal/call-marks.ts";
+
+/** The classes of which this thread has warned that their instances are recorded as `{}`. */
+const emptyClasses = new Set<string>();
 
 /** How much of a value the log holds if the value is stored in chunks. */
 export const BEGINNING_BYTES_MAX = 256;
@@ -48,12 +50,18 @@ export function createOutcome(
   { name, facts: toolFacts }: Pick<EffectCall, "name" | "facts">,
   returned: unknown,
   metadata?: CallMarks,
-  defaults?: Defaults,
+  { defaults, warn }: Partial<Pick<JournalPorts, "defaults" | "warn">> = {},
 ): EffectOutcome {
   const errorPrefix = `effect "${name}" was called, but its result can't be stored`;
   try {
     const { facts: toolChanges, overwritten } = toolFacts?.takeChanges() ?? {};
-    const value = valueToText(returned, "result");
+    const value = valueToText(returned, "result", (className, path) => {
+      if (warn === undefined || emptyClasses.has(className)) return;
+      emptyClasses.add(className);
+      warn(
+        `effect "${name}": ${path} is an instance of ${className} without own fields, so it is recorded as {}. Return the plain data that you need`,
+      );
+    });
     const bytes = utf8Length(value);
     // A call changes the conversation's facts in two ways: a tool's code sets them, and Triad
     // updates those that describe the workspace if the call has changed its files.

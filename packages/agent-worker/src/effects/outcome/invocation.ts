@@ -15,6 +15,7 @@ import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "../effect-call.ts";
 import { type CallMarks, callMarks, createMarks } from "../journal/call-marks.ts";
 import { journalOfRunningCall } from "../journal/running-call.ts";
+import { isChangedToolError } from "../replay/journal-messages.ts";
 import { assessRetry } from "../retry/transient-errors.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { classifyAtMostOnce, type Evidence, isAtMostOnce } from "./at-most-once.ts";
@@ -163,7 +164,7 @@ function classifyFailure(
     requests: traffic?.requests ?? [],
     error: classifyError(error),
     certain:
-      error instanceof OutcomeUnknown || error instanceof CallTimeout
+      error instanceof OutcomeUnknown || error instanceof CallTimeout || isChangedToolError(error)
         ? false
         : call.certain?.(error),
   };

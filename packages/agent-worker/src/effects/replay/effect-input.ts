@@ -6,7 +6,7 @@ import { limits, utf8Length } from "@triad/protocol";
 import type { DrawRun } from "@triad/protocol/internal";
 import { addRepeatMark } from "../../core/effects/effect-matcher.ts";
 import type { SoughtEffect } from "../../core/index.ts";
-import { type EffectCall, getCallKind } from "../effect-call.ts";
+import { type EffectCall, getCallKind, type InputPart } from "../effect-call.ts";
 import { shortenPrompt } from "../journal/shortened-prompt.ts";
 import { createFingerprint } from "./changed-input/fingerprint.ts";
 import type { StepBegin } from "./changed-input/volatile-values.ts";
@@ -22,16 +22,17 @@ export interface ReadInput {
 }
 
 export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
-  const { name, input, parts, id, words, question } = call;
+  const { name, input, parts, identifyingPart, id, contentId, words, question } = call;
   const { text, value } = serializeInput(name, input);
-  const inputDigest =
-    parts === undefined
-      ? hashJson(value)
-      : combineDigests(parts.map((part) => hashInputPart(name, part)));
-  const digests =
+  const hashParts = (list: readonly InputPart[]): string =>
+    combineDigests(list.map((part) => hashInputPart(name, part)));
+  const plainDigest = parts === undefined ? hashJson(value) : hashParts(parts);
+  const identity =
     id === undefined
-      ? { inputDigest }
-      : { inputDigest: hashJson({ id }), plainDigest: inputDigest };
+      ? identifyingPart && parts && hashParts(parts.with(0, identifyingPart))
+      : hashJson({ id });
+  const digests =
+    identity === undefined ? { inputDigest: plainDigest } : { inputDigest: identity, plainDigest };
   const questionField =
     question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
   const bytesMax = limits.INPUT_SHOWN_BYTES_MAX;
@@ -39,6 +40,7 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
     sought: {
       name,
       ...digests,
+      ...(contentId !== undefined && { contentDigest: hashJson({ id: contentId }) }),
       like: createFingerprint(call, value, begin),
       isWorded: words !== undefined || parts !== undefined,
       ...questionField,

@@ -1,6 +1,7 @@
 /** The questions, warnings and hints with which the journal explains a replay to people. */
 
 import { cutWithMark, limits } from "@triad/protocol";
+import { NonRetryableError } from "../../authoring/non-retryable-error.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import { ASK_AGAIN } from "../effect-call.ts";
 import { recordToError } from "../outcome/thrown-error.ts";
@@ -70,6 +71,18 @@ function describeOutcome({ outcome }: RecordedEffect): string {
   if (outcome.kind === "threw") return `failed: ${shorten(outcome.error.message)}`;
   return outcome.value === "" ? "returned nothing" : `returned ${shorten(outcome.value)}`;
 }
+
+/** What a model reads about a tool call that a deployment has kept from being finished. */
+export const createChangedToolError = (reason: string): Error =>
+  Object.assign(
+    new NonRetryableError(
+      `The outcome is unknown. The tool could not continue after an update, because ${reason}. Some of its work may be done, so don't repeat the call with this or another tool.`,
+    ),
+    { isChangedTool: true },
+  );
+
+/** Also recognizes the recorded form of that error. */
+export const isChangedToolError = (error: unknown): boolean => Object(error).isChangedTool === true;
 
 const shorten = (text: string): string =>
   text.length <= SHOWN_LENGTH_MAX ? text : `${text.slice(0, SHOWN_LENGTH_MAX)}…`;

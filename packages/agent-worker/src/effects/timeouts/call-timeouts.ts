@@ -9,7 +9,10 @@
  *
  * Teams before `defaults: "0.8"` have other rules: see compat/whole-step-timeout.ts.
  */
+
 import { StepStorage } from "../../step-storage.ts";
+import { never } from "../effect-call.ts";
+import { createCallController } from "./call-controller.ts";
 
 export class CallTimeout extends Error {
   override readonly name = "TimeoutError";
@@ -58,7 +61,10 @@ export class CallTimeouts {
   protected readonly ports: TimeoutPorts;
   protected readonly running: Set<CallTimer> = new Set();
   private readonly abortedTimers = new WeakSet<CallTimer>();
+  /** The controllers of the running tools that have no timeout. */
+  private readonly untimed = new Set<AbortController>();
   private isAbandoned = false;
+  private isShutDown = false;
 
   constructor(ports: TimeoutPorts) {
     this.ports = ports;
@@ -85,8 +91,30 @@ export class CallTimeouts {
     for (const timer of this.running) timer.stop();
   }
 
+  /**
+   * Aborts the running calls, so that they can release what they hold. They never return, because
+   * an aborted call must be neither recorded nor retried here. Returns whether there were any.
+   */
+  shutDown(reason: unknown): boolean {
+    const calls = [...this.running, ...this.untimed];
+    this.isShutDown = true;
+    for (const call of calls) call.abort(reason);
+    return calls.length > 0;
+  }
+
+  /** Runs a tool without a timeout. Its signal also fires at `shutDown`. */
+  runUntimed(
+    signal: AbortSignal,
+    code: (signal: AbortSignal) => Promise<unknown>,
+  ): Promise<unknown> {
+    const controller = createCallController(signal);
+    this.untimed.add(controller);
+    return code(controller.signal).finally(() => this.untimed.delete(controller));
+  }
+
   /** @throws CallTimeout, or what the code throws */
   run(call: TimedCall, code: (signal: AbortSignal) => unknown): Promise<unknown> {
+    if (this.isShutDown) return never();
     const { overdue } = this.ports;
     const earlier =
       overdue.size === 0 ? [] : call.listIdentities().flatMap((id) => overdue.get(id) ?? []);
@@ -136,6 +164,7 @@ export class CallTimeouts {
     } finally {
       stop();
       stopForwarding();
+      if (this.isShutDown) await never();
     }
   }
 

@@ -51,6 +51,7 @@ export class RoundRequests {
   private readonly tokensMax: number;
   /** The request without its rounds, and then each round. */
   private readonly parts: [InputPart, ...InputPart[]];
+  private readonly identifyingPart: InputPart | undefined;
   private readonly placed: PlacedRound[] = [];
   private readonly truncated = new WeakMap<FittedRound, ToolRound>();
   /** Computed after the first round, and again after a tool search. Most calls never need it. */
@@ -65,6 +66,20 @@ export class RoundRequests {
     this.tokensMax = options.promptTokens ?? ports.contextTokens;
     const value = this.buildInput([], false);
     this.parts = [{ value, stableInput: this.omitDefaultKey(value), words: this.words }];
+    this.identifyingPart = this.omitAgentSetup(value);
+  }
+
+  /**
+   * An agent's instructions, model and tools may be edited while its step waits. They don't identify
+   * a call, because a new response would repeat the writes that followed the recorded one.
+   */
+  private omitAgentSetup(input: { readonly key: string }): InputPart | undefined {
+    const { instructions } = this.ports.stepTurn;
+    const { system } = this.baseRequest;
+    if (!instructions || !system?.includes(instructions)) return undefined;
+    const ownSystem = system.replace(instructions, "");
+    const setup = { system: ownSystem, model: undefined, tools: undefined, rounds: undefined };
+    return { value: { ...this.omitDefaultKey(input), ...setup } };
   }
 
   private get specs(): readonly ToolSpec[] {
@@ -128,6 +143,7 @@ export class RoundRequests {
         ? this.identifyByParts(toolsOver)
         : this.identifyByWholeInput(toolsOver)),
       sent: () => this.buildInput(this.fitRounds(), toolsOver),
+      identifyingPart: this.identifyingPart,
       isRepair: rounds.at(-1)?.reply !== undefined,
       // Each round is an effect of its own.
       ...(options.id === undefined ? {} : { id: `${options.id} ${rounds.length}` }),

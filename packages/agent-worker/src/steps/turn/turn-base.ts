@@ -228,13 +228,14 @@ export abstract class TurnBase {
     return this.key;
   }
 
+  /** Unlike `attempt`, reading these does not tell the journal that the code depends on them. */
+  get logLabels(): Pick<Dispatch, "agent" | "task" | "step" | "attempt"> {
+    const { agent, task, step, attempt } = this.dispatch;
+    return { agent, task, step, attempt };
+  }
+
   get log(): Logger {
-    this.logger ??= this.dependencies.log.child({
-      agent: this.agent,
-      task: this.task,
-      step: this.step,
-      attempt: this.dispatch.attempt,
-    });
+    this.logger ??= this.dependencies.log.child(this.logLabels);
     return this.logger;
   }
 
@@ -312,15 +313,15 @@ export abstract class TurnBase {
 
   /**
    * How strictly changed code is checked against its records, before the step stops for an
-   * operator. Only hand-written steps are checked, because Triad's own loops identify their calls
-   * themselves.
+   * operator. Triad's own steps for routing, scores and guardrails make no writes.
    */
   private get stopRule(): JournalPorts["stops"] {
     const { instructed, routing, scores, isChat } = this.definition;
-    const isHandWritten = !instructed && !routing && !scores && !isChat && !this.dispatch.check;
-    if (!isHandWritten) return undefined;
-
-    return getDefaults(this.definition).stopsAtReplacedCalls ? "strict" : "afterEdits";
+    const defaults = getDefaults(this.definition);
+    if (routing || scores || this.dispatch.check) return undefined;
+    if (isChat) return defaults.unifiesCallRules ? "fails" : undefined;
+    if (instructed) return "ownWrites";
+    return defaults.stopsAtReplacedCalls ? "strict" : "afterEdits";
   }
 
   private newJournal(): EffectJournal {

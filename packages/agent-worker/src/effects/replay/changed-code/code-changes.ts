@@ -23,7 +23,10 @@ import type { Match } from "../decide-call.ts";
 import type { DrawSource } from "../derived-randomness.ts";
 import type { ReadInput } from "../effect-input.ts";
 import { ChangedCalls, type Findings } from "./changed-calls.ts";
+import { type ChatScope, ChatWriteGuard } from "./chat-write-guard.ts";
+import { ModelChoices } from "./model-choices.ts";
 import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
+import { OwnWriteGuard } from "./own-write-guard.ts";
 import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
 import { isUsable, RecordedHistory } from "./recorded-history.ts";
 import { ReplayProgress } from "./replay-progress.ts";
@@ -53,11 +56,18 @@ export class CodeChanges {
   readonly answers: OperatorAnswers;
   /** Undefined if all records are of this version, or if the step never stops. */
   readonly guard: WriteGuard | undefined;
-  private readonly history: RecordedHistory;
+  /** Set if the guard treats the calls that a model has chosen differently. */
+  readonly choices: ModelChoices | undefined;
+  /**
+   * Whether changed prompts, questions and reads can stop the step too. Otherwise only writes are
+   * checked, and such a call is simply made again.
+   */
+  readonly checksAllCalls: boolean;
+  private readonly records: readonly RecordedEffect[];
+  private recordsByNumber: ReadonlyMap<number, RecordedEffect> | undefined;
   private readonly matcher: EffectMatcher;
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
-  private readonly mayStop: boolean;
   /**
    * The output that changed code has emitted, held back until the code is known to match its
    * records.
@@ -69,11 +79,16 @@ export class CodeChanges {
     all: readonly RecordedEffect[],
     matcher: EffectMatcher,
     ports: JournalPorts,
+    scope: ChatScope,
   ) {
-    const { version } = ports.begin;
+    const {
+      begin: { version },
+      defaults,
+    } = ports;
     const records = all.filter((record) => !isOperatorRecord(record));
     this.matcher = matcher;
-    this.mayStop = ports.stops !== undefined;
+    this.records = records;
+    this.checksAllCalls = ports.stops === "afterEdits" || ports.stops === "strict";
     // Releases up to 0.8.0 recorded no random values. A step that began on one records none now
     // either, because a changed value would otherwise survive a rollback.
     this.recordsDraws = records.every(({ like }) => compareVersion(like, version) !== "unknown");
@@ -91,7 +106,7 @@ export class CodeChanges {
       records.every(({ attempt }) => attempt < dispatch.attempt);
     const isUndoing = dispatch.undoes === true;
     const isStrict = ports.stops === "strict" && !isRetry && !isUndoing;
-    const history = new RecordedHistory(this.mayStop ? records : [], matcher, version);
+    const history = new RecordedHistory(this.checksAllCalls ? records : [], matcher, version);
     const { positions } = this;
     const parts = { history, positions, matcher, findings, answers };
     const changedCalls = new ChangedCalls({ ...parts, isStrict, isUndoing });
@@ -101,15 +116,46 @@ export class CodeChanges {
       version,
       isDismissed: (record) => answers.isDismissed(record),
       hasReadAttempt: () => ports.hasReadAttempt?.() === true,
+      hasStopped: answers.stops.some(({ attempt }) => attempt === dispatch.attempt),
+      defaults,
     });
-    this.history = history;
     this.changedCalls = changedCalls;
     this.progress = progress;
-    const Guard = ports.defaults.stopsAtNewWrites ? WriteGuard : LenientWriteGuard;
-    this.guard =
-      history.isEdited && !isUndoing ? new Guard({ ...parts, changedCalls, progress }) : undefined;
+    const guardParts = { ...parts, changedCalls, progress };
+    const hasOldWrites = progress.writes.some(
+      ({ like }) => compareVersion(like, version) === "other",
+    );
+    if (history.isEdited && !isUndoing) {
+      const Guard = defaults.stopsAtNewWrites ? WriteGuard : LenientWriteGuard;
+      this.guard = new Guard(guardParts);
+    } else if (hasOldWrites && !isUndoing && ports.stops !== undefined) {
+      this.choices = new ModelChoices(records, matcher);
+      this.guard =
+        ports.stops === "fails"
+          ? new ChatWriteGuard(guardParts, this.choices, defaults, scope)
+          : new OwnWriteGuard(guardParts, this.choices, defaults);
+    }
     this.draws = new RecordedDraws(records, { history, positions, findings, changedCalls });
     this.deferredOutput = history.isEdited ? [] : undefined;
+  }
+
+  /** Set instead of a guard that stops the step. */
+  get chatGuard(): ChatWriteGuard | undefined {
+    return this.guard instanceof ChatWriteGuard ? this.guard : undefined;
+  }
+
+  /** Call this once the call's final match is known. */
+  noteCall(call: EffectCall, match: Match): void {
+    if (typeof match !== "string") this.progress.noteClaim(match);
+    if (call.kind === "model") this.choices?.noteModelCall(match);
+    this.chatGuard?.noteCall(call);
+  }
+
+  /** Call this when the code has returned. A chat agent has checked its end by then. */
+  checkReturn(isHandoff: boolean): void {
+    this.changedCalls.check();
+    if (this.chatGuard === undefined) this.guard?.checkEnd(isHandoff);
+    this.check();
   }
 
   /** Call this at once when the code makes a call. */
@@ -120,7 +166,7 @@ export class CodeChanges {
 
   /** Whether the matcher may give this record to a call only because their words are similar. */
   mayMatchByWords(record: RecordedEffect): boolean {
-    if (!this.mayStop || this.guard?.isInDryRun === true) return true;
+    if (!this.checksAllCalls || this.guard?.isInDryRun === true) return true;
     // After "redo", a question that differs in each replay is asked once more.
     const isRepeatedQuestion = isPossibleRepeat(record.like) && record.question !== undefined;
     if (isRepeatedQuestion && this.answers.listRedos().some((n) => n > record.n)) return false;
@@ -174,7 +220,7 @@ export class CodeChanges {
    * reach them either.
    */
   checkThrow(error: TaskError): void {
-    const recorded = this.guard && this.progress.findAhead();
+    const recorded = this.chatGuard ? undefined : this.guard?.findUnreachedAtThrow();
     if (recorded === undefined) return;
 
     const reason = `it throws before the end of its recorded calls: ${error.message}`;
@@ -193,7 +239,10 @@ export class CodeChanges {
 
   /** The record that an operator's "keep" has given to this call. */
   private claimKept(current: CurrentCall): RecordedEffect | undefined {
-    const kept = this.answers.listKept(current).flatMap((n) => this.history.get(n) ?? []);
+    const kept = this.answers.listKept(current).flatMap((n) => {
+      this.recordsByNumber ??= new Map(this.records.map((record) => [record.n, record]));
+      return this.recordsByNumber.get(n) ?? [];
+    });
     const record = kept.find((one) => this.matcher.isFree(one));
     return record && this.matcher.claim(record);
   }
@@ -209,7 +258,7 @@ export class CodeChanges {
       call.question !== undefined &&
       call.id === undefined &&
       isPossibleRepeat(recorded.like);
-    if (!this.mayStop || !isRepeat || hasSameInput(recorded, input.sought)) return;
+    if (!this.checksAllCalls || !isRepeat || hasSameInput(recorded, input.sought)) return;
     if (this.answers.covers("keep", current)) return;
 
     const reason = "its question differs in each replay, so the answer was given to another text";

@@ -10,7 +10,14 @@
  *   of that time did all that it had to do with those results. This also covers a branch that runs
  *   in parallel to the wait.
  */
-import { type Dispatch, effectKind, isAgentsDeed, kindOf, seqOfOthers } from "@triad/protocol";
+import {
+  type Defaults,
+  type Dispatch,
+  effectKind,
+  isAgentsDeed,
+  kindOf,
+  seqOfOthers,
+} from "@triad/protocol";
 import {
   compareVersion,
   type EffectMatcher,
@@ -20,6 +27,7 @@ import {
 } from "../../../core/effects/effect-matcher.ts";
 import { ASK_AGAIN, type EffectCall } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
+import { findRestartedCalls, omitAbandonedPaths } from "./abandoned-calls.ts";
 import { isUsable } from "./recorded-history.ts";
 
 type CallOrRecord = Pick<RecordedEffect, "name" | "kind"> & Pick<EffectCall, "readOnly">;
@@ -43,6 +51,9 @@ interface ProgressParts {
   /** An operator has accepted that the code no longer makes this call. */
   isDismissed(record: RecordedEffect): boolean;
   hasReadAttempt(): boolean;
+  /** This attempt has stopped for an operator before. */
+  readonly hasStopped: boolean;
+  readonly defaults: Defaults;
 }
 
 /**
@@ -55,7 +66,11 @@ interface ProgressParts {
  * be replayed without calling anything.
  */
 export class ReplayProgress {
+  /** The writes that other versions have made and not reverted, whether claimed or not. */
+  readonly writes: readonly RecordedEffect[];
   private readonly parts: ProgressParts;
+  /** The records of earlier attempts that don't count if the code reads `turn.attempt`. */
+  private readonly attemptSpecific: ReadonlySet<RecordedEffect>;
   /**
    * The records of the task's original run, without those that a later version inserted at passed
    * positions.
@@ -99,13 +114,17 @@ export class ReplayProgress {
     const calls = records.every(isOfThisVersion) ? [] : records.filter(isCallOfCode);
     calls.sort((a, b) => a.n - b.n);
     const originalRecords = omitAddedCalls(calls, dispatch.lastSuspension?.effects ?? 0);
-    const expected = omitAbandonedCalls(originalRecords, dispatch.attempt).filter(
-      (one) => !isOfThisVersion(one),
-    );
+    const expected = omitDecidedWrites(
+      omitAbandonedPaths(originalRecords, dispatch.attempt, parts.hasStopped),
+    ).filter((one) => !isOfThisVersion(one));
     this.parts = parts;
     this.originalRecords = new Set(originalRecords);
     this.expectedRecords = new Set(expected);
-    this.expectedWrites = new Set(expected.filter((one) => isWrite(one) && !isReverted(one)));
+    this.writes = expected.filter((one) => isWrite(one) && !isReverted(one));
+    this.expectedWrites = new Set(this.writes);
+    this.attemptSpecific = parts.defaults.unifiesCallRules
+      ? findRestartedCalls(calls)
+      : new Set(calls.filter(({ attempt }) => attempt < dispatch.attempt));
 
     // After a rollback, the version's own last wait counts, unless a write has followed it.
     const lastWriteAfter = findMaxAfter(originalRecords.filter(isWrite));
@@ -218,13 +237,9 @@ export class ReplayProgress {
     return [...this.lastWaits].some(({ name }) => this.newCallNames.has(name));
   }
 
-  /**
-   * A record of an earlier attempt does not count if the code reads `turn.attempt`, because such
-   * code may make other calls in each attempt.
-   */
   private isUnclaimed(record: RecordedEffect): boolean {
-    const { matcher, dispatch, hasReadAttempt } = this.parts;
-    return matcher.isFree(record) && !(record.attempt < dispatch.attempt && hasReadAttempt());
+    const { matcher, hasReadAttempt } = this.parts;
+    return matcher.isFree(record) && !(this.attemptSpecific.has(record) && hasReadAttempt());
   }
 
   /** The code has claimed a record that was made after this one had ended. */
@@ -277,22 +292,11 @@ function omitAddedCalls(
   return calls;
 }
 
-/** Leaves out the records that even unchanged code may never claim again. */
-function omitAbandonedCalls(
-  calls: readonly RecordedEffect[],
-  attempt: number,
-): readonly RecordedEffect[] {
-  // A person has said whether a call with another input was the same one (decide-call.ts).
+/** A person has said whether a call with another input was one of these (decide-call.ts). */
+function omitDecidedWrites(calls: readonly RecordedEffect[]): readonly RecordedEffect[] {
   const decidedWrites = calls.filter(
     (one) => isPossibleRepeat(one.like) && isWrite(one) && !isWait(one),
   );
   const decidedUpTo = new Map(decidedWrites.map(({ name, n }) => [name, n]));
-
-  // A call that a later attempt repeats may lead elsewhere than it did at first.
-  let latestAttempt = 0;
-  return calls.filter((record) => {
-    const followsRepeatedCall = record.attempt < latestAttempt;
-    latestAttempt = Math.max(latestAttempt, isUsable(record) ? record.attempt : attempt);
-    return !followsRepeatedCall && record.n > (decidedUpTo.get(record.name) ?? 0);
-  });
+  return calls.filter(({ name, n }) => n > (decidedUpTo.get(name) ?? 0));
 }

@@ -38,6 +38,8 @@ export interface NewCall extends CurrentCall {
 
 export type Objection = Pick<Stop, "reason" | "recorded">;
 
+type RecordFilter = (record: RecordedEffect) => boolean;
+
 const WAITING_POINT = "the point where this task was waiting";
 
 /**
@@ -127,24 +129,20 @@ export class WriteGuard {
 
   /** Stops the step if its code has returned too early, or hands off without a recorded write. */
   checkEnd(isHandoff: boolean): void {
-    const { progress, answers, changedCalls, findings } = this.parts;
+    const { answers, changedCalls, findings } = this.parts;
     if (this.isInDryRun) findings.dryRun = "returned";
     if (changedCalls.mismatch !== undefined || answers.allowsEnd) return;
 
-    const ahead = progress.findAhead((record) => this.mustBeReached(record));
-    if (ahead !== undefined || progress.hasOnlyOldResults) {
-      changedCalls.stopDespiteRedo({
-        reason: `it ends before ${WAITING_POINT}`,
-        recorded: ahead,
-        end: "result",
-      });
+    const earlyEnd = this.findEarlyEnd();
+    if (earlyEnd !== undefined) {
+      changedCalls.stopDespiteRedo({ ...earlyEnd, end: "result" });
       return;
     }
 
     this.dismissAnsweredWrites();
     const recorded = isHandoff ? this.blockingWrite : undefined;
     if (recorded === undefined) return;
-    const reason = `it hands off, and no longer makes the recorded "${recorded.name}"`;
+    const reason = `it hands off or ends its round, and no longer makes the recorded "${recorded.name}"`;
     changedCalls.stopDespiteRedo({ reason, recorded, end: "result" });
   }
 
@@ -159,16 +157,35 @@ export class WriteGuard {
     answers.dismiss(progress.listUnclaimed().filter(isWrite));
   }
 
+  /** Returns a record because of which the code must not throw here. */
+  findUnreachedAtThrow(): RecordedEffect | undefined {
+    return this.parts.progress.findAhead();
+  }
+
+  /** Whether the code must still make this recorded write. */
+  protected counts(_write: RecordedEffect): boolean {
+    return true;
+  }
+
+  protected findEarlyEnd(): Objection | undefined {
+    const { progress } = this.parts;
+    const recorded = progress.findAhead((record) => this.mustBeReached(record));
+    if (recorded === undefined && !progress.hasOnlyOldResults) return undefined;
+    return { reason: `it ends before ${WAITING_POINT}`, recorded };
+  }
+
   /** Whether the step must not end while this record lies ahead. */
   protected mustBeReached(record: RecordedEffect): boolean {
     return record.isVoid === true || isWrite(record) || isAwaited(record);
   }
 
   /** Says why the write must not run, or returns undefined if it may. */
-  private findObjection(current: NewCall): Objection | undefined {
+  protected findObjection(current: NewCall): Objection | undefined {
     const { call, input, found } = current;
     if (found === "unsure" && !input.sought.isWorded) {
-      const recorded = this.parts.progress.findUnclaimedWrite(({ name }) => name === call.name);
+      const recorded = this.parts.progress.findUnclaimedWrite(
+        (one) => one.name === call.name && this.counts(one),
+      );
       const reason = `it calls "${call.name}" with another input than the recorded one`;
       if (recorded !== undefined) return { reason, recorded };
     }
@@ -187,21 +204,20 @@ export class WriteGuard {
     return recorded && describeOmittedWrite(call, recorded);
   }
 
-  private isInPast({ call, isBeforeSuspension }: Omit<NewCall, "found">): boolean {
+  protected isInPast({ call, isBeforeSuspension }: Omit<NewCall, "found">): boolean {
     return isBeforeSuspension || this.parts.progress.findAhead(undefined, call) !== undefined;
   }
 
-  private findUnclaimed(): RecordedEffect | undefined {
+  protected findUnclaimed(predicate: RecordFilter = () => true): RecordedEffect | undefined {
     const { progress, answers } = this.parts;
-    return progress.findUnclaimedWrite((record) => !answers.isDismissed(record));
+    return progress.findUnclaimedWrite(
+      (record) => !answers.isDismissed(record) && this.counts(record) && predicate(record),
+    );
   }
 
   /** An unclaimed write that no later call is known to claim. */
-  protected findRemoved(): RecordedEffect | undefined {
-    const { progress, answers, findings } = this.parts;
-    return progress.findUnclaimedWrite(
-      (record) => !findings.owned.has(record.n) && !answers.isDismissed(record),
-    );
+  protected findRemoved(predicate: RecordFilter = () => true): RecordedEffect | undefined {
+    return this.findUnclaimed((one) => !this.parts.findings.owned.has(one.n) && predicate(one));
   }
 
   /** The recorded write that has the call's name, or else its `id` or input. */
