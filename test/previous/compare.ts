@@ -38,13 +38,13 @@ export interface Verdict {
 
 type JsonObject = Readonly<Record<string, Json>>;
 
-/** These depend on the number of commands in the log, which is no promise. */
-const LOG_POSITIONS: ReadonlySet<string> = new Set(["seq", "fence"]);
+/** Positions in the log, and the ids of versions and stops. A program can't rely on their values. */
+const OPAQUE: ReadonlySet<string> = new Set(["seq", "fences", "version", "stop"]);
 
 /** Fields with a message for people. */
 const MESSAGES: ReadonlySet<string> = new Set(["message", "error", "question"]);
 /** The kinds of rows in a run's tree whose `text` is such a message. */
-const MESSAGE_ROWS: ReadonlySet<unknown> = new Set(["attempt", "question"]);
+const MESSAGE_ROWS: ReadonlySet<unknown> = new Set(["attempt", "crash", "question"]);
 
 /** The beginnings of the questions and errors that programs write. Triad must not reword those. */
 const PROGRAM_TEXT = /^(?:Confirm |Shop: |p[. ])/;
@@ -94,7 +94,7 @@ function* compareValues(
 function mayDiffer(field: string, before: JsonObject, after: JsonObject): boolean {
   const value = before[field];
   if (typeof value !== typeof after[field]) return false;
-  if (LOG_POSITIONS.has(field)) return true;
+  if (OPAQUE.has(field)) return true;
   const isMessage = MESSAGES.has(field) || (field === "text" && MESSAGE_ROWS.has(before["kind"]));
   return isMessage && typeof value === "string" && !PROGRAM_TEXT.test(value);
 }

@@ -33,6 +33,7 @@ const SIMPLE: Readonly<Record<Scope, readonly Statement["kind"][]>> = {
 };
 const NESTED = ["catch", "catch", "catch", "parallel", "twice", "call"] as const;
 const DEPTH = 3;
+const CRASH: Service = { ms: 1, fault: { kind: "worker crash", times: 1 } };
 /** A team with older `defaults` can't have a chat agent. */
 const CHATS_SINCE: DefaultsVersion = "0.8";
 
@@ -53,15 +54,17 @@ export function* generatePrograms(
 
 function generateCode(seed: number): Code {
   const random = randomOf(seed);
-  switch (below(random, 16)) {
+  switch (below(random, 30)) {
     case 0: {
       const rules = { isTimed: random() < 0.5, isUndone: random() < 0.5 };
       return { kind: "step", part: programOf(random, rules, DEPTH) };
     }
     case 1:
       return { kind: "jobs", jobs: [jobsOf(random, 0), jobsOf(random, 1)] };
-    default:
-      return new TeamGenerator(random).team();
+    default: {
+      const generator = new TeamGenerator(random);
+      return random() < 0.3 ? generator.largeTeam() : generator.smallTeam();
+    }
   }
 }
 
@@ -73,8 +76,8 @@ class TeamGenerator {
     this.random = random;
   }
 
-  team(): TeamCode {
-    const agents = this.chance(0.06)
+  largeTeam(): TeamCode {
+    const agents = this.chance(0.1)
       ? [this.agent(1), this.agent(1)]
       : [this.chance(0.3) ? this.chatAgent() : this.agent(DEPTH)];
     return {
@@ -83,6 +86,51 @@ class TeamGenerator {
       messages: this.pick([1, 1, 1, 2]),
       ...(this.chance(0.35) && { edit: this.pick(EDITS) }),
     };
+  }
+
+  /**
+   * One call and what follows it, in a random place. Large programs often fail before they reach a
+   * rare combination of options and faults, so most programs are small.
+   */
+  smallTeam(): TeamCode {
+    const edit = this.chance(0.3) ? this.pick(EDITS) : undefined;
+    const scope = this.pick(["step", "step", "step", "step", "tool", "chat", "chat tool"]);
+    const isInChat = scope.startsWith("chat");
+    const isTool = scope.endsWith("tool") || (scope === "step" && this.chance(0.2));
+    const call: Statement = {
+      ...(isTool ? this.tool(scope, 0) : { kind: "effect", ...this.call("effect", scope) }),
+      service: this.service(edit === undefined ? 0.8 : 0.2),
+    };
+    // Whatever follows the call mostly causes a replay or an undo.
+    const next: Statement = isInChat
+      ? { ...call, name: this.name(call.kind), options: { readOnly: true }, service: CRASH }
+      : this.statement(scope, 1, ["ask", "ask", "signal", "fail", "fail", "generate", "twice"]);
+    const body: Statement[] = [this.chance(0.5) ? { kind: "catch", body: [call] } : call, next];
+    const inTool = (options: Tool["options"]): Tool[] => [this.plainTool(options, body)];
+
+    const name = this.name("agent");
+    const agentOf = (): Agent => {
+      if (scope === "chat") return { kind: "chat", name, body, tools: [] };
+      if (scope === "chat tool") return { kind: "chat", name, body: [], tools: inTool({}) };
+      if (scope === "tool") {
+        const first: Tool = { ...this.tool("step", 1), service: call.service };
+        const agent: Agent = { kind: "instructions", name, body: [], tools: [first] };
+        return this.chance(0.5)
+          ? { ...agent, handoff: this.agent(0) }
+          : { ...agent, tools: [first, this.tool("step", 1)] };
+      }
+      return this.pick<Agent>([
+        { kind: "step", name, body, tools: [] },
+        { kind: "step", name, input: this.pick(INPUTS), body, tools: [] },
+        { kind: "step with instructions", name, body, tools: [] },
+        { kind: "instructions", name, body: [], tools: inTool({ effect: false }) },
+      ]);
+    };
+    return { kind: "team", agents: [agentOf()], messages: 1, ...(edit && { edit }) };
+  }
+
+  private plainTool(options: Tool["options"], body: readonly Statement[]): Tool {
+    return { kind: "tool", name: this.name("tool"), options, service: { ms: 1 }, body };
   }
 
   private chatAgent(): Agent {
@@ -112,8 +160,8 @@ class TeamGenerator {
     };
   }
 
-  private statement(scope: Scope, depth: number): Statement {
-    const kind = this.pick(depth > 0 && this.chance(0.35) ? NESTED : SIMPLE[scope]);
+  private statement(scope: Scope, depth: number, kinds?: readonly Statement["kind"][]): Statement {
+    const kind = this.pick(kinds ?? (depth > 0 && this.chance(0.35) ? NESTED : SIMPLE[scope]));
     switch (kind) {
       case "effect":
         return { kind, ...this.call("effect", scope) };
@@ -154,10 +202,8 @@ class TeamGenerator {
     const body = (scope: Scope, least: number): readonly Statement[] =>
       depth > 0 ? this.list(least, 2, () => this.statement(scope, depth - 1)) : [];
     const usage = this.chance(0.35) && { called: this.pick(["twice", "with the previous tool"]) };
-    if (!isInChat && depth > 0 && this.chance(0.3)) {
-      const call: Call = { name: this.name("tool"), options: {}, service: { ms: 0 } };
-      return { kind: "tool", ...call, options: { effect: false }, body: body("step", 1), ...usage };
-    }
+    if (!isInChat && depth > 0 && this.chance(0.3))
+      return { ...this.plainTool({ effect: false }, body("step", 1)), ...usage };
 
     const call = this.call("tool", outer);
     return {
@@ -197,18 +243,20 @@ class TeamGenerator {
       name,
       options,
       service: this.service(),
-      ...(mayUndo && this.chance(0.5) && { undo: this.service() }),
+      ...(mayUndo && this.chance(0.5) && { undo: this.service(0.6) }),
       ...(this.chance(0.05) && { returns: this.pick(["Response", "Map", "Date"]) }),
     };
   }
 
-  private service(): Service {
+  private service(faultChance = 0.4): Service {
     const kind = this.pick(FAULTS);
     const isSingle = kind === "worker crash" || kind === "cancellation";
     return {
       ms: 1 + below(this.random, 200),
       ...(this.chance(0.2) && { omitsKey: true }),
-      ...(this.chance(0.5) && { fault: { kind, times: isSingle ? 1 : this.pick([1, 1, 3, 12]) } }),
+      ...(this.chance(faultChance) && {
+        fault: { kind, times: isSingle ? 1 : this.pick([1, 1, 3, 12]) },
+      }),
     };
   }
 

@@ -25,7 +25,7 @@ export function createApplication(
   services: Services,
   observe: Observe,
 ): Application {
-  const defaults = { defaults: program.defaults === "none" ? undefined : program.defaults };
+  const defaults: object = { defaults: program.defaults === "none" ? undefined : program.defaults };
   switch (program.kind) {
     case "step": {
       const step = stepOf(program.part, new ObservedOutside(observe));

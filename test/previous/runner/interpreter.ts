@@ -1,7 +1,14 @@
 /** Runs the statements and tools of a generated team, with the API that users have. */
 import type { LanguageModelV4 } from "@ai-sdk/provider";
 import { generateText, isStepCount, type ToolSet } from "ai";
-import { type AskOptions, NonRetryableError, type ToolOptions, type Turn } from "triad";
+import {
+  type AskOptions,
+  NonRetryableError,
+  type AnyTool,
+  type ChatTurn,
+  defineTool,
+  type Turn,
+} from "triad";
 import { z } from "zod";
 import type { Call, Edit, Question, Statement, Tool } from "../program.ts";
 import type { Observe } from "../trace.ts";
@@ -25,7 +32,7 @@ export interface Frame {
   readonly input: unknown;
 }
 
-type Tools = Record<string, ToolOptions<{ order: number }>>;
+type Tools = Record<string, AnyTool>;
 
 export const ORDER = { order: 7, percent: 20, complaint: "It came late." } as const;
 const TOOL_INPUT = z.object({ order: z.number() });
@@ -67,8 +74,8 @@ export class Interpreter {
     return this.environment.edit === `${kind} names` ? `${name}_v2` : name;
   }
 
-  private createTool(tool: Tool, outer: Frame | undefined): Tools[string] {
-    return {
+  private createTool(tool: Tool, outer: Frame | undefined): AnyTool {
+    return defineTool({
       description: "Handles an order.",
       inputSchema: TOOL_INPUT,
       ...tool.options,
@@ -83,7 +90,7 @@ export class Interpreter {
         if (tool.fact !== undefined) call.facts[tool.fact] = `${tool.name} in ${call.turn.task}`;
         return results.length === 0 ? result : [...results, result];
       },
-    };
+    });
   }
 
   private async runAll(body: readonly Statement[], frame: Frame): Promise<unknown[]> {
@@ -108,7 +115,7 @@ export class Interpreter {
       case "tool": {
         const name = this.nameOf(statement);
         const tool = turn.tools({ [name]: this.createTool(statement, frame) })[name]!;
-        return tool.execute({ order: 7 }, { toolCallId: name, messages: [] } as never);
+        return tool.execute({ order: 7 } as never, { toolCallId: name, messages: [] } as never);
       }
       case "generate":
         return this.generate(statement.name, statement.tools, frame);
@@ -155,7 +162,7 @@ export class Interpreter {
     const tools = given && this.offerTools(name, given, frame);
     if (!frame.isChat) return (await turn.generate({ prompt, ...(tools && { tools }) })).text;
     const { text } = await generateText({
-      model: turn.model(this.environment.model, { id: name }),
+      model: (turn as unknown as ChatTurn).model(this.environment.model, { id: name }),
       prompt,
       tools: turn.tools(tools ?? {}) as ToolSet,
       stopWhen: isStepCount(4),
