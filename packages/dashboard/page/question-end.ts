@@ -7,11 +7,16 @@ import type { ShownStep } from "./step-times.ts";
 
 /** Undefined while the question can still be answered, or if the step has no record of it. */
 export function questionEnd(
-  { n, member, until }: WaitingView,
+  { n, member, until, question, detached }: WaitingView,
   step: ShownStep,
 ): string | undefined {
   const effect = step.effects?.find((one) => one.n === n && one.member === member);
   if (effect === undefined) return undefined;
+  // The question whether a call has happened stays open after its step.
+  const isUndecided = detached
+    ? answererWords(effect) === undefined && effect.state !== "done"
+    : question === undefined && effect.state === "waiting";
+  if (isUndecided) return undefined;
   if (effect.state === "waiting")
     return step.outcome === "open" ? undefined : "The task went on or ended without an answer.";
   const { endedAt, output } = effect;

@@ -24,9 +24,16 @@ export class ChatEffects {
     run: (key: string) => T | Promise<T>,
     options?: EffectOptions,
   ): Promise<T> {
-    const { turn, journal, end, fail } = this.ports;
-    if (options?.undo !== undefined || options?.onDoubt === "ask") {
-      throw fail(createUnofferedError('effects with `undo` or `onDoubt: "ask"`'));
+    const { turn, journal, end, fail, defaults } = this.ports;
+    const isAtMostOnce = options?.onDoubt === "ask";
+    if (options?.undo !== undefined || (isAtMostOnce && !defaults.unifiesCallRules)) {
+      const names = defaults.unifiesCallRules ? "`undo`" : '`undo` or `onDoubt: "ask"`';
+      throw fail(createUnofferedError(`effects with ${names}`));
+    }
+    // Without a record, nobody could be asked about the call, so it does not run after Stop.
+    if (isAtMostOnce) {
+      this.warnIfEnded(name);
+      return turn.effect(name, input, run, options);
     }
     // A nested effect and a missing function are both left to the journal, which explains them.
     if (journalOfRunningCall.getStore() === journal || typeof run !== "function") {

@@ -7,6 +7,7 @@ import type { ModelMessage } from "ai";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import type { CallOrder, OrderedCall } from "../effects/journal/call-order.ts";
+import { BLOCKED_CALL } from "../effects/outcome/ask-calls.ts";
 import type { CallTimeouts } from "../effects/timeouts/call-timeouts.ts";
 import { type RequestedCall, requestRetryApproval, ToolRefused } from "./approval.ts";
 import type { RateLimitPorts } from "./call-limits.ts";
@@ -114,6 +115,7 @@ export function endsStep(error: unknown, { effects }: ToolPorts): boolean {
 
 /** Whether the model reads the error. If the tool was not allowed to run, it has not failed. */
 export function isForModel(error: unknown, tool: Tool, ports: ToolPorts): boolean {
-  if (error instanceof ToolRefused || messageOf(error) === ALREADY_BEGUN) return true;
+  if (error instanceof ToolRefused || [ALREADY_BEGUN, BLOCKED_CALL].includes(messageOf(error)))
+    return true;
   return tool.onError !== "fail" && !endsStep(error, ports);
 }

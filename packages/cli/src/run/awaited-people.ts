@@ -34,7 +34,8 @@ export async function watchAwaitedPeople(
       const lineOf = ({ task, calledBy }: TaskRow): string =>
         running.has(task) ? task : (calledBy?.task ?? "");
       const waiting = tasks.filter(
-        (row) => row.waitingFor !== undefined && running.has(lineOf(row)),
+        (row) =>
+          row.waitingFor !== undefined && !row.waitingFor.detached && running.has(lineOf(row)),
       );
       batch.counted(new Set(waiting.map(lineOf)).size);
       for (const { task, waiting: asked, isOnly } of waiting.flatMap(rowQuestions)) {

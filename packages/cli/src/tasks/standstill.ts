@@ -111,7 +111,9 @@ export function questionLines(
           ...(input === undefined ? [] : [`it was called with ${input}`]),
           ...(error === undefined ? [] : [`it threw: ${error}`]),
           `to give its result: ${hint(`tasks answer ${task} VALUE${flags}`)}`,
-          `to call it again: ${hint(`tasks resolve ${task} ${n} --repeat${questionFlag}`)}`,
+          waiting.detached
+            ? "no step waits for this call, so the answer is only recorded"
+            : `to call it again: ${hint(`tasks resolve ${task} ${n} --repeat${questionFlag}`)}`,
           `to say that it failed: ${hint(`tasks resolve ${task} ${n} --failed${questionFlag}`)}`,
         ]
       : [

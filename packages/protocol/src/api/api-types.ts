@@ -2139,6 +2139,8 @@ export interface WaitingView {
   readonly error?: string;
   /** The question is about work that could not be undone. `repeat` runs the undo again. */
   readonly undo?: true;
+  /** For a call whose outcome is unknown: no step waits for the answer, because the step is over or belongs to a chat agent. The answer is only recorded. `repeat` counts as `failed`, and does not make the call. */
+  readonly detached?: true;
 }
 
 export interface WorkerView {

@@ -28,6 +28,8 @@ export const resultSchema = z.object({
     z.object({
       key: optional(text(64)),
       isDuplicate: optional(z.literal(true)),
+      /** The call must not be made, because an operator is deciding about an equal call. */
+      isBlocked: optional(z.literal(true)),
       /** An earlier try with this key may have happened. */
       isInDoubt: optional(z.literal(true)),
       /** The key is that of another call, which may have happened. */

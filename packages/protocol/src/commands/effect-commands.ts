@@ -89,6 +89,11 @@ export const effectIntended = z.object({
   approves: optional(approvesSchema),
   /** How to find earlier calls of the same tool with the same input, and what to do about them. */
   equality: optional(equalitySchema),
+  /**
+   * For a write with `onDoubt: "ask"`: the digest of its name and input. The call is blocked while
+   * an operator decides about one with the same digest. From feature level 10.
+   */
+  askDigest: optional(digest),
   /** Set if a person has replaced the arguments that the model proposed. */
   edit: optional(editSchema),
   /** The random values that the code drew before this call, so that a replay gets the same. */
@@ -231,6 +236,11 @@ export const effectDone = z.object({
   retryUntil: optional(whole),
   /** The call gets no outcome yet. Its error is kept for the person who must say what happened. */
   staysOpen: optional(z.literal(true)),
+  /**
+   * The step continues with the error, and an operator is asked whether the call has happened. From
+   * feature level 10.
+   */
+  asksOperator: optional(z.literal(true)),
 });
 /**
  * Records the outcome of a call. Replays get this outcome and do not make the call again, unless

@@ -5,6 +5,7 @@
  */
 import { type CommandResult, type EffectIntended, TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effect-call.ts";
+import { digestAskCall } from "../outcome/ask-calls.ts";
 import { toRefusalError } from "../outcome/effect-outcome.ts";
 import type { ReadInput } from "../replay/effect-input.ts";
 import { checkCount } from "./effect-count.ts";
@@ -38,6 +39,8 @@ export async function recordIntent(
   if (call.order !== undefined) agentCalls.add(ref.n);
   checkCount(ref.n - start.inputNotes.count, dispatch, delivered);
 
+  // The undos of different steps have equal inputs, and must not block each other.
+  const askDigest = start.undoing ? undefined : digestAskCall(call, start.ports.defaults);
   const proposal = log.propose(ref, call, input, {
     after: delivered.lastSeq,
     // The cluster needs the open questions only if this intent can suspend the step.
@@ -46,6 +49,7 @@ export async function recordIntent(
     // one.
     ...(call.undo !== undefined && call.kind !== "note" && { undo: true }),
     ...(keepsRunning && { more: true }),
+    ...(askDigest !== undefined && { askDigest }),
     ...earlier,
   });
   const [reply] = await phase.unlessAborted(Promise.all([proposal, log.allRecorded]));

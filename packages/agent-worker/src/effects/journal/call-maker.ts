@@ -19,6 +19,7 @@ import {
   never,
   type StepJournal,
 } from "../effect-call.ts";
+import { createBlockedFailure } from "../outcome/ask-calls.ts";
 import {
   type CallFailure,
   type CallOutcome,
@@ -67,7 +68,7 @@ interface CallProgress {
   lastFailure: { readonly error: unknown } | undefined;
   /** One of the earlier tries may have happened. */
   hasUnknownTry: boolean;
-  /** The tool's `once` option has prevented the call. */
+  /** The call was prevented because of an equal call. */
   isDuplicate: boolean;
   /** What the model must know about the call's key. Undefined if no model reads the result. */
   readonly keyNotes: Set<KeyNote> | undefined;
@@ -106,7 +107,7 @@ export class CallMaker {
     // whether the call was made.
     const needsDecision =
       record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
-    const mayAsk = needsDecision === true && call.onDoubt === "ask";
+    const mayAsk = needsDecision === true && call.onDoubt === "ask" && stepRun.waitsForOperator;
     // The tool calls of one round keep their order (call-order.ts). A call that waits for a person
     // must not hold up the others.
     if (mayAsk) {
@@ -191,7 +192,7 @@ export class CallMaker {
         this.retries.noteSuccess(call);
         return outcome;
       }
-      // A call that `once` has prevented has not begun.
+      // A prevented call has not begun.
       if (progress.isDuplicate) return outcome;
       if (this.results.findOutage(call, outcome) !== undefined) return outcome;
 
@@ -301,6 +302,10 @@ export class CallMaker {
 
   /** Repeats a call that a crash has interrupted, or whose failure has ended an attempt. */
   async repeatCall(pending: PendingCall, record: RecordedEffect): Promise<unknown> {
+    // The cluster marks a call that it has prevented as `isUndoneElsewhere`.
+    const mayHaveHappened = record.doubt ?? (!record.outcome && !record.isUndoneElsewhere);
+    if (pending.call.onDoubt === "ask" && mayHaveHappened && !this.stepRun.waitsForOperator)
+      return this.makeCall({ ...pending, invoke: throwCutOff }, record);
     switch (decideRepeat(pending.call, record)) {
       case "call":
         return this.makeCall(pending, record);
@@ -324,6 +329,10 @@ export class CallMaker {
     progress: CallProgress,
   ): Promise<CallOutcome> {
     const { dispatch, attemptEnd, ports, phase, queue } = this.stepRun;
+    if (equalCall?.isBlocked) {
+      progress.isDuplicate = true;
+      return createBlockedFailure();
+    }
     if (call.ordered !== undefined) {
       // The tool must see the changes of the calls that an earlier run has recorded.
       await phase.unlessAborted(queue.awaitRecordedResults());
@@ -454,7 +463,7 @@ function throwDuplicate(): never {
   throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true });
 }
 
-/** Runs in place of an approved call that a crash has interrupted. */
+/** Runs in place of an at-most-once call that a crash has interrupted. */
 function throwCutOff(): never {
   throw new OutcomeUnknown("its step was stopped during the call");
 }

@@ -23,6 +23,7 @@ import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import { type EffectCall, getCallKind, never } from "../effect-call.ts";
+import { toUndecidedFailure } from "../outcome/ask-calls.ts";
 import {
   allowsNoAttempt,
   type CallFailure,
@@ -147,7 +148,7 @@ export class CallResults {
    */
   recordFailure(n: number, failure: CallFailure, call: EffectCall): Promise<never> {
     const { log, phase, delivered, heldFailures, ports } = this.stepRun;
-    const { error, serviceMs, keyReport, keyNotes } = failure;
+    const { error, serviceMs, keyReport } = failure;
     const errorKind = getErrorKind(failure);
     const outage = this.findOutage(call, failure);
     if (outage !== undefined) return this.waitForService(n, failure, call, outage);
@@ -156,6 +157,8 @@ export class CallResults {
     if (errorKind !== undefined) this.errorKinds.set(n, errorKind);
     switch (decideFailure(call, failure, phase.isOver, ports.defaults)) {
       case "askPerson": {
+        if (!this.stepRun.waitsForOperator)
+          return this.recordAndThrow(n, toUndecidedFailure(failure), call, { asksOperator: true });
         // The outcome is unknown, so the record stays open. The restarted step finds it, and asks a
         // person whether the call has happened.
         const originalError = errorToRecord(failure.ownError ?? error);
@@ -178,19 +181,33 @@ export class CallResults {
         if (phase.isOver) return never();
         heldFailures.hold({ n, error, serviceMs, delivery: this.assignDeliveryOrder(n, call) });
         return this.deliverFailure(n, failure, call, outcome);
-      case "record": {
-        const fields = {
-          ...this.assignDeliveryOrder(n, call),
-          ...pickedModelErrors.get(error as object),
-          ...this.describeFailure(failure),
-          ...readFrames(error),
-          ...(allowsNoAttempt(failure) && { isSpent: true as const }),
-        };
-        const outcomeWithNotes = keyNotes === undefined ? outcome : { ...outcome, keyNotes };
-        const recorded = log.record(n, outcomeWithNotes, serviceMs, fields, call);
-        return this.deliverFailure(n, failure, call, recorded);
-      }
+      case "record":
+        return this.recordAndThrow(n, failure, call);
     }
+  }
+
+  private recordAndThrow(
+    n: number,
+    failure: CallFailure,
+    call: EffectCall,
+    extraFields: Pick<EffectDone, "asksOperator"> = {},
+  ): Promise<never> {
+    const { error, serviceMs, keyNotes } = failure;
+    const fields = {
+      ...this.assignDeliveryOrder(n, call),
+      ...pickedModelErrors.get(error as object),
+      ...this.describeFailure(failure),
+      ...readFrames(error),
+      ...(allowsNoAttempt(failure) && { isSpent: true as const }),
+      ...extraFields,
+    };
+    const outcome: EffectOutcome = {
+      kind: "threw",
+      error: errorToRecord(error),
+      ...(keyNotes && { keyNotes }),
+    };
+    const recorded = this.stepRun.log.record(n, outcome, serviceMs, fields, call);
+    return this.deliverFailure(n, failure, call, recorded);
   }
 
   /** Records a failed try that the code never sees, because the call is retried. */

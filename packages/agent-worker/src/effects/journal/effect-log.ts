@@ -41,7 +41,7 @@ type ToolRecord = Pick<RecordedEffect, "n" | "hasToolEnd">;
 
 type IntentOrder = Pick<
   EffectIntended,
-  "more" | "after" | "asks" | "undo" | "failedTries" | "repeats"
+  "more" | "after" | "asks" | "undo" | "failedTries" | "repeats" | "askDigest"
 >;
 
 export class EffectLog {

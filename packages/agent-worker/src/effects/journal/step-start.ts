@@ -117,6 +117,11 @@ export class StepStart {
     return this.undoing === undefined;
   }
 
+  /** A chat agent's user is waiting, so its code continues while an operator checks a call. */
+  get waitsForOperator(): boolean {
+    return this.dispatch.chat === undefined;
+  }
+
   /** Gives a new call the next number. */
   allocateRecord({ name, inputDigest }: SoughtEffect): RecordRef {
     return { n: ++(this.parent?.root ?? this).lastNumber, name, inputDigest };

@@ -7,6 +7,8 @@
  * - A call with an unknown outcome has no result to pass to its undo. With `sameKey`, it is
  *   repeated with its key to get that result. A person is asked instead if the repeat would get a
  *   new key, or if only the call's HTTP requests have shown that the outcome is unknown.
+ * - The undo of a call with "ask" gets one try, because a service without idempotency keys for
+ *   charges has none for refunds. After an error or a crash, an operator decides.
  * - Each try of an undo may take the agent's whole timeout, or its call's timeout if that is
  *   longer.
  * - If the dispatch has `asksLater`, nobody is asked yet. The step starts again for its questions
@@ -227,7 +229,14 @@ export class UndoWork {
       return "it may have happened, and has no result";
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, call.timeoutMs ?? 0);
-    const runTry = addUnrecordedRetries((code) => runWithTimeout(code, limitMs), this.defaults);
+    const hasOneTry = call.onDoubt === "ask";
+    // The question about an interrupted undo suspends the step, so all other undos come first.
+    if (hasOneTry && this.dispatch.asksLater === true && this.isInterrupted(effect)) {
+      this.postponedQuestions.add(record.n);
+      return undefined;
+    }
+    const runOnce = (code: () => unknown): Promise<unknown> => runWithTimeout(code, limitMs);
+    const runTry = hasOneTry ? runOnce : addUnrecordedRetries(runOnce, this.defaults);
     let original: { readonly result: unknown } | undefined = delivered;
     const undoOnce = async (key: string): Promise<null> => {
       // Without a result, the call is first repeated with its idempotency key to get one.
@@ -236,10 +245,13 @@ export class UndoWork {
       await runTry(() => undo(result as never, key));
       return null;
     };
-    const defaultRetries = { of: "undo", callKey } as const;
-    const undone = run({ ...effect, acquireSlot: call.acquireSlot, defaultRetries }, undoOnce);
+    const policy: Partial<EffectCall> = hasOneTry
+      ? { onDoubt: "ask" }
+      : { defaultRetries: { of: "undo", callKey } };
+    const undone = run({ ...effect, acquireSlot: call.acquireSlot, ...policy }, undoOnce);
     const problem = await awaitUndoError(undone, false);
     if (problem !== undefined) this.retryable.add(record.n);
+    if (hasOneTry) return problem && `${problem}. The undo may have happened, so check that first`;
     if (delivered === undefined)
       return problem && `it may have happened, and its undo failed: ${problem}`;
     const hasLostTry = record.doubt === true && call.onDoubt === "repeat";
@@ -249,6 +261,12 @@ export class UndoWork {
         ? "its last try is undone, but an earlier one with another key may have happened too"
         : undefined)
     );
+  }
+
+  private isInterrupted({ name, id = "" }: EffectCall): boolean {
+    const digest = hashJson({ id });
+    const { openEffects = [] } = this.dispatch;
+    return openEffects.some((open) => open.name === name && open.inputDigest === digest);
   }
 
   /** Returns false for a call without `undo`, and for one that an earlier undo has reverted. */

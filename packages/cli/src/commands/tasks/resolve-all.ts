@@ -44,13 +44,15 @@ export async function resolveAll(
   );
   const matching = open.filter(({ waiting }) => matchesFlags(waiting, flags));
   const repeatsCalls = "repeat" in decision && !undos;
-  const chosen = matching.filter(({ isUndoing }) => !(repeatsCalls && isUndoing));
+  const chosen = matching.filter(
+    ({ isUndoing, waiting }) => !(repeatsCalls && (isUndoing || waiting.detached)),
+  );
   const noun = undos ? "failed undo" : "call";
 
   for (const question of chosen) note(describeQuestion(question));
   if (chosen.length < matching.length) {
     const count = plural(matching.length - chosen.length, "call");
-    note(`left out: ${count} of tasks that have failed or were cancelled, and undo their work`);
+    note(`left out: ${count} of tasks that undo their work, or no longer wait for the answer`);
   }
   if (matching.length === 0) {
     const hint = "no call with an unknown outcome matches; for failed undos, add --undos";

@@ -2,12 +2,21 @@
  * Lists the open questions of all tasks by their deadlines. The order follows from the state alone,
  * so it is the same at every coordinator.
  */
-import { labelsOf, type OpenQuestion, type QuestionList, spaceOf } from "@triad/protocol";
+import {
+  labelsOf,
+  type OpenQuestion,
+  type QuestionList,
+  spaceOf,
+  type WaitingView,
+} from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { OpenTask } from "../../leader/live/open-index.ts";
-import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
+import { buildDetachedView, buildWaitingView } from "../../leader/questions/waiting-view.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { ListedQuestion } from "../../rules/state/records/rest-records.ts";
+import { listDetachedQuestions, readDetached } from "../../rules/state/store/detached-questions.ts";
 import { readOpenCalls } from "../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { listInboxQuestions } from "../../rules/state/tasks/lifecycle/idle-tasks.ts";
@@ -23,11 +32,19 @@ const INPUT_LENGTH = 400;
  * long as reading one task from the state.
  */
 const LOOKS_PER_READ = 200;
+const DETACHED_PER_READ = 256;
 const NEVER = Number.MAX_SAFE_INTEGER;
 
 interface Entry {
   readonly task: string;
   readonly question: ListedQuestion;
+}
+
+interface AskingTask {
+  readonly id: string;
+  readonly questions: readonly ListedQuestion[];
+  /** Its questions did not have to be read from the state. */
+  readonly isFromIndex: boolean;
 }
 
 const digits = (value: number, length: number): string => String(value).padStart(length, "0");
@@ -77,11 +94,8 @@ export class Inbox {
     // Yields to the event loop now and then, so that a long scan does not block the coordinator.
     const pace = new Pace();
     let indexLookups = 0;
-    for (const task of root === undefined
-      ? this.index.open.of(space)
-      : this.listWithSubagents(root)) {
-      if (!task.isAsking || (space !== "" && spaceOf(task.id) !== space)) continue;
-      for (const question of task.questions ?? this.readQuestions(task)) {
+    for (const task of this.listAskingTasks(space, root)) {
+      for (const question of task.questions) {
         if (stop !== undefined && !isInGroup(question, stop)) continue;
         const entry = { task: task.id, question };
         const asker = question.agent;
@@ -91,10 +105,7 @@ export class Inbox {
         if ((after === "" || toSortKey(entry) > after) && candidates.push(entry) > 2 * limit)
           sortAndTrim();
       }
-      if (
-        (task.questions === undefined || ++indexLookups % LOOKS_PER_READ === 0) &&
-        pace.shouldYield()
-      )
+      if ((!task.isFromIndex || ++indexLookups % LOOKS_PER_READ === 0) && pace.shouldYield())
         await pace.yield();
     }
     sortAndTrim();
@@ -117,6 +128,52 @@ export class Inbox {
       agents,
       ...(last === undefined ? {} : { next: toSortKey(last) }),
     };
+  }
+
+  /** A task comes twice if it has both awaited and detached questions. */
+  private *listAskingTasks(space: string, root: string | undefined): Generator<AskingTask> {
+    const isVisible = (id: string): boolean => space === "" || spaceOf(id) === space;
+    for (const task of root === undefined
+      ? this.index.open.of(space)
+      : this.listWithSubagents(root)) {
+      if (!task.isAsking || !isVisible(task.id)) continue;
+      const questions = task.questions ?? this.readQuestions(task);
+      yield { id: task.id, questions, isFromIndex: task.questions !== undefined };
+    }
+    for (const id of root === undefined ? this.listAllDetached() : this.listDetachedOf(root)) {
+      const task = isVisible(id) ? this.state.task(id) : undefined;
+      const detached = task === undefined ? [] : listDetachedQuestions(this.state, task);
+      yield { id, questions: detached.map((one) => ({ ...one, dueAt: null })), isFromIndex: false };
+    }
+  }
+
+  /** The ids of all tasks that may have detached questions. */
+  private *listAllDetached(): Generator<string> {
+    let page: readonly string[] = [];
+    do {
+      page = [...this.state.first(keys.allDetached, DETACHED_PER_READ, page.at(-1)).keys()];
+      for (const key of page) yield key.slice(keys.allDetached.length);
+    } while (page.length === DETACHED_PER_READ);
+  }
+
+  private *listDetachedOf(id: string): Generator<string> {
+    yield id;
+    for (const called of readDetached(this.state, id).subagents) yield* this.listDetachedOf(called);
+  }
+
+  private buildQuestionView(
+    task: TaskRecord,
+    { step, member, n }: ListedQuestion,
+  ): WaitingView | undefined {
+    const detached = listDetachedQuestions(this.state, task).find(
+      (one) => one.step === step && one.member === member && one.n === n,
+    );
+    if (detached !== undefined) return buildDetachedView(this.state, task.id, detached);
+    const asker = task.step?.members[member];
+    const effect = this.state.effect(task.id, step, member, n);
+    return asker && effect?.state === "asked"
+      ? buildWaitingView(task.id, step, asker, effect)
+      : undefined;
   }
 
   /** The task, and the unfinished ones that it waits for, at any depth. */
@@ -144,14 +201,11 @@ export class Inbox {
   }
 
   /** Returns nothing if the question was answered while the list was read. */
-  private buildView({
-    task: id,
-    question: { step, member: number, n, askedAt, dueAt },
-  }: Entry): readonly OpenQuestion[] {
+  private buildView({ task: id, question }: Entry): readonly OpenQuestion[] {
     const task = this.state.task(id);
-    const member = task?.step?.members[number];
-    const effect = this.state.effect(id, step, number, n);
-    if (task === undefined || member === undefined || effect?.state !== "asked") return [];
+    const waiting = task && this.buildQuestionView(task, question);
+    if (task === undefined || waiting === undefined) return [];
+    const { askedAt, dueAt } = question;
     const taskFields = {
       task: task.id,
       conversation: task.conversation,
@@ -164,7 +218,7 @@ export class Inbox {
         ...labelsOf(task),
         ...times,
         ...(task.undoing && { isUndoing: true }),
-        waiting: buildWaitingView(id, step, member, effect),
+        waiting,
       },
     ];
   }

@@ -12,9 +12,10 @@ import {
   type WaitingView,
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
-import type { RecentCall } from "../../rules/state/records/effect-records.ts";
+import type { DetachedQuestion, RecentCall } from "../../rules/state/records/effect-records.ts";
 import { formatQuestionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { describeState } from "../../rules/state/tasks/call-history/call-states.ts";
 import { isQuestionCut } from "./whole-question.ts";
 
@@ -113,6 +114,22 @@ export function buildWaitingView(
     ...(question !== null || input === undefined
       ? {}
       : { input: cutWithMark(input, limits.INPUT_SHOWN_BYTES_MAX, !isWholeInput(input)) }),
+  };
+}
+
+/** The view of a question for which no step waits. */
+export function buildDetachedView(
+  state: StateReader,
+  task: string,
+  question: DetachedQuestion,
+): WaitingView {
+  const { step, member, n } = question;
+  const effect = state.effect(task, step, member, n);
+  if (effect === undefined) throw new Error(`task ${task} has no effect ${n} in step ${step}`);
+  return {
+    ...buildWaitingView(task, step, question, effect),
+    ...(effect.outcome?.kind === "threw" && { error: effect.outcome.error.message }),
+    detached: true,
   };
 }
 

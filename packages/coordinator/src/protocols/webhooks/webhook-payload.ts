@@ -9,7 +9,7 @@
 import { isSleep, limits, spaceOf, type TaskView, type WaitingView } from "@triad/protocol";
 import type { Reads } from "../../api/reads/reads.ts";
 import { streamEvent } from "../../api/views/tasks/task-event-view.ts";
-import { listWaitingViews } from "../../api/views/tasks/task-summary.ts";
+import { readWaitingFor } from "../../api/views/tasks/task-summary.ts";
 import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type {
@@ -84,7 +84,7 @@ async function buildTaskPayload(
     ...(cut.length > 0 && { cut, wholeAt: `/v1/tasks/${encodeURIComponent(taskId)}` }),
     // As in a list of tasks, a long question is shown only by its beginning.
     ...(snapshot === undefined &&
-      task.waitingFor && { waitingFor: listWaitingViews(state, taskRecord) }),
+      task.waitingFor && { waitingFor: readWaitingFor(state, taskRecord) }),
     ...(space !== "" && { space }),
     ...(output !== undefined && { output: truncate(output) }),
     event,

@@ -55,7 +55,7 @@ export function AnswerControls(props: AnswerControlsProps) {
           )}
         </ValueForm>
       ) : (
-        <TextAnswer name={name} kind={kind.kind} isOpen={isOpen} send={send} />
+        <TextAnswer name={name} waiting={waiting} kind={kind.kind} isOpen={isOpen} send={send} />
       )}
     </Aimed>
   );
@@ -142,11 +142,12 @@ function Choices({
   );
 }
 
-interface TextAnswerProps extends Pick<AnswerControlsProps, "name" | "isOpen" | "send"> {
+interface TextAnswerProps
+  extends Pick<AnswerControlsProps, "name" | "isOpen" | "waiting" | "send"> {
   readonly kind: "number" | "text" | "doubt";
 }
 
-function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
+function TextAnswer({ name, waiting, kind, isOpen, send }: TextAnswerProps) {
   const [draft, setDraftField] = useDraft(name);
   const text = draft.get("answer") ?? "";
   const isUnknownOutcome = kind === "doubt";
@@ -172,9 +173,11 @@ function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
       </button>
       {isUnknownOutcome ? (
         <>
-          <button type="button" onClick={() => send({ repeat: true }, "call it again")}>
-            Call it again
-          </button>
+          {waiting.detached ? null : (
+            <button type="button" onClick={() => send({ repeat: true }, "call it again")}>
+              Call it again
+            </button>
+          )}
           <button type="button" onClick={() => send({ failed: true }, "it failed")}>
             It failed
           </button>

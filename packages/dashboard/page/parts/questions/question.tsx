@@ -233,6 +233,9 @@ export function Question(props: QuestionProps) {
           ).
         </p>
       )}
+      {waiting.detached ? (
+        <p class="quiet">No step waits for this call, so your answer is only recorded.</p>
+      ) : null}
       {waiting.answeredBy === "user" ? <p class="quiet">Only the task’s user may answer.</p> : null}
       {error === undefined ? null : (
         <Failed error={error} note="The rest of this question could not be loaded." />

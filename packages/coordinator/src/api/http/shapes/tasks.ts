@@ -254,6 +254,9 @@ export const waitingView = z.object({
   undo: optional(z.literal(true)).describe(
     "The question is about work that could not be undone. `repeat` runs the undo again.",
   ),
+  detached: optional(z.literal(true)).describe(
+    "For a call whose outcome is unknown: no step waits for the answer, because the step is over or belongs to a chat agent. The answer is only recorded. `repeat` counts as `failed`, and does not make the call.",
+  ),
 });
 
 export const heldKeyView = z.object({

@@ -260,8 +260,9 @@ async function effectView(
   readBody: ReadBody,
   keepsChunks: boolean,
 ): Promise<EffectView> {
-  const { n, name, state, attempt, input, question, answer, by, who, outcome, startedAt, endedAt } =
-    effect;
+  const { n, name, attempt, input, question, answer, by, who, startedAt, endedAt } = effect;
+  const outcome = effect.decidedOutcome ?? effect.outcome;
+  const state = effect.decidedOutcome?.kind === "returned" ? "done" : effect.state;
   // A call whose outcome is unknown keeps its error, also if nobody has answered its question.
   const outcomeFields =
     outcome === null

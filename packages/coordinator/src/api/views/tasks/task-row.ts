@@ -4,7 +4,7 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { FailedCall } from "../../../rules/state/records/report-records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { lastAgent } from "./last-agent.ts";
-import { inputOf, listWaitingViews, taskSummary } from "./task-summary.ts";
+import { inputOf, readWaitingFor, taskSummary } from "./task-summary.ts";
 
 /** The input is cut to this many UTF-16 units, as much as fits a line. */
 const INPUT_SHOWN_LENGTH = 160;
@@ -22,8 +22,7 @@ export const showFailedCalls = (calls: readonly FailedCall[]): readonly FailedCa
   calls.map(({ failedInput: _, ...call }) => call);
 
 export function taskRow(state: StateReader, task: TaskRecord): TaskRow {
-  const [waitingFor, ...alsoWaitingFor] =
-    task.status === "waiting" ? listWaitingViews(state, task) : [];
+  const [waitingFor, ...alsoWaitingFor] = readWaitingFor(state, task) ?? [];
   return {
     ...taskSummary(state, task),
     task: task.id,

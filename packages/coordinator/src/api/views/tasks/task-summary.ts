@@ -12,9 +12,10 @@ import {
   type WaitingView,
 } from "@triad/protocol";
 import { iso } from "../../../iso-time.ts";
-import { buildWaitingView } from "../../../leader/questions/waiting-view.ts";
+import { buildDetachedView, buildWaitingView } from "../../../leader/questions/waiting-view.ts";
 import type { EffectRecord } from "../../../rules/state/records/effect-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import { listDetachedQuestions } from "../../../rules/state/store/detached-questions.ts";
 import { listStepQuestions } from "../../../rules/state/store/journal.ts";
 import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
@@ -103,6 +104,22 @@ export function listWaitingViews(
     ...buildWaitingView(id, step.n, member, restore?.(effect) ?? effect),
     ...(restore && showStopChange(effect, (n) => readEffect(member.member, n))),
   }));
+}
+
+/**
+ * The field `waitingFor` of a task: the questions for which it waits, and its detached ones.
+ * Undefined if the task does not wait, and has no detached question.
+ */
+export function readWaitingFor(
+  state: StateReader,
+  task: TaskRecord,
+  restore?: (effect: EffectRecord) => EffectRecord,
+): readonly WaitingView[] | undefined {
+  const detached = listDetachedQuestions(state, task).map((question) =>
+    buildDetachedView(state, task.id, question),
+  );
+  if (task.status === "waiting") return [...listWaitingViews(state, task, restore), ...detached];
+  return detached.length === 0 ? undefined : detached;
 }
 
 /** Without `textOf`, a large input has only its beginning. */

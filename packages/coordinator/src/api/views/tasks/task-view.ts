@@ -14,7 +14,7 @@ import { Pace } from "../pace.ts";
 import type { TextOf } from "../whole-texts.ts";
 import { awaitedTasks } from "./called-tasks.ts";
 import type { Joined } from "./joined-rounds.ts";
-import { inputOf, listWaitingViews, taskSummary } from "./task-summary.ts";
+import { inputOf, readWaitingFor, taskSummary } from "./task-summary.ts";
 import { findOwnWait, listWaits, pickOutageAndSignals } from "./task-waits.ts";
 
 export function stepView(step: Joined<AgreedStep>, textOf: TextOf): StepView {
@@ -120,9 +120,7 @@ export function taskView(
   const { files, replyTo } = state.input(task.id) ?? {};
   const awaits = awaitedTasks(state, task);
   const input = inputOf(state, task, textOf);
-  const waitingFor =
-    task.status === "waiting" &&
-    listWaitingViews(state, task, (effect) => restoreQuestion(effect, textOf));
+  const waitingFor = readWaitingFor(state, task, (effect) => restoreQuestion(effect, textOf));
   const output = task.output === null ? {} : { output: textOf(task.output) };
   // Newest first: if not all stored texts fit an answer, the latest ones are shown in full.
   const views = steps.toReversed().map((step) => stepView(step, textOf));

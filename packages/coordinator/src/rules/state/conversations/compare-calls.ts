@@ -10,6 +10,7 @@
 
 import type { WatchedTask } from "../records/effect-records.ts";
 import type { TaskRecord } from "../records/records.ts";
+import { hasDetachedQuestions } from "../store/detached-questions.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import {
   type CallSearch,
@@ -64,7 +65,10 @@ export function compareCalls(
     isComplete: search.isComplete,
     watched: { ...watched, told: { ...storedEntry.told, ...told } },
     hasChanged: toRemember.length > 0 || settled !== undefined || isStale !== undefined,
-    isSettled: task.phase === "ended" && allCalls.every(({ state }) => state !== "undoing"),
+    isSettled:
+      task.phase === "ended" &&
+      allCalls.every(({ state }) => state !== "undoing") &&
+      !hasDetachedQuestions(tx, task.id),
   };
 }
 

@@ -190,6 +190,33 @@ export interface EffectRecord {
   readonly retryUntil?: number;
   /** For a call whose outcome is unknown: the error that it has thrown. A crash leaves no error. */
   readonly error?: TaskError;
+  /** See EffectIntended. From level 10 on, like the fields below. */
+  readonly askDigest?: string;
+  /** The call was not made, because an operator was deciding about an equal call. */
+  readonly isBlocked?: true;
+  /**
+   * What an operator has found out after the step had already got the call's error. Replays still
+   * get `outcome`.
+   */
+  readonly decidedOutcome?: EffectOutcome;
+}
+
+/** A question whether a call has happened, for which no step waits (store/detached-questions.ts). */
+export interface DetachedQuestion {
+  readonly step: number;
+  readonly member: number;
+  readonly n: number;
+  readonly agent: string;
+  readonly askedAt: number;
+  /** The number of the step's latest run when the question was detached. */
+  readonly start: number;
+}
+
+/** Exists while a task or one of its subagents has a detached question. From level 10 on. */
+export interface DetachedRecord {
+  readonly questions: readonly DetachedQuestion[];
+  /** The directly called tasks that have such a record. */
+  readonly subagents: readonly string[];
 }
 
 interface TryRecord {
@@ -298,6 +325,8 @@ export interface JournalRecord {
   readonly undos?: number;
   /** How many of its other effects only record an input. From level 9 on. */
   readonly inputNotes?: number;
+  /** The step has made a call with `onDoubt: "ask"`. From level 10 on. */
+  readonly hasAskCalls?: true;
   /**
    * The step's undo needs a person, so it was put off to the second pass after this start
    * (undo-passes.ts). From level 8 on.

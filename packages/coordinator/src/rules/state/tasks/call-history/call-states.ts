@@ -201,7 +201,8 @@ function getStateFromInnerEffects(
  * `doubt` means that a try may have taken effect although it gave no result.
  */
 export function getEffectState(step: StepState, effect: EffectRecord): CallState {
-  const { outcome, doubt, state } = effect;
+  const { outcome, doubt, state, decidedOutcome } = effect;
+  if (decidedOutcome !== undefined) return decidedOutcome.kind === "threw" ? "failed" : "done";
   const isInBackoff = effect.retryAt !== undefined && step.unfinished !== "unknown";
   if (isInBackoff && !effect.undone) return step.unfinished;
   if (outcome?.kind === "threw" && (doubt !== true || effect.readOnly)) return "failed";

@@ -116,6 +116,8 @@ export function beginEffect(
   const callsToolOrService = isAgentsDeed(newRecord);
   const mayActOutside = newRecord.readOnly !== true && (callsToolOrService || asksOrDelegates);
   if (mayActOutside) noteActingTask(app, task);
+  if (callsToolOrService && command.onDoubt === "ask")
+    putJournal(app, command, { ...readJournal(app.tx, command), hasAskCalls: true });
   // Adds what earlier calls with the same tool and input mean for it, such as a warning in its
   // approval.
   const recordWithRepeats = compareWithEqualCalls(app, task, command, newRecord);
@@ -235,6 +237,7 @@ function createEffectRecord(
     ...(command.questionBody && { questionBody: command.questionBody }),
     ...(command.argumentsBody && { argumentsBody: command.argumentsBody }),
     ...(command.equality && { equality: command.equality }),
+    ...(command.askDigest !== undefined && { askDigest: command.askDigest }),
     ...(command.inTool && { inTool: command.inTool }),
     ...(command.parent !== undefined && { parent: command.parent }),
     ...(command.key !== undefined && { key: command.key }),

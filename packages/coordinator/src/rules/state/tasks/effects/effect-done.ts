@@ -42,6 +42,7 @@ import { clearDeaths } from "../failures/suspects.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { checkEqualCalls } from "../repeats/equal-calls.ts";
 import { addToKeyHistory } from "../repeats/idempotency-keys.ts";
+import { detachQuestions } from "../waits/detach-questions.ts";
 import { countOutcomeBytes } from "./results.ts";
 import { isKnownTry, noteEndOfTry } from "./retry-records.ts";
 
@@ -95,6 +96,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   if (refusal !== undefined) return refusal;
 
   // 3. Update what depends on it.
+  if (command.asksOperator) askOperator(app, owner, command);
   if (isAsleep) unindexEndedSleep(app, command, command.n);
   updateCallStatistics(app, owner, before, command);
   updateOpenApprovals(app, owner.task, before);
@@ -107,6 +109,13 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     outcome: outcome.kind === "returned" ? "done" : "failed",
   });
   return { ...ok, task: command.task };
+}
+
+function askOperator(app: Application, { task, member }: OwnedStep, command: EffectDone): void {
+  const call = app.tx.effect(task.id, command.step, command.member, command.n)!;
+  detachQuestions(app, task, command, member, [call]);
+  // Live lists of tasks are updated only when a task's record is written.
+  app.putTask(task);
 }
 
 /** Whether some try of the call may have happened without a result. */
@@ -172,10 +181,10 @@ function updateCallStatistics(
     app.emit({ kind: "callRetried", agent: owner.member.agent ?? "" });
     return;
   }
-  // A call that the tool's option `once` has prevented has not failed.
+  // A call that was prevented because of an equal call has not failed.
   const isPrevented =
     command.outcome.kind === "threw" &&
-    checkEqualCalls(app.tx, owner.task, command, command.n)?.isDuplicate;
+    (effect.isBlocked ?? checkEqualCalls(app.tx, owner.task, command, command.n)?.isDuplicate);
   if (!isPrevented) noteCallOutcome(app, owner.member, effect, command);
 }
 

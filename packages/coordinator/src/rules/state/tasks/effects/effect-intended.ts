@@ -183,6 +183,9 @@ function handleUnknownOutcome(
     case "repeat":
       return markIntended(app, owner, { ...before, doubt: true, round: before.round + 1 });
     case "ask":
+      // A chat agent can't wait. Its worker fails the call without making it, and an operator is
+      // asked then (`asksOperator`).
+      if (owner.task.isForChatAgent) return markIntended(app, owner, { ...before, doubt: true });
       return waitForAnswer(app, owner, before, command);
   }
 }

@@ -2,7 +2,7 @@
  * Resets the record of a call that already has an outcome, so that the call can be repeated or get
  * another outcome.
  */
-import { listOutcomeBodies } from "@triad/protocol";
+import { listOutcomeBodies, type TaskError } from "@triad/protocol";
 import type { EffectRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { type JournalAddress, putJournal, readJournal } from "../../store/journal.ts";
@@ -40,4 +40,26 @@ export function clearFailure(effect: EffectRecord): EffectRecord {
     ...rest
   } = effect;
   return { ...rest, outcome: null };
+}
+
+/**
+ * A person has said that the call did not happen. So it needs no undo, and a repeat may get a new
+ * idempotency key.
+ */
+export function markAsFailed(effect: EffectRecord): EffectRecord {
+  const {
+    doubt: _doubt,
+    isWatchDoubt: _watch,
+    keyUse: _use,
+    writes: _writes,
+    ...withoutKeyHistory
+  } = effect;
+  // `isSpent` means that the call has no retries left.
+  return { ...withoutKeyHistory, isSpent: true, errorKind: "final" };
+}
+
+/** For a call that was cut off by a crash, and so has no error of its own. */
+export function createFailure({ name }: EffectRecord): TaskError {
+  const message = `"${name}" was interrupted, and an operator has said that it failed`;
+  return { code: "TRIAD_STEP_FAILED", message, details: { message, name: "Error" } };
 }

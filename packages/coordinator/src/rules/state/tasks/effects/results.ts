@@ -63,11 +63,13 @@ export function createStoredResult(
   };
 }
 
+/** @param lastStart the latest run of the step, for a step that may be over */
 export function writeResult(
   app: Application,
   address: JournalAddress,
   effect: EffectRecord,
   result: EffectResult | EffectOutcome,
+  lastStart = 0,
 ): void {
   const { task, step, member } = address;
   const journal = readJournal(app.tx, address);
@@ -78,7 +80,7 @@ export function writeResult(
   // caller undoes another step. The deferred step's start is then in its journal (`putOffStart`).
   const isOpen = openStep?.n === step && openStep.members.length - 1 === member;
   const putOffStart = isOpen ? undefined : journal.putOffStart;
-  const start = putOffStart ?? openStep?.members[member]?.start ?? 0;
+  const start = Math.max(lastStart, putOffStart ?? openStep?.members[member]?.start ?? 0);
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
   const seq = chooseSeq(app.tx, address, journal, seqOfOthers(start));

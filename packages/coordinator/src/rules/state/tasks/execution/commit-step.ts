@@ -45,6 +45,7 @@ import { keepRoutingChoice } from "../failures/failover.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 import { clearStep } from "../undo/undo.ts";
 import { settleUndoable } from "../undo/undoable.ts";
+import { detachStepQuestions } from "../waits/detach-questions.ts";
 import { type CommitOptions, finishTask, handOff, openNextRound } from "./after-step.ts";
 import { createStep, getJob } from "./members.ts";
 
@@ -112,6 +113,8 @@ export function commitStep(
     endTask(app, task, before, "failed", { error: factsResult.error, picks: options.picks });
     return;
   }
+
+  detachStepQuestions(app, task, task.step, "committed");
 
   // 2. Append its messages to the conversation.
   const { round, goesOn, refusal } = options;

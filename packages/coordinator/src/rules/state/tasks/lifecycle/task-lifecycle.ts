@@ -46,6 +46,7 @@ import { chargeTask, NO_USAGE, sumStepUsage } from "../../store/usage.ts";
 import { abortOtherMembers, assignPicks, NO_MEMBER } from "../execution/assignment.ts";
 import { countMembers } from "../execution/members.ts";
 import { applyStepUndone, beginUndo, chooseRetryStep } from "../undo/undo.ts";
+import { detachStepQuestions } from "../waits/detach-questions.ts";
 import { createFirstStep } from "./first-step.ts";
 import { countTask } from "./task-counts.ts";
 
@@ -216,6 +217,8 @@ export function endTask(
           status === "completed" ? "committed" : "stopped",
         );
   const undoes = status !== "completed" && ending.keepsWork !== true;
+  if (step !== null && ending.isUndone !== true)
+    detachStepQuestions(app, before, step, undoes ? "undone" : "stopped");
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
     return;
 

@@ -31,6 +31,7 @@ import {
 } from "../call-history/call-lists.ts";
 import { isStanding } from "../call-history/call-states.ts";
 import { indexApproval, indexCallOfTool } from "./approval-warnings.ts";
+import { blockOrListCall } from "./blocked-calls.ts";
 import { chooseKey, getInheritedKey, hasSameRoot, supersede } from "./idempotency-keys.ts";
 import {
   type ListedCall,
@@ -60,7 +61,7 @@ const hasUnknownOutcome = ({ state, effect }: ListedCall): boolean =>
  * asks its model again, and so never replays the calls of the model's previous response.
  */
 function isKnownToStep(tx: StateReader, call: ListedCall, address: JournalAddress): boolean {
-  if (!isSameStep(call.place, address)) return false;
+  if (!isSameStep(call.place, address) || call.effect.decidedOutcome) return false;
   // A replay skips the calls inside a tool that has ended.
   if (call.state === "done" && call.effect.parent !== undefined) return false;
   const agent = call.task.step?.members[address.member]?.agent ?? "";
@@ -93,8 +94,8 @@ export function lookUpEqualCall(
   digest: string,
 ): Lookup {
   const calls = readCallsOfTask(tx, task, digest);
-  const outcome = calls.find((call) => call.state === "done" && !isKnownToStep(tx, call, address))
-    ?.effect.outcome;
+  const done = calls.find((call) => call.state === "done" && !isKnownToStep(tx, call, address));
+  const outcome = done?.effect.decidedOutcome ?? done?.effect.outcome;
   if (outcome != null) return { outcome };
   const [oldest] = calls;
   if (oldest === undefined || isSameStep(oldest.place, address) || hasUnknownOutcome(oldest))
@@ -119,6 +120,8 @@ export function compareWithEqualCalls(
   if (equality !== undefined && isLookup(effect)) indexResultLookup(app, newCall, equality.digest);
   // Only calls of a tool or a service are listed.
   if (!isAgentsDeed(effect)) return effect;
+  const blocked = blockOrListCall(app, newCall);
+  if (blocked !== undefined) return blocked;
 
   // Without a rule, the call is only listed, so that approvals can show it (Q1).
   const record = equality?.rule === undefined ? effect : applyRule(app, newCall, equality.digest);
@@ -167,6 +170,7 @@ export function checkEqualCalls(
   n: number,
 ): CommandResult["equalCall"] {
   const effect = tx.effect(address.task, address.step, address.member, n);
+  if (effect?.isBlocked) return { isBlocked: true };
   if (effect === undefined || (effect.equality ?? effect.key) === undefined) return undefined;
   if (effect.equality?.rule === "once") {
     const [oldest] = readCallsOfTask(tx, task, effect.equality.digest);

@@ -100,6 +100,7 @@ function keepsKey(effect: EffectRecord, state: CallState, hasToolFailed: boolean
   // While a person is asked what has happened, the key is theirs to decide about.
   if (equality?.rule === undefined || isKeyFreed || isSuperseded || effect.state === "asked")
     return false;
+  if (effect.decidedOutcome !== undefined) return false;
   switch (state) {
     case "unknown":
       return outcome === null || keyUse !== "refused";

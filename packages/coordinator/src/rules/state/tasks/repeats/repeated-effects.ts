@@ -23,11 +23,11 @@ export function inheritStepKey(
   replaced: EffectRecord | undefined,
 ): EffectRecord {
   const holder = findHolder(app, command, replaced?.keyHeir ?? command.repeats);
-  if (holder === undefined || holder.n === effect.n) return effect;
+  if (holder === undefined || holder.n === effect.n || effect.isBlocked) return effect;
 
   const hadThisKey = replaced?.keyHeir !== undefined;
   // The key must not be reused if its call was undone, or if an operator has asked for a new key.
-  if (holder.undone || holder.isKeyFreed) {
+  if (holder.undone || holder.isKeyFreed || holder.decidedOutcome) {
     const { doubt: _doubt, isWatchDoubt: _watch, writes: _writes, ...fresh } = effect;
     return hadThisKey ? { ...fresh, round: effect.round + 1 } : effect;
   }

@@ -15,22 +15,22 @@ import {
   type EffectResolved,
   isSleep,
   limits,
-  type TaskError,
 } from "@triad/protocol";
 import { isFailedVerdict } from "@triad/protocol/internal";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import { truncateText } from "../../conversations/notes.ts";
 import { recordAnswerer } from "../../features/memory/user-facts.ts";
 import { formatQuestionId } from "../../records/question-id.ts";
-import type { EffectRecord, OpenStep } from "../../records/records.ts";
+import type { EffectRecord, OpenStep, TaskRecord } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import { listDetachedQuestions, removeDetached } from "../../store/detached-questions.ts";
 import {
   type JournalAddress,
   listOpenWaits,
   type OpenWait,
   writeEffect,
 } from "../../store/journal.ts";
-import { clearFailure } from "../effects/repeat-call.ts";
+import { clearFailure, createFailure, markAsFailed } from "../effects/repeat-call.ts";
 import {
   createResult,
   createStoredResult,
@@ -38,8 +38,9 @@ import {
   writeResult,
 } from "../effects/results.ts";
 import { continueUndo } from "../lifecycle/task-lifecycle.ts";
-import { applyProposedEdit } from "../repeats/approval-warnings.ts";
+import { applyProposedEdit, updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { isFailedUndo, releaseFailedUndo } from "../undo/failed-undos.ts";
+import { recordDetachedAnswer } from "./detach-questions.ts";
 import { resumeStep } from "./park-step.ts";
 import { timeOutSignalWait } from "./signal-waits.ts";
 
@@ -49,6 +50,8 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
   if (task.resolutions.includes(command.request))
     return { outcome: "duplicate", task: task.id, status: task.status };
+  const detachedResult = resolveDetached(app, task, command);
+  if (detachedResult !== undefined) return detachedResult;
   const { step } = task;
   if (step === null) return refuseNotWaiting(`task ${task.id} has ended: ${task.status}`);
   const waits = listMatchingWaits(app, step, command);
@@ -89,7 +92,8 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
       } else endOverdueWaits(app, step, address);
   }
   app.emit({ kind: "journal", task: task.id, outcome: "resolved" });
-  const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
+  removeDetached(app, task, { ...address, n: effect.n });
+  const resolutions = addResolution(task, command);
   app.putTask({ ...task, status: getOpenStatus(app.tx, task), resolutions });
   recordAnswerer(app, task, effect, command);
 
@@ -101,27 +105,33 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };
 }
 
-/**
- * A person has said that the call did not happen. So it needs no undo, and a repeat may get a new
- * idempotency key.
- */
-function markAsFailed(effect: EffectRecord): EffectRecord {
-  const {
-    doubt: _doubt,
-    isWatchDoubt: _watch,
-    keyUse: _use,
-    writes: _writes,
-    ...withoutKeyHistory
-  } = effect;
-  // `isSpent` means that the call has no retries left.
-  return { ...withoutKeyHistory, isSpent: true, errorKind: "final" };
+/** Returns undefined if the command does not name a detached question (detach-questions.ts). */
+function resolveDetached(
+  app: Application,
+  task: TaskRecord,
+  command: EffectResolved,
+): CommandResult | undefined {
+  const { step, member = 0, n } = command;
+  const question = listDetachedQuestions(app.tx, task).find(
+    (one) => one.step === step && one.member === member && one.n === n,
+  );
+  const call = question && app.tx.effect(task.id, question.step, member, n);
+  if (question === undefined || call === undefined) return undefined;
+  const refusal = checkVerdict(call, command, app.at);
+  if (refusal !== undefined) return refusal;
+
+  recordDetachedAnswer(app, question, call, command);
+  removeDetached(app, task, question);
+  updateOpenApprovals(app, task, call);
+  app.emit({ kind: "journal", task: task.id, outcome: "resolved" });
+  app.putTask({ ...task, resolutions: addResolution(task, command) });
+  return { ...ok, task: task.id, status: task.status };
 }
 
-/** For a call that was cut off by a crash, and so has no error of its own. */
-function createFailure({ name }: EffectRecord): TaskError {
-  const message = `"${name}" was interrupted, and an operator has said that it failed`;
-  return { code: "TRIAD_STEP_FAILED", message, details: { message, name: "Error" } };
-}
+const addResolution = (
+  { resolutions }: TaskRecord,
+  { request }: EffectResolved,
+): readonly string[] => [...resolutions, request].slice(-limits.RESOLUTIONS_KEPT);
 
 /** A command may leave out the step and the member. */
 function listMatchingWaits(
