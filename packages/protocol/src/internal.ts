@@ -92,7 +92,14 @@ export {
   sweepCaches,
 } from "./runtime/expiring-map.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
-export { DRAW_RUNS_MAX, type DrawRun } from "./tasks/code-changes.ts";
+export {
+  DRAW_RUNS_MAX,
+  type DrawRun,
+  PATCHED_NOTE,
+  readShortVersion,
+  SHORT_VERSION_LENGTH,
+  type TaskPatches,
+} from "./tasks/code-changes.ts";
 export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
 export { type ErrorKind, FAILED_VERDICT, isFailedVerdict, UNDO_BY_HAND } from "./tasks/effects.ts";
 export { blamesCustomer, forbidsRetry } from "./tasks/error-marks.ts";

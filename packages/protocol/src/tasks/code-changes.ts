@@ -35,3 +35,23 @@ export const stopSchema = z.object({
   /** What the code has thrown. */
   error: optional(taskErrorSchema),
 });
+
+/** The name of the note that holds the result of `turn.patched`. Its input is the patch's name. */
+export const PATCHED_NOTE = "turn.patched";
+
+/** A call's fingerprint (`like`) has this many characters of the version that has made the call. */
+export const SHORT_VERSION_LENGTH = 4;
+const VERSION_OFFSET = 28;
+
+/** Empty if the fingerprint has no version. effect-matcher.ts of the worker describes its format. */
+export const readShortVersion = (like: string): string =>
+  like.slice(VERSION_OFFSET, VERSION_OFFSET + SHORT_VERSION_LENGTH);
+
+export const taskPatchesSchema = z.object({
+  /** The results of `turn.patched` so far, by the `inputDigest` of their notes. */
+  results: z.record(z.string(), z.boolean()),
+  /** The short versions of the code that has run other steps. */
+  versions: z.array(z.string()),
+});
+/** What `turn.patched` must know of the rest of a task, including its callers and subagents. */
+export interface TaskPatches extends Shape<typeof taskPatchesSchema> {}

@@ -25,6 +25,7 @@ import { memoryPage, type ReadMemory, readMemory } from "../commands/user-memory
 import { checkSchema } from "../conversation/message-check.ts";
 import { eventSchema } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
+import { taskPatchesSchema } from "../tasks/code-changes.ts";
 import { journalEntrySchema, openEffectSchema, outcomeSchema } from "../tasks/effects.ts";
 import { operatorTrialSchema } from "../tasks/operator-trial.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
@@ -234,6 +235,8 @@ export const dispatchBodySchema = z.object({
   lastSuspension: optional(z.object({ start: whole, effects: whole })),
   /** How many of the step's earlier attempts don't count towards its limit. */
   forgiven: optional(whole),
+  /** From feature level 10. */
+  patches: optional(taskPatchesSchema),
   /**
    * Set if the agent may transfer the message. `nearest` are the router's best candidates for it.
    */

@@ -57,6 +57,7 @@ import {
 } from "../effect-call.ts";
 import { createOutcome } from "../outcome/effect-outcome.ts";
 import type { CallOrigin } from "../replay/changed-code/code-changes.ts";
+import { hasTakenOldPath } from "../replay/changed-code/task-patches.ts";
 import { withoutVolatileValues } from "../replay/changed-input/volatile-values.ts";
 import { type CallDecision, decideCall, type Match } from "../replay/decide-call.ts";
 import type { DeliveredResults } from "../replay/delivered-results.ts";
@@ -435,7 +436,14 @@ export class EffectJournal implements StepJournal {
    * Decides a patch that has no record. An undo only replays, so its task has passed every
    * position.
    */
-  protected decidePatch(_name: string): boolean {
+  protected decidePatch(name: string): boolean {
+    const like = this.readLike({ kind: "note", name, input: null, onDoubt: "sameKey" });
+    const { dispatch, patches } = this.root.stepRun;
+    if (
+      this.defaults.unifiesCallRules &&
+      hasTakenOldPath(name, like, { ...dispatch, ...(patches && { patches }) })
+    )
+      return false;
     return this.stepRun.undoing === undefined && !this.stepRun.codeChanges.progress.isInPast;
   }
 
@@ -575,6 +583,7 @@ export class EffectJournal implements StepJournal {
     const { phase, waits, isIdleSinceSuspension } = this.stepRun;
     if (!isIdleSinceSuspension || phase.is !== "suspended" || !waits.canDeliver(next)) return false;
     this.noteActivity();
+    this.stepRun.patches = next.patches;
     phase.resume();
     this.delivered.resume(next.start);
     waits.deliver(next.effects ?? []);

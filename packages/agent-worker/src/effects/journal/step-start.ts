@@ -68,6 +68,8 @@ export class StepStart {
    * halt.
    */
   isIdleSinceSuspension = false;
+  /** From the latest dispatch, because subagents may call patches while the step is suspended. */
+  patches: Dispatch["patches"];
 
   constructor(dispatch: Dispatch, ports: JournalPorts, parent?: ParentCall) {
     const { root } = parent ?? {};
@@ -79,6 +81,7 @@ export class StepStart {
     const withoutInputs = scopeRecords.filter((record) => !isInputNote(record));
     const records = withoutInputs.filter((record) => !isOperatorRecord(record));
     this.dispatch = dispatch;
+    this.patches = dispatch.patches;
     this.ports = ports;
     this.parent = parent;
     this.phase = new Phase(root?.phase);

@@ -16,6 +16,7 @@ import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
 import { readJournalChanges, readKnownEffects } from "../../rules/state/store/journal.ts";
 import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { readTaskPatches } from "../../rules/state/store/task-patches.ts";
 import { isResumed } from "../../rules/state/tasks/waits/kept-steps.ts";
 import { describeChoice } from "../router/low-confidence.ts";
 import { buildAgentInputFields } from "./agent-input.ts";
@@ -96,6 +97,7 @@ export function buildTaskDispatch(
   const { effects, openEffects, undos } = resumes
     ? readJournalChanges(tx, { task: id, step, member: memberIndex }, member)
     : readKnownEffects(tx, id, step, member);
+  const patches = readTaskPatches(tx, task, memberIndex);
   const runtimeContext = readRuntimeContext(tx, task);
 
   const body: DispatchBody = {
@@ -134,6 +136,7 @@ export function buildTaskDispatch(
     ...(effects.length === 0 ? {} : { effects }),
     ...(openEffects.length === 0 ? {} : { openEffects }),
     level: tx.level(),
+    ...(patches && tx.level() >= 10 && { patches }),
     ...(task.undoing === undefined ? {} : buildUndoFields(tx, task, effects, openEffects)),
     ...(resumes && { resumes }),
     ...(undos === undefined ? {} : { undos }),

@@ -32,6 +32,8 @@ export interface MetaRecord {
    * No record in expiries.ts expires before this time. Absent if there is none. From level 3 on.
    */
   readonly nextExpiry?: number;
+  /** Tasks that were opened until this log time began below level 10 (task-patches.ts). */
+  readonly patchesStoredAfter?: number;
   /** A removal has begun and not ended (removal.ts). From level 4 on. */
   readonly isRemoving?: true;
   /** The end of a task was postponed to later ticks (postponed.ts). From level 4 on. */

@@ -34,6 +34,7 @@ import {
 } from "../../store/journal.ts";
 import { unindexEndedSleep } from "../../store/journal-index.ts";
 import { retainRequest } from "../../store/sent-texts.ts";
+import { storePatchResult } from "../../store/task-patches.ts";
 import { NO_USAGE, sumUsage } from "../../store/usage.ts";
 import { replaceMember } from "../execution/assignment.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "../execution/step-owner.ts";
@@ -97,6 +98,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
 
   // 3. Update what depends on it.
   if (command.asksOperator) askOperator(app, owner, command);
+  if (before.kind === "note") storePatchResult(app.tx, owner.task, { ...before, outcome });
   if (isAsleep) unindexEndedSleep(app, command, command.n);
   updateCallStatistics(app, owner, before, command);
   updateOpenApprovals(app, owner.task, before);

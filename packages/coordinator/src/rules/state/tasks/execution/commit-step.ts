@@ -39,6 +39,7 @@ import { toEventText } from "../../store/bodies.ts";
 import { indexCalledFacts } from "../../store/called-facts.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { listStepBodies } from "../../store/step-outputs.ts";
+import { storeStepVersions } from "../../store/task-patches.ts";
 import { chargeTask, sumStepUsage, sumUsage } from "../../store/usage.ts";
 import { findVersionByWorkerId } from "../../store/version-choice.ts";
 import { keepRoutingChoice } from "../failures/failover.ts";
@@ -306,6 +307,7 @@ function storeStep(
   clearStep(app, task, record.n + 1);
   indexCalledFacts(tx, task, record.n);
   settleUndoable(tx, task, record.n);
+  if (!app.isDryRun) storeStepVersions(tx, task, record);
   for (const body of listStepBodies(record)) app.retain(body);
 }
 
