@@ -68,8 +68,11 @@ test.each([
 );
 
 test("a fact stays deleted if the task sets it again after its user was forgotten", async () => {
-  const cluster = await changed("aisle", "middle");
+  const cluster = await changed("aisle", "front", "middle");
   cluster.apply(FORGET_USER);
+  for (const question of cluster.questions()) cluster.answer(question, '"yes"');
+  await cluster.settle("t");
+  expect(cluster.facts("first", "ada")).toEqual({});
   for (const question of cluster.questions()) cluster.answer(question, '"yes"');
   await cluster.settle("t");
   expect(cluster.facts("first", "ada")).toEqual({ "user:seat": "middle" });

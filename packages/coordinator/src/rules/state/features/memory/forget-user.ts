@@ -7,6 +7,7 @@
  */
 
 import type { CommandResult, ForgetUser } from "@triad/protocol";
+import { noteMemoryDeleted } from "../../accounts/memory-deletions.ts";
 import { toPersonKey } from "../../accounts/person.ts";
 import { forgetReplaced, hasHolders } from "../../conversations/replaced-facts.ts";
 import { markRemovalPending } from "../../records/deletion.ts";
@@ -23,8 +24,10 @@ const ITEMS_AT_ONCE = 32;
 export function forgetUser(app: Application, { space, user }: ForgetUser): CommandResult {
   const { tx } = app;
   const person = toPersonKey(space, user);
+  // The memory may be empty only because the step that has set a fact still waits.
+  const isNoted = noteMemoryDeleted(app, person);
   if (readUser(tx, person) === undefined && !hasHolders(tx, { person }))
-    return { outcome: "duplicate" };
+    return isNoted ? ok : { outcome: "duplicate" };
   if (app.isDryRun || forgetBatch(app, person, { records: FIRST_BATCH_RECORDS })) return ok;
   tx.put(keys.forgetUser(person), { at: app.at });
   tx.put(keys.meta, markRemovalPending(tx.meta(), "deleted"));

@@ -19,6 +19,7 @@ import {
   spaceOf,
   type TaskError,
 } from "@triad/protocol";
+import { getCommandTime, noteFactsDeleted } from "../../accounts/memory-deletions.ts";
 import { hasWritten, noteWriter } from "../../accounts/owners.ts";
 import { toPersonKey } from "../../accounts/person.ts";
 import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "../../conversations/facts.ts";
@@ -31,7 +32,7 @@ import {
   type WorkBudget,
 } from "../../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../../records/records.ts";
-import type { FactNoteRecord, UserFact } from "../../records/user-records.ts";
+import type { ChangeTime, FactNoteRecord, UserFact } from "../../records/user-records.ts";
 import type { Application } from "../../store/application.ts";
 import { listCallChain } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -42,6 +43,7 @@ import {
   type FactChanges,
   findTaskPerson,
   fitsUser,
+  precedesDeletion,
   readMemoryRetention,
   readUser,
   USER_FACTS_TOO_LARGE,
@@ -167,8 +169,24 @@ export function selectAllowedFacts(
   const names = listUserFactNames(tx, task, delta);
   if (names.length === 0 || !(task.isStaffTry || task.isTemporary || hasOthersAnswer(tx, task)))
     return delta;
-  return Object.fromEntries(Object.entries(delta).filter(([name]) => !names.includes(name)));
+  return omitFacts(delta, names);
 }
+
+/** The facts of a request, without its user facts if the memory was deleted before the task began. */
+export function selectRequestFacts(
+  tx: StateReader,
+  task: TaskRecord,
+  facts: FactsDelta,
+): FactsDelta {
+  const names = listUserFactNames(tx, task, facts);
+  const person = names.length === 0 ? undefined : findTaskPerson(tx, task);
+  return person !== undefined && precedesDeletion(tx, task, person)
+    ? omitFacts(facts, names)
+    : facts;
+}
+
+const omitFacts = (facts: FactsDelta, names: readonly string[]): FactsDelta =>
+  Object.fromEntries(Object.entries(facts).filter(([name]) => !names.includes(name)));
 
 export type FactsSet =
   | {
@@ -181,6 +199,7 @@ export type FactsSet =
 /**
  * Sets the facts of a request or a step, each where it belongs (U1). Returns those of the
  * conversation. After an error, nothing is set.
+ * @param times when the user facts were changed. Default: now
  */
 export function setFacts(
   app: Application,
@@ -188,6 +207,7 @@ export function setFacts(
   storedConversation: ConversationRecord,
   requestedFacts: FactsDelta,
   origin: FactProvenance,
+  times?: ReadonlyMap<string, ChangeTime>,
 ): FactsSet {
   const { tx } = app;
   const delta = selectAllowedFacts(tx, task, requestedFacts);
@@ -208,7 +228,9 @@ export function setFacts(
   };
   const changes: FactChanges = userFactNames.map((name) => [
     name,
-    delta[name] == null ? null : { value: delta[name], ...provenance },
+    delta[name] == null
+      ? null
+      : { value: delta[name], changed: times?.get(name) ?? getCommandTime(app), ...provenance },
   ]);
   if (!fitsUser(tx, person, changes)) return { error: USER_FACTS_TOO_LARGE };
   // The conversation may have a fact with a `user:` name from before the team had memory. Removing
@@ -223,6 +245,12 @@ export function setFacts(
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
   const previousUserFacts = readUser(tx, person)?.facts ?? {};
   changeUserFacts(app, person, changes, task);
+  noteFactsDeleted(
+    app,
+    person,
+    userFactNames.filter((name) => delta[name] == null),
+    times,
+  );
   const undoNote: FactNoteRecord = {
     step: origin.step,
     // Each entry has the fact's name, its previous value, and whether this change removes it.

@@ -17,6 +17,11 @@ import {
   spaceOf,
   utf8Length,
 } from "@triad/protocol";
+import {
+  getCommandTime,
+  noteFactsDeleted,
+  readDeletions,
+} from "../../accounts/memory-deletions.ts";
 import { toPersonKey } from "../../accounts/person.ts";
 import { countFactBytes } from "../../conversations/facts.ts";
 import { hasHolders } from "../../conversations/replaced-facts.ts";
@@ -27,6 +32,7 @@ import type { TraceRecord, UserFact, UserRecord } from "../../records/user-recor
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { chooseVersion, readTeamSettings } from "../../store/version-choice.ts";
 import { computeMinimumRetention, readStableRetention } from "./memory-retention.ts";
 
@@ -226,10 +232,16 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
     addExchange(app, answeredTask, agent, output);
 }
 
+/** Whether the task's request must stay out of the memory, because that was deleted afterwards. */
+export function precedesDeletion(tx: StateReader, task: TaskRecord, person: string): boolean {
+  const [deletedAt = 0] = readDeletions(tx, person).all ?? [];
+  return task.openedAt < deletedAt && getTaskDefaults(tx, task).unifiesCallRules;
+}
+
 /** Stores the exchange in the memory of the user who sent this task's message. */
 function addExchange(app: Application, task: TaskRecord, agent: string, output: Body): void {
   const person = findTaskPerson(app.tx, task);
-  if (person === undefined) return;
+  if (person === undefined || precedesDeletion(app.tx, task, person)) return;
   const truncate = (text: string, isBeginning: boolean): string =>
     cutWithMark(text, limits.REMEMBERED_LENGTH_MAX, isBeginning);
   const user = touchUser(app, person, task);
@@ -298,7 +310,14 @@ export function forgetTraces(app: Application, conversation: string, countMax: n
     if (!itemsByPerson.has(person)) itemsByPerson.set(person, []);
     itemsByPerson.get(person)?.push(item);
   }
-  for (const [person, personItems] of itemsByPerson) forgetItems(app, person, personItems);
+  for (const [person, personItems] of itemsByPerson) {
+    forgetItems(app, person, personItems);
+    noteFactsDeleted(
+      app,
+      person,
+      personItems.filter((item) => typeof item === "string"),
+    );
+  }
   return traces.size;
 }
 
@@ -334,12 +353,17 @@ export function setUserFacts(
       "TRIAD_BAD_REQUEST",
       `the name of a user's fact begins with "user:", and "${invalidName}" does not`,
     );
-  const origin = { at: app.at, by: who, task: "", conversation: "" };
+  const origin = { at: app.at, changed: getCommandTime(app), by: who, task: "", conversation: "" };
   const changes = Object.entries(facts).map(
     ([name, value]) => [name, value === null ? null : { value, ...origin }] as const,
   );
   if (!fitsUser(app.tx, person, changes))
     return refuseCommand("TRIAD_BODY_TOO_LARGE", USER_FACTS_TOO_LARGE.message);
   changeUserFacts(app, person, changes);
+  noteFactsDeleted(
+    app,
+    person,
+    Object.keys(facts).filter((name) => facts[name] === null),
+  );
   return ok;
 }

@@ -19,6 +19,7 @@ import { mergeConcurrentFacts } from "../../conversations/concurrent-facts.ts";
 import { reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
+import { reviewUserFacts } from "../../features/memory/outdated-facts.ts";
 import { selectAllowedFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { buildNegotiationTerms, learnCommitted } from "../../learning/learning.ts";
 import { keys } from "../../records/keys.ts";
@@ -95,20 +96,19 @@ export function commitStep(
 
   // 1. Merge its facts and files. If they are refused, the task fails.
   const allowedFacts = selectAllowedFacts(tx, task, partial.facts);
+  const userFacts = reviewUserFacts(app, task, member, allowedFacts);
   const { facts, conversation: before } = mergeConcurrentFacts(
     app,
     storedConversation,
     task,
     member,
     allowedFacts,
+    userFacts,
   );
   const withFiles = addAnswerFiles(task, options.refusal === undefined ? partial.files : []);
+  const origin = { task: task.id, step: task.step.n, agent };
   const factsResult = withFiles
-    ? setFacts(app, withFiles, before, facts, {
-        task: task.id,
-        step: task.step.n,
-        agent,
-      })
+    ? setFacts(app, withFiles, before, facts, origin, userFacts.times)
     : { error: TOO_MANY_FILES };
   if ("error" in factsResult) {
     endTask(app, task, before, "failed", { error: factsResult.error, picks: options.picks });

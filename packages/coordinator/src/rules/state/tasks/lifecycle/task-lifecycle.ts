@@ -32,7 +32,7 @@ import { appendHistory, appendMessage } from "../../conversations/opening-events
 import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
-import { setFacts } from "../../features/memory/user-facts.ts";
+import { selectRequestFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { rememberExchange } from "../../features/memory/user-memory.ts";
 import { checkNamedAgent, checkRequirements } from "../../learning/candidates.ts";
 import { keys } from "../../records/keys.ts";
@@ -143,7 +143,8 @@ export function startTask(
   }
 
   conversation = appendHistory(app, conversation, task, input, copiedEvents);
-  const factsResult = setFacts(app, task, conversation, input.facts, {
+  const facts = selectRequestFacts(app.tx, task, input.facts);
+  const factsResult = setFacts(app, task, conversation, facts, {
     task: task.id,
     step: 0,
     agent: "",

@@ -1,0 +1,87 @@
+/**
+ * Finds the user facts that a finished step must not set any more. A step's facts are stored only
+ * when it ends. If a tool remembers an address, and the step then waits for an approval, the user
+ * may give a new address or delete their memory meanwhile.
+ */
+import { type FactsDelta, type Json, kindOf, parsedJson } from "@triad/protocol";
+import { isSameJson } from "@triad/protocol/internal";
+import {
+  compareTimes,
+  getCommandTime,
+  isFactDeletedAfter,
+} from "../../accounts/memory-deletions.ts";
+import { isInRounds } from "../../conversations/pinned-view.ts";
+import type { EffectRecord, Member, OpenStep, TaskRecord } from "../../records/records.ts";
+import type { ChangeTime } from "../../records/user-records.ts";
+import type { Application } from "../../store/application.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
+import { listUserFactNames } from "./user-facts.ts";
+import { findTaskPerson, readUser } from "./user-memory.ts";
+
+export interface UserFactChanges {
+  /** When the step changed each user fact. */
+  readonly times: ReadonlyMap<string, ChangeTime>;
+  /** The facts that somebody else has set or deleted since. */
+  readonly outdated: ReadonlyMap<string, "set" | "deleted">;
+}
+
+export function reviewUserFacts(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  member: Member,
+  delta: FactsDelta,
+): UserFactChanges {
+  const { tx } = app;
+  const times = new Map<string, ChangeTime>();
+  const outdated = new Map<string, "set" | "deleted">();
+  const names = listUserFactNames(tx, task, delta);
+  const person = names.length === 0 ? undefined : findTaskPerson(tx, task);
+  if (person === undefined) return { times, outdated };
+
+  const effects = tx.effects(task.id, task.step.n, member.member);
+  const calls = effects.map((effect) => ({ effect, facts: readSetFacts(effect) }));
+  // A hand-written step sets its own facts when it returns.
+  const roundTime = isInRounds(tx, task, member.agent ?? "")
+    ? findLastEnd(effects.filter(mayPrecedeUnrecordedChange))
+    : undefined;
+  const { startedAt = member.assignedAt, fence = member.fence } = effects[0] ?? {};
+  const { unifiesCallRules } = getTaskDefaults(tx, task);
+  for (const name of names) {
+    const value = delta[name] ?? null;
+    const setters = calls.filter(
+      ({ facts }) => name in facts && isSameJson(facts[name] ?? null, value),
+    );
+    const time =
+      findLastEnd(setters.map(({ effect }) => effect)) ?? roundTime ?? getCommandTime(app);
+    times.set(name, time);
+
+    const current = readUser(tx, person)?.facts[name];
+    // The step still sees the deleted facts, so even a later change may contain them.
+    const deletionsCountFrom: ChangeTime = unifiesCallRules ? [startedAt, fence] : time;
+    if (value !== null && isFactDeletedAfter(app, person, name, deletionsCountFrom))
+      outdated.set(name, "deleted");
+    else if (current && compareTimes(current.changed ?? [current.at, 0], time) > 0)
+      outdated.set(name, "set");
+  }
+  return { times, outdated };
+}
+
+/** The facts that a tool has set, or that a subagent has returned. */
+function readSetFacts({ call, outcome }: EffectRecord): Readonly<Record<string, Json>> {
+  if (outcome?.kind !== "returned") return {};
+  return (call === undefined ? outcome.facts : Object(parsedJson(outcome.value)).facts) ?? {};
+}
+
+/**
+ * The changes of a tool with `effect: false` are not recorded. They follow the model's response, or
+ * a record of such a tool.
+ */
+const mayPrecedeUnrecordedChange = (effect: EffectRecord): boolean =>
+  kindOf(effect) === "model" || (effect.inTool ?? effect.toolEnd) !== undefined;
+
+function findLastEnd(effects: readonly EffectRecord[]): ChangeTime | undefined {
+  return effects
+    .map(({ endedAt = 0, fence }): ChangeTime => [endedAt, fence])
+    .sort(compareTimes)
+    .at(-1);
+}
