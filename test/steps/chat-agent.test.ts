@@ -186,8 +186,8 @@ describe("a chat agent refuses", () => {
       "defineAgent",
     ],
     [
-      "an effect that asks",
-      (turn) => turn.effect("a", 1, execute, { onDoubt: "ask" }),
+      "an effect with an undo",
+      (turn) => turn.effect("a", 1, execute, { undo: execute }),
       "defineAgent",
     ],
     ["a question", (turn) => (turn as Turn).ask("Yes?"), "defineAgent"],

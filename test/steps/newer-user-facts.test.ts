@@ -72,8 +72,8 @@ const agents = [
 ];
 
 function openShop(team: object = {}): SmallCluster {
-  const model = fakeModel("simulated", async ({ messages = [] }) => {
-    const names = JSON.stringify(messages).includes("Ordered.") ? [] : ["save", "order"];
+  const model = fakeModel("simulated", async (request) => {
+    const names = JSON.stringify(request).includes("Ordered.") ? [] : ["save", "order"];
     return {
       text: "Fine.",
       calls: names.map((name) => ({ id: name, name, input: {} })),

@@ -2,7 +2,7 @@
 import { inspect } from "node:util";
 import { checkAccounts } from "./invariants/accounts.ts";
 import { checkConsent } from "./invariants/consent.ts";
-import { checkOnce, checkOrders } from "./invariants/once.ts";
+import { checkLostReceipts, checkOnce, checkOrders } from "./invariants/once.ts";
 import { checkDeletion, checkPrivacy } from "./invariants/privacy.ts";
 import { checkNothingWaits, checkOutcomes } from "./invariants/progress.ts";
 import { checkRequests } from "./invariants/requests.ts";
@@ -10,6 +10,7 @@ import { checkTrees } from "./invariants/tree.ts";
 import { checkFacts, checkTruth } from "./invariants/truth.ts";
 import { checkUndo } from "./invariants/undo.ts";
 import { checkWork } from "./invariants/work.ts";
+import { answerDetachedQuestions } from "./people/answers.ts";
 import { People } from "./people/people.ts";
 import type { Play } from "./play.ts";
 import { Stuck } from "./trace.ts";
@@ -48,6 +49,8 @@ async function playEnding(play: Play, people: People): Promise<void> {
   await people.act({ do: "finish" });
   const last = play.tasks.rows.find(({ input }) => input.includes(LAST_JOB.id));
   checkOutcomes(play, last);
+  await answerDetachedQuestions(play);
+  checkLostReceipts(play);
   await checkNothingWaits(play);
   await checkAccounts(play);
   await checkTrees(play);

@@ -11,7 +11,10 @@ export interface Question extends WaitingView {
 export const keepsWork = (row: TaskRow): boolean =>
   row.status === "completed" || row.steeredBy !== undefined;
 
-/** The task of a chat agent asks nobody. */
+export const waitsForPerson = ({ waitingFor }: TaskRow): boolean =>
+  waitingFor !== undefined && !waitingFor.detached;
+
+/** The task of a chat agent waits for nobody. */
 const toRow = ({ steps, input = "", waitingFor: _, ...view }: TaskView): TaskRow => ({
   ...view,
   input,
@@ -51,6 +54,7 @@ export class TaskList {
     return this.open.flatMap((row) =>
       [row.waitingFor ?? [], row.alsoWaitingFor ?? []]
         .flat()
+        .filter(({ detached }) => !detached)
         .map((question) => ({ ...question, row })),
     );
   }
@@ -60,7 +64,7 @@ export class TaskList {
     const { open } = this;
     const hasOpenCall = ({ task }: TaskRow): boolean =>
       open.some((other) => other.calledBy?.task === task);
-    return open.every((row) => row.waitingFor || row.awaitedSignals || hasOpenCall(row));
+    return open.every((row) => waitsForPerson(row) || row.awaitedSignals || hasOpenCall(row));
   }
 
   async refresh(): Promise<void> {

@@ -26,6 +26,23 @@ export function checkOrders({ world, trace }: Play): void {
   }
 }
 
+/** A payment with "ask" that got no receipt leads to a question, however its task has ended. */
+export function checkLostReceipts({ world, doubts, defaults, trace }: Play): void {
+  if (!defaults.unifiesCallRules) return;
+  for (const payment of world.bank.ledger) {
+    const { call, traits, tries, receipt } = payment;
+    if (
+      traits.onDoubt !== "ask" ||
+      traits.readOnly ||
+      !stands(payment) ||
+      tries.some(({ isAnswered }) => isAnswered)
+    )
+      continue;
+    if (!doubts.some(({ row, name }) => row.task === call.task && name.includes(call.tool)))
+      trace.fail("once/nobody-asked", receipt);
+  }
+}
+
 function checkPayment({ world, tasks, trace }: Play, payment: Payment): void {
   const { call, traits, tries, receipt } = payment;
   if (tries.some((other) => other.call.tool !== call.tool || other.call.user !== call.user))

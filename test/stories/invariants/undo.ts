@@ -5,7 +5,7 @@
 import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 import { findDisruption } from "../script/story.ts";
-import { keepsWork } from "../task-list.ts";
+import { keepsWork, waitsForPerson } from "../task-list.ts";
 import type { Moment } from "../trace.ts";
 import { type Payment, stands } from "../world/bank.ts";
 import { listResults } from "./reading.ts";
@@ -19,6 +19,8 @@ function checkPayment(play: Play, payment: Payment): void {
   const { tasks, trace } = play;
   const { receipt, undos, tries, traits, call } = payment;
   if (new Set(undos.map(({ key }) => key)).size > 1) trace.fail("undo/twice", receipt);
+  if (traits.onDoubt === "ask" && undos.length > 1)
+    trace.fail("undo/repeated-without-asking", receipt);
   // An undo that was cut off runs again, and so does the repeat that gets it a missing result.
   const isInRepeatedUndo = (at: Moment): boolean =>
     findDisruption(play.story) !== undefined && undos.some((undo) => undo.at > at);
@@ -40,7 +42,7 @@ function checkPayment(play: Play, payment: Payment): void {
 
   // A task that was open at the deletion may have ended either way, unless it waited.
   const hasFailed = (row: TaskRow): boolean =>
-    row.endedAt ? !keepsWork(row) : row.waitingFor !== undefined;
+    row.endedAt ? !keepsWork(row) : waitsForPerson(row);
   if (!isReliedOn && stands(payment) && chains.every((chain) => chain.some(hasFailed)))
     trace.fail("undo/missing", receipt);
   if (chains.every((chain) => wasHeldBack(play, payment, chain)))

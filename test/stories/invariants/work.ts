@@ -64,10 +64,14 @@ function isRegenerated({ requests }: SimulatedModel, first: ToolCall, later: Too
 
 function checkQuestions(play: Play): void {
   const { doubts, story, world, trace } = play;
-  for (const { name, row } of doubts) {
+  for (const { name, row, detached, error } of doubts) {
     const { bank, reportsErrors, isSlow } = story.tools[/pay\d+/.exec(name)?.[0] ?? ""] ?? {};
     // The end of its task, or its time limit, may have cut the call off before the refusal.
-    const mayBeCutOff = row.undoing !== undefined || play.wasRetried(row.task) || isSlow;
+    const mayBeCutOff =
+      row.undoing !== undefined ||
+      (detached && error === undefined) ||
+      play.wasRetried(row.task) ||
+      isSlow;
     if (bank === "refuses" && reportsErrors && !mayBeCutOff && !world.hasLateReport) {
       trace.fail("work/asked-about-refusal", name);
     }

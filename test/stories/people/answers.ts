@@ -20,7 +20,27 @@ export async function answerThroughApi(
   else if (question.choices) await send(play, question, { answer: "yes" });
   else if (isBrowserCall(question)) await send(play, question, { done: { output: "yes" } });
   else if (toUndo !== undefined) await undoByHand(play, question, Number(toUndo));
+  else if (question.undo && text === "") await resolveInterruptedUndo(play, question);
   else await resolveDoubt(play, question);
+}
+
+/** Answers the questions for which no step waits. They stay open until the story's last message. */
+export async function answerDetachedQuestions(play: Play): Promise<void> {
+  await play.tasks.refresh();
+  const { questions } = await play.client.questions({ limit: 200 });
+  for (const { task, waiting } of questions.filter((one) => one.waiting.detached)) {
+    const row = play.tasks.known.get(task)!;
+    await resolveDoubt(play, { ...waiting, row });
+    if ((await play.client.task(task)).status !== row.status)
+      play.trace.fail("once/late-answer-resumes-task", play.trace.name(task));
+  }
+}
+
+async function resolveInterruptedUndo(play: Play, question: Question): Promise<void> {
+  const { effect: n } = JSON.parse(question.input ?? "{}");
+  const effect = (await listEffects(play, question)).find((one) => one.n === n)!;
+  const payment = play.world.bank.ledger.find((one) => hasReceipt(effect, one));
+  await send(play, question, payment && stands(payment) ? { repeat: true } : { done: null });
 }
 
 const isBrowserCall = ({ question = "" }: Question): boolean =>

@@ -37,6 +37,11 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { readOnly: true, notesSource: true } },
     actions: [say(job(["pay1", "pay1", "pay1"]))],
   },
+  "the question about a lost receipt outlives its task": {
+    channel: "tasks",
+    tools: { pay1: { bank: "gatewayFails", onDoubt: "ask" } },
+    actions: [say(job(["pay1"])), { do: "cancel" }, say(job(["pay1"]))],
+  },
   "nobody is asked about a reported refusal": {
     channel: "tasks",
     tools: { pay1: { bank: "refuses", reportsErrors: true, onDoubt: "ask" } },

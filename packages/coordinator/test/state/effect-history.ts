@@ -15,6 +15,7 @@ import {
 import fc from "fast-check";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import type { EffectRecord, Member, TaskRecord } from "../../src/rules/state/records/records.ts";
+import { readDetached } from "../../src/rules/state/store/detached-questions.ts";
 import { isUndelivered } from "../../src/rules/state/store/journal.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
@@ -260,6 +261,10 @@ export function playEffects(moves: readonly EffectMove[]): {
   const { stateHash } = state;
   // Removing a task removes everything that its steps did.
   state.one({ type: "EndTask", task: TASK, status: "cancelled", assign: [] }, 2_000);
+  for (const { step, n } of readDetached(state.tx, TASK).questions) {
+    const answer = { task: TASK, step, n, request: `late ${step} ${n}`, assign: [] };
+    state.one({ type: "EffectResolved", ...answer, verdict: { kind: "repeat" } }, 2_000);
+  }
   state.one({ type: "Tick" }, 2_000 + limits.RETENTION_MS_DEFAULT);
   const left = ["effect/", "journal/", "failure/"].flatMap((prefix) => [
     ...state.list(prefix).keys(),

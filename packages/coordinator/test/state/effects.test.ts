@@ -290,13 +290,15 @@ describe("a step that waits for a person", () => {
     });
   });
 
-  it("can be cancelled, and its effects stay until the task is removed", () => {
+  it("can be cancelled, and its effects stay until its question is answered", () => {
     const state = waiting();
     state.one({ type: "EndTask", task: "t", status: "cancelled", assign: [] }, 1_003);
     expect(state.tx.task("t")?.status).toBe("cancelled");
     expect(state.tx.effects("t", 1, 0)).toMatchObject([{ n: 1, name: "pay", state: "asked" }]);
-    expect(state.one(resolve({ kind: "repeat" }), 1_004)).toMatchObject({
-      code: "TRIAD_EFFECT_NOT_WAITING",
+    const answer = { ...resolve({ kind: "repeat" }), step: 1 };
+    expect(state.one(answer, 2_000 + limits.RETENTION_MS_DEFAULT)).toMatchObject({
+      outcome: "ok",
+      status: "cancelled",
     });
     state.one({ type: "Tick" }, 3_000 + limits.RETENTION_MS_DEFAULT);
     expect([...state.list("effect/").keys(), ...state.list("journal/").keys()]).toEqual([]);
