@@ -1,7 +1,7 @@
 /** A hand-off can pass an input to the next agent. Models are simulated. */
 
 import { randomUUID } from "node:crypto";
-import type { Json } from "@triad/protocol";
+import type { DefaultsVersion, Json } from "@triad/protocol";
 import { asSchema } from "ai";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
@@ -141,5 +141,82 @@ describe("a model", () => {
     [[{ to: "refund", inputSchema: z.object({ why: z.string() }) }], { why: "late" }, "100 % of 7"],
   ])("hands off (%#)", async (handoffs, input, output) => {
     expect((await begin(handoffs, input).say({ order: 7 }, { to: "desk" })).output).toBe(output);
+  });
+});
+
+describe("a model's transfer of a task with a submitted input", () => {
+  const order = { order: 7, percent: 20, to: { city: "Bonn", zip: "53111" } };
+  const schema = z.strictObject({
+    order: z.number(),
+    percent: z.number().default(100),
+    to: z.object({ city: z.string(), zip: z.string().optional() }).optional(),
+  });
+
+  async function transfer(
+    defaults: DefaultsVersion,
+    submitted: string | object,
+    args: Json,
+    inputSchema?: z.ZodType,
+    input: z.ZodType = schema,
+  ) {
+    const handoffs = [inputSchema ? { to: "pay", inputSchema } : "pay"];
+    const agents = [
+      defineAgent({ name: "desk", instructions: "Help.", handoffs }),
+      defineAgent({
+        name: "pay",
+        input,
+        step: (turn, got) => turn.finish({ output: JSON.stringify(got) }),
+      }),
+    ];
+    const chat = testConversation(
+      defineTestTeam({ name: "shop", model: "openai:m", defaults, agents }),
+      {
+        model: [{ calls: [{ name: "transfer_to_pay", input: args }] }],
+      },
+    );
+    const { output } = await chat.say(submitted, { to: "desk" });
+    const shown = await asSchema(chat.modelRequests[0]?.tools?.[0]?.inputSchema as never)
+      .jsonSchema;
+    return { got: JSON.parse(String(output)), shown };
+  }
+
+  it('has no arguments before "1.0", unless that input does not fit', async () => {
+    const { got, shown } = await transfer("0.9", order, { order: 8 });
+    expect([got, shown.properties]).toEqual([order, {}]);
+    expect((await transfer("0.9", "Refund 8.", { order: 8 })).got.order).toBe(8);
+  });
+
+  it.each([
+    ["0.9", 20],
+    ["1.0", 100],
+    ["1.1", 20],
+  ] as const)("with %s gives a field that is left out the value %i", async (defaults, percent) => {
+    for (const declared of [undefined, z.object({ order: z.number() })])
+      expect((await transfer(defaults, order, { order: 7 }, declared)).got.percent).toBe(percent);
+  });
+
+  it("changes only what the model passes, and drops what a strict receiver would reject", async () => {
+    const { got, shown } = await transfer(
+      "1.1",
+      { ...order, note: "Late." },
+      { to: { city: "Beuel" } },
+    );
+    expect(got).toEqual({ ...order, to: { city: "Beuel", zip: "53111" } });
+    expect([shown.required, shown.properties?.percent]).toEqual([[], { type: "number" }]);
+  });
+
+  it("may choose another member of a union", async () => {
+    const union = z.discriminatedUnion("by", [
+      z.strictObject({ by: z.literal("card"), order: z.number(), card: z.string() }),
+      z.strictObject({ by: z.literal("voucher"), order: z.number() }),
+    ]);
+    const { got } = await transfer(
+      "1.1",
+      { by: "card", order: 7, card: "1" },
+      { input: { by: "voucher" } },
+      undefined,
+      union,
+    );
+    expect(got).toEqual({ by: "voucher", order: 7 });
   });
 });

@@ -27,7 +27,7 @@ import { fitHistory } from "./fit.ts";
 import type { History } from "./history.ts";
 import type { ToolSet } from "./round-context.ts";
 import { describeRequest } from "./subagent-request.ts";
-import { findTransferSchema, type TransferContext } from "./transfer-input.ts";
+import type { Transfer, TransferContext, Transfers } from "./transfer-input.ts";
 
 const EMPTY_SCHEMA = z.object({});
 
@@ -43,13 +43,14 @@ function describeAgent(team: Team, name: string, skills: NamedSkills | undefined
 }
 
 /** Creates the `transfer_to_NAME` tools. They never run: `splitHandoffs` answers their calls. */
-export function createHandoffTools(context: TransferContext): ToolSet {
-  const { agent, team } = context;
-  const { handoffs: names = [], handoffSkills } = agent;
-  const tools = names.map((to) => {
+export function createHandoffTools(
+  { agent, team }: TransferContext,
+  transfers: Transfers,
+): ToolSet {
+  const { handoffSkills } = agent;
+  const tools = [...transfers].map(([to, { schema: inputSchema = EMPTY_SCHEMA }]) => {
     const description =
       `Hands the conversation over to the agent ${to}. ${describeAgent(team, to, handoffSkills)}`.trim();
-    const inputSchema = findTransferSchema(context, to) ?? EMPTY_SCHEMA;
     return [TRANSFER + to, { description, inputSchema, execute: () => to }] as const;
   });
   return Object.fromEntries(tools);
@@ -143,26 +144,26 @@ export function omitBrowserTools(tools: ToolSet): ToolSet {
 
 interface SplitCalls {
   /** The first valid hand-off. */
-  handoff?: { readonly to: string; readonly input: Json };
+  handoff?: { readonly to: string; readonly input: Json; readonly transfer: Transfer };
   readonly handoffResults: ToolResult[];
   readonly otherCalls: ToolCall[];
 }
 
-export function splitHandoffs(context: TransferContext, calls: readonly ToolCall[]): SplitCalls {
-  const { handoffs = [] } = context.agent;
+export function splitHandoffs(transfers: Transfers, calls: readonly ToolCall[]): SplitCalls {
   const split: SplitCalls = { handoffResults: [], otherCalls: [] };
   for (const call of calls) {
     const { id, name, input, problem, isVoid } = call;
     // A team's own tool may be named `transfer_to_human_agents`.
-    const to = handoffs.find((agent) => name === TRANSFER + agent);
-    const hasInput = to !== undefined && findTransferSchema(context, to) !== undefined;
-    if (to === undefined || isVoid === true || (hasInput && problem !== undefined)) {
+    const found = [...transfers].find(([agent]) => name === TRANSFER + agent);
+    const hasInput = found?.[1].schema !== undefined;
+    if (found === undefined || isVoid === true || (hasInput && problem !== undefined)) {
       split.otherCalls.push(call);
       continue;
     }
+    const [to, transfer] = found;
     const value =
       split.handoff === undefined ? { assistant: to } : { error: "only the first transfer counts" };
-    split.handoff ??= { to, input };
+    split.handoff ??= { to, input, transfer };
     split.handoffResults.push({
       call: { name, input, result: value },
       toolCallId: id,

@@ -54,7 +54,7 @@ import {
   requireAnswer,
 } from "./round-messages.ts";
 import { joinServerInstructions } from "./server-notes.ts";
-import { readTransferArguments } from "./transfer-input.ts";
+import { describeTransfers, type Transfers } from "./transfer-input.ts";
 import { describeHandoff } from "./transfers.ts";
 
 export interface RoundResult {
@@ -77,11 +77,12 @@ export interface RoundResult {
 /** @param ownTools the agent's tools, without those for other agents */
 export async function runRound(context: RoundContext, ownTools: ToolSet): Promise<RoundResult> {
   const { turn, dispatch, agent, team, generation, memberRound, loadHistory } = context;
+  const transfers = await describeTransfers(context);
   // The two callbacks run with the tools, so after `modelCall` and its `record` exist.
   const tools: ToolSet = {
     ...bindToolSearch(shortenToolNames(ownTools), () => record.searchable),
     ...createAgentTools(agent, team, turn, (id) => getEffectId(modelCall, id)),
-    ...createHandoffTools(context),
+    ...createHandoffTools(context, transfers),
   };
 
   // 1. Build the request. This runs only if no response is recorded.
@@ -144,7 +145,11 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
         next: { kind: "round" },
       };
     case "tools":
-      return reportRound(context, response, await finishWithTools(context, modelCall, tools));
+      return reportRound(
+        context,
+        response,
+        await finishWithTools(context, modelCall, tools, transfers),
+      );
   }
 }
 
@@ -152,12 +157,12 @@ async function finishWithTools(
   { turn, dispatch, agent, team, generation, loadHistory }: RoundContext,
   modelCall: ModelCallResult,
   tools: ToolSet,
+  transfers: Transfers,
 ): Promise<RoundResult> {
   const { response, record } = modelCall;
   const history = await loadHistory();
 
   // 4. Run the tools. A hand-off is a call too, but nothing runs for it.
-  const transfers = { agent, team, dispatch };
   const { handoff, handoffResults, otherCalls } = splitHandoffs(transfers, response.toolCalls);
   const toolResults = await runTools(
     otherCalls,
@@ -190,7 +195,7 @@ async function finishWithTools(
   //    met.
   if (handoff !== undefined) {
     messages.push(createTriadMessage(agent.name, describeHandoff(agent, team, handoff.to)));
-    const passed = await readTransferArguments(transfers, handoff.to, handoff.input);
+    const passed = await handoff.transfer.read(handoff.input);
     return { messages, next: { kind: "handoff", to: handoff.to, passed } };
   }
   const stop =

@@ -1,74 +1,121 @@
 /** What a model passes to the tool `transfer_to_NAME`, and what the next agent gets of it. */
-import type { Dispatch, Json } from "@triad/protocol";
+import { type Dispatch, getDefaults, type Json } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import { describeInputSchema } from "../authoring/input/input-schema.ts";
 import { parseInput } from "../authoring/input/parse-input.ts";
+import {
+  addSubmittedFields,
+  makeSubmittedFieldsOptional,
+} from "../authoring/input/submitted-fields.ts";
 import type { AnswerSchema, HandoffOptions } from "../authoring/turn.ts";
 import { describeRequest } from "./subagent-request.ts";
 
 export interface TransferContext {
-  readonly agent: Pick<AgentDefinition, "handoffs" | "handoffInputs" | "handoffSkills">;
+  readonly agent: Pick<
+    AgentDefinition,
+    "defaults" | "handoffs" | "handoffInputs" | "handoffSkills"
+  >;
   readonly team: ReadonlyMap<string, Pick<AgentDefinition, "description" | "input">>;
-  readonly dispatch: Pick<Dispatch, "input" | "level">;
+  readonly dispatch: Pick<Dispatch, "input">;
 }
 
-/** Undefined if the tool takes no arguments. */
-export function findTransferSchema(
-  context: TransferContext,
-  to: string,
-): AnswerSchema<unknown> | undefined {
-  const declared = findDeclaredSchema(context, to);
+type Schema = AnswerSchema<unknown>;
+
+export interface Transfer {
+  /** Undefined if the tool takes no arguments. */
+  readonly schema: Schema | undefined;
+  /** @param args the arguments of a valid call */
+  read(args: Json): Promise<Pick<HandoffOptions, "input" | "output">>;
+}
+
+/** The keys are the names in the agent's `handoffs`. */
+export type Transfers = ReadonlyMap<string, Transfer>;
+
+const WITHOUT_ARGUMENTS: Transfer = { schema: undefined, read: async () => ({}) };
+
+export async function describeTransfers(context: TransferContext): Promise<Transfers> {
+  const transfers = new Map<string, Transfer>();
+  for (const to of context.agent.handoffs ?? [])
+    transfers.set(to, await describeTransfer(context, to));
+  return transfers;
+}
+
+async function describeTransfer(context: TransferContext, to: string): Promise<Transfer> {
+  const { agent, dispatch } = context;
+  const { handoffInputs = {} } = agent;
+  const declared = Object.hasOwn(handoffInputs, to) ? handoffInputs[to] : undefined;
   const receiver = findReceiverSchema(context, to);
-  if (declared !== undefined || receiver === undefined) return declared;
+  if (receiver === undefined)
+    return declared
+      ? { schema: declared, read: async (output) => ({ output }) }
+      : WITHOUT_ARGUMENTS;
 
-  const standard = describeRequest(receiver).schema["~standard"];
-  const validate = async (args: unknown) =>
-    (await keepsTaskInput(context, receiver, args)) ? { value: args } : standard.validate(args);
-  return { "~standard": { ...standard, validate } };
+  // Before `defaults: "1.0"`, the model is asked for an input only if the task has none that fits.
+  const { stopsAtNewWrites: alwaysAsksModel, unifiesCallRules } = getDefaults(agent);
+  const keepsTaskInput = !alwaysAsksModel && (await fits(dispatch.input, receiver));
+  const submitted = unifiesCallRules || keepsTaskInput ? dispatch.input : undefined;
+  if (declared !== undefined) return createDeclaredTransfer(declared, receiver, submitted);
+  return keepsTaskInput
+    ? WITHOUT_ARGUMENTS
+    : createTypedTransfer(receiver, dispatch.input, submitted);
 }
 
-/** @param args the arguments of a valid call */
-export async function readTransferArguments(
-  context: TransferContext,
-  to: string,
-  args: Json,
-): Promise<Pick<HandoffOptions, "input" | "output">> {
-  const receiver = findReceiverSchema(context, to);
-  if (findDeclaredSchema(context, to) !== undefined) {
-    // Arguments that name no field of the receiver, such as a reason, are not its input.
-    const fields = receiver && describeInputSchema(receiver).fields;
-    const isInput = Object.keys(Object(args)).some((name) => fields?.has(name));
-    return { output: args, ...(isInput && { input: JSON.stringify(args) }) };
-  }
-  if (receiver === undefined || (await keepsTaskInput(context, receiver, args))) return {};
-
-  const input = describeRequest(receiver).readInput(args) ?? null;
-  return { input: typeof input === "string" ? input : JSON.stringify(input) };
+/**
+ * A hand-off with its own `inputSchema`.
+ * @param submitted the input that supplies the fields that the model leaves out
+ */
+function createDeclaredTransfer(schema: Schema, receiver: Schema, submitted?: string): Transfer {
+  const { fields } = describeInputSchema(receiver);
+  return {
+    schema,
+    async read(args) {
+      // Arguments that name no field of the receiver, such as a reason, are not its input.
+      if (!Object.keys(Object(args)).some((name) => fields.has(name))) return { output: args };
+      return { output: args, input: JSON.stringify(addSubmittedFields(args, submitted, receiver)) };
+    },
+  };
 }
 
-const findDeclaredSchema = (
-  { agent: { handoffInputs = {} } }: TransferContext,
-  to: string,
-): AnswerSchema<unknown> | undefined =>
-  Object.hasOwn(handoffInputs, to) ? handoffInputs[to] : undefined;
+/** A hand-off whose tool has the receiver's schema. */
+function createTypedTransfer(receiver: Schema, taskInput: string, submitted?: string): Transfer {
+  const request = describeRequest(receiver);
+  const standard = request.schema["~standard"];
+  const readInput = (args: unknown): unknown =>
+    addSubmittedFields(request.readInput(args), submitted, receiver);
+  const passesNothing = async (args: unknown): Promise<boolean> =>
+    Object.keys(Object(args)).length === 0 && fits(taskInput, receiver);
+  const validate: typeof standard.validate = async (args) => {
+    if (await passesNothing(args)) return { value: args };
+    const checked = await receiver["~standard"].validate(readInput(args));
+    return checked.issues === undefined ? { value: args } : checked;
+  };
+  const jsonSchema = {
+    input: (): unknown =>
+      makeSubmittedFieldsOptional(
+        Object(standard.jsonSchema?.input({ target: "draft-07" })),
+        submitted,
+        receiver,
+      ),
+  };
+  return {
+    schema: { "~standard": { ...standard, validate, jsonSchema } },
+    async read(args) {
+      if (await passesNothing(args)) return {};
+      const input = readInput(args) ?? null;
+      return { input: typeof input === "string" ? input : JSON.stringify(input) };
+    },
+  };
+}
 
 /** A skill has the schema of its first agent, if all of its agents have one. */
-function findReceiverSchema(
-  { agent, team }: TransferContext,
-  to: string,
-): AnswerSchema<unknown> | undefined {
+function findReceiverSchema({ agent, team }: TransferContext, to: string): Schema | undefined {
   const schemas = (agent.handoffSkills?.get(to) ?? [to]).map((name) => team.get(name)?.input);
   return schemas.includes(undefined) ? undefined : schemas[0];
 }
 
-/**
- * After a transfer without arguments, the receiver gets the task's input, if that fits its schema.
- */
-async function keepsTaskInput(
-  { dispatch }: TransferContext,
-  receiver: AnswerSchema<unknown>,
-  args: unknown,
-): Promise<boolean> {
-  if (Object.keys(Object(args)).length > 0) return false;
-  return "value" in (await parseInput(dispatch.input, receiver));
-}
+/** A transform may reject an input by throwing, as `new URL(text)` does. */
+const fits = (input: string, receiver: Schema): Promise<boolean> =>
+  parseInput(input, receiver).then(
+    (parsed) => "value" in parsed,
+    () => false,
+  );
