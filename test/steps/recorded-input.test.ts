@@ -13,6 +13,7 @@ type Schema = AnswerSchema<unknown>;
 type Code = (turn: Turn, input: unknown) => Promise<StepResult>;
 
 const TASK = "t";
+const OLDER = { defaults: "1.0" };
 const id = z.string().default(() => randomUUID());
 
 const orderAndWait: Code = async (turn) => {
@@ -29,8 +30,10 @@ class Job {
   readonly cluster: SmallCluster;
   private code: Code;
   private versions = 0;
+  private readonly team: object;
 
-  constructor(schema: Schema, code: Code = orderAndWait) {
+  constructor(schema: Schema, code: Code = orderAndWait, team: object = {}) {
+    this.team = team;
     this.code = code;
     this.cluster = new SmallCluster(this.createTeam(schema));
     this.cluster.versionOf = () => String(this.versions).padStart(4, "0");
@@ -78,7 +81,11 @@ class Job {
       this.seen.push(value);
       return this.code(turn, value);
     };
-    return defineTestTeam({ name: "shop", agents: [defineAgent({ name: "job", input, step })] });
+    return defineTestTeam({
+      name: "shop",
+      agents: [defineAgent({ name: "job", input, step })],
+      ...this.team,
+    });
   }
 }
 
@@ -147,9 +154,29 @@ describe("every start gets the same value", () => {
   });
 });
 
+it.each(["0.9", "1.1"])(
+  "a task that has paid with an unrecorded default completes with %s",
+  async (defaults) => {
+    const schema = z.object({ id });
+    let charges = 0;
+    const pay: Code = async (turn, input) => {
+      await turn.effect("charge", input, () => ++charges);
+      return orderAndWait(turn, input);
+    };
+    const job = new Job(schema, pay, { defaults });
+    // Release 0.9.0 parsed the input in each run, as this step does.
+    const agents = [defineAgent({ name: "job", step: (turn) => pay(turn, schema.parse({})) })];
+    job.cluster.deployed = defineTestTeam({ name: "shop", agents });
+    await job.begin({});
+    job.deploy(schema);
+    expect([await job.signal("packed", "delivered"), charges]).toEqual(["completed", 1]);
+  },
+);
+
 describe("after a deployment", () => {
   const first = z.object({ id, euros: z.number(), lines: z.array(z.object({ id })) });
-  const begin = (schema: Schema = first) => new Job(schema).begin({ euros: 5, lines: [{}] });
+  const begin = (team?: object) =>
+    new Job(first, orderAndWait, team).begin({ euros: 5, lines: [{}] });
 
   it("a new default is added once, and the others stay", async () => {
     const job = await begin();
@@ -170,10 +197,10 @@ describe("after a deployment", () => {
     expect(job.seen.at(-1)).toEqual({ ...recorded, ref: `order-${recorded.id}` });
   });
 
-  it("a new transform, description or value of a default does not reach the task", async () => {
+  it("a new refinement, description or value of a default does not reach the task", async () => {
     const job = await begin();
     const euros = z.number().refine(() => false);
-    const lines = first.shape.lines.transform(() => []);
+    const { lines } = first.shape;
     job.deploy(z.object({ lines, euros: euros.describe("Net."), id: z.string().default("x") }));
     expect(await job.signal("packed", "delivered")).toBe("completed");
     expect(job.seen[2]).toEqual(job.seen[0]);
@@ -190,11 +217,15 @@ describe("after a deployment", () => {
   });
 
   const inCents = first.extend({ ref: id, euros: z.number().transform((euros) => euros * 100) });
+  const convert = (to: (euros: number) => unknown) =>
+    first.extend({ euros: z.number().transform(to) });
+  const transformed = convert((euros) => euros * 100);
   const renamed = first.omit({ euros: true }).extend({ amount: z.number().default(100) });
   const stricter = first.extend({ euros: z.number().min(10) });
 
   it.each<[string, Schema, string]>([
     ["a changed value", inCents, 'would change the field "euros"'],
+    ["a changed transform", transformed, 'would change the field "euros"'],
     ["a renamed field", renamed, 'would change the field "euros"'],
     ["a renamed default", first.omit({ id: true }).extend({ orderId: id }), 'field "id"'],
     [
@@ -218,6 +249,8 @@ describe("after a deployment", () => {
     ["keep", inCents, 5],
     ["redo", inCents, 500],
     ["keep", stricter, 5],
+    ["keep", transformed, 5],
+    ["redo", transformed, 500],
   ])("the answer %s lasts for later versions", async (answer, schema, euros) => {
     const job = await begin();
     job.deploy(schema);
@@ -227,6 +260,35 @@ describe("after a deployment", () => {
     expect(await job.signal("delivered")).toBe("completed");
     expect(job.seen[1]).toMatchObject({ ...Object(job.seen[0]), euros });
     expect(job.seen[2]).toEqual(job.seen[1]);
+  });
+
+  it.each<[string, Schema, object]>([
+    ["with older defaults", transformed, OLDER],
+    ["that throws", convert(() => new URL("")), {}],
+  ])("a new transform %s does not reach the task", async (_name, schema, team) => {
+    const job = await begin(team);
+    job.deploy(schema);
+    expect(await job.signal("packed", "delivered")).toBe("completed");
+    expect(job.seen[2]).toEqual(job.seen[0]);
+  });
+
+  it("a random transform neither stops the task nor hides the change of another field", async () => {
+    const name = z.string().transform((text) => text + randomUUID());
+    const job = await new Job(first.extend({ name })).begin({ name: "a", euros: 5, lines: [] });
+    job.deploy(first.extend({ name }));
+    await job.signal("packed");
+    expect(job.seen).toEqual([job.seen[0], job.seen[0]]);
+    job.deploy(transformed.extend({ name }));
+    expect(await job.signal("delivered")).toContain('would change the field "euros"');
+  });
+
+  it("keep does not cover yet another transform", async () => {
+    const job = await begin();
+    job.deploy(transformed);
+    await job.signal("packed");
+    await job.answer("keep");
+    job.deploy(convert(String));
+    expect(await job.signal("delivered")).toContain('would change the field "euros"');
   });
 
   it("redo fails a task whose input no longer fits, and its undo gets the recorded value", async () => {
@@ -257,8 +319,10 @@ describe("after a deployment", () => {
     expect(await job.signal("packed")).toContain('the new call "mail"');
   });
 
-  it("a schema without a JSON Schema keeps its value, and adds or demands new fields", async () => {
-    const job = await new Job(opaque(z.object({ id, at: z.string() }))).begin({ at: "soon" });
+  it("with older defaults, a schema without a JSON Schema keeps its value, and adds or demands new fields", async () => {
+    const job = await new Job(opaque(z.object({ id, at: z.string() })), orderAndWait, OLDER).begin({
+      at: "soon",
+    });
     job.deploy(opaque(z.object({ id, at: z.string().refine(() => false) })));
     await job.signal("packed");
     job.deploy(opaque(z.object({ id, at: z.string(), currency: z.string() })));

@@ -104,10 +104,11 @@ export function checkToolOptions(name: string, tool: Tool): string | undefined {
   if (!isTimeLimit(timeoutMs)) return `${prefix} ${BAD_TIME_LIMIT}`;
   const retryProblem = findRetryProblem(tool);
   if (retryProblem !== undefined) return `${prefix} ${retryProblem}`;
-  if (tool.retryForMs !== undefined && tool.retry === undefined)
-    return `${prefix} \`retryForMs\`, but no \`retry\`; a tool has no default retries`;
-  if (effect === false && tool.retry !== undefined)
-    return `${prefix} \`retry\`, but with \`effect: false\` its calls are not recorded; give \`retry\` to the effects inside it`;
+  if (tool.retryForMs !== undefined && tool.retry === undefined && tool.readOnly !== true)
+    return `${prefix} \`retryForMs\`, but no \`retry\`; a tool that writes has no default retries`;
+  const retryOption = (["retry", "retryForMs"] as const).find((one) => tool[one] !== undefined);
+  if (effect === false && retryOption !== undefined)
+    return `${prefix} \`${retryOption}\`, but with \`effect: false\` its calls are not recorded; give \`${retryOption}\` to the effects inside it`;
   if (effect === false && (once === true || timeoutMs !== undefined))
     return `${prefix} \`${once ? "once" : "timeoutMs"}\`, but with \`effect: false\` its calls are not recorded; remove one of them`;
   return undefined;

@@ -61,8 +61,8 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
    */
   readonly userMayEdit?: boolean | undefined;
   /**
-   * The tool changes nothing, so Triad may repeat a call after a crash or for Regenerate. Default:
-   * false.
+   * The tool changes nothing, so Triad may repeat a call after a crash or for Regenerate, and
+   * retries it for ten seconds after a transient error. Default: false.
    */
   readonly readOnly?: boolean | undefined;
   /**
@@ -99,10 +99,13 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
   /**
    * Retries the call after any error but a `NonRetryableError`, with the same key. The model reads
    * only the last error. With `onDoubt: "ask"` or an approval, it repeats only a call that has
-   * provably done nothing. Default: the model reads the first error.
+   * provably done nothing. Default: the model reads the first error, unless the tool is `readOnly`.
    */
   readonly retry?: RetryOptions | undefined;
-  /** With `retry`: no retry begins later than this after the first try. Default: no limit. */
+  /**
+   * With `retry` or `readOnly`: how long the call is retried, counted from the first try. Default:
+   * no limit with `retry`, and otherwise ten seconds.
+   */
   readonly retryForMs?: number | undefined;
   /**
    * What happens if nobody knows whether a call has acted. `"sameKey"` calls again with the same

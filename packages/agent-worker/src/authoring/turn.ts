@@ -129,7 +129,7 @@ export interface Tool {
   readonly id?: string | ((input: never) => string) | undefined;
   /** See {@link EffectOptions.certain}. */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
-  /** See {@link EffectOptions.retry}. A tool has no default retries. */
+  /** See {@link EffectOptions.retry}. Only a `readOnly` tool has default retries. */
   readonly retry?: RetryOptions | undefined;
   /** See {@link EffectOptions.retryForMs}. */
   readonly retryForMs?: number | undefined;
@@ -244,7 +244,8 @@ export interface GenerateOptions extends PromptOptions {
    */
   readonly onDoubt?: OnDoubt;
   /**
-   * Tools that the model may call, by name. Each call is an effect. Default: the agent's `tools`.
+   * Tools that the model may call, by name. Each call is an effect. Default: the agent's `tools`,
+   * or none inside a tool.
    */
   readonly tools?: Readonly<Record<string, Tool>>;
   /**
@@ -342,7 +343,8 @@ export interface EffectOptions {
   readonly retry?: RetryOptions | undefined;
   /**
    * No retry begins later than this after the first try, also not in another attempt of the step.
-   * It does not change which errors are retried, and does not end a running try. Default: no limit.
+   * Without `retry.attempts`, the retries go on until then. It does not change which errors are
+   * retried, and does not end a running try. Default: only the number of tries is limited.
    */
   readonly retryForMs?: number | undefined;
   /**
@@ -742,6 +744,7 @@ export interface Turn extends TurnFiles {
    * Waits until another system sends a signal of this name, and returns its data. A signal that
    * came earlier counts too. As with `ask`, the step holds no worker, and starts again from its
    * beginning (docs/agents/signals.md).
+   * @throws TriadError TRIAD_STEP_INVALID if this step or tool has already received the signal
    * @example
    * const payment = await turn.waitFor("invoice:7", {
    *   schema: z.object({ euros: z.number() }),

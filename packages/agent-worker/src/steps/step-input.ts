@@ -7,10 +7,18 @@
  * continues with the recorded value, and "redo" applies the new schema.
  */
 import { hash } from "node:crypto";
-import { type Dispatch, limits, loadOutcome, TriadError, utf8Length } from "@triad/protocol";
+import {
+  type Defaults,
+  type Dispatch,
+  limits,
+  loadOutcome,
+  messageOf,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
 import type { Checked } from "../authoring/answer-schema.ts";
 import { describeInputSchema, digestName } from "../authoring/input/input-schema.ts";
-import { mergeInput } from "../authoring/input/merge-input.ts";
+import { mergeInput, restoreRandomParts } from "../authoring/input/merge-input.ts";
 import { parseInput, readGivenInput, readRawInput } from "../authoring/input/parse-input.ts";
 import { reparseInput } from "../authoring/input/reparse-input.ts";
 import {
@@ -46,12 +54,15 @@ interface InputRecord {
   readonly version: string | undefined;
   /** How the parsed value differs from the raw input. */
   readonly diff: ValueDiff;
+  /** The digest of the new value that an operator has declined with "keep". */
+  readonly declined?: string | undefined;
 }
 
 interface StepInputParts {
   readonly dispatch: Dispatch;
   readonly schema: AnswerSchema<unknown>;
   readonly notes: InputNotes;
+  readonly defaults: Defaults;
   readonly dependencies: Pick<TurnInTeam, "memory" | "version" | "warned" | "findPastInput">;
   warn(message: string): void;
 }
@@ -60,6 +71,9 @@ const DIGEST_LENGTH = 16;
 /** Leaves room for the other fields of a record. */
 const DIFF_BYTES_MAX = limits.BODY_BYTES_MAX - 1_024;
 const FIELDS_NAMED_MAX = 3;
+
+const digestText = (text: string): string =>
+  hash("sha256", text, "base64url").slice(0, DIGEST_LENGTH);
 
 /** Whether this agent has worked on this input before, in this step or in an earlier one. */
 export function hasAcceptedInput(dispatch: Dispatch): boolean {
@@ -78,11 +92,11 @@ export class StepInput implements OpenInput {
   constructor(parts: StepInputParts) {
     const { agent, input } = parts.dispatch;
     this.parts = parts;
-    this.source = hash("sha256", `${agent} ${input}`, "base64url").slice(0, DIGEST_LENGTH);
+    this.source = digestText(`${agent} ${input}`);
   }
 
   async read(): Promise<unknown> {
-    const { dispatch, notes } = this.parts;
+    const { dispatch, notes, defaults, dependencies } = this.parts;
     const stepRecords = await this.loadRecords(notes.listParsed());
     const records =
       stepRecords.length > 0 ? stepRecords : await this.loadRecords([dispatch.parsedInput]);
@@ -90,10 +104,17 @@ export class StepInput implements OpenInput {
     if (last === undefined) return this.parseFirstTime();
 
     // After a rollback, the record of the old schema counts again.
-    const record = records.findLast((one) => this.isOfThisSchema(one));
-    if (record === undefined) return this.readWithChangedSchema(last);
+    const ofSchema = records.filter((one) => this.isOfThisSchema(one));
+    // A JSON Schema does not show transforms, so any other version may parse the input differently.
+    const current = ofSchema.findLast(
+      ({ version }) => !defaults.unifiesCallRules || version === dependencies.version,
+    );
+    const record = current ?? ofSchema.at(-1);
+    if (record === undefined) return this.parseAgain(last);
 
     await this.checkHandoffOutput(stepRecords.length === 0, () => this.applyDiff(record.diff));
+    if (current === undefined) return this.parseAgain(record);
+
     const value = await this.restore(record.diff);
     // The agent's next step gets the last record of this one.
     if (record !== stepRecords.at(-1)) notes.deferParsed(JSON.stringify(record));
@@ -106,7 +127,7 @@ export class StepInput implements OpenInput {
   }
 
   private async parseFirstTime(): Promise<unknown> {
-    const { dispatch, schema, dependencies } = this.parts;
+    const { dispatch, schema, notes, dependencies } = this.parts;
     const parsed = await parseInput(dispatch.input, schema);
     if ("problem" in parsed) {
       // A task that began on release 0.9.0 has no record, even if the agent has accepted its input.
@@ -115,6 +136,7 @@ export class StepInput implements OpenInput {
       throw this.createError(parsed.problem + advice);
     }
     await this.checkHandoffOutput(true, () => parsed.value);
+    if (notes.hasRecordedCalls) notes.requireExactMatches();
 
     // `triad replay` tries the new schema's transforms, but keeps the default values that the
     // original task got.
@@ -127,22 +149,23 @@ export class StepInput implements OpenInput {
     );
   }
 
-  private async readWithChangedSchema(last: InputRecord): Promise<unknown> {
-    const { dispatch, schema, notes, dependencies } = this.parts;
+  private async parseAgain(last: InputRecord): Promise<unknown> {
+    const { dispatch, notes, defaults, dependencies } = this.parts;
     // Decide whether the schema has really changed. Within one version it has not, although a
     // schema that reads the clock looks different in each process. And without a JSON Schema, no
     // change can be seen.
     const isSameCode = last.version !== undefined && last.version === dependencies.version;
-    const hasSchemaChanged = !isSameCode && (last.schema ?? this.schemaDigest) !== undefined;
+    const hasSchemaChanged = !isSameCode && last.schema !== this.schemaDigest;
     const mayStop = dispatch.undoes !== true;
 
-    const parsed = await reparseInput(dispatch.input, schema, this.applyDiff(last.diff));
+    const parsed = await this.reparse(last, hasSchemaChanged);
     if ("problem" in parsed) {
-      if (mayStop && (hasSchemaChanged || (!isSameCode && this.lacksField(last, parsed))))
+      const mayNeedField = !isSameCode && this.schemaDigest === undefined;
+      if (mayStop && (hasSchemaChanged || (mayNeedField && this.lacksField(last, parsed))))
         await this.stopAsInvalid(parsed.problem, true);
       const value = await this.restore(last.diff);
       // An undo saves nothing, so that it does not decide for a later retry of its task.
-      if (mayStop) await this.saveDiff(last.diff);
+      if (mayStop) await this.saveDiff(last.diff, last.declined);
       return value;
     }
 
@@ -154,10 +177,35 @@ export class StepInput implements OpenInput {
 
     const field = conflict.length === 0 ? "its input" : `the field "${conflict.join(".")}"`;
     const reason = `the new \`input\` of agent "${dispatch.agent}" would change ${field}`;
-    const answer = hasSchemaChanged
+    const declined = defaults.unifiesCallRules
+      ? digestText(JSON.stringify(createDiff(changed, readRawInput(dispatch.input))))
+      : undefined;
+    const isUndecided =
+      declined === undefined ? hasSchemaChanged : !isSameCode && declined !== last.declined;
+    const answer = isUndecided
       ? await notes.stop({ reason, mayKeep: true, input: describeInputChange(kept, changed) })
       : "keep";
-    return this.recordValue(answer === "keep" ? kept : changed);
+    return answer === "keep" ? this.recordValue(kept, declined) : this.recordValue(changed);
+  }
+
+  private async reparse(last: InputRecord, hasSchemaChanged: boolean): Promise<Checked> {
+    const { dispatch, schema, defaults } = this.parts;
+    const recorded = this.applyDiff(last.diff);
+    const parse = (): Promise<Checked> => reparseInput(dispatch.input, schema, recorded);
+    if (hasSchemaChanged || !defaults.unifiesCallRules) return parse();
+
+    // The deployment may not have touched the schema, and must then not stop or fail the task.
+    try {
+      const first = await parse();
+      if ("problem" in first || this.merge(last, first.value).conflict === undefined) return first;
+      const second = await parse();
+      return "problem" in second
+        ? first
+        : { value: restoreRandomParts(recorded, first.value, second.value) };
+    } catch (error) {
+      // A transform may reject an input by throwing, which counts like a failed refinement.
+      return { problem: messageOf(error) };
+    }
   }
 
   /** Whether the schema demands a field that the recorded value does not have. */
@@ -167,24 +215,31 @@ export class StepInput implements OpenInput {
   }
 
   /** Records a parsed value, and returns it as a replay will get it. */
-  private async recordValue(value: unknown): Promise<unknown> {
+  private async recordValue(value: unknown, declined?: string): Promise<unknown> {
     const raw = readRawInput(this.parts.dispatch.input);
     const fullDiff = createDiff(value, raw);
     const diff =
       utf8Length(JSON.stringify(fullDiff)) <= DIFF_BYTES_MAX ? fullDiff : UNSTORABLE_DIFF;
     const stored = applyDiff(diff, raw);
-    await this.saveDiff(diff);
+    await this.saveDiff(diff, declined);
     if (!hasUnstorableParts(diff)) return stored;
 
     this.warnOfUnstorable(listUnstorableFields(stored));
     return fillFrom(stored, value);
   }
 
-  private async saveDiff(diff: ValueDiff): Promise<void> {
+  private async saveDiff(diff: ValueDiff, declined: string | undefined): Promise<void> {
     const { notes, dependencies } = this.parts;
     const { source, schemaDigest: schema } = this;
     const names = describeInputSchema(this.parts.schema).nameDigests;
-    const record: InputRecord = { source, schema, names, version: dependencies.version, diff };
+    const record: InputRecord = {
+      source,
+      schema,
+      names,
+      version: dependencies.version,
+      diff,
+      declined,
+    };
     notes.deferParsed(JSON.stringify(record));
     // The schema may have generated a value, such as a new id. Record it first, because code
     // outside of effects may use it too, for example in a log or in live text.

@@ -32,6 +32,7 @@ import { createStepSettler } from "../process/pool/step-settler.ts";
 import { sha256 } from "../sha256.ts";
 import { ConversationMemory } from "../steps/conversation-memory.ts";
 import { KeptSteps } from "../steps/kept-steps.ts";
+import { TaskCaches } from "../steps/task-caches.ts";
 import { type StartDependencies, type StepStart, startStep } from "./step-start.ts";
 
 /** The dependencies that the cluster's owner provides for each run of a step. */
@@ -77,6 +78,7 @@ const manifests = new WeakMap<TeamDefinition, TeamManifest>();
 export class MemoryCluster {
   readonly leader: MemoryLeader;
   private readonly overdueCalls = new Map<string, Promise<unknown>>();
+  private readonly taskCaches = new TaskCaches();
   private readonly team: TeamDefinition;
   private readonly owner: ClusterOwner;
   private readonly memory: ConversationMemory;
@@ -183,6 +185,7 @@ export class MemoryCluster {
       effects,
       log: this.createLogger(warn),
       overdueCalls: this.overdueCalls,
+      taskCaches: this.taskCaches,
     };
     return startStep(team, dispatch, dependencies, kept);
   }

@@ -16,6 +16,7 @@ import type { EffectCall } from "../effects/effect-call.ts";
 import { prefixUnknownOutcome } from "../effects/outcome/unknown-outcome.ts";
 import { isServerCall } from "../effects/retry/outages.ts";
 import { CallTimeout } from "../effects/timeouts/call-timeouts.ts";
+import type { CheckedTurn } from "../effects/waits/wait-checks.ts";
 import { createCallLimiter } from "./call-limits.ts";
 import type { CallFacts } from "./tool-facts.ts";
 import { askOnce, findToolQuestion, type GivenAnswer, runUntilQuestion } from "./tool-question.ts";
@@ -28,6 +29,7 @@ import {
   type ToolPorts,
   type ToolUse,
 } from "./tool-use.ts";
+import { listReceivedSignals } from "./wait-for-signal.ts";
 
 /**
  * Returns the result of the tool's first run that asks no new question.
@@ -75,7 +77,11 @@ export async function callAsEffect(
       return runAndPublish(use, facts, run).catch(rethrowWithExplanation);
     });
     const toolQuestion = findToolQuestion(result);
-    if (toolQuestion === undefined) return result;
+    if (toolQuestion === undefined) {
+      for (const seq of listReceivedSignals(answers))
+        (ports.stepTurn as CheckedTurn).waitChecks?.noteSignalOfTool(use, seq);
+      return result;
+    }
     firstKey = toolQuestion.key;
     const { question, like, position } = toolQuestion;
     answers.push({ question, like, position, value: await askOnce(question, ports.effects) });
@@ -111,6 +117,14 @@ function reportsUnknownOutcome(tool: Tool, { defaults }: ToolPorts): boolean {
   );
 }
 
+/** The tools of an MCP server need none, because their step waits for the server instead. */
+function hasDefaultRetries(tool: Tool, { defaults }: ToolPorts): boolean {
+  if (tool.readOnly !== true || tool.retry !== undefined) return false;
+  return (
+    tool.retryForMs !== undefined || (defaults.unifiesCallRules && !isServerCall(tool.execute))
+  );
+}
+
 /** What all runs of the tool have in common. */
 function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input"> {
   const { name, tool, toolCallId } = use;
@@ -127,6 +141,7 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     isNeverRepeated,
     retry: tool.retry,
     retryForMs: tool.retryForMs,
+    defaultRetries: hasDefaultRetries(tool, ports) ? { of: "read" } : undefined,
     approval: describeApproval(use),
     onKeyNotes: use.onKeyNotes,
     onRun: use.onRun,

@@ -21,6 +21,7 @@ import { ALREADY_BEGUN } from "../effects/effect-call.ts";
 import { callMarks, createMarks, markKeyRead } from "../effects/journal/call-marks.ts";
 import { orderedCall } from "../effects/journal/call-order.ts";
 import { errorToRecord } from "../effects/outcome/thrown-error.ts";
+import { type CheckedTurn, CodeRun, runOfTool } from "../effects/waits/wait-checks.ts";
 import { applyApprovalRule, requestApproval } from "./approval.ts";
 import { callAsEffect, createUndo } from "./recorded-call.ts";
 import { storeResultFiles } from "./result-files.ts";
@@ -161,10 +162,13 @@ function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise
 async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
   const { name, tool, input, known: recordedInput = input, toolCallId } = use;
   const { execute } = tool;
+  let mistake: TriadError | undefined;
   const call = async (key: string): Promise<unknown> => {
+    const codeRun = new CodeRun(use);
     const result = await ports.observeCall(name, recordedInput, () =>
-      runWithinLimit(use, key, ports, (signal) => runExecute(key, signal)),
+      runWithinLimit(use, key, ports, (signal) => runOfTool.run(codeRun, runExecute, key, signal)),
     );
+    mistake = (ports.stepTurn as CheckedTurn).waitChecksSoFar?.checkToolEnd(codeRun);
     if (isResult(result)) ports.warn(DROPPED_RESULT);
     await use.modelOutput?.capture(input, result, (output) =>
       tool.effect === false || tool.type === "provider"
@@ -191,7 +195,12 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
     use.ordered?.noteStart();
     return running;
   };
-  if (tool.effect !== false) return callAsEffect(use, call, facts, ports);
+  if (tool.effect !== false) {
+    // The result is recorded first, so that the call can be undone and is not repeated.
+    const result = await callAsEffect(use, call, facts, ports);
+    if (mistake !== undefined) throw mistake;
+    return result;
+  }
   // This call is not recorded, so its order, its facts and its end are handled here instead of by
   // the journal.
   if (use.ordered !== undefined) await use.ordered.awaitStart();
@@ -201,6 +210,7 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
       secondApproval: createSecondApproval(use, ports),
       endsStep: (error) => endsStep(error, ports),
     });
+    if (mistake !== undefined) throw mistake;
     facts.publish();
     const { facts: changes, overwritten } = facts.takeChanges();
     if (changes !== undefined) facts.keep(changes, overwritten);

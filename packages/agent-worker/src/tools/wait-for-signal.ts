@@ -16,14 +16,16 @@ import { checkBySchema, isSchema } from "../authoring/answer-schema.ts";
 import type { WaitForOptions } from "../authoring/turn.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import { invalid, parseDuration } from "./arguments.ts";
-import { askFromTool, isInRecordedTool, notCalled } from "./tool-question.ts";
+import { askFromTool, type GivenAnswer, isInRecordedTool, notCalled } from "./tool-question.ts";
 
 const METHOD = "turn.waitFor";
 
+/** @param onReceive gets the `seq` of the signal that the wait is about to return */
 export async function waitForSignal(
   name: string,
   options: WaitForOptions,
   journal: StepJournal,
+  onReceive: (seq: number) => void,
 ): Promise<unknown> {
   const { schema, otherwise } = options;
   if (!isSignalName(name)) throw invalid(METHOD, `the name must be ${SIGNAL_NAME_RULE}`);
@@ -40,10 +42,22 @@ export async function waitForSignal(
     }
     const { seq, data, until } = received;
     const checked = schema === undefined ? { value: data } : await checkBySchema(data, schema);
-    if ("value" in checked) return checked.value;
+    if ("value" in checked) {
+      onReceive(seq);
+      return checked.value;
+    }
     const misfit = checked.problem.slice(0, limits.SIGNAL_MISFIT_LENGTH_MAX).toWellFormed();
     wait = { name, after: seq, misfit, ...(until !== undefined && { until }) };
   }
+}
+
+/** Returns the `seq` of the signals among a tool's answers, without those that did not fit. */
+export function listReceivedSignals(answers: readonly GivenAnswer[]): readonly number[] {
+  return answers
+    .flatMap(({ question, value }) =>
+      question.signal && value ? [(value as ReceivedSignal).seq] : [],
+    )
+    .filter((seq) => !answers.some(({ question }) => question.signal?.after === seq));
 }
 
 /**

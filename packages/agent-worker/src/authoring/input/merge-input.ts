@@ -58,6 +58,23 @@ function merge(context: MergeContext): MergedInput {
   return { changed: parsed, kept: recorded, conflict: [] };
 }
 
+/**
+ * Takes two results of parsing the same input. A part in which they differ is random, so it is no
+ * sign of an edited transform, and gets its recorded value.
+ */
+export function restoreRandomParts(recorded: unknown, first: unknown, second: unknown): unknown {
+  const restoreChild = (value: unknown, key: string | number): unknown =>
+    restoreRandomParts(getOwn(recorded, key), value, getOwn(second, key));
+  if (recorded === undefined || !hasSameType(recorded, first) || isDeepStrictEqual(first, second))
+    return first;
+  if (Array.isArray(first)) return first.map(restoreChild);
+  if (isPlainObject(first))
+    return Object.fromEntries(
+      Object.entries(first).map(([key, value]) => [key, restoreChild(value, key)]),
+    );
+  return listUnstorableFields(recorded).length > 0 ? first : recorded;
+}
+
 /** The new code could not use a default of another type. */
 const hasSameType = (a: unknown, b: unknown): boolean =>
   a == null || b == null || Object.getPrototypeOf(a) === Object.getPrototypeOf(b);

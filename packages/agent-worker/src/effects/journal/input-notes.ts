@@ -10,7 +10,7 @@ import {
   isInputNote,
   PARSED_INPUT_NOTE,
 } from "@triad/protocol/internal";
-import type { RecordedEffect, SoughtEffect } from "../../core/index.ts";
+import type { EffectMatcher, RecordedEffect, SoughtEffect } from "../../core/index.ts";
 import { sha256 } from "../../sha256.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import type { CodeChanges } from "../replay/changed-code/code-changes.ts";
@@ -24,6 +24,7 @@ interface Start {
   readonly ports: JournalPorts;
   readonly phase: Phase;
   readonly codeChanges: CodeChanges;
+  readonly matcher: EffectMatcher;
   readonly log: EffectLog;
   readonly lastRecordedNumber: number;
   allocateRecord(sought: SoughtEffect): RecordRef;
@@ -47,6 +48,7 @@ export class InputNotes {
   private readonly start: Start;
   private readonly records: readonly RecordedEffect[];
   private pending: string | undefined;
+  private mayContradictCalls = false;
 
   constructor(start: Start, all: readonly RecordedEffect[]) {
     this.start = start;
@@ -75,7 +77,19 @@ export class InputNotes {
     this.pending = record;
   }
 
+  /**
+   * The step has made calls without recording its input, as on release 0.9.0. A call that contains
+   * a random default then matches its record only if each replay draws that default anew. So the
+   * input is recorded only after all calls have matched exactly.
+   */
+  requireExactMatches(): void {
+    this.mayContradictCalls = true;
+  }
+
   flush(): void {
+    const { matcher } = this.start;
+    if (this.mayContradictCalls && (matcher.hasIgnoredValues || matcher.left.length > 0)) return;
+
     const { pending, start } = this;
     this.pending = undefined;
     if (pending === undefined) return;

@@ -14,7 +14,10 @@
  *    `defaults: "1.0"` get only their ordinary attempts.
  * 5. An undo gets three tries for any other error. Once an undo or a remote call has used up its
  *    default retries, later ones of that name or URL get none until one of them succeeds.
- * 6. No retry begins after the call's `retryForMs`.
+ * 6. No retry begins after the call's `retryForMs`. With `defaults: "1.1"`, that time also replaces
+ *    the default number of tries.
+ * 7. With `defaults: "1.1"`, a read in a tool or a chat agent is retried for ten seconds after a
+ *    transient error (short-retries.ts).
  */
 import { limits } from "@triad/protocol";
 import { OUTAGE_ATTEMPTS, OUTAGE_BACKOFF_MS } from "@triad/protocol/internal";
@@ -24,6 +27,7 @@ import { isAtMostOnce } from "../outcome/at-most-once.ts";
 import { type CallFailure, isProvenRepeatable, needsProof } from "../outcome/call-outcome.ts";
 import { neverArrived } from "../outcome/unknown-outcome.ts";
 import { toStepFailure } from "../step-failure.ts";
+import { SHORT_RETRY, ShortRetries } from "./short-retries.ts";
 
 const JITTER = 0.25;
 /**
@@ -31,6 +35,8 @@ const JITTER = 0.25;
  * backoff. A call's own `retry` may wait longer.
  */
 const DEFAULT_BACKOFF_MS_MAX = 60_000;
+/** For retries that only a time limits. A backoff of 0 would never grow, and would flood the log. */
+const TIMED_BACKOFF_MS_MIN = 50;
 export const UNDO_TRIES = 3;
 export const UNDO_BACKOFF_MS = 500;
 
@@ -45,8 +51,12 @@ export class CallRetries {
   private readonly defaultOptions: RetryOptions | undefined;
   private readonly retriesUnrecognizedErrors: boolean;
   private readonly exhaustedServices = new Set<string>();
+  private readonly unifiesCallRules: boolean;
+  /** The options of rule 7. Like `defaultOptions`, they follow an agent that wants to fail fast. */
+  private readonly readOptions: RetryOptions;
+  private readonly shortRetries: ShortRetries | undefined;
 
-  constructor({ defaults, agentRetry = {} }: JournalPorts) {
+  constructor({ defaults, agentRetry = {}, isChat, failedReads }: JournalPorts) {
     const defaultRetry = defaults.retriesInPlace ? agentRetry : undefined;
     const { attempts = OUTAGE_ATTEMPTS, backoffMs = 0 } = defaultRetry ?? {};
     // An agent's `retry` can only raise the defaults, unless it asks for fewer attempts than a step
@@ -58,22 +68,40 @@ export class CallRetries {
     };
     this.defaultOptions = defaultRetry && (wantsFewer ? defaultRetry : raised);
     this.retriesUnrecognizedErrors = defaults.handlesUnknownErrors && !wantsFewer;
+    this.unifiesCallRules = defaults.unifiesCallRules;
+    this.readOptions = wantsFewer && !isChat ? agentRetry : SHORT_RETRY;
+    this.shortRetries = failedReads && new ShortRetries(failedReads.task, failedReads.cache);
   }
 
-  appliesTo({ retry, defaultRetries }: EffectCall): boolean {
-    return (
-      retry !== undefined || (defaultRetries !== undefined && this.defaultOptions !== undefined)
-    );
+  appliesTo(call: EffectCall): boolean {
+    return this.findOptions(call) !== undefined;
+  }
+
+  /** Undefined if the call has no retries. */
+  private findOptions({ retry, retryForMs, defaultRetries }: EffectCall): RetryOptions | undefined {
+    const isRead = defaultRetries?.of === "read";
+    const options = retry ?? (isRead ? this.readOptions : defaultRetries && this.defaultOptions);
+    if (options === undefined || retryForMs === undefined) return options;
+
+    const { attempts = OUTAGE_ATTEMPTS, backoffMs = OUTAGE_BACKOFF_MS } = options;
+    const hasChosenAttempts =
+      retry?.attempts !== undefined || attempts < limits.RETRY_ATTEMPTS_DEFAULT;
+    if (hasChosenAttempts || !(this.unifiesCallRules || isRead)) return options;
+    return {
+      attempts: Number.POSITIVE_INFINITY,
+      backoffMs: Math.max(backoffMs, TIMED_BACKOFF_MS_MIN),
+    };
   }
 
   /** Whether these retries replace the immediate repeat of a call that got no response. */
   replacesRepeat(call: EffectCall, failure: CallFailure): boolean {
     if (call.retry !== undefined) return true;
-    return this.hasDefaultRetries(call, failure) && this.defaultOptions?.attempts !== 1;
+    return this.hasDefaultRetries(call, failure) && this.findOptions(call)?.attempts !== 1;
   }
 
   noteSuccess(call: EffectCall): void {
     this.exhaustedServices.delete(getServiceName(call));
+    if (call.defaultRetries?.of === "read") this.shortRetries?.noteSuccess(call);
   }
 
   /**
@@ -114,7 +142,7 @@ export class CallRetries {
         failure.assessment?.retryAfterMs ?? 0,
         limits.RETRY_AFTER_MS_MAX,
       );
-      return computeBackoff(call.retry, tries, requestedMs);
+      return computeBackoff(this.findOptions(call), tries, requestedMs);
     }
 
     const decision = this.decideByDefault(call, failure, tries);
@@ -124,23 +152,25 @@ export class CallRetries {
 
   private decideByDefault(call: EffectCall, failure: CallFailure, tries: number): RetryDecision {
     if (!this.hasDefaultRetries(call, failure)) return "none";
-    const name = getServiceName(call);
-    const { of: callType } = call.defaultRetries ?? {};
-    if (
-      callType !== "effect" &&
-      this.exhaustedServices.has(name) &&
-      (tries === 1 || callType === "undo")
-    )
-      return "exhausted";
-
     const requestedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, DEFAULT_BACKOFF_MS_MAX);
-    const backoff = computeBackoff(this.defaultOptions ?? {}, tries, requestedMs);
-    if (backoff === "exhausted" && callType !== "effect") this.exhaustedServices.add(name);
+    const backoff = computeBackoff(this.findOptions(call), tries, requestedMs);
+    const { of: callType } = call.defaultRetries ?? {};
+    if (callType === "read" && call.retryForMs === undefined)
+      return this.shortRetries?.limit(call, backoff, { ...failure, requestedMs }) ?? backoff;
+    if (callType === "read" || callType === "effect") return backoff;
+
+    const name = getServiceName(call);
+    if (this.exhaustedServices.has(name) && (tries === 1 || callType === "undo"))
+      return "exhausted";
+    if (backoff === "exhausted") this.exhaustedServices.add(name);
     return backoff;
   }
 
   private hasDefaultRetries(call: EffectCall, { assessment }: CallFailure): boolean {
     if (!this.appliesTo(call) || isAtMostOnce(call)) return false;
+    const isRead =
+      call.defaultRetries?.of === "read" || (call.readOnly === true && this.unifiesCallRules);
+    if (isRead) return assessment?.isTransientForRead === true;
     return assessment?.isTransient === true && assessment.unsafeWrite === undefined;
   }
 }
@@ -166,11 +196,11 @@ function mayRepeat(call: EffectCall, failure: CallFailure): boolean {
 }
 
 function computeBackoff(
-  retry: RetryOptions,
+  retry: RetryOptions | undefined,
   tries: number,
   requestedMs: number,
 ): number | "exhausted" {
-  const { attempts = OUTAGE_ATTEMPTS, backoffMs = OUTAGE_BACKOFF_MS } = retry;
+  const { attempts = OUTAGE_ATTEMPTS, backoffMs = OUTAGE_BACKOFF_MS } = retry ?? {};
   if (tries >= attempts) return "exhausted";
   const exponentialMs = Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs * 2 ** (tries - 1));
   // The jitter avoids `Math.random`, whose value would be taken for one that the step's code has

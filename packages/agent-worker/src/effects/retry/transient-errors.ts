@@ -13,11 +13,14 @@ import {
 import { classifyError } from "../outcome/unknown-outcome.ts";
 import { toStepFailure } from "../step-failure.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
+import { isDatabaseOutage } from "./database-errors.ts";
 import { readRetryAfter } from "./retry-after.ts";
 
 export interface RetryAssessment {
   /** The error is known to be transient, such as a 503. */
   readonly isTransient: boolean;
+  /** The same for a call that only reads, for which the errors of a database count too. */
+  readonly isTransientForRead: boolean;
   /** If a service has failed: the label of a write that a retry could make twice. */
   readonly unsafeWrite: string | undefined;
   /** The backoff that a service has asked for with `Retry-After`, or 0. */
@@ -64,7 +67,16 @@ export function assessRetry(ended: RetriedTry): RetryAssessment {
   const mayBeTransient =
     !isPermanent(ended) &&
     (isReadOnly || exchanges.every((one) => isSafeToRepeat(one, ended.keepsKey)));
-  return { isTransient, unsafeWrite: unsafe?.label, retryAfterMs, mayBeTransient };
+  const isTransientForRead =
+    isTransientError({ ...ended, isReadOnly: true }, failures) ||
+    (!isPermanent(ended) && isDatabaseOutage(ended.error));
+  return {
+    isTransient,
+    isTransientForRead,
+    unsafeWrite: unsafe?.label,
+    retryAfterMs,
+    mayBeTransient,
+  };
 }
 
 /** The effect's own timeout counts as permanent, because each further try would take as long. */

@@ -39,12 +39,14 @@ import { DerivedRandomness } from "../../effects/replay/derived-randomness.ts";
 import { hashJson, serializeInput } from "../../effects/replay/input-digest.ts";
 import { markOutage, OutageWaits } from "../../effects/retry/outages.ts";
 import { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
+import { WaitChecks } from "../../effects/waits/wait-checks.ts";
 import { sha256 } from "../../sha256.ts";
 import { invalid } from "../../tools/arguments.ts";
 import { askPerson } from "../../tools/ask-person.ts";
 import { createCallLimiter, type RateLimitPorts } from "../../tools/call-limits.ts";
 import { OperatorTrialJournal } from "../../tools/operator-trial-journal.ts";
 import { sleep } from "../../tools/sleep.ts";
+import { isInRecordedTool } from "../../tools/tool-question.ts";
 import { waitForSignal } from "../../tools/wait-for-signal.ts";
 import { orderEventFields } from "../event-order.ts";
 import { hasAcceptedInput, StepInput } from "../step-input.ts";
@@ -62,6 +64,8 @@ export abstract class TurnBase {
   readonly user: string | undefined;
   /** Undefined before the step's first call. */
   callTimeoutsSoFar: CallTimeouts | undefined;
+  /** Undefined before the step's first question or wait for a signal. */
+  waitChecksSoFar: WaitChecks | undefined;
   protected readonly dispatch: Dispatch;
   protected readonly definition: AgentDefinition;
   protected readonly triple: AgentTriple;
@@ -136,7 +140,8 @@ export abstract class TurnBase {
     const { dispatch, dependencies } = this;
     const warn = (message: string): void => this.log.warn(message);
     this.traps.read("message");
-    return new StepInput({ dispatch, schema, dependencies, warn, notes: this.effects.inputNotes });
+    const { inputNotes: notes, defaults } = this.effects;
+    return new StepInput({ dispatch, schema, dependencies, warn, notes, defaults });
   }
 
   /** Whether this task belongs to a subagent. */
@@ -340,6 +345,8 @@ export abstract class TurnBase {
       onResult: () => this.callTimeouts.noteProgress(),
       defaults,
       agentRetry: this.definition.retryAsked,
+      isChat: this.definition.isChat,
+      failedReads: { task: this.task, cache: dependencies.taskCaches.failedReads },
       pauses: {
         signal: () => this.stepSignal,
         pause: () => this.linePorts.pause(),
@@ -366,10 +373,21 @@ export abstract class TurnBase {
     await sleep(time, this.callEffects("sleep"));
   }
 
+  get waitChecks(): WaitChecks {
+    this.waitChecksSoFar ??= new WaitChecks({
+      dispatch: this.dispatch,
+      journal: this.effects,
+      signalSteps: this.dependencies.taskCaches.signalSteps,
+      warn: (message) => this.log.warn(message),
+    });
+    return this.waitChecksSoFar;
+  }
+
   async waitFor(name: string, options: WaitForOptions = {}): Promise<never> {
     this.checkNames("waitFor", options);
+    const onReceive = this.waitChecks.beginSignalWait(name);
     // The type follows from the schema, which has been checked.
-    return (await waitForSignal(name, options, this.callEffects("waitFor"))) as never;
+    return (await waitForSignal(name, options, this.callEffects("waitFor"), onReceive)) as never;
   }
 
   /**
@@ -382,11 +400,12 @@ export abstract class TurnBase {
     return this.effects;
   }
 
-  async ask(question: string, options: AskOptions = {}): Promise<never> {
+  ask(question: string, options: AskOptions = {}): Promise<never> {
     this.checkNames("ask", options);
     this.randomness.beginBranch("ask");
+    const ask = (): Promise<unknown> => askPerson(question, options, this.effects);
     // The type follows from the schema, which has been checked.
-    return (await askPerson(question, options, this.effects)) as never;
+    return this.waitChecks.watchQuestion(ask, isInRecordedTool()) as Promise<never>;
   }
 
   /** What a call needs to wait in the queue of a rate limit. */
@@ -418,8 +437,7 @@ export abstract class TurnBase {
       timeoutMs,
       retry,
       retryForMs: options.retryForMs,
-      // An effect inside a tool has no default retries, so that the model reads the error at once.
-      defaultRetries: enclosingTool.getStore() === undefined ? { of: "effect" } : undefined,
+      defaultRetries: this.chooseDefaultRetries(readOnly),
       ...(id === undefined ? {} : { id }),
     };
     const nestedCall = enclosingTool.getStore()?.applyRules(call, options.onDoubt !== undefined);
@@ -434,6 +452,15 @@ export abstract class TurnBase {
       return this.callTimeouts.run({ kind: "effect", ...timed }, () => run(key));
     };
     return (await this.effects.run(nestedCall ?? call, runTimed)) as T;
+  }
+
+  /** In a tool or a chat agent, somebody waits for the result, so only a read is briefly retried. */
+  private chooseDefaultRetries(readOnly: boolean | undefined): EffectCall["defaultRetries"] {
+    const tool = enclosingTool.getStore();
+    const isRead =
+      (readOnly ?? tool?.isReadOnly) === true && getDefaults(this.definition).unifiesCallRules;
+    if (isRead && (tool !== undefined || this.definition.isChat)) return { of: "read" };
+    return tool === undefined ? { of: "effect" } : undefined;
   }
 
   now(): number {

@@ -18,6 +18,7 @@ import type {
   TurnAtModel,
 } from "../../ports.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";
+import type { TaskCaches } from "../task-caches.ts";
 
 export interface TurnDependencies {
   readonly memory: ConversationMemory;
@@ -42,6 +43,8 @@ export interface TurnDependencies {
   readonly deadlines?: DeadlineBoard;
   /** Set by tests, because each of their steps has its own runner. */
   readonly overdueCalls?: TurnInTeam["overdueCalls"];
+  /** Set by tests, for the same reason. */
+  readonly taskCaches?: TaskCaches;
   /** Absent without a cluster. */
   readonly turnAtModel?: TurnAtModel;
   /** Waits through the backoff before a service is retried. Default: a timer. */
@@ -67,4 +70,5 @@ export interface TurnInTeam extends TurnDependencies {
   readonly warned: Set<string>;
   /** The calls of this thread that were cut off and still run. */
   readonly overdueCalls: Map<string, Promise<unknown>>;
+  readonly taskCaches: TaskCaches;
 }

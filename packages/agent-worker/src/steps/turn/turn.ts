@@ -52,6 +52,7 @@ import type {
 } from "../../authoring/turn.ts";
 import { runChat } from "../../chat/run-chat.ts";
 import { isPinned } from "../../effects/compat/unpinned-steps.ts";
+import { runOfTool } from "../../effects/waits/wait-checks.ts";
 import type { ReadableFiles } from "../../models/shown-files.ts";
 import { callAgent, fanOut } from "../../tools/agent-calls.ts";
 import type { RateLimitPorts } from "../../tools/call-limits.ts";
@@ -481,7 +482,9 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const { tools: agentTools, workspace } = this.definition;
     const tools =
       workspace === undefined ? agentTools : withWorkspaceTools(agentTools ?? {}, this.definition);
-    const options = tools === undefined ? callOptions : { tools, ...callOptions };
+    // With the agent's tools, the model inside a tool could call that same tool again.
+    const isInTool = this.defaults.unifiesCallRules && runOfTool.getStore() !== undefined;
+    const options = tools === undefined || isInTool ? callOptions : { tools, ...callOptions };
     return this.generateWith(
       this.withJudgeSchema(this.loop?.withDefaults(options) ?? options),
       () => this.prompt(options.values, options),

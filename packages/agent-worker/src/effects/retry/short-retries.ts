@@ -1,0 +1,77 @@
+/**
+ * The default retries of a read that a model or a chat's user waits for: six tries in ten seconds.
+ *
+ * A model may call a tool of a dead service in every round. So once a call has used up its time, the
+ * task's later calls of that name get no retries, until a failed call succeeds or none has failed
+ * for a minute. The thread remembers this, because a conversation's steps return to their thread.
+ */
+import { ExpiringMap } from "@triad/protocol/internal";
+import type { EffectCall, FailedReads } from "../effect-call.ts";
+import { hashJson, serializeInput } from "../replay/input-digest.ts";
+
+/** The five backoffs add up to just over TOTAL_MS, so the last try is made at its end. */
+export const SHORT_RETRY = { attempts: 6, backoffMs: 325 } as const;
+const TOTAL_MS = 10_000;
+const REMEMBERED_MS = 60_000;
+const ENTRIES_MAX = 10_000;
+
+export const createFailedReads = (): FailedReads => new ExpiringMap(ENTRIES_MAX);
+
+export class ShortRetries {
+  private readonly task: string;
+  private readonly failedReads: FailedReads;
+  /** The time since each call's first failure. It is added up, because tests skip backoffs. */
+  private readonly spentMs = new WeakMap<EffectCall, number>();
+
+  constructor(task: string, failedReads: FailedReads) {
+    this.task = task;
+    this.failedReads = failedReads;
+  }
+
+  /** Shortens the backoff after a failed try to the time that the call has left. */
+  limit(
+    call: EffectCall,
+    backoff: number | "exhausted",
+    { serviceMs, requestedMs }: { readonly serviceMs: number; readonly requestedMs: number },
+  ): number | "exhausted" | "none" {
+    const earlierMs = this.spentMs.get(call);
+    if (earlierMs === undefined && this.findFailedInputs(call) !== undefined) {
+      this.noteFailure(call);
+      return "none";
+    }
+
+    const spentMs = earlierMs === undefined ? 0 : earlierMs + serviceMs;
+    const leftMs = TOTAL_MS - spentMs;
+    if (backoff === "exhausted" || leftMs <= 0 || requestedMs > leftMs) {
+      if (earlierMs === undefined) return "none";
+      this.noteFailure(call);
+      return "exhausted";
+    }
+    const backoffMs = Math.min(backoff, leftMs);
+    this.spentMs.set(call, spentMs + backoffMs);
+    return backoffMs;
+  }
+
+  /** A success with another input proves nothing, because one tool may read many sites. */
+  noteSuccess(call: EffectCall): void {
+    if (this.findFailedInputs(call)?.has(digestInput(call)))
+      this.failedReads.delete(this.getKey(call));
+  }
+
+  private noteFailure(call: EffectCall): void {
+    const inputs = (this.findFailedInputs(call) ?? new Set<string>()).add(digestInput(call));
+    this.failedReads.set(this.getKey(call), { until: Date.now() + REMEMBERED_MS, inputs }, 1);
+  }
+
+  private findFailedInputs(call: EffectCall): Set<string> | undefined {
+    const entry = this.failedReads.get(this.getKey(call));
+    return entry !== undefined && Date.now() < entry.until ? entry.inputs : undefined;
+  }
+
+  private getKey({ name }: EffectCall): string {
+    return `${this.task} ${name}`;
+  }
+}
+
+const digestInput = ({ name, input }: EffectCall): string =>
+  hashJson(serializeInput(name, input).value);

@@ -1,0 +1,169 @@
+/** The default retries of reads in tools and chat agents, and retries that only a time limits. */
+import { streamText, type ToolSet } from "ai";
+import { MockLanguageModelV3 } from "ai/test";
+import { defineChatAgent, defineTool, type Turn } from "triad";
+import { testConversation } from "triad/testing";
+import { describe, expect, test } from "vitest";
+import { z } from "zod";
+import { defineTestTeam } from "../test-team.ts";
+import { failAtFirst, runEffect, runJob, runTool } from "./failing-calls.ts";
+
+type Call = (key: string) => unknown;
+type Place = (call: Call, options: object, team?: object) => Promise<unknown>;
+
+const READ = { readOnly: true };
+const createError = (fields: object): Error => Object.assign(new Error("it is down"), fields);
+const BUSY = createError({ status: 503 });
+const STARTING = createError({ code: "57P03" });
+
+const wrapTool = (turn: Turn, call: Call, options: object) =>
+  turn.tools({
+    find: defineTool({
+      description: "Finds.",
+      inputSchema: z.any(),
+      execute: () => call(""),
+      ...options,
+    }),
+  });
+
+const callTool = async (turn: Turn, call: Call, options: object, input = ""): Promise<unknown> =>
+  wrapTool(turn, call, options).find.execute(input, { toolCallId: "c" } as never);
+
+/** Its model calls the tool that `prepare` returns. */
+function runChat(
+  prepare: (turn: Turn) => object | Promise<object>,
+  team?: object,
+): Promise<unknown> {
+  const agent = defineChatAgent({
+    name: "chat",
+    async chat({ turn }) {
+      const tools = (await prepare(turn as never)) as ToolSet;
+      return streamText({
+        model: turn.model(new MockLanguageModelV3()),
+        prompt: "Go.",
+        tools,
+      }).toUIMessageStream();
+    },
+  });
+  return testConversation(defineTestTeam({ name: "shop", agents: [agent], ...team }), {
+    model: [{ calls: [{ name: "find" }] }],
+  }).say("Go.", { to: "chat" });
+}
+
+const PLACES: Readonly<Record<string, Place>> = {
+  "a tool": runTool,
+  "an effect of a tool": (call, options, team) =>
+    runTool(
+      String,
+      {
+        effect: false,
+        execute: (_: unknown, { turn }: { turn: Turn }) => turn.effect("find", {}, call, options),
+      },
+      team,
+    ),
+  "a chat agent": (call, options, team) =>
+    runChat(
+      (turn) => turn.effect("find", {}, call, options).then(() => wrapTool(turn, String, {})),
+      team,
+    ),
+  "a chat agent's tool": (call, options, team) =>
+    runChat((turn) => wrapTool(turn, call, options), team),
+  "an inner tool": (call, options, team) =>
+    runChat((turn) => wrapTool(turn, () => callTool(turn, call, options), {}), team),
+};
+
+async function countTries(
+  place: Place,
+  error: Error,
+  options: object,
+  team?: object,
+): Promise<number> {
+  const { call, keys } = failAtFirst(error, 20);
+  await place(call, options, team);
+  return keys.length;
+}
+
+describe.each(Object.entries(PLACES))("in %s", (_name, place) => {
+  test.each<[string, number, Error, object, object]>([
+    ["a read", 6, BUSY, READ, {}],
+    ["a read of a database", 6, STARTING, READ, {}],
+    ["a read with `retryForMs`", 21, BUSY, { ...READ, retryForMs: 3_600_000 }, {}],
+    ["a read without time", 1, BUSY, { ...READ, retryForMs: 0 }, {}],
+    ["a read with another error", 1, createError({ code: "42601" }), READ, {}],
+    ["a write", 1, BUSY, {}, {}],
+    ["a read with older defaults", 1, BUSY, READ, { defaults: "1.0" }],
+  ])("%s gets %i tries", async (_what, tries, error, options, team) => {
+    expect(await countTries(place, error, options, team)).toBe(tries);
+  });
+});
+
+test.each<[Error, number]>([
+  [new Error("Failed query", { cause: createError({ code: "08006" }) }), 6],
+  [createError({ code: "ER_LOCK_DEADLOCK", sqlState: "40001" }), 6],
+  [createError({ code: "53300" }), 6],
+  [createError({ code: "CONNECTION_CLOSED" }), 6],
+  [createError({ code: "ENOENT", syscall: "connect" }), 6],
+  [new Error("LOADING Redis is loading the dataset in memory"), 6],
+  [new (class TimeoutError extends Error {})(), 6],
+  [createError({ code: "40001", status: 400 }), 1],
+  [createError({ code: "ENOENT", syscall: "open" }), 1],
+  [createError({ code: "ENOTFOUND" }), 1],
+])("a read's error is classified (%#)", async (error, tries) => {
+  expect(await countTries(runTool, error, READ)).toBe(tries);
+});
+
+test("a step catches the restart of a database only for a write, or with older defaults", async () => {
+  const caught: Place = (call, options, team) =>
+    runJob((turn) => turn.effect("find", {}, call, options).catch(String), {}, team);
+  expect(await countTries(caught, STARTING, READ)).toBe(9);
+  expect(await countTries(caught, STARTING, {})).toBe(1);
+  expect(await countTries(caught, STARTING, READ, { defaults: "1.0" })).toBe(1);
+});
+
+test("a task's rounds wait for a dead service only once, and the next task waits again", async () => {
+  const { call, keys } = failAtFirst(BUSY);
+  const round = { calls: [{ name: "pay", input: {} }] };
+  const { chat } = await runTool(call, READ, {}, [round, round, round, "No.", round, "No."]);
+  expect(keys).toHaveLength(8);
+  await chat.say("Again.");
+  expect(keys).toHaveLength(14);
+});
+
+test("only the success of a failed call brings a tool's retries back", async () => {
+  const calls = [
+    ["a", 9],
+    ["b", 0],
+    ["c", 9],
+    ["a", 0],
+    ["c", 9],
+  ] as const;
+  const tries: number[] = [];
+  await runJob(async (turn) => {
+    for (const [page, failures] of calls) {
+      const { call, keys } = failAtFirst(BUSY, failures);
+      await callTool(turn, call, READ, page).catch(String);
+      if (keys.length > 0) tries.push(keys.length);
+    }
+  });
+  expect(tries).toEqual([6, 1, 1, 1, 6]);
+});
+
+test.each<[object, object, number]>([
+  [{}, {}, 21],
+  [{ retry: {} }, {}, 21],
+  [{ retry: { attempts: 4 } }, {}, 4],
+  [{}, { defaults: "1.0" }, 9],
+  [{ retry: {} }, { defaults: "1.0" }, 9],
+])("an hour of retries with %j, in the team %j, has %i tries", async (options, team, tries) => {
+  const { call, keys } = failAtFirst(BUSY, 20);
+  await runEffect(call, { ...options, retryForMs: 3_600_000 }, {}, team);
+  expect(keys).toHaveLength(tries);
+});
+
+test("a day of retries has a growing backoff, and ends with the call's own error", async () => {
+  const { call, keys } = failAtFirst(BUSY);
+  const { error } = await runEffect(call, { retry: { backoffMs: 0 }, retryForMs: 86_400_000 });
+  expect(error?.message).toBe(BUSY.message);
+  expect(keys.length).toBeGreaterThan(2_000);
+  expect(keys.length).toBeLessThan(3_000);
+});
