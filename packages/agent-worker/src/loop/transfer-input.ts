@@ -92,7 +92,7 @@ function createTypedTransfer(receiver: Schema, taskInput: string, submitted?: st
   const jsonSchema = {
     input: (): unknown =>
       makeSubmittedFieldsOptional(
-        Object(standard.jsonSchema?.input({ target: "draft-07" })),
+        Object(standard.jsonSchema?.input({ target: "draft-2020-12" })),
         submitted,
         receiver,
       ),
