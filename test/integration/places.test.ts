@@ -3,6 +3,7 @@
  * rule (places/rules.ts) in each place (places/team.ts), on a real server with worker threads.
  */
 import { once } from "node:events";
+import { rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -13,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { CheckReport } from "../../packages/cli/src/deploy-check/check-report.ts";
 import { type Deployment, OWNER_TOKEN, startServer } from "../stories/deployments.ts";
 import { Cell, Observer } from "./places/cell.ts";
-import { RULES, type Rule } from "./places/rules.ts";
+import { LOCKS, RULES, type Rule } from "./places/rules.ts";
 
 const TEAM = join(import.meta.dirname, "places/team.ts");
 const cells = new Map<string, Cell>();
@@ -37,10 +38,11 @@ beforeAll(async () => {
     if (result !== undefined) return { text: String(result.content) };
     const [cell] = /cell\d+[\w-]+/.exec(JSON.stringify(messages)) ?? [];
     return tools?.length
-      ? { calls: [{ name: "run", input: { cell } }] }
+      ? { calls: [{ name: "run", input: { cell, n: model.requests.length } }] }
       : { text: `Text ${model.requests.length}` };
   });
   env = {
+    LOCKS,
     MODEL_URL: model.url,
     SHOP_URL: `http://127.0.0.1:${(shop.address() as AddressInfo).port}`,
   };
@@ -53,6 +55,7 @@ afterAll(async () => {
   await model?.[Symbol.asyncDispose]();
   shop.closeAllConnections();
   shop.close();
+  rmSync(LOCKS, { recursive: true });
 });
 
 const nameCell = (rule: Rule, place: string): string =>
@@ -125,7 +128,8 @@ describe("after a deployment", () => {
     const expected = deploy
       .filter(({ program }) => ["renamed", "split", "endsEarly", "otherInput"].includes(program))
       .flatMap(listCells)
-      .filter(({ isChat }) => !isChat);
+      // There the model is called again before the step ends, so the check can't tell.
+      .filter(({ isChat, id }) => !isChat && !id.endsWith("endsEarly-generate"));
     expect(foreseen.sort()).toEqual(expected.map(({ id }) => id).sort());
   });
 

@@ -36,7 +36,7 @@ interface Scene {
 interface Given {
   /** The outer model's answers. Default: it calls `outer` once. */
   readonly script?: readonly object[];
-  readonly defaults?: "0.9";
+  readonly defaults?: "0.9" | "1.0";
   readonly agent?: Partial<ChatAgentOptions>;
   readonly loop?: object;
 }
@@ -111,7 +111,7 @@ describe("after a crash", () => {
         inputSchema,
         async execute() {
           const pages = start === 1 ? ["a", "b", "old"] : ["new", "b", "a"];
-          const answers = [await ask(`It is 10:00:0${start}.`)];
+          const answers = [await ask(`It is ${new Date().toISOString()}.`)];
           for (const page of pages) {
             answers.push(await ask(page));
           }
@@ -120,9 +120,63 @@ describe("after a crash", () => {
         },
       },
     }));
-    expect(await run()).toEqual(["It is 10:00:01.,new,b,a"]);
-    expect(asked).toEqual(["It is 10:00:01.", "a", "b", "old", "new"]);
+    expect(await run()).toEqual([`${asked[0]},new,b,a`]);
+    expect(asked).toEqual([expect.stringContaining("It is"), "a", "b", "old", "new"]);
     expect(conversation.warnings).toEqual([]);
+  });
+
+  it("prompts that differ only in a time code get their own responses", async () => {
+    const { run, asked } = open(
+      ({ start, ask, crash }) => ({
+        outer: {
+          inputSchema,
+          async execute() {
+            const codes = ["At 70:01:10.", "At 70:45:00."];
+            const answers = await Promise.all((start === 1 ? codes : codes.toReversed()).map(ask));
+            await crash();
+            return answers.join(" ");
+          },
+        },
+      }),
+      { defaults: "1.0" },
+    );
+    expect([await run(), asked.length]).toEqual([["At 70:45:00. At 70:01:10."], 2]);
+  });
+
+  it("equal inputs with different ids are different calls, with different keys", async () => {
+    const { pay, keys } = createPayment();
+    const { run } = open(
+      ({ start, call, crash }) => ({
+        outer: {
+          inputSchema,
+          execute: () => call("pay", { ...pay, id: `order ${start}` }).then(crash),
+        },
+      }),
+      { defaults: "1.0" },
+    );
+    await run();
+    expect(new Set(keys).size).toBe(2);
+  });
+
+  it("an error has the same text in both runs, and keeps its class with older defaults", async () => {
+    class Declined extends Error {}
+    const errors: unknown[] = [];
+    const { pay } = createPayment(() => Promise.reject(new Declined("No. ".repeat(5_000))));
+    const { run } = open(
+      ({ call, crash }) => ({
+        outer: {
+          inputSchema,
+          execute: () =>
+            call("pay", pay)
+              .catch((error) => errors.push(error))
+              .then(crash),
+        },
+      }),
+      { defaults: "1.0" },
+    );
+    await run();
+    expect(errors[0]).toBeInstanceOf(Declined);
+    expect(String(errors[0])).toBe(String(errors[1]));
   });
 
   it("parallel inner calls end in their recorded order", async () => {

@@ -34,7 +34,7 @@ const rows = (part: (row: number) => Part): Part[] => [1, 2, 3].map(part);
 
 const begin = (...parts: Part[]): Promise<WaitingOrder> => new WaitingOrder().begin(...parts);
 
-/** Workers of 0.9.0, and all workers at feature level 8, don't report that they have caught up. */
+/** Workers of 0.9.0 don't report that they have caught up. */
 function withoutSuspensions(order: WaitingOrder): WaitingOrder {
   order.cluster.asSent = (command) => {
     if (command.type !== "StepWaits") return command;
@@ -215,12 +215,40 @@ describe("after a failed attempt", () => {
     expect(await order.signal()).toMatch(/has not made the recorded "charge"/);
   });
 
-  it("code with an id for each attempt starts from scratch", async () => {
-    const hold: Part = (turn, order) => write("hold", { id: `${turn.attempt}` })(turn, order);
-    const failsFirst: Part = (turn, order) => (turn.attempt > 1 ? ship : failing)(turn, order);
+  const hold: Part = (turn, order) => write("hold", { id: `${turn.attempt}` })(turn, order);
+  const failsFirst: Part = (turn, order) => (turn.attempt > 1 ? ship : failing)(turn, order);
+  const restarted = ["completed", ["hold", "hold", "ship"]];
+
+  it("code with an id for each attempt starts from scratch with older defaults", async () => {
+    const order = await new WaitingOrder({ defaults: "1.0" }).begin(hold, failsFirst);
+    order.redeploy();
+    expect([await order.settle(), order.done]).toEqual(restarted);
+  });
+
+  it("such code stops once if the deployment comes between two attempts", async () => {
     const order = await begin(hold, failsFirst);
     order.redeploy();
-    expect([await order.settle(), order.done]).toEqual(["completed", ["hold", "hold", "ship"]]);
+    expect(await order.settle()).toMatch(NEW_WRITE);
+    expect([await order.answer("redo"), order.done]).toEqual(restarted);
+  });
+
+  it("such code continues if one version has made both attempts", async () => {
+    const order = await begin(hold, failsFirst, packed, mail);
+    await order.settle();
+    order.redeploy();
+    expect([await order.signal(), order.done]).toEqual([
+      "completed",
+      ["hold", "hold", "ship", "mail"],
+    ]);
+  });
+
+  it("a write that ran beside the failed call is protected", async () => {
+    const order = await begin(inParallel(failing, charge));
+    const fixed = write("ship", { input: {} });
+    order.deploy(inParallel(fixed, renamed));
+    await order.settle();
+    await order.answer("retry");
+    expect([order.stop !== undefined, order.done]).toEqual([true, ["charge", "ship"]]);
   });
 });
 

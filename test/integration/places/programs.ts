@@ -1,6 +1,11 @@
 /** Small programs that run unchanged in every place of team.ts. rules.ts says what must hold. */
+
 import { randomUUID } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { generateText, isStepCount, type LanguageModel, tool } from "ai";
 import type { EffectOptions, Turn } from "triad";
+import { z } from "zod";
 
 /** What a place offers to a program. */
 export interface Scope {
@@ -12,8 +17,12 @@ export interface Scope {
   effect: Turn["effect"];
   /** Waits until the test lets the program continue. */
   wait(): Promise<unknown>;
+  getModel(): LanguageModel;
   generate(prompt: string): Promise<string>;
 }
+
+export const findLockFile = (cell: string, folder = process.env["LOCKS"] ?? ""): string =>
+  join(folder, cell);
 
 export const request = (cell: string, path: string, body?: object, key = ""): Promise<Response> =>
   fetch(
@@ -82,6 +91,32 @@ export const PROGRAMS = {
   async patched(scope) {
     await pay(scope, scope.isEdited && scope.turn.patched("collect") ? "collect" : "pay");
     await waitAndDeliver(scope);
+  },
+  async research(scope) {
+    const search = tool({
+      inputSchema: z.object({ n: z.number() }),
+      execute: (query) => send(scope.cell, "search", query),
+    });
+    await pay(scope);
+    await generateText({
+      model: scope.getModel(),
+      tools: scope.turn.tools({ run: search }),
+      prompt: scope.isEdited ? "Name 3 sources." : "Find out about tea.",
+      stopWhen: isStepCount(2),
+    });
+    await deliver(scope);
+    await scope.wait();
+  },
+  async holdsLock(scope) {
+    const { signal } = scope.turn;
+    await pay(scope);
+    try {
+      await scope.wait();
+    } finally {
+      // The process is about to end, so this must not wait for a response.
+      if (signal.reason?.isRestart) writeFileSync(findLockFile(scope.cell), "released");
+    }
+    await deliver(scope);
   },
   async clockAndRandom(scope) {
     const text = await scope.generate(`Receipt ${randomUUID()} of ${new Date().toISOString()}`);

@@ -1,7 +1,12 @@
 /** The rows of the table. To test a new rule in every place, add a program and a row. */
+import { mkdtempSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { expect } from "vitest";
 import type { Cell } from "./cell.ts";
-import type { ProgramName } from "./programs.ts";
+import { findLockFile, type ProgramName } from "./programs.ts";
+
+export const LOCKS: string = mkdtempSync(join(tmpdir(), "triad-places-"));
 
 const STEPS =
   "step instructed attempt retried wrapped handoff subagent member generate unrecorded-tool".split(
@@ -81,6 +86,26 @@ export const RULES: readonly Rule[] = [
     program: "patched",
     places: STEPS,
     check: expectDelivery,
+  },
+  {
+    ...edit,
+    title: "a research whose prompt was edited completes",
+    program: "research",
+    places: ["chat-tool", "chat-inner-tool"],
+    async check(cell) {
+      await expectDelivery(cell);
+      expect(cell.listWrites("search")).toHaveLength(2);
+    },
+  },
+  {
+    ...edit,
+    title: "a shutdown aborts a tool, and the next worker resumes it",
+    program: "holdsLock",
+    places: ["chat-tool", "chat-inner-tool"],
+    async check(cell) {
+      await expectDelivery(cell);
+      expect(readFileSync(findLockFile(cell.id, LOCKS), "utf8")).toBe("released");
+    },
   },
   { ...crash, title: "the time and random ids are no change", program: "clockAndRandom" },
   { ...crash, title: "an error is the same in a replay", program: "caughtError" },

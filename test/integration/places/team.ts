@@ -34,6 +34,7 @@ async function runProgram(
     isEdited: VERSION !== "1",
     effect: (...call) => turn.effect(...call),
     wait: () => turn.waitFor(cell),
+    getModel: () => turn.model(),
     generate: async (prompt) => (await turn.generate({ prompt, tools: {} })).text,
   };
   for (const adapt of adapters) scope = { ...scope, ...adapt(scope) };
@@ -52,13 +53,14 @@ const throughTools: Adapt = ({ turn }) => ({
 });
 
 /** A chat agent can't be suspended, so it waits in a read. */
-const inChat: Adapt = ({ turn, cell, effect }) => ({
-  wait: () => effect("wait", {}, () => send(cell, "wait"), { readOnly: true }),
-  async generate(prompt) {
-    const writer = (turn as unknown as ChatTurn).model(model, { id: "writer" });
-    return (await generateText({ model: writer, prompt })).text;
-  },
-});
+const inChat: Adapt = ({ turn, cell, effect }) => {
+  const getModel = (): typeof model => (turn as unknown as ChatTurn).model(model, { id: "writer" });
+  return {
+    getModel,
+    wait: () => effect("wait", {}, () => send(cell, "wait"), { readOnly: true }),
+    generate: async (prompt) => (await generateText({ model: getModel(), prompt })).text,
+  };
+};
 
 /** The first attempt fails just before the wait. Merely logging the attempt must change nothing. */
 const failingFirst =

@@ -8,8 +8,8 @@
 import { limits, loadOutcome } from "@triad/protocol";
 import { OPEN_CALLS_MAX, type OpenCall, type OpenCallState } from "@triad/protocol/internal";
 import { textToValue } from "../authoring/results/stored-value.ts";
+import { shortenToolName } from "../effects/tool-names.ts";
 import { asJson } from "../tools/json-value.ts";
-import { shortenToolName } from "../tools/tool-names.ts";
 import type { ChatStepPorts } from "./chat-ports.ts";
 import { readResult } from "./tool-run.ts";
 

@@ -15,9 +15,9 @@ import type {
 import { getModelLabel } from "../authoring/models/model-label.ts";
 import { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { AnyModel } from "../authoring/turn.ts";
+import { shortenToolName } from "../effects/tool-names.ts";
 import type { ToolResult } from "../models/run-tools.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
-import { shortenToolName } from "../tools/tool-names.ts";
 import { parseOutput } from "../tools/typed-answer.ts";
 import { findOwnRounds, type OwnRounds, toLoopStep, toLoopSteps } from "./own-rounds.ts";
 import type { RequestInput } from "./round-context.ts";

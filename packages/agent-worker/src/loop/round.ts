@@ -23,10 +23,10 @@ import {
 } from "@triad/protocol";
 import { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { HandoffOptions, Turn } from "../authoring/turn.ts";
+import { shortenToolNames } from "../effects/tool-names.ts";
 import { assertHasText, describeCutShort } from "../models/early-end.ts";
 import { addFileReader } from "../models/file-reader.ts";
 import { runTools } from "../models/run-tools.ts";
-import { shortenToolNames } from "../tools/tool-names.ts";
 import { bindToolSearch } from "../tools/tool-search.ts";
 import {
   copyMessagesForTool,

@@ -4,8 +4,8 @@ import { limits } from "@triad/protocol";
 import type { Turn } from "../authoring/turn.ts";
 import { callMarks } from "../effects/journal/call-marks.ts";
 import { isCancelled, readFrames, toStepFailure } from "../effects/step-failure.ts";
+import { shortenToolName } from "../effects/tool-names.ts";
 import type { ToolRun } from "../ports.ts";
-import { shortenToolName } from "./tool-names.ts";
 
 /**
  * Shorter input values are not hidden, because they would match ordinary words and line numbers.

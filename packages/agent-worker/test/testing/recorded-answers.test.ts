@@ -218,3 +218,30 @@ test.each([
   },
   60_000,
 );
+
+test("an answer is found if a tool returns another UUID, and then names that one", async () => {
+  const [recorded, current] = [crypto.randomUUID(), crypto.randomUUID()];
+  const notes = join(folder, "notes.yaml");
+  const call = { tool: "create", input: {} };
+  const after = [{ ...call, result: recorded }];
+  writeFileSync(
+    notes,
+    stringify([
+      { asked: "Write.", calls: [call] },
+      { asked: "Write.", after, answer: `See ${recorded}.` },
+    ]),
+  );
+  const write = (result: string): Promise<StepRun> => {
+    const tools = { create: { description: "", inputSchema: z.object({}), execute: () => result } };
+    const writer = defineAgent({
+      name: "writer",
+      step: async (turn) =>
+        turn.finish({ output: (await turn.generate({ prompt: "Write.", tools })).text }),
+    });
+    const writers = defineTestTeam({ name: "notes", model: "openai:simulated", agents: [writer] });
+    return runStep(writers, "writer", { input: "Go.", model: recordedAnswers(notes) });
+  };
+  vi.stubEnv("TRIAD_RECORD", "");
+  expect((await write(current)).output).toBe(`See ${current}.`);
+  expect((await write(`not ${current}`)).error?.code).toBe("TRIAD_REPLAY_MISS");
+});

@@ -30,6 +30,7 @@ import { prefixError } from "../../effects/outcome/thrown-error.ts";
 import type { OutageWaits } from "../../effects/retry/outages.ts";
 import { isCancelled } from "../../effects/step-failure.ts";
 import type { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
+import { shortenToolName } from "../../effects/tool-names.ts";
 import { generate, MORE_ROUNDS } from "../../loop/generate.ts";
 import { findLastUserText } from "../../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../../model.ts";
@@ -69,7 +70,6 @@ import {
 import { callTool } from "../../tools/tool-call.ts";
 import { ToolFacts } from "../../tools/tool-facts.ts";
 import { parseToolInput } from "../../tools/tool-input.ts";
-import { shortenToolName } from "../../tools/tool-names.ts";
 import { isForModel, type ToolUse } from "../../tools/tool-use.ts";
 import { UnrecordedTools } from "../../tools/unrecorded-tools.ts";
 import { holdsText, type LiveOutput } from "../live-output.ts";

@@ -6,7 +6,7 @@
 import { listOutcomeBodies, loadOutcome, type StoredBody, TOOL_PREFIX } from "@triad/protocol";
 import { textToValue } from "../../../authoring/results/stored-value.ts";
 import type { EffectMatcher, RecordedEffect } from "../../../core/effects/effect-matcher.ts";
-import { shortenToolName } from "../../../tools/tool-names.ts";
+import { shortenToolName } from "../../tool-names.ts";
 import type { Match } from "../decide-call.ts";
 import { hashJson } from "../input-digest.ts";
 

@@ -33,6 +33,11 @@ export class OwnWriteGuard extends WriteGuard {
     return this.guardsEnd ? super.findUnreachedAtThrow() : undefined;
   }
 
+  /** A round ends with a hand-off to its own agent, which its author does not see. */
+  protected override describeHandoff({ name }: RecordedEffect): string {
+    return `it continues without making the recorded "${name}"`;
+  }
+
   protected override counts(write: RecordedEffect): boolean {
     return !this.choices.includesRecord(write);
   }

@@ -142,8 +142,11 @@ export class WriteGuard {
     this.dismissAnsweredWrites();
     const recorded = isHandoff ? this.blockingWrite : undefined;
     if (recorded === undefined) return;
-    const reason = `it hands off or ends its round, and no longer makes the recorded "${recorded.name}"`;
-    changedCalls.stopDespiteRedo({ reason, recorded, end: "result" });
+    changedCalls.stopDespiteRedo({
+      reason: this.describeHandoff(recorded),
+      recorded,
+      end: "result",
+    });
   }
 
   /**
@@ -160,6 +163,10 @@ export class WriteGuard {
   /** Returns a record because of which the code must not throw here. */
   findUnreachedAtThrow(): RecordedEffect | undefined {
     return this.parts.progress.findAhead();
+  }
+
+  protected describeHandoff({ name }: RecordedEffect): string {
+    return `it hands off, and no longer makes the recorded "${name}"`;
   }
 
   /** Whether the code must still make this recorded write. */

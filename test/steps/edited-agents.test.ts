@@ -1,0 +1,230 @@
+/** What an edit of its instructions, model or tools does to a waiting agent with instructions. */
+import { defineAgent, type Tool, type ToolContext, type Turn } from "triad";
+import { describe, expect, it } from "vitest";
+import { z } from "zod";
+import {
+  answeringModel,
+  inOnePiece,
+} from "../../packages/agent-worker/src/models/compat/answering-model.ts";
+import { defineTestTeam } from "../test-team.ts";
+import { SmallCluster } from "./small-cluster.ts";
+
+const toolOf = (execute: (call: ToolContext) => unknown, options: object = {}): Tool =>
+  ({
+    description: "Works.",
+    inputSchema: z.object({}),
+    execute: (_: unknown, call: ToolContext) => execute(call),
+    ...options,
+  }) as Tool;
+const wait = toolOf(({ turn }) => turn.waitFor("packed"), { effect: false });
+
+/** Its simulated model calls all its tools at once, and then answers with its last request. */
+class Desk {
+  readonly done: string[] = [];
+  cluster!: SmallCluster;
+  modelCalls = 0;
+  private readonly team: object;
+
+  constructor(team: object = {}) {
+    this.team = team;
+  }
+
+  pay = (): string => `receipt ${this.done.push("pay")}`;
+
+  /** A tool that makes these effects, and then waits. */
+  sell(...names: string[]): Tool {
+    const execute = async ({ turn }: ToolContext): Promise<unknown> => {
+      for (const name of names) await turn.effect(name, {}, () => this.done.push(name));
+      return turn.waitFor("packed");
+    };
+    return toolOf(execute, { effect: false });
+  }
+
+  /** The open question, or else the task's answer. */
+  get state(): string {
+    const answer = this.cluster.events("conversation-of-t").findLast(({ type }) => type === "step");
+    return this.cluster.questions()[0]?.text ?? `${this.cluster.task("t").status} ${answer?.text}`;
+  }
+
+  async begin(agent: object): Promise<void> {
+    const model = answeringModel(
+      "simulated",
+      inOnePiece(async ({ request: { tools = [], messages, rounds } }) => {
+        const calls = tools.map(({ name }) => ({ id: name, name, input: { input: "Go." } }));
+        const isFirst = ++this.modelCalls === 1;
+        const text = isFirst ? "First." : JSON.stringify([messages, rounds]);
+        return { text, calls: isFirst ? calls : [], tokensIn: 1, tokensOut: 1 };
+      }),
+    );
+    this.cluster = new SmallCluster(this.createTeam(agent), async () => model);
+    this.cluster.open("t", "Order 7.");
+    await this.cluster.rest();
+  }
+
+  async deploy(agent: object): Promise<string> {
+    this.cluster.deployed = this.createTeam(agent);
+    this.cluster.versionOf = () => "0002";
+    this.cluster.signal("packed");
+    await this.cluster.rest();
+    return this.state;
+  }
+
+  async answer(value: string): Promise<string> {
+    this.cluster.answer(this.cluster.questions()[0]!, JSON.stringify(value));
+    await this.cluster.rest();
+    return this.state;
+  }
+
+  private createTeam(agent: object): ReturnType<typeof defineTestTeam> {
+    const clerk = defineAgent({
+      name: "clerk",
+      step: async (turn) => turn.finish({ output: await turn.effect("pay", {}, this.pay) }),
+    });
+    const agents = [defineAgent({ name: "desk", instructions: "Sell.", ...agent }), clerk];
+    return defineTestTeam({ name: "shop", model: "openai:simulated", agents, ...this.team });
+  }
+}
+
+const STOPPED = /^The code no longer fits/;
+const OLDER = { defaults: "1.0" };
+const generating = {
+  step: async (turn: Turn) => turn.finish({ output: (await turn.generate()).text }),
+};
+
+describe.each([
+  ["a round", {}, {}],
+  ["a round with older defaults", {}, OLDER],
+  ["a step", generating, {}],
+])("in %s", (_, agent, team) => {
+  async function edit(createTools: (desk: Desk) => [object, object]): Promise<Desk> {
+    const desk = new Desk(team);
+    const [before, after] = createTools(desk);
+    await desk.begin({ ...agent, tools: before });
+    await desk.deploy({
+      ...agent,
+      tools: after,
+      instructions: "Offer 5 % to Ada.",
+      model: "openai:other",
+    });
+    return desk;
+  }
+
+  it.each([{}, { id: () => "order 7" }])("a renamed tool keeps its result: %o", async (options) => {
+    const desk = await edit(({ pay }) => [
+      { pay: toolOf(pay, options), wait },
+      { collect: toolOf(pay), wait },
+    ]);
+    expect([desk.state, desk.done, desk.modelCalls]).toEqual([
+      expect.stringMatching(/^completed.*receipt 1/),
+      ["pay"],
+      2,
+    ]);
+  });
+
+  it("a removed tool that was waiting has an unknown outcome", async () => {
+    const desk = await edit(() => [
+      { sell: toolOf(({ turn }) => turn.waitFor("packed")), wait },
+      { wait },
+    ]);
+    expect(desk.state).toMatch(/^completed.*The outcome is unknown/);
+  });
+
+  it("removing a neighbour that waits for its approval stops nothing", async () => {
+    const desk = await edit((one) => [
+      { sell: one.sell("charge"), pay: toolOf(one.pay, { needsApproval: true }) },
+      { sell: one.sell("charge") },
+    ]);
+    expect([desk.state, desk.done]).toEqual([expect.stringMatching(/^completed/), ["charge"]]);
+  });
+
+  it("a renamed tool with its own write stops, and the model is warned after redo", async () => {
+    const desk = await edit((one) => [{ sell: one.sell("charge") }, { trade: one.sell("charge") }]);
+    expect(desk.state).toMatch(STOPPED);
+    expect([await desk.answer("redo"), desk.done]).toEqual([
+      expect.stringMatching(/^completed.*The outcome is unknown/),
+      ["charge"],
+    ]);
+  });
+
+  it.each<[string, (desk: Desk) => Tool]>([
+    ["renames its write", (desk) => desk.sell("collect")],
+    ["becomes an ordinary tool", (desk) => toolOf(desk.pay)],
+  ])("a tool that %s stops", async (_edit, create) => {
+    const desk = await edit((one) => [{ sell: one.sell("charge") }, { sell: create(one) }]);
+    expect([desk.state, desk.done]).toEqual([expect.stringMatching(STOPPED), ["charge"]]);
+  });
+
+  it("an added write stops only with the newest defaults", async () => {
+    const desk = await edit((one) => [
+      { sell: one.sell("charge") },
+      { sell: one.sell("audit", "charge") },
+    ]);
+    expect([STOPPED.test(desk.state), desk.done]).toEqual(
+      team === OLDER ? [false, ["charge", "audit"]] : [true, ["charge"]],
+    );
+  });
+
+  it("a tool that gets `effect: false` does not pay again", async () => {
+    const desk = await edit((one) => [
+      { pay: toolOf(one.pay), wait },
+      { pay: one.sell("charge"), wait },
+    ]);
+    const expected = agent === generating ? STOPPED : /^completed.*receipt 1/;
+    expect([desk.state, desk.done]).toEqual([expect.stringMatching(expected), ["pay"]]);
+  });
+});
+
+it("a removed subagent keeps its answer", async () => {
+  const desk = new Desk();
+  await desk.begin({ tools: { wait }, calls: ["clerk"] });
+  expect([await desk.deploy({ tools: { wait } }), desk.done]).toEqual([
+    expect.stringMatching(/^completed.*receipt 1/),
+    ["pay"],
+  ]);
+});
+
+it("an operator is asked to undo the call of a removed tool", async () => {
+  const desk = new Desk();
+  const hold = toolOf(({ turn }) => turn.waitFor("never"), { effect: false });
+  await desk.begin({ tools: { pay: toolOf(desk.pay, { undo: () => undefined }), hold } });
+  await desk.deploy({ tools: { hold } });
+  desk.cluster.apply({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
+  await desk.cluster.settle("t");
+  expect(desk.state).toContain("could not be undone");
+});
+
+describe("with older defaults, a changed text", () => {
+  it("keeps the answer to a tool's question, with a warning", async () => {
+    const desk = new Desk(OLDER);
+    await desk.begin({ tools: { ask: toolOf(({ turn }) => turn.ask(`Is ${desk.pay()} right?`)) } });
+    expect(await desk.answer("yes")).toMatch(/^completed/);
+    expect(desk.cluster.warnings.join()).toContain("given to another text");
+  });
+
+  it("never keeps an approval", async () => {
+    const desk = new Desk(OLDER);
+    let euros = 100;
+    const buy = ({ turn }: ToolContext): unknown => {
+      const { pay } = turn.tools({ pay: toolOf(desk.pay, { needsApproval: true }) });
+      return Object(pay).execute({ euros: euros++ }, { toolCallId: "pay", messages: [] });
+    };
+    await desk.begin({ tools: { buy: toolOf(buy, { effect: false }) } });
+    expect(await desk.answer("yes")).toContain("101");
+    expect(await desk.answer("yes")).toContain("102");
+    expect([await desk.answer("yes"), desk.done]).toEqual([
+      expect.stringContaining("none of them counts"),
+      [],
+    ]);
+  });
+});
+
+it("warns once of a class whose instances are recorded as {}", async () => {
+  class Opaque {}
+  const desk = new Desk();
+  const read = toolOf(() => ({ handle: new Opaque() }));
+  await desk.begin({ tools: { first: read, second: read } });
+  expect([desk.state, desk.cluster.warnings]).toEqual([
+    expect.stringMatching(/^completed/),
+    [expect.stringContaining("result.handle is an instance of Opaque")],
+  ]);
+});
