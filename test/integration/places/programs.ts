@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { generateText, isStepCount, type LanguageModel, tool } from "ai";
 import type { EffectOptions, Turn } from "triad";
 import { z } from "zod";
@@ -122,6 +123,15 @@ export const PROGRAMS = {
     const text = await scope.generate(`Receipt ${randomUUID()} of ${new Date().toISOString()}`);
     await pay(scope, "pay", { text, at: Date.now(), nonce: randomUUID() });
     await waitAndDeliver(scope);
+  },
+  async liveInput(scope) {
+    await pay(scope, "pay", { euros: await send(scope.cell, "price") });
+    await waitAndDeliver(scope);
+  },
+  async lateBranch(scope) {
+    const payLate = (): Promise<string> => pause(500).then(() => pay(scope));
+    if (scope.isEdited) await Promise.all([payLate(), waitAndDeliver(scope)]);
+    else await payLate().then(scope.wait);
   },
   async caughtError(scope) {
     const fail = (): never => {

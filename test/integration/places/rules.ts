@@ -44,10 +44,9 @@ async function expectStop(cell: Cell): Promise<void> {
   expect(await cell.readResult()).toContain(expected);
 }
 
-/** An ensemble completes with the answer of its other member. */
 async function expectFailure(cell: Cell, message: string): Promise<void> {
   await cell.until("ends", () => cell.hasEnded);
-  expect(await cell.readResult()).toContain(cell.place === "member" ? "nothing" : message);
+  expect(await cell.readResult()).toContain(message);
   expect(cell.listWrites("pay")).toEqual([]);
 }
 
@@ -105,6 +104,25 @@ export const RULES: readonly Rule[] = [
     async check(cell) {
       await expectDelivery(cell);
       expect(readFileSync(findLockFile(cell.id, LOCKS), "utf8")).toBe("released");
+    },
+  },
+  {
+    ...edit,
+    title: "a chat agent waits for a branch that reaches its recorded write late",
+    program: "lateBranch",
+    places: ["chat", "chat-tool", "chat-inner-tool"],
+    check: expectDelivery,
+  },
+  {
+    ...crash,
+    title: "a write whose input differs in each run is not repeated",
+    program: "liveInput",
+    // A second attempt asks before the crash.
+    places: WITH_EFFECTS.filter((place) => place !== "attempt"),
+    async check(cell) {
+      expect(cell.listWrites("pay")).toEqual([{ euros: "100" }]);
+      const report = cell.questions[0]?.waiting.question ?? (await cell.readResult());
+      expect(report).toMatch(/already made|another input|does not match its record/);
     },
   },
   { ...crash, title: "the time and random ids are no change", program: "clockAndRandom" },

@@ -248,7 +248,7 @@ export class EffectJournal implements StepJournal {
     const newCall = { call, input, found: match, ...origin };
     if (!guard.mustHold(newCall)) return this.runMatched(pending, match, origin, undoing);
 
-    await this.stepRun.untilReplayIsIdle();
+    await (codeChanges.chatGuard?.awaitOtherBranches(newCall) ?? this.stepRun.untilReplayIsIdle());
     if (phase.isOver) return never();
     phase.throwIfAborted();
     const verdict = guard.decide(newCall);
@@ -274,7 +274,7 @@ export class EffectJournal implements StepJournal {
       guard?.isInDryRun === true
         ? this.runDry(pending, match, guard.continueDryRun({ ...pending, ...origin }, match))
         : this.decideAndRun(isSkipped ? toSkipped(pending) : pending, match, undoing);
-    if (!progress.hasOtherVersions) return result;
+    if (!progress.hasOtherVersions && choices === undefined) return result;
 
     const trackResult = (): void =>
       progress.noteResult(pending.call, match, origin.isBeforeSuspension);

@@ -72,11 +72,11 @@ function describeOutcome({ outcome }: RecordedEffect): string {
   return outcome.value === "" ? "returned nothing" : `returned ${shorten(outcome.value)}`;
 }
 
-/** What a model reads about a tool call that a deployment has kept from being finished. */
+/** What a model reads about a tool call that can't be finished, because it no longer fits its records. */
 export const createChangedToolError = (reason: string): Error =>
   Object.assign(
     new NonRetryableError(
-      `The outcome is unknown. The tool could not continue after an update, because ${reason}. Some of its work may be done, so don't repeat the call with this or another tool.`,
+      `The outcome is unknown. The tool could not continue after a restart, because ${reason}. Some of its work may be done, so don't repeat the call with this or another tool.`,
     ),
     { isChangedTool: true },
   );

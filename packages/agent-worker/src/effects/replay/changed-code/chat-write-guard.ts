@@ -9,14 +9,27 @@ import type { Match } from "../decide-call.ts";
 import { createChangedToolError } from "../journal-messages.ts";
 import type { ModelChoices } from "./model-choices.ts";
 import { OwnWriteGuard } from "./own-write-guard.ts";
-import type { GuardParts, NewCall, Objection } from "./write-guard.ts";
+import {
+  describeChangedInput,
+  type GuardParts,
+  type NewCall,
+  type Objection,
+} from "./write-guard.ts";
 
 /** Which code the guard checks: the function `chat`, or the first or a later try of a tool. */
 export type ChatScope = "answer" | "tool" | "retriedTool";
 
+/**
+ * Another branch may still be on its way to a recorded write, for example in a database query.
+ * Nobody can take back a failure, so the guard first waits until no call has come for this long.
+ */
+const LATE_BRANCH_MS = 3_000;
+const POLL_MS = 25;
+
 export class ChatWriteGuard extends OwnWriteGuard {
   private readonly scope: ChatScope;
   private readonly calledNames = new Set<string>();
+  private callCount = 0;
   private failure: Error | undefined;
 
   constructor(parts: GuardParts, choices: ModelChoices, defaults: Defaults, scope: ChatScope) {
@@ -26,6 +39,17 @@ export class ChatWriteGuard extends OwnWriteGuard {
 
   noteCall({ name }: EffectCall): void {
     this.calledNames.add(name);
+    this.callCount++;
+  }
+
+  /** Call this before `decide`. */
+  async awaitOtherBranches(current: NewCall): Promise<void> {
+    let quietMs = 0;
+    while (quietMs < LATE_BRANCH_MS && this.failure === undefined && this.mustHold(current)) {
+      const { callCount } = this;
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      quietMs = this.callCount === callCount ? quietMs + POLL_MS : 0;
+    }
   }
 
   /** The code may catch the failure, but it gets no new call after it. */
@@ -61,7 +85,21 @@ export class ChatWriteGuard extends OwnWriteGuard {
       const isRepeat = this.parts.progress.writes.some(({ name }) => name === current.call.name);
       if (isRepeat || this.findUnclaimed() === undefined) return undefined;
     }
-    return super.findObjectionToNewWrite(current);
+    return this.findChangedInput(current) ?? super.findObjectionToNewWrite(current);
+  }
+
+  /**
+   * A step asks a person whether a write with another input is the recorded one, also without an
+   * edit. Inside a tool, nobody can be asked.
+   */
+  private findChangedInput({ call, input }: NewCall): Objection | undefined {
+    const hasOwnId = call.contentId !== call.id;
+    if (this.scope !== "tool" || hasOwnId || this.choices.includesNewCall(input.sought))
+      return undefined;
+    const recorded = this.parts.matcher
+      .listUnclaimed(call.name)
+      .find((one) => !this.choices.includesRecord(one));
+    return recorded && describeChangedInput(call, recorded);
   }
 
   private throwIfFailed(objection: Objection | undefined): void {
@@ -70,8 +108,7 @@ export class ChatWriteGuard extends OwnWriteGuard {
   }
 
   private createError(reason: string): Error {
-    if (this.scope !== "answer")
-      return createChangedToolError(`its code has changed, and ${reason}`);
+    if (this.scope !== "answer") return createChangedToolError(reason);
     const message = `The code of this chat agent has changed during the answer, and ${reason}. The answer was ended, so that no write is repeated. Its recorded calls stay done.`;
     return new TriadError("TRIAD_EFFECT_MISMATCH", message);
   }

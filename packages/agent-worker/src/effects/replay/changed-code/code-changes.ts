@@ -29,7 +29,7 @@ import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
 import { OwnWriteGuard } from "./own-write-guard.ts";
 import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
 import { isUsable, RecordedHistory } from "./recorded-history.ts";
-import { ReplayProgress } from "./replay-progress.ts";
+import { isWrite, ReplayProgress } from "./replay-progress.ts";
 import { ResultPositions } from "./result-positions.ts";
 import type { CurrentCall } from "./stop-question.ts";
 import { WriteGuard } from "./write-guard.ts";
@@ -54,7 +54,7 @@ export class CodeChanges {
   readonly changedCalls: ChangedCalls;
   readonly progress: ReplayProgress;
   readonly answers: OperatorAnswers;
-  /** Undefined if all records are of this version, or if the step never stops. */
+  /** Undefined if the replay has nothing to guard. */
   readonly guard: WriteGuard | undefined;
   /** Set if the guard treats the calls that a model has chosen differently. */
   readonly choices: ModelChoices | undefined;
@@ -125,10 +125,11 @@ export class CodeChanges {
     const hasOldWrites = progress.writes.some(
       ({ like }) => compareVersion(like, version) === "other",
     );
+    const guardsWrites = hasOldWrites || (scope === "tool" && records.some(isWrite));
     if (history.isEdited && !isUndoing) {
       const Guard = defaults.stopsAtNewWrites ? WriteGuard : LenientWriteGuard;
       this.guard = new Guard(guardParts);
-    } else if (hasOldWrites && !isUndoing && ports.stops !== undefined) {
+    } else if (guardsWrites && !isUndoing && ports.stops !== undefined) {
       this.choices = new ModelChoices(records, matcher);
       this.guard =
         ports.stops === "fails"

@@ -193,8 +193,7 @@ export class WriteGuard {
       const recorded = this.parts.progress.findUnclaimedWrite(
         (one) => one.name === call.name && this.counts(one),
       );
-      const reason = `it calls "${call.name}" with another input than the recorded one`;
-      if (recorded !== undefined) return { reason, recorded };
+      if (recorded !== undefined) return describeChangedInput(call, recorded);
     }
 
     this.dismissAnsweredWrites();
@@ -260,6 +259,10 @@ export class WriteGuard {
     const isUnknown = (one: RecordedEffect): boolean => one.name === call.name && !isUsable(one);
     return input.sought.isWorded || progress.findUnclaimedWrite(isUnknown) ? found : "new";
   }
+}
+
+export function describeChangedInput(call: EffectCall, recorded: RecordedEffect): Objection {
+  return { reason: `it calls "${call.name}" with another input than the recorded one`, recorded };
 }
 
 export function describeOmittedWrite(call: EffectCall, recorded: RecordedEffect): Objection {
