@@ -30,6 +30,7 @@ describe("the comparison", () => {
     ["a reworded error", "error", { code: "A", message: "old" }, { code: "A", message: "new" }],
     ["a reworded question of Triad", "reply", { question: "May it?" }, { question: "Allow it?" }],
     ["a reworded row", "tree", { kind: "attempt", text: "old" }, { kind: "attempt", text: "new" }],
+    ["another timestamp", "task", { endedAt: "10:00" }, { endedAt: "10:01" }],
     ["other positions in the log", "step", { fences: [256] }, { fences: [512] }],
   ])("accepts %s", (_what, ...values) => {
     expect(compareRuns(runsOf(...values), []).difference).toBeUndefined();

@@ -38,8 +38,11 @@ export interface Verdict {
 
 type JsonObject = Readonly<Record<string, Json>>;
 
-/** Positions in the log, and the ids of versions and stops. A program can't rely on their values. */
-const OPAQUE: ReadonlySet<string> = new Set(["seq", "fences", "version", "stop"]);
+/** Positions in the log, and the ids of versions, stops and questions. Their values mean nothing. */
+const OPAQUE: ReadonlySet<string> = new Set(["seq", "fences", "version", "stop", "questionId"]);
+
+/** Timestamps and durations, which differ from run to run on a real cluster too. */
+const TIME = /^(?:at|until|startMs|endMs|nowMs)$|At$/;
 
 /** Fields with a message for people. */
 const MESSAGES: ReadonlySet<string> = new Set(["message", "error", "question"]);
@@ -94,7 +97,7 @@ function* compareValues(
 function mayDiffer(field: string, before: JsonObject, after: JsonObject): boolean {
   const value = before[field];
   if (typeof value !== typeof after[field]) return false;
-  if (OPAQUE.has(field)) return true;
+  if (OPAQUE.has(field) || TIME.test(field)) return true;
   const isMessage = MESSAGES.has(field) || (field === "text" && MESSAGE_ROWS.has(before["kind"]));
   return isMessage && typeof value === "string" && !PROGRAM_TEXT.test(value);
 }

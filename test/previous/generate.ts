@@ -7,9 +7,10 @@ import {
   type Call,
   type CallOptions,
   type Code,
-  EDITS,
+  type Edit,
   FAULTS,
   INPUTS,
+  listNodes,
   type Program,
   type Service,
   type Statement,
@@ -48,7 +49,9 @@ export function* generatePrograms(
     const isChat = code.kind === "team" && code.agents[0]?.kind === "chat";
     const values = isChat ? known.slice(known.indexOf(CHATS_SINCE)) : (["none", ...known] as const);
     yield { seed, defaults: values.at(-1)!, ...code };
-    yield { seed, defaults: values[seed % (values.length - 1)]!, ...code };
+    // Most teams are only one value behind, so every other seed takes that one.
+    const older = seed % 2 === 1 ? -2 : (seed / 2) % (values.length - 1);
+    yield { seed, defaults: values.at(older)!, ...code };
   }
 }
 
@@ -84,7 +87,7 @@ class TeamGenerator {
       kind: "team",
       agents,
       messages: this.pick([1, 1, 1, 2]),
-      ...(this.chance(0.35) && { edit: this.pick(EDITS) }),
+      ...(this.chance(0.35) && { edit: this.edit(agents) }),
     };
   }
 
@@ -93,13 +96,13 @@ class TeamGenerator {
    * rare combination of options and faults, so most programs are small.
    */
   smallTeam(): TeamCode {
-    const edit = this.chance(0.3) ? this.pick(EDITS) : undefined;
+    const isEdited = this.chance(0.35);
     const scope = this.pick(["step", "step", "step", "step", "tool", "chat", "chat tool"]);
     const isInChat = scope.startsWith("chat");
     const isTool = scope.endsWith("tool") || (scope === "step" && this.chance(0.2));
     const call: Statement = {
       ...(isTool ? this.tool(scope, 0) : { kind: "effect", ...this.call("effect", scope) }),
-      service: this.service(edit === undefined ? 0.8 : 0.2),
+      service: this.service(isEdited ? 0.15 : 0.8),
     };
     // Whatever follows the call mostly causes a replay or an undo.
     const next: Statement = isInChat
@@ -126,7 +129,22 @@ class TeamGenerator {
         { kind: "instructions", name, body: [], tools: inTool({ effect: false }) },
       ]);
     };
-    return { kind: "team", agents: [agentOf()], messages: 1, ...(edit && { edit }) };
+    const agents = [agentOf()];
+    return { kind: "team", agents, messages: 1, ...(isEdited && { edit: this.edit(agents) }) };
+  }
+
+  /** Mostly draws an edit of something that the agents have. */
+  private edit(agents: readonly Agent[]): Edit {
+    const edits = listNodes(agents).flatMap((node): Edit[] => {
+      if (node.kind === "effect" || node.kind === "tool") return [`${node.kind} names`];
+      if (node.kind === "ask") return ["questions"];
+      if (node.kind === "step") return node.input === "transform" ? ["input transform"] : [];
+      return "tools" in node || node.kind === "generate" ? ["instructions"] : [];
+    });
+    return this.pick([
+      ...edits,
+      this.pick(["nothing", "added read", "added write", "added write"]),
+    ]);
   }
 
   private plainTool(options: Tool["options"], body: readonly Statement[]): Tool {

@@ -24,17 +24,15 @@ export interface TeamCode {
   readonly edit?: Edit;
 }
 
-export const EDITS = [
-  "nothing",
-  "instructions",
-  "questions",
-  "effect names",
-  "tool names",
-  "added read",
-  "added write",
-  "input transform",
-] as const;
-export type Edit = (typeof EDITS)[number];
+export type Edit =
+  | "nothing"
+  | "instructions"
+  | "questions"
+  | "effect names"
+  | "tool names"
+  | "added read"
+  | "added write"
+  | "input transform";
 
 export const INPUTS = ["required", "default", "random default", "transform"] as const;
 export type InputKind = (typeof INPUTS)[number];
@@ -65,7 +63,7 @@ export type Statement =
 export interface Question {
   readonly kind: "ask";
   readonly name: string;
-  /** The text of a `changing` question differs in each replay. */
+  /** The text of a `changing` question differs after each wait. */
   readonly style: "plain" | "id" | "choices" | "deadline" | "changing" | "not awaited";
 }
 

@@ -2,11 +2,11 @@
 import type { LanguageModelV4 } from "@ai-sdk/provider";
 import { generateText, isStepCount, type ToolSet } from "ai";
 import {
-  type AskOptions,
-  NonRetryableError,
   type AnyTool,
+  type AskOptions,
   type ChatTurn,
   defineTool,
+  NonRetryableError,
   type Turn,
 } from "triad";
 import { z } from "zod";
@@ -172,7 +172,7 @@ export class Interpreter {
 
   private ask({ name, style }: Question, turn: Turn): Promise<unknown> | undefined {
     const { edit, services } = this.environment;
-    const code = style === "changing" ? ` with code ${services.count(name)}` : "";
+    const code = style === "changing" ? ` with code ${services.confirmationCode}` : "";
     const options: AskOptions = {
       ...(style === "id" && { id: name }),
       ...(style === "choices" && { choices: ["yes", "no"] }),

@@ -29,6 +29,8 @@ export interface ServiceRequest {
 const ORIGIN = "http://localhost";
 
 export class Services {
+  /** Programs read it outside of an effect. It changes with each action of a person. */
+  confirmationCode = 0;
   private readonly counts = new Map<string, number>();
   private readonly observe: Observe;
   private readonly disrupt: (disruption: Disruption) => void;
@@ -38,16 +40,10 @@ export class Services {
     this.disrupt = disrupt;
   }
 
-  /** Returns how often it has been called with this name, including this call. */
-  count(name: string): number {
-    const count = (this.counts.get(name) ?? 0) + 1;
-    this.counts.set(name, count);
-    return count;
-  }
-
   /** Returns a receipt. */
   async send(service: Service, { name, method, key, input }: ServiceRequest): Promise<string> {
-    const count = this.count(name);
+    const count = (this.counts.get(name) ?? 0) + 1;
+    this.counts.set(name, count);
     const fault = count <= (service.fault?.times ?? 0) ? service.fault?.kind : undefined;
     this.observe("request", name, { key, input, fault });
     await sleep(service.ms);

@@ -17,6 +17,7 @@ type Action = readonly [name: string, perform: () => Promise<Reply | undefined>]
 export class Session {
   private readonly random: Random;
   private readonly observe: Observe;
+  private readonly services: Services;
   private readonly application: Application;
   private readonly chat: TestConversation;
   private readonly cluster: Cluster;
@@ -27,8 +28,8 @@ export class Session {
   constructor(program: Program, observe: Observe) {
     this.random = randomOf(~program.seed);
     this.observe = observe;
-    const services = new Services(observe, (disruption) => this.disrupt(disruption));
-    this.application = createApplication(program, services, observe);
+    this.services = new Services(observe, (disruption) => this.disrupt(disruption));
+    this.application = createApplication(program, this.services, observe);
     this.undeployed = this.application.editedTeam;
     this.chat = testConversation(this.application.team, this.application.given);
     this.cluster = new Cluster(this.chat);
@@ -49,13 +50,16 @@ export class Session {
       }
     }
     observe("result", "facts", chat.facts);
-    observe("conversation", "transcript", chat.transcript);
+    // The hashes of events depend on their timestamps.
+    const events = chat.transcript.map(({ id: _id, prev: _prev, ...event }) => event);
+    observe("conversation", "transcript", events);
     await cluster.observeHistory(observe);
   }
 
   /** Returns undefined if Triad rejects the action. */
   private async perform([name, perform]: Action): Promise<Reply | undefined> {
     this.observe("action", name, null);
+    this.services.confirmationCode++;
     try {
       return await perform();
     } catch (error) {
