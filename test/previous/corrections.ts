@@ -10,9 +10,10 @@ import {
   findEdit,
   isCall,
   isInnerCall,
-  listNextQuestions,
+  listQuestions,
   listRequests,
   nodesOf,
+  stopsNext,
   toCallName,
 } from "./evidence.ts";
 import type { Trace } from "./trace.ts";
@@ -28,10 +29,9 @@ export const CORRECTIONS: readonly Correction[] = [
       const writes = listRequests(difference, runs).filter(
         ({ name }) => findCall(runs.program, name)?.options.readOnly !== true,
       );
-      const stops = (trace: Trace): boolean =>
-        listNextQuestions(trace, difference).some(({ stop }) => stop !== undefined);
+      const isNewStop = stopsNext(runs.after, difference) && !stopsNext(runs.before, difference);
       const isRenamed = findEdit(difference, runs)?.endsWith(" names") === true;
-      return isRenamed && writes.length > 0 && stops(runs.after) && !stops(runs.before);
+      return isRenamed && writes.length > 0 && isNewStop;
     },
   },
   {
@@ -56,7 +56,7 @@ export const CORRECTIONS: readonly Correction[] = [
     explains: (difference, runs) =>
       findEdit(difference, runs) === "tool names" &&
       contains(runs.before[difference.index], "there is no tool") &&
-      !listNextQuestions(runs.after, difference).some(({ stop }) => stop !== undefined),
+      !stopsNext(runs.after, difference),
   },
   {
     name: "the key of an inner tool depends on its `id`",
@@ -123,8 +123,9 @@ export const CORRECTIONS: readonly Correction[] = [
     changes: "rest of the run",
     explains(difference, runs) {
       const { defaults } = runs.program;
-      if (defaults === "1.0" || difference.path !== "") return false;
-      const questions = listNextQuestions(runs.after, difference);
+      // If the code did not catch the error, 1.0.0 asked too, but only in the next attempt.
+      if (defaults === "1.0" || !/^$|\.attempt$/.test(difference.path)) return false;
+      const questions = listQuestions(runs.after);
       return listRequests(difference, runs).some((request) => {
         const { onDoubt, retry } = findCall(runs.program, request.name)?.options ?? {};
         const hadRetries = defaults === "0.9" || retry !== undefined;

@@ -49,11 +49,17 @@ export const listRequests = ({ index }: Difference, { before }: Runs): Trace =>
 
 export const faultOf = (request: Observation | undefined): unknown => Object(request?.value).fault;
 
-/** The open questions when the task next waits or ends. */
-export function listNextQuestions(trace: Trace, { index }: Difference): readonly WaitingView[] {
+export const listQuestions = (trace: Trace): readonly WaitingView[] =>
+  trace
+    .flatMap(({ kind, value }) =>
+      kind === "inbox" ? (Object(value) as QuestionList).questions : [],
+    )
+    .map(({ waiting }) => waiting);
+
+/** Whether a code change has stopped a task when the program next waits or ends. */
+export function stopsNext(trace: Trace, { index }: Difference): boolean {
   const inbox = trace.slice(index).find(({ kind }) => kind === "inbox");
-  const { questions = [] } = Object(inbox?.value) as Partial<QuestionList>;
-  return questions.map(({ waiting }) => waiting);
+  return inbox !== undefined && listQuestions([inbox]).some(({ stop }) => stop !== undefined);
 }
 
 export const contains = (value: unknown, text: string): boolean =>
