@@ -167,3 +167,13 @@ test("a day of retries has a growing backoff, and ends with the call's own error
   expect(keys.length).toBeGreaterThan(2_000);
   expect(keys.length).toBeLessThan(3_000);
 });
+
+test("`retryForMs` also lasts for an unrecognized error, unless the step catches it", async () => {
+  const [error, options] = [new Error("no space left"), { retryForMs: 3_600_000 }];
+  const thrown: Place = (call, given, team) => runEffect(call, given, {}, team);
+  const caught: Place = (call, given) =>
+    runJob((turn) => turn.effect("store", {}, call, given).catch(String));
+  expect(await countTries(thrown, error, options)).toBe(21);
+  expect(await countTries(thrown, error, options, { defaults: "1.0" })).toBe(9);
+  expect(await countTries(caught, error, options)).toBe(1);
+});

@@ -199,7 +199,8 @@ export class CallMaker {
       const { n } = progress.ref as RecordRef;
       const failedTries = ++progress.failedTries;
       const { retryUntil } = progress;
-      const decision = this.retries.decide(call, outcome, failedTries, retryUntil);
+      const uncaught = progress.isLaterAttempt ? progress.lastFailure : undefined;
+      const decision = this.retries.decide(call, outcome, failedTries, retryUntil, uncaught);
       if (typeof decision !== "number") {
         const ifUncaught = this.decideIfUncaught(n, call, outcome, decision);
         return { ...outcome, ifUncaught, retryUntil };

@@ -107,9 +107,29 @@ export class CallRetries {
   /**
    * @param tries the number of failed tries, including this one
    * @param until the time at which the call's `retryForMs` ends
+   * @param uncaught the previous failure, if the call has already ended an attempt of its step
    */
-  decide(call: EffectCall, failure: CallFailure, tries: number, until?: number): RetryDecision {
-    const decision = this.decideByError(call, failure, tries);
+  decide(
+    call: EffectCall,
+    failure: CallFailure,
+    tries: number,
+    until?: number,
+    uncaught?: { readonly error: unknown },
+  ): RetryDecision {
+    // A step's attempts end after a minute, which may be less than `retryForMs`. So once the step has
+    // shown that it does not catch an unrecognized error, that error is retried here.
+    // `tries` does not include the try of the first attempt.
+    const isUncaught =
+      uncaught !== undefined && Object(uncaught.error).code === Object(failure.error).code;
+    const isTimed = this.unifiesCallRules && until !== undefined && call.onDoubt === "sameKey";
+    const decision =
+      isTimed &&
+      isUncaught &&
+      !this.hasDefaultRetries(call, failure) &&
+      this.isUnrecognized(call, failure) &&
+      mayRepeat(call, failure)
+        ? computeBackoff(this.findOptions(call), tries + 1, 0)
+        : this.decideByError(call, failure, tries);
     const nextAt = Date.now() + (typeof decision === "number" ? decision : 0);
     const end = until ?? call.defaultRetries?.until ?? Number.POSITIVE_INFINITY;
     const isLimited = typeof decision === "number" || until !== undefined;
