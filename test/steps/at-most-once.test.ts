@@ -65,6 +65,21 @@ describe('an effect with "ask"', () => {
     expect([(await chat.retry()).status, keys.length]).toEqual(["completed", 2]);
   });
 
+  test.each([
+    ["0.9", "waiting"],
+    ["0.8", "completed"],
+  ])(
+    "with a `catch` and defaults %s is sent once after a 429, and the task is %s",
+    async (defaults, status) => {
+      const bank = await HttpBank.start(429);
+      const work = (turn: Turn) => turn.effect("mail", {}, () => bank.pay(""), ASK).catch(String);
+      expect([(await runJob(work, {}, { defaults })).status, bank.keys.length]).toEqual([
+        status,
+        1,
+      ]);
+    },
+  );
+
   test("gets a warning if the option is misspelt", async () => {
     const cluster = openJob((turn) => turn.effect("mail", {}, String, { ondoubt: "ask" } as never));
     await cluster.settle("task");

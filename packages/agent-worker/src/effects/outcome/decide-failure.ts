@@ -3,6 +3,7 @@
  * journal/call-results.ts carries their decisions out. call-outcome.ts describes the states.
  */
 import type { Defaults } from "@triad/protocol";
+import { wasFormerlyRetried } from "../compat/unretried-asks.ts";
 import { type EffectCall, getCallKind, needsApprovalAfterCrash } from "../effect-call.ts";
 import { type CallFailure, lacksProof } from "./call-outcome.ts";
 
@@ -26,6 +27,7 @@ export function decideFailure(
   // An MCP tool has "ask" by default, and an error of its server is a result for the model.
   const asksForProof = call.onDoubt === "ask" && call.isServerCall !== true;
   if (asksForProof && lacksProof(failure) && defaults.handlesUnknownErrors) return "askPerson";
+  if (asksForProof && wasFormerlyRetried(call, failure)) return "askPerson";
   if (failure.state !== "unknown") return "record";
 
   if (failure.shownBy === "requests") {
