@@ -32,8 +32,29 @@ const defineRow = <Value>(row: Row<Value>): Row<Value> => row;
 
 const ROWS = {
   unifiesCallRules: defineRow({
-    "1.1": [true, "[the rules](../start/rules.md) apply to a call wherever its code stands"],
-    without: [false, "some rules apply only in a hand-written step"],
+    "1.1": [
+      true,
+      [
+        "[The rules](../start/rules.md) apply to a call wherever its code stands.",
+        "[Edits of writes](../steps/code-changes.md) are fully checked in chat agents, beside `instructions`, and in steps that read `turn.attempt`. A patch covers its whole task, and typed input is parsed again after each deployment.",
+        'The answer to `turn.ask` counts only for its text or `id`. An [`"ask"` call](../agents/pay-once.md) also reaches the inbox from a chat agent, and blocks equal calls until an operator has answered.',
+        "A `readOnly` call in a tool or a chat agent is [retried for ten seconds](../agents/retries.md), and all reads outlast a database's restart. `retryForMs` replaces the default number of tries.",
+        "A second wait for the same signal fails, and so does a question that is never awaited.",
+        "Inside a tool, `turn.generate` has only the tools that you pass, and a chat agent's inner tools return their recorded results and errors.",
+        "A field that a model's transfer leaves out keeps its submitted value. Work that began before a user's memory was deleted adds nothing to that memory.",
+      ].join(" "),
+    ],
+    without: [
+      false,
+      [
+        "[Some edits and changed questions go unnoticed](effect-limits.md#teams-with-older-defaults). A patch covers one step, and an edited transform is not applied to a waiting task.",
+        'An `"ask"` call in a chat agent asks nobody, and equal calls are not blocked.',
+        "A model gets a read's first error, and `retryForMs` only shortens the retries.",
+        "A second wait and an unawaited question only log a warning.",
+        "`turn.generate` always has the agent's tools, and the first run of an inner tool returns its original value.",
+        "A field that a transfer leaves out gets its default. A waiting step can still set facts after the memory was deleted.",
+      ].join(" "),
+    ],
   }),
   memberHooks: defineRow<boolean>({
     "0.6": [
@@ -72,11 +93,11 @@ const ROWS = {
   stopsAtNewWrites: defineRow({
     "1.0": [
       true,
-      "after a deployment, a [task stops](../steps/code-changes.md) before any new write at a position that it has passed, and before a new write or hand-off while the code omits a recorded write",
+      "after a deployment, a [task stops](../steps/code-changes.md) before any new write at a position that it has passed, and before a new write or hand-off while the code omits a recorded write. A model's transfer always passes the input of a typed agent",
     ],
     without: [
       false,
-      "an added write runs, even if it was split from a recorded one. The task stops only if a recorded write is also missing before the wait",
+      "an added write runs, even if it was split from a recorded one. The task stops only if a recorded write is also missing before the wait. A transfer keeps the task's input if that fits the receiver",
     ],
   }),
   calledAgentsRemember: defineRow<boolean>({
@@ -456,7 +477,7 @@ const ROWS = {
     ],
     without: [
       false,
-      'the step gets three quick attempts. With `"ask"`, `catch` or the model gets the error first, and an operator is asked only before the next attempt',
+      'the step gets three quick attempts. With `"ask"`, `catch` or the model gets the error first, and an operator is asked only before the next attempt. After an error that is otherwise retried, such as a 429, an operator is asked at once',
     ],
   }),
   resumesChatWork: defineRow({
