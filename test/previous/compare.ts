@@ -45,7 +45,7 @@ const OPAQUE: ReadonlySet<string> = new Set(["seq", "fences", "version", "stop",
 const TIME = /^(?:at|until|startMs|endMs|nowMs)$|At$/;
 
 /** Fields with a message for people. */
-const MESSAGES: ReadonlySet<string> = new Set(["message", "error", "question"]);
+const MESSAGES: ReadonlySet<string> = new Set(["message", "error", "question", "stack"]);
 /** The kinds of rows in a run's tree whose `text` is such a message. */
 const MESSAGE_ROWS: ReadonlySet<unknown> = new Set(["attempt", "crash", "question"]);
 

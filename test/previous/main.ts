@@ -9,7 +9,7 @@ import { formatDifference, formatObservation, summarize } from "./report.ts";
 import { listUndocumented, readPreviousRelease } from "./upgrading.ts";
 import { CHECKOUT, Version } from "./version.ts";
 
-const DEFAULT_COUNT = 600;
+const DEFAULT_COUNT = 500;
 /** Further differences get one line each. */
 const FULL_REPORTS = 3;
 
