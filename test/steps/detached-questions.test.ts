@@ -8,6 +8,7 @@ import { readWaitingFor } from "../../packages/coordinator/src/api/views/tasks/t
 import { LiveIndex } from "../../packages/coordinator/src/leader/live/live-index.ts";
 import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { failAtFirst } from "./failing-calls.ts";
+import { Shop } from "./shop.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 const LOST = Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
@@ -231,4 +232,15 @@ describe.each(TEAMS)('in the team %j, the undo of a call with "ask"', (team) => 
     cluster.decide(cluster.questions()[0]!, REPEAT);
     expect([await cluster.settle("task"), refund.mock.calls.length]).toEqual([true, 2]);
   });
+});
+
+test("an undo that another subagent has taken over with `once` gets one try too", async () => {
+  const undo = vi.fn(() => Promise.reject(LOST));
+  const gate = { needsApproval: true };
+  const shop = new Shop({ pay: { once: true, onDoubt: "ask", undo }, first: gate, second: gate });
+  await shop.order([["first", "second"].map((name) => ({ clerk: [["pay"], [name], ["fail"]] }))]);
+  await shop.answer("first");
+  expect(undo).not.toHaveBeenCalled();
+  await shop.answer("second");
+  expect(undo).toHaveBeenCalledOnce();
 });

@@ -836,7 +836,8 @@ export interface Turn extends TurnFiles {
   /**
    * Chooses between old and new code for tasks that were waiting during a deployment. It returns
    * `false` if the task passed this position before the code had the call, and `true` otherwise.
-   * The first result for a name is recorded, and counts for the rest of the step.
+   * The first result for a name is recorded, and counts for the whole task and its subagents.
+   * It is also `false` if another version has run other steps of the task without reaching it.
    * @example
    * if (turn.patched("log-orders")) {
    *   await turn.effect("log", {}, () => console.log(turn.input));

@@ -7,13 +7,9 @@
  * lifts it for one allowed call.
  */
 import { type Dispatch, modelOf, type RecordedCall, TOOL_PREFIX } from "@triad/protocol";
+import { PATCHED_NOTE } from "@triad/protocol/internal";
 import { textToValue } from "../authoring/results/stored-value.ts";
-import {
-  type EffectCall,
-  getCallKind,
-  type JournalPorts,
-  PATCHED_NOTE,
-} from "../effects/effect-call.ts";
+import { type EffectCall, getCallKind, type JournalPorts } from "../effects/effect-call.ts";
 import { EffectJournal, type NoteFields } from "../effects/journal/effect-journal.ts";
 import { recordToError } from "../effects/outcome/thrown-error.ts";
 import type { StepBegin } from "../effects/replay/changed-input/volatile-values.ts";

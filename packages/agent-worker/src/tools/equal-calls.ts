@@ -69,7 +69,7 @@ export class EqualCalls {
    * same.
    */
   async find(
-    { name, undo }: Pick<EffectCall, "name" | "undo">,
+    { name, undo, undoPolicy }: Pick<EffectCall, "name" | "undo" | "undoPolicy">,
     digest: string,
     effects: StepJournal,
     signal: AbortSignal,
@@ -83,6 +83,7 @@ export class EqualCalls {
       // If the task that has made the call fails, this record takes over its undo.
       ...(undo && {
         equality: { digest },
+        undoPolicy,
         undo(found: EarlierResult | undefined, key: string): unknown {
           if (found === undefined) throw new Error(`the result of "${name}" is not known here`);
           return undo(found.result as never, key);

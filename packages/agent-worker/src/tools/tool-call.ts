@@ -128,7 +128,11 @@ function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise
     work: () => Promise<unknown>,
   ): Promise<unknown> =>
     equalCalls.enqueue(`${stage} ${digestUse(use)}`, async () => {
-      const toolToFind = { name: use.name, undo: createUndo(use.tool, ports.stepTurn) };
+      const toolToFind = {
+        name: use.name,
+        undo: createUndo(use.tool, ports.stepTurn),
+        undoPolicy: use.tool.onDoubt ?? use.onDoubt,
+      };
       const earlier = await equalCalls.find(toolToFind, digestUse(use), effects, ports.signal());
       if (earlier === undefined) return work();
       if (earlier.modelOutput !== undefined) use.modelOutput?.restore(earlier.modelOutput);

@@ -44,6 +44,7 @@ import {
   type Json,
   TriadError,
 } from "@triad/protocol";
+import { PATCHED_NOTE } from "@triad/protocol/internal";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
@@ -52,7 +53,6 @@ import {
   getCallKind,
   type JournalPorts,
   never,
-  PATCHED_NOTE,
   type StepJournal,
 } from "../effect-call.ts";
 import { createOutcome } from "../outcome/effect-outcome.ts";

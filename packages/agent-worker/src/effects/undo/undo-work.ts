@@ -229,7 +229,7 @@ export class UndoWork {
       return "it may have happened, and has no result";
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, call.timeoutMs ?? 0);
-    const hasOneTry = call.onDoubt === "ask";
+    const hasOneTry = (call.undoPolicy ?? call.onDoubt) === "ask";
     // The question about an interrupted undo suspends the step, so all other undos come first.
     if (hasOneTry && this.dispatch.asksLater === true && this.isInterrupted(effect)) {
       this.postponedQuestions.add(record.n);
