@@ -38,8 +38,15 @@ export interface Verdict {
 
 type JsonObject = Readonly<Record<string, Json>>;
 
-/** Positions in the log, and the ids of versions, stops and questions. Their values mean nothing. */
-const OPAQUE: ReadonlySet<string> = new Set(["seq", "fences", "version", "stop", "questionId"]);
+/** Positions in the log, the ids of versions, stops and questions, and a call's fingerprint. */
+const OPAQUE: ReadonlySet<string> = new Set([
+  "seq",
+  "fences",
+  "version",
+  "stop",
+  "questionId",
+  "like",
+]);
 
 /** Timestamps and durations, which differ from run to run on a real cluster too. */
 const TIME = /^(?:at|until|startMs|endMs|nowMs)$|At$/;
