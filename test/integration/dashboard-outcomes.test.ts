@@ -119,6 +119,23 @@ it("draws cost and tasks by agent", async () => {
   }
 });
 
+it("takes the answer about a payment whose task was cancelled", async () => {
+  const task = await triad.submit({ to: "cashier", input: "Pay claim 7" });
+  await expect.poll(() => task.view()).toMatchObject({ status: "waiting" });
+  await triad.client.cancel(task.id);
+  const { out } = await runTriad(["tasks", "show", task.id, "--url", triad.url]);
+  expect(out).toContain("the answer is only recorded");
+
+  await using one = await open("inbox");
+  const { page } = one;
+  await page.getByText("your answer is only recorded").waitFor();
+  expect(await page.getByRole("button", { name: "Call it again" }).count()).toBe(0);
+  await page.getByRole("button", { name: "It failed" }).press("Enter");
+  await expect.poll(() => triad.client.questions()).toMatchObject({ total: 0 });
+  expect(await task.view()).toMatchObject({ status: "cancelled" });
+  expect(one.mistakes).toEqual([]);
+});
+
 it("shows what an edit has changed in a prompt and in a typed input", async () => {
   await triad.submit({ to: "writer", input: "Accept claim 7" });
   await triad.submit({ to: "accountant", input: { claim: 7, amount: 40 } });

@@ -39,6 +39,7 @@ function open(place: string, fault: string, team: object = {}) {
       model: turn.model(new MockLanguageModelV3()),
       tools: turn.tools({ pay: { tool, inner: outer, chat: report }[place] } as ToolSet),
       prompt: "Go.",
+      abortSignal: turn.signal,
       stopWhen: isStepCount(2),
     }).toUIMessageStream({ onError: String });
   };

@@ -96,6 +96,13 @@ export function createTeam(isEdited: boolean) {
     price: { inputUsdPerMillion: 2, outputUsdPerMillion: 8 },
     agents: [
       defineAgent({
+        name: "cashier",
+        async step(turn) {
+          const pay = (): Promise<string> => Promise.reject(new Error("The line broke"));
+          return turn.finish({ output: await turn.effect("pay", {}, pay, { onDoubt: "ask" }) });
+        },
+      }),
+      defineAgent({
         name: "intake",
         async step(turn) {
           const { output } = await turn.call("assessor", { input: turn.input });
