@@ -114,6 +114,7 @@ describe("after a deployment", () => {
       ["deploy", TEAM, "--check", "--json", "--url", ...server.urls],
       {
         env: { ...process.env, ...env, VERSION: "2", TRIAD_API_TOKEN: OWNER_TOKEN },
+        cwd: LOCKS,
         timeoutMs: 120_000,
       },
     );

@@ -16,5 +16,6 @@ export type ReleasedDefaults = Omit<
   | "retriesInPlace"
   | "stopsAtNewWrites"
   | "stopsAtReplacedCalls"
+  | "unifiesCallRules"
   | "verifiesDeployments"
 >;

@@ -18926,7 +18926,7 @@ export interface RunChatOptions {
     readonly user?: string | undefined;
     readonly body?: unknown;
     readonly agent?: string | undefined;
-    readonly whenBusy?: import("@triad/protocol").WhenBusy;
+    readonly whenBusy?: "queue" | "interrupt" | undefined;
     readonly temporary?: boolean | undefined;
     readonly runtimeContext?: DeclaredContext<object> | undefined;
     readonly budgetUsd?: number | undefined;

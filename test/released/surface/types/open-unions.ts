@@ -44,7 +44,8 @@ const SPELT_OUT = [
   ],
   [
     "WhenBusy",
-    /(?<=readonly whenBusy\?: )"queue" \| "interrupt"[^;]*/g,
+    // The option of `runChat` has only the first two members, and is not this union.
+    /(?<=readonly whenBusy\?: )"queue" \| "interrupt" \| "[^;]*/g,
     /z\.ZodEnum<\{\s*interrupt: "interrupt";\s*queue: [^}]*\}>/g,
   ],
 ] as const;
