@@ -154,6 +154,20 @@ describe.each([
     expect([desk.state, desk.done]).toEqual([expect.stringMatching(STOPPED), ["charge"]]);
   });
 
+  it.each([{}, { needsApproval: () => false }, { once: true }])(
+    "a denial counts after its tool has changed to %o",
+    async (options) => {
+      const desk = await edit(({ pay }) => [
+        { pay: toolOf(pay, { needsApproval: true }) },
+        { pay: toolOf(pay, options) },
+      ]);
+      expect([await desk.answer("no"), desk.done]).toEqual([
+        expect.stringMatching(/^completed.*did not allow/),
+        [],
+      ]);
+    },
+  );
+
   it("an added write stops only with the newest defaults", async () => {
     const desk = await edit((one) => [
       { sell: one.sell("charge") },
@@ -172,6 +186,15 @@ describe.each([
     const expected = agent === generating ? STOPPED : /^completed.*receipt 1/;
     expect([desk.state, desk.done]).toEqual([expect.stringMatching(expected), ["pay"]]);
   });
+});
+
+it("nobody is asked about a finished call whose tool now needs approval", async () => {
+  const desk = new Desk();
+  await desk.begin({ tools: { pay: toolOf(desk.pay), wait } });
+  const state = await desk.deploy({
+    tools: { pay: toolOf(desk.pay, { needsApproval: true }), wait },
+  });
+  expect([state, desk.done]).toEqual([expect.stringMatching(/^completed.*receipt 1/), ["pay"]]);
 });
 
 it("a removed subagent keeps its answer", async () => {

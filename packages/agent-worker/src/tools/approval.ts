@@ -4,10 +4,12 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type AnswerRules,
   changedArguments,
+  hasOnlyAsked,
   type Json,
   limits,
   parsedJson,
   refusalReason,
+  TOOL_PREFIX,
   utf8Length,
 } from "@triad/protocol";
 import { getSizeLimits } from "@triad/protocol/internal";
@@ -15,9 +17,12 @@ import type { Checked } from "../authoring/answer-schema.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { ApprovalVerdict } from "../authoring/sdk-agent/sdk-types.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
+import { wholeCharacters } from "../core/index.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { ASK_AGAIN } from "../effects/effect-call.ts";
+import { isUsable } from "../effects/replay/changed-code/recorded-history.ts";
 import { truncateToBytes } from "../effects/replay/effect-input.ts";
+import { hashJson, serializeInput } from "../effects/replay/input-digest.ts";
 import { askUntilValid } from "./ask-person.ts";
 import { digestCall } from "./equal-calls.ts";
 import { parseBySchema, stringifyInputSchema } from "./input-schema.ts";
@@ -52,6 +57,45 @@ export class ToolRefused extends Error {
   override readonly name = "ToolRefused";
 }
 
+function writeQuestion({ name, input, known = input }: RequestedCall, turn: LoopTurn): string {
+  const text = JSON.stringify(known) ?? "";
+  const { approvalTextLengthMax: lengthMax } = getSizeLimits(turn.defaults);
+  const preview =
+    text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}… (${text.length} characters)`;
+  return `May the tool "${name}" be called with ${preview}?`;
+}
+
+/**
+ * Whether an earlier run has asked for this call's approval, or has finished the call without one.
+ * That outranks `needsApproval`, which a deployment may have changed: a person's "no" must still
+ * count, and nobody can deny a call that is done. Undefined if the records show neither.
+ */
+export function wasApprovalRequested(
+  use: RequestedCall,
+  { effects, stepTurn }: QuestionPorts,
+): boolean | undefined {
+  const { id, name } = use;
+  const approvals = effects.listUnclaimed("ask").filter(({ kind }) => kind === "approval");
+  if (id === undefined && approvals.length === 0) return undefined;
+  const calls = effects.listUnclaimed(TOOL_PREFIX + name);
+  if (approvals.length + calls.length === 0) return undefined;
+
+  const digest = hashJson(
+    id === undefined ? wholeCharacters(writeQuestion(use, stepTurn as LoopTurn)) : { id },
+  );
+  const approval = approvals.find(({ inputDigest }) => inputDigest === digest);
+  if (approval !== undefined) {
+    // Without an id, this may be an equal call that ran earlier and needed no approval.
+    const inputDigest = hashJson(serializeInput(name, use.known ?? use.input).value);
+    const mayBeEarlier = calls.some(
+      (call) => call.n < approval.n && call.inputDigest === inputDigest,
+    );
+    return isUsable(approval) && !mayBeEarlier ? true : undefined;
+  }
+  const { outcome } = calls.find((call) => call.inputDigest === digest && isUsable(call)) ?? {};
+  return outcome?.kind === "returned" && !hasOnlyAsked(outcome.value) ? false : undefined;
+}
+
 /**
  * Returns the call as the person allowed it.
  * @param isRepeat the call has already been tried once. The question is then not linked to the
@@ -70,10 +114,6 @@ export async function requestApproval<T extends RequestedCall>(
   const onlyStaffEdits = !turn.defaults.usersEditCalls && userMayEdit !== true;
   const text = JSON.stringify(recordedInput) ?? "";
   const sizeLimits = getSizeLimits(turn.defaults);
-  const preview =
-    text.length <= sizeLimits.approvalTextLengthMax
-      ? text
-      : `${text.slice(0, sizeLimits.approvalTextLengthMax)}… (${text.length} characters)`;
   const questionOptions = {
     ...(id === undefined ? {} : { id }),
     kind: "approval" as const,
@@ -92,7 +132,7 @@ export async function requestApproval<T extends RequestedCall>(
         : await describeEditableInput(use, text, sizeLimits.editableArgumentsLengthMax)),
     },
   };
-  const question = `May the tool "${name}" be called with ${preview}?`;
+  const question = writeQuestion(use, turn);
   return (await askUntilValid(
     question,
     questionOptions,

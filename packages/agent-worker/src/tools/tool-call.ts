@@ -22,7 +22,7 @@ import { callMarks, createMarks, markKeyRead } from "../effects/journal/call-mar
 import { orderedCall } from "../effects/journal/call-order.ts";
 import { errorToRecord } from "../effects/outcome/thrown-error.ts";
 import { type CheckedTurn, CodeRun, runOfTool } from "../effects/waits/wait-checks.ts";
-import { applyApprovalRule, requestApproval } from "./approval.ts";
+import { applyApprovalRule, requestApproval, wasApprovalRequested } from "./approval.ts";
 import { callAsEffect, createUndo } from "./recorded-call.ts";
 import { storeResultFiles } from "./result-files.ts";
 import type { CallFacts } from "./tool-facts.ts";
@@ -100,8 +100,8 @@ const needsOperatorApproval = ({ tool }: ToolUse, { isStaffTry }: ToolPorts): bo
 /** Returns the call as it was approved, perhaps with edited arguments. Throws if it is denied. */
 async function approveIfNeeded(request: ToolUse, ports: ToolPorts): Promise<ToolUse> {
   // `needsApproval` runs first, because the agent's `toolApproval` may forbid the call.
-  if (!(await needsApproval(request, ports)) && !needsOperatorApproval(request, ports))
-    return request;
+  const isNeeded = (await needsApproval(request, ports)) || needsOperatorApproval(request, ports);
+  if (!(wasApprovalRequested(request, ports) ?? isNeeded)) return request;
   const approvedUse = await requestApproval(request, ports);
   if (approvedUse === request) return { ...request, isApproved: true };
   // The person has edited the arguments. `known` is the input as it is shown and recorded.
@@ -157,7 +157,8 @@ function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise
         return call(use);
       return reuseResultOrRun("call", use, () => Promise.reject(error));
     });
-  if (!request.tool.needsApproval && !needsOperatorApproval(request, ports)) return call(request);
+  const mayAsk = request.tool.needsApproval || needsOperatorApproval(request, ports);
+  if (!mayAsk && !wasApprovalRequested(request, ports)) return call(request);
   return reuseResultOrRun("approval", request, async () =>
     call(await approveIfNeeded(request, ports)),
   );

@@ -35,14 +35,13 @@ const ROWS = {
     "1.1": [
       true,
       [
-        "[The rules](../start/rules.md) apply to a call wherever its code stands.",
-        "[Edits of writes](../steps/code-changes.md) are fully checked in chat agents, beside `instructions`, and in steps that read `turn.attempt`. A patch covers its whole task, and typed input is parsed again after each deployment.",
+        "[Edits of writes](../steps/code-changes.md) are fully checked in chat agents, in agents with instructions, and in steps that read `turn.attempt`. A patch covers its whole task, and typed input is parsed again after each deployment.",
         'The answer to `turn.ask` counts only for its text or `id`. An [`"ask"` call](../agents/pay-once.md) also reaches the inbox from a chat agent, and blocks equal calls until an operator has answered.',
         "A `readOnly` call in a tool or a chat agent is [retried for ten seconds](../agents/retries.md), and all reads outlast a database's restart. `retryForMs` replaces the default number of tries.",
         "A second wait for the same signal fails, and so does a question that is never awaited.",
         "Inside a tool, `turn.generate` has only the tools that you pass, and a chat agent's inner tools return their recorded results and errors.",
         "A field that a model's transfer leaves out keeps its submitted value. Work that began before a user's memory was deleted adds nothing to that memory.",
-      ].join(" "),
+      ].join("\n"),
     ],
     without: [
       false,
@@ -53,7 +52,7 @@ const ROWS = {
         "A second wait and an unawaited question only log a warning.",
         "`turn.generate` always has the agent's tools, and the first run of an inner tool returns its original value.",
         "A field that a transfer leaves out gets its default. A waiting step can still set facts after the memory was deleted.",
-      ].join(" "),
+      ].join("\n"),
     ],
   }),
   memberHooks: defineRow<boolean>({
@@ -562,6 +561,8 @@ export function describeDefaults(version: DefaultsVersion): readonly (readonly s
   const earlierCount = DEFAULTS_VERSIONS.indexOf(version);
   return Object.values(ROWS).flatMap((row) => {
     const cell = row[version];
-    return cell === undefined ? [] : [[cell[1], findCell(row, earlierCount)[1]]];
+    // A setting that covers several topics has one line for each, in both descriptions.
+    const earlier = findCell(row, earlierCount)[1].split("\n");
+    return cell?.[1].split("\n").map((line, i) => [line, earlier[i] ?? ""]) ?? [];
   });
 }

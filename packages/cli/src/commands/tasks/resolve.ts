@@ -6,7 +6,7 @@ import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/
 import { connectCluster } from "../../connection/connect.ts";
 import { parseIntegerInRange } from "../../settings/values.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
-import { data, json } from "../../terminal/output.ts";
+import { data, json, note } from "../../terminal/output.ts";
 import { type ResolveAllFlags, resolveAll } from "./resolve-all.ts";
 
 interface ResolveFlags extends ResolveAllFlags {
@@ -56,6 +56,8 @@ export async function runTasksResolve(
     ...(flags.by === undefined ? {} : { by: flags.by }),
   };
   const task = await client.resolveEffect(id, n, { ...resolution, ...questionFields });
+  if (repeat === true && task.endedAt !== undefined)
+    note("The call was not made again, because its task has ended. It is recorded as failed.");
   if (flags.json === true) json(task);
   else data(`${task.task}  ${task.status}`);
   return EXIT.done;
