@@ -64,6 +64,8 @@ export class StepStorage<T> {
   getStore(): T | undefined {
     const slot = this.slots.getStore();
     if (slot?.scope === undefined) return slot?.value as T | undefined;
+    // A rerun of a step may begin in the async context of one of its tools, and must not inherit it.
+    if (slot.scope !== scopes.getStore()) return undefined;
     const values = slot.scope.getValues();
     return values === undefined ? this.freed : (values.get(slot) as T);
   }
