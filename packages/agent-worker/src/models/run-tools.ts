@@ -79,12 +79,12 @@ async function runTool(
   { tools, onDoubt, getMessages, getEffectId, ordered }: RunOptions,
   ports: ToolPorts,
 ): Promise<ToolResult> {
-  const { id: toolCallId, name, input, sent = input, problem } = call;
+  const { id: toolCallId, name, input, sent = input } = call;
   const current = {
     tool: Object.hasOwn(tools, name) ? tools[name] : undefined,
     id: getEffectId?.(toolCallId),
   };
-  const { tool, id } = findToolToReplay(call, current, ports.effects);
+  const { tool, id, problem = call.problem } = findToolToReplay(call, current, ports.effects);
   const isCallable =
     tool !== undefined && (typeof tool.execute === "function" || isBrowserTool(tool));
   if (!isCallable || problem !== undefined)

@@ -19,13 +19,17 @@ export interface ToolWithId {
   readonly tool: Tool | undefined;
   /** The id of the call's record. Without one, the record is found by its input. */
   readonly id: string | undefined;
+  /** What the model reads if there is no tool. */
+  readonly problem?: string;
 }
+
+const REASON = "it was removed or changed";
 
 const REMOVED_TOOL: Tool = {
   description: "",
   inputSchema: z.unknown(),
   execute() {
-    throw createChangedToolError("it was removed or changed");
+    throw createChangedToolError(REASON);
   },
   // This restores the output that was recorded for the model, if there is one.
   toModelOutput: () => undefined as never,
@@ -62,7 +66,7 @@ export function findToolToReplay(
 
   // If the tool had `effect: false`, these writes may be its own.
   const mayHaveWritten = unclaimed.some(isWrite);
-  return mayHaveWritten ? { tool: { ...REMOVED_TOOL, effect: false }, id } : current;
+  return mayHaveWritten ? { ...current, problem: createChangedToolError(REASON).message } : current;
 }
 
 /** Returns the subagent's recorded answer, or waits for it. No task is opened. */
