@@ -20,6 +20,11 @@ export {
   nameApproval,
   TOOL_CHUNKS_FIELD,
 } from "./commands/chat-agents.ts";
+export {
+  type CancelBackground,
+  START_KEYS_MAX,
+  type StartBackground,
+} from "./commands/effect-commands.ts";
 export type { FreeKey } from "./commands/free-key.ts";
 export { PACK_BYTES_MAX } from "./commands/large-values.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";

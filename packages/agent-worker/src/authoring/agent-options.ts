@@ -12,7 +12,7 @@ import type {
   Models,
   ToolTable,
 } from "./instructed-agent.ts";
-import type { Handoff, PrepareStepFunction, StopCondition } from "./loop-controls.ts";
+import type { Handoff, PrepareStepFunction, StopCondition, Subagent } from "./loop-controls.ts";
 import type { ModelFunction } from "./models/model-pick.ts";
 import type { Price } from "./models/price.ts";
 import type { SdkOutput, SdkSettings, SystemMessage } from "./sdk-agent/sdk-types.ts";
@@ -139,7 +139,7 @@ export interface AgentOptions<Tools = ToolTable>
    * The subagents. The model gets a tool `ask_NAME` for each, whose result is that agent's answer.
    * Name a skill to let the router choose among the agents that have it. Default: none.
    */
-  readonly calls?: readonly (AgentName | SkillName)[];
+  readonly calls?: readonly (AgentName | SkillName | Subagent)[];
   /**
    * The schema of the answer. The task's output is then JSON. Default: the answer is text.
    * @example output: z.object({ urgent: z.boolean() })

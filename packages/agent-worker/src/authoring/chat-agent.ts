@@ -37,13 +37,22 @@ export const SHARED_WITH_TURN = [
   "random",
   "uuid",
   "call",
+  "start",
+  "cancel",
 ] as const;
 
 /** Gives types to the parameters of a tool that is written without `tool()`, as `streamText` does. */
 export type InlineTools = Record<string, Record<string, (input: any, options: any) => unknown>>;
 
-/** The `turn` of a chat agent. */
-export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] | "effect"> {
+/** Programs of earlier releases may build a {@link ChatRequest}, so its type can't require these. */
+type BackgroundMethod = "start" | "cancel";
+
+/**
+ * The `turn` of a chat agent. Inside `defineChatAgent`, it also has `start` and `cancel` of
+ * {@link Turn}.
+ */
+export interface ChatTurn
+  extends Pick<Turn, Exclude<(typeof SHARED_WITH_TURN)[number], BackgroundMethod> | "effect"> {
   /**
    * Pass it as `abortSignal`. It fires at Stop, and when the answer is about to start again. In
    * that case `signal.reason.isRestart` is true, and `onFinish` must not save the answer.
@@ -146,9 +155,18 @@ export const createUnofferedError = (what: string): TriadError =>
  * @throws TriadError TRIAD_TEAM_INVALID for an option that it does not offer
  */
 export function defineChatAgent<Message = any, Body = any>(
+  options: Omit<ChatAgentOptions<Message, Body>, "chat"> & {
+    readonly chat: (
+      request: ChatRequest<Message, Body> & { readonly turn: Pick<Turn, "start" | "cancel"> },
+    ) => ChatAnswer | PromiseLike<ChatAnswer>;
+  },
+): StepAgentOptions;
+/** @hidden Released programs read the last overload with `Parameters`. */
+export function defineChatAgent<Message = any, Body = any>(
   options: ChatAgentOptions<Message, Body>,
-): StepAgentOptions {
-  const { chat, ...common } = { ...options };
+): StepAgentOptions;
+export function defineChatAgent(options: object): StepAgentOptions {
+  const { chat, ...common } = { ...(options as ChatAgentOptions) };
   const problems = Object.keys(common)
     .filter((option) => !OPTIONS.includes(option))
     .map((option) => describeUnoffered(`\`${option}\``));

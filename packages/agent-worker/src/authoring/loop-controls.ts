@@ -109,3 +109,14 @@ export interface Handoff {
   /** The schema of what the model tells that agent. Default: no input. */
   readonly inputSchema?: AnswerSchema<unknown>;
 }
+
+/** An entry of `calls`, with options. */
+export interface Subagent {
+  /** An agent or a skill. */
+  readonly to: string;
+  /**
+   * The tool `ask_NAME` starts a background task and returns at once. Its result arrives later, in
+   * a report. The model also gets the tool `cancel_task`. Default: false.
+   */
+  readonly background?: boolean;
+}

@@ -18,6 +18,7 @@ import type {
   Json,
   OnDoubt,
   Requirements,
+  TaskStatus,
   TranscriptEvent,
 } from "@triad/protocol";
 import type { ModelMessage, ToolSet } from "ai";
@@ -479,6 +480,22 @@ export interface CallOptions {
   readonly id?: string;
 }
 
+/** The options of {@link Turn.start}. */
+export interface BackgroundOptions extends Pick<CallOptions, "input" | "id"> {
+  /** Facts for the new task, in addition to those of this conversation. Default: none. */
+  readonly facts?: Readonly<Record<string, unknown>>;
+  /**
+   * When the task begins: after milliseconds or a text such as "2h", or at a date or a time such as
+   * "tomorrow at 9 in Berlin". Default: at once.
+   */
+  readonly startAt?: number | string | Date;
+  /**
+   * When the task completes or fails, this conversation gets a new task. Its message is a note that
+   * quotes the result. Default: false.
+   */
+  readonly report?: boolean;
+}
+
 /** The result of a subagent. `T` is the type of its answer, if `schema` was given. */
 export interface Called<T = string> {
   /** The subagent's answer. With a `schema`, it is the parsed value. */
@@ -734,6 +751,22 @@ export interface Turn extends TurnFiles {
     calls: readonly FanOutCall[],
     options?: FanOutOptions & Typed<T>,
   ): Promise<Called<NoInfer<T>>[]>;
+  /**
+   * Starts a task in the background, and returns its id at once. The task gets this one's user,
+   * facts, files and `runtimeContext`, but no messages. It is cancelled if this task does not
+   * complete. A replay or a retry does not start it again (docs/agents/background.md).
+   * @throws TriadError TRIAD_AGENT_UNKNOWN, TRIAD_INPUT_INVALID if the agent's schema rejects the
+   *   input, TRIAD_CALLS_TOO_DEEP if the request has started 100 tasks
+   * @example const id = await turn.start("reader", { input: "bees", report: true });
+   */
+  start(callee: Callee, options: BackgroundOptions): Promise<string>;
+  /**
+   * Cancels a background task, which undoes its work and sends no report. Returns "cancelled", or
+   * the status with which the task had already ended.
+   * @throws TriadError TRIAD_TASK_NOT_FOUND unless this conversation and user have started the task
+   * @example await turn.cancel(String(turn.facts["reminder"]));
+   */
+  cancel(task: string): Promise<TaskStatus>;
   /**
    * Waits for milliseconds, for a text such as "30m" or "2 days", or until a date or a time such as
    * "tomorrow at 9 in Berlin". Meanwhile the step holds no worker, and the conversation goes on.

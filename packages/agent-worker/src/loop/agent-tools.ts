@@ -2,6 +2,7 @@
  * The tools of a round: the agent's own, and those with which its model hands off to another agent,
  * or calls one.
  */
+
 import {
   ASK,
   type Dispatch,
@@ -15,6 +16,7 @@ import {
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/definition.ts";
+import { CANCEL_TOOL } from "../authoring/instructed-fields.ts";
 import type { NamedSkills } from "../authoring/routing/skill-names.ts";
 import { findToolProblem, isBrowserTool, omitAbsentTools } from "../authoring/tool-fields.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
@@ -30,6 +32,7 @@ import { describeRequest } from "./subagent-request.ts";
 import type { Transfer, TransferContext, Transfers } from "./transfer-input.ts";
 
 const EMPTY_SCHEMA = z.object({});
+const CANCEL_SCHEMA = z.object({ task: z.string().describe("The id of the task.") });
 
 type Team = ReadonlyMap<string, Pick<AgentDefinition, "description" | "input">>;
 
@@ -61,7 +64,7 @@ export function createHandoffTools(
  * @param getEffectId returns the id of a call within its step, given the model's id for it
  */
 export function createAgentTools(
-  agent: Pick<AgentDefinition, "calls" | "callSkills" | "defaults">,
+  agent: Pick<AgentDefinition, "calls" | "backgroundCalls" | "callSkills" | "defaults">,
   team: Team,
   turn: Turn,
   getEffectId: (toolCallId: string) => string | undefined,
@@ -83,9 +86,12 @@ export function createAgentTools(
     const isSkill = agent.callSkills?.has(to) === true;
     const [firstAgent = to] = agent.callSkills?.get(to) ?? [];
     const request = describeRequest(team.get(firstAgent)?.input);
+    const isBackground = agent.backgroundCalls?.includes(to) === true;
+    const action = isBackground
+      ? `Starts a task of the agent ${to} in the background, and returns its id at once. A later note brings you its result, so don't wait for it.`
+      : `Gives the agent ${to} a task, and returns its answer.`;
     const tool: Tool = {
-      description:
-        `Gives the agent ${to} a task, and returns its answer. ${describeAgent(team, to, agent.callSkills)}`.trim(),
+      description: `${action} ${describeAgent(team, to, agent.callSkills)}`.trim(),
       inputSchema: request.schema,
       effect: false,
       ...(getDefaults(agent).reportsAllCalls && { toModelOutput }),
@@ -93,7 +99,10 @@ export function createAgentTools(
         const input = request.readInput(args);
         const id = getEffectId(toolCallId);
         const callee = isSkill ? { requires: { [to]: 1 } } : to;
-        const called = await turn.call(callee, id === undefined ? { input } : { input, id });
+        const options = id === undefined ? { input } : { input, id };
+        if (isBackground)
+          return { started: await turn.start(callee, { ...options, report: true }) };
+        const called = await turn.call(callee, options);
         callReports.set(toolCallId, called.callReport);
         return called.output;
       },
@@ -101,8 +110,15 @@ export function createAgentTools(
     if (isSkill) skillTools.add(tool);
     return [ASK + to, tool] as const;
   });
-  return Object.fromEntries(tools);
+  const cancelTool = agent.backgroundCalls && { [CANCEL_TOOL]: createCancelTool(turn) };
+  return { ...Object.fromEntries(tools), ...cancelTool };
 }
+
+const createCancelTool = (turn: Turn): Tool => ({
+  description: "Cancels a background task, and returns its status.",
+  inputSchema: CANCEL_SCHEMA,
+  execute: ({ task }: z.output<typeof CANCEL_SCHEMA>) => turn.cancel(task),
+});
 
 /** The agent's tools, without those for other agents. @throws TriadError TRIAD_STEP_INVALID */
 export async function loadOwnTools(agent: AgentDefinition, turn: Turn): Promise<ToolSet> {

@@ -4,6 +4,7 @@
  */
 import {
   checkValueSize,
+  type Defaults,
   FACTS_ADVICE,
   type FactsDelta,
   type Json,
@@ -65,22 +66,29 @@ function checkCall(
   const { schema } = options;
   if (schema !== undefined && !isSchema(schema))
     throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
-  const input =
-    typeof options.input === "string"
-      ? wholeCharacters(options.input)
-      : (JSON.stringify(options.input) ?? "");
-  if (input === "") throw invalid(caller, "`input` is missing");
-  checkSize(
-    typeof callee === "string" ? `"${callee}"` : "an agent",
-    input,
-    options.facts,
-    getSizeLimits(ports.defaults),
-  );
+  const input = readCallInput(callee, options, caller, ports.defaults);
   const deadlineMs =
     options.deadline === undefined
       ? undefined
       : parseDuration(caller, "`deadline`", options.deadline);
   return { callee, options, input, deadlineMs, address: parseAddress(callee, options, caller) };
+}
+
+/** Returns the input as text. @throws TriadError if it is missing, or too large with the facts */
+export function readCallInput(
+  callee: Callee,
+  options: Pick<CallOptions, "input" | "facts">,
+  caller: string,
+  defaults: Defaults,
+): string {
+  const input =
+    typeof options.input === "string"
+      ? wholeCharacters(options.input)
+      : (JSON.stringify(options.input) ?? "");
+  if (input === "") throw invalid(caller, "`input` is missing");
+  const name = typeof callee === "string" ? `"${callee}"` : "an agent";
+  checkSize(name, input, options.facts, getSizeLimits(defaults));
+  return input;
 }
 
 async function makeCall(call: CheckedCall, ports: CallPorts): Promise<Called<unknown>> {

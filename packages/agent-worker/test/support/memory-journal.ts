@@ -44,6 +44,8 @@ export class MemoryJournal implements EffectRecorder {
       CallPaid: "paid",
       ChatApproval: "approval",
       ToolEnded: "tool ended",
+      StartBackground: "start",
+      CancelBackground: "cancel",
     };
     return this.commands.map(
       (command) =>

@@ -1574,6 +1574,14 @@ export interface TaskRow {
   /** The person for whom the task is done. */
   readonly user?: string;
   readonly calledBy?: CallerView;
+  /** If an agent started this task in the background: the step that started it, in the outermost task. */
+  readonly startedBy?: CallerView;
+  /** The background tasks that it and its subagents have started, oldest first. Some may have been removed. */
+  readonly started?: readonly string[];
+  /** For a background task: the task that brings its result to the conversation that started it. */
+  readonly report?: string;
+  /** For a report: the background tasks whose results it brings. Its input is a note, and not a user's message. */
+  readonly reportOf?: readonly string[];
   /** By name. `quality` is its latest rating. */
   readonly scores?: Readonly<Record<string, ScoreView>>;
   /** Its last 8 ratings, oldest first. */
@@ -1637,6 +1645,14 @@ export interface TaskTimelineView {
   /** The person for whom the task is done. */
   readonly user?: string;
   readonly calledBy?: CallerView;
+  /** If an agent started this task in the background: the step that started it, in the outermost task. */
+  readonly startedBy?: CallerView;
+  /** The background tasks that it and its subagents have started, oldest first. Some may have been removed. */
+  readonly started?: readonly string[];
+  /** For a background task: the task that brings its result to the conversation that started it. */
+  readonly report?: string;
+  /** For a report: the background tasks whose results it brings. Its input is a note, and not a user's message. */
+  readonly reportOf?: readonly string[];
   /** By name. `quality` is its latest rating. */
   readonly scores?: Readonly<Record<string, ScoreView>>;
   /** Its last 8 ratings, oldest first. */
@@ -1697,6 +1713,14 @@ export interface TaskView {
   /** The person for whom the task is done. */
   readonly user?: string;
   readonly calledBy?: CallerView;
+  /** If an agent started this task in the background: the step that started it, in the outermost task. */
+  readonly startedBy?: CallerView;
+  /** The background tasks that it and its subagents have started, oldest first. Some may have been removed. */
+  readonly started?: readonly string[];
+  /** For a background task: the task that brings its result to the conversation that started it. */
+  readonly report?: string;
+  /** For a report: the background tasks whose results it brings. Its input is a note, and not a user's message. */
+  readonly reportOf?: readonly string[];
   /** By name. `quality` is its latest rating. */
   readonly scores?: Readonly<Record<string, ScoreView>>;
   /** Its last 8 ratings, oldest first. */

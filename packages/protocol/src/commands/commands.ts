@@ -16,7 +16,13 @@ import type { Shape } from "../wire/schema-parts.ts";
 import { callPaid } from "./call-paid.ts";
 import { chatApproval } from "./chat-agents.ts";
 import { adoptChat, changeChat, noteExport, removeChats } from "./chats.ts";
-import { effectDone, effectIntended, effectResolved } from "./effect-commands.ts";
+import {
+  cancelBackground,
+  effectDone,
+  effectIntended,
+  effectResolved,
+  startBackground,
+} from "./effect-commands.ts";
 import { correctRouting, feedback } from "./feedback.ts";
 import { addFile, beginUpload, dropObjects, pauseRetention } from "./files.ts";
 import { freeKey } from "./free-key.ts";
@@ -73,6 +79,8 @@ export const commandSchema = z.discriminatedUnion("type", [
   chatApproval, // records that a chat agent asks for an approval, or uses one
   freeKey, // lets the retry of a failed call have a new idempotency key
   effectResolved, // answers a question, or decides about a call whose outcome is unknown
+  startBackground, // starts a task that the step does not wait for
+  cancelBackground, // cancels such a task
   sendSignal, // delivers an outside event to the steps that wait for it
   removeSignals, // deletes the stored signals of one name
 

@@ -280,3 +280,37 @@ export const effectResolved = z.object({
  * if nobody has answered in time.
  */
 export interface EffectResolved extends Shape<typeof effectResolved> {}
+
+/** How many keys one start of a background task may have. */
+export const START_KEYS_MAX = 8;
+
+/** `n` tells a command from the others of its fence. It is not the number of an effect. */
+const backgroundCommand = { ...runningStep, n: whole };
+
+export const startBackground = z.object({
+  type: z.literal("StartBackground"),
+  ...backgroundCommand,
+  /**
+   * Digests that identify this start, the most exact one first. If the request has already started a
+   * task under one of them, the result names that task.
+   */
+  keys: list(digest, START_KEYS_MAX, 1),
+  order: callOrder.pick({ input: true, inputBody: true, to: true, requires: true, facts: true }),
+  /** These two mean the same as in `OpenTask`. */
+  startAt: optional(whole),
+  startInMs: optional(whole),
+  /** The task's result is reported to the conversation that has started it. */
+  report: optional(z.literal(true)),
+  assign,
+});
+/** Starts a task that the step does not wait for. From feature level 10, like the next command. */
+export interface StartBackground extends Shape<typeof startBackground> {}
+
+export const cancelBackground = z.object({
+  type: z.literal("CancelBackground"),
+  ...backgroundCommand,
+  /** The task to cancel. */
+  started: id,
+});
+/** Cancels a task that the step's conversation and user have started. */
+export interface CancelBackground extends Shape<typeof cancelBackground> {}

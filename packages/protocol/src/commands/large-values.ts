@@ -62,6 +62,11 @@ export function moveLargeValues(command: Command, store: StoreText): Command {
       if (!isLarge(call.input)) return command;
       return { ...command, call: { ...call, ...storeInput(call.input, store) } };
     }
+    case "StartBackground": {
+      const { order } = command;
+      if (!isLarge(order.input)) return command;
+      return { ...command, order: { ...order, ...storeInput(order.input, store) } };
+    }
     case "EffectResolved":
       if (command.verdict.kind !== "done") return command;
       return { ...command, verdict: moveAnswer(command.verdict, store) };

@@ -364,6 +364,7 @@ export class CallMaker {
     try {
       return await invokeCall(call, isDuplicate ? throwDuplicate : code, {
         journal: this.journal,
+        identity: { n, key },
         watchedKeys: isAuthorsCode || hasRetries ? keys : undefined,
         judgesRequests,
         hasRetries,

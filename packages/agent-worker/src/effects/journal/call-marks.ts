@@ -26,6 +26,8 @@ export interface CallMarks {
   reached?: string;
   failedModels?: EffectDone["failedModels"];
   invalidCalls?: EffectDone["invalidCalls"];
+  /** Identifies the running call for the tasks that its code starts. It is not recorded. */
+  readonly call?: { readonly n: number; readonly key: string };
 }
 
 /** The marks of the call whose code runs in this async context. */

@@ -34,6 +34,8 @@ import { classifyError, neverArrived, OutcomeUnknown } from "./unknown-outcome.t
 
 interface InvocationPorts {
   readonly journal: StepJournal;
+  /** The number of the call's record, and its idempotency key. */
+  readonly identity: NonNullable<CallMarks["call"]>;
   /** The idempotency keys, if the call's requests are to be watched. */
   readonly watchedKeys: readonly string[] | undefined;
   /** The call's requests count as evidence of whether it has happened. */
@@ -88,7 +90,7 @@ async function tryOnce(
   const startedAtMs = nowMs();
   const measureMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
   const watch = watchedKeys && new RequestWatch(...watchedKeys);
-  const metadata = createMarks();
+  const metadata: CallMarks = { ...createMarks(), call: ports.identity };
   const run = watch === undefined ? invoke : () => watch.run(invoke);
 
   try {

@@ -6,6 +6,7 @@
 
 import type {
   AskOptions,
+  BackgroundOptions,
   EffectOptions,
   HandoffOptions,
   ResultOptions,
@@ -37,14 +38,22 @@ const EFFECT: Names<EffectOptions> = {
   readOnly: true,
   timeoutMs: true,
 };
+const START: Names<BackgroundOptions> = {
+  input: true,
+  facts: true,
+  startAt: true,
+  report: true,
+  id: true,
+};
 
-type Method = "effect" | "finish" | "handoff" | "ask" | "waitFor";
+type Method = "start" | "effect" | "finish" | "handoff" | "ask" | "waitFor";
 const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = {
   effect: EFFECT,
   finish: RESULT,
   handoff: HANDOFF,
   ask: ASK,
   waitFor: WAIT_FOR,
+  start: START,
 };
 
 export function findMisspeltOptions(method: Method, options: unknown): readonly string[] {

@@ -13,6 +13,7 @@ import {
   type Json,
   type RuntimeContext,
   type StoredBody,
+  type TaskStatus,
   type TranscriptEvent,
   TriadError,
   type ViewReport,
@@ -32,6 +33,7 @@ import type { ShowOptions } from "../../authoring/show-options.ts";
 import type {
   Answer,
   AnyModel,
+  BackgroundOptions,
   Callee,
   CallOptions,
   FanOutCall,
@@ -55,6 +57,7 @@ import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import { runOfTool } from "../../effects/waits/wait-checks.ts";
 import type { ReadableFiles } from "../../models/shown-files.ts";
 import { callAgent, fanOut } from "../../tools/agent-calls.ts";
+import { type BackgroundPorts, cancelTask, startTask } from "../../tools/background-tasks.ts";
 import type { RateLimitPorts } from "../../tools/call-limits.ts";
 import type { CallPorts } from "../../tools/remote-call.ts";
 import type { StepWorkspace } from "../../workspace/step-workspace.ts";
@@ -577,6 +580,27 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return (await this.trackCall(fanOut(calls, options, this.callPorts("fanOut")))) as never;
   }
 
+  start(callee: Callee, options: BackgroundOptions): Promise<string> {
+    this.checkNames("start", options);
+    return startTask(callee, options, this.backgroundPorts("start"));
+  }
+
+  cancel(task: string): Promise<TaskStatus> {
+    return cancelTask(task, this.backgroundPorts("cancel"));
+  }
+
+  private backgroundPorts(method: string): BackgroundPorts {
+    const { dispatch, defaults, dependencies } = this;
+    return {
+      dispatch,
+      defaults,
+      journal: this.callEffects(method),
+      recorder: dependencies.effects,
+      facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
+      findSchema: (agent) => dependencies.team.get(agent)?.input,
+    };
+  }
+
   private trackCall<T>(call: Promise<T>): Promise<T> {
     const forget = (): void => void this.openCalls.delete(call);
     this.openCalls.set(call, this.effects.delivered.waits);
@@ -592,7 +616,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   warnOfUnawaitedCalls(): void {
     if (![...this.openCalls.values()].includes(this.effectsSoFar?.delivered.waits ?? 0)) return;
     this.log.warn(
-      "the step has ended without awaiting a `turn.call` or `turn.fanOut`, so that subagent is cancelled. For work in the background, submit a task of its own (docs/agents/workflows.md#run-a-job-in-the-background)",
+      "the step has ended without awaiting a `turn.call` or `turn.fanOut`, so that subagent is cancelled. For work in the background, use `turn.start` (docs/agents/background.md)",
     );
   }
 

@@ -315,6 +315,10 @@ export class Planner {
     if (command.type === "StepFailed")
       return { ...command, retryAt: this.computeRetryAt(command, nowMs) };
     if (command.type === "AddSchedule") return addFirstSlot(command, nowMs);
+    if (command.type === "StartBackground" && command.startInMs !== undefined) {
+      const { startInMs, ...rest } = command;
+      return { ...rest, startAt: nowMs + startInMs };
+    }
     if (
       command.type !== "OpenTask" ||
       (command.deadlineMs === undefined && command.startInMs === undefined)

@@ -59,6 +59,10 @@ export function buildDispatch(
   return task && buildTaskDispatch(tx, task, memberIndex, readTranscript, mayResume, sentChat);
 }
 
+/** Whether an agent gets the task's answer, as the result of its call or in a report. */
+const answersAgent = ({ parent, background }: TaskRecord): boolean =>
+  parent !== undefined || (background?.kind === "started" && background.reportTo !== undefined);
+
 /** The same for a task's record that need not be the stored one. */
 export function buildTaskDispatch(
   tx: StateReader,
@@ -117,7 +121,7 @@ export function buildTaskDispatch(
     ...(runtimeContext === undefined ? {} : { runtimeContext }),
     ...buildMemoryFields(tx, task, step),
     ...(input.files === undefined ? {} : { files: input.files }),
-    ...((task.parent !== undefined || input.staffTry?.isCalled) && { called: true as const }),
+    ...((answersAgent(task) || input.staffTry?.isCalled) && { called: true as const }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
     ...buildChatFields(tx, task, input, sentChat),
     ...(task.hasPage && { hasPage: task.hasPage }),
@@ -130,7 +134,7 @@ export function buildTaskDispatch(
 
     // The kind of step.
     ensemble: task.strategy.kind === "ensemble" && !isInGuardrailStep(task),
-    ...buildGuardrailFields(task, input),
+    ...buildGuardrailFields(task, input, agent),
 
     // What earlier runs have recorded: calls with a result, and open ones without.
     ...(effects.length === 0 ? {} : { effects }),

@@ -65,11 +65,14 @@ export function buildBudgetFields(
 export function buildGuardrailFields(
   task: TaskRecord,
   input: InputRecord,
+  agent: string,
 ): Pick<DispatchBody, "check" | "checked" | "checkedFor"> {
   if (isInGuardrailStep(task))
     return {
       check: { openedAt: task.openedAt, facts: input.facts, ...listEarlierMessages(input) },
     };
+  // Input guardrails are for a user's words, and skip a report as they skip a subagent's result.
+  if (task.background !== undefined) return { checked: true, checkedFor: agent };
   const checkedFor = task.check?.passedFor;
   // Only an agent's first step needs to know whose guardrails have passed the message.
   const mayBeAgentsFirstStep = task.rounds === undefined || task.handoffs > 0;

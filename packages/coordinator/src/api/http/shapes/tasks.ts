@@ -386,6 +386,18 @@ export const taskSummarySchema = z.object({
   ...goesOnView.shape,
   ...labels,
   calledBy: optional(callerView),
+  startedBy: optional(callerView).describe(
+    "If an agent started this task in the background: the step that started it, in the outermost task.",
+  ),
+  started: optional(z.array(z.string())).describe(
+    "The background tasks that it and its subagents have started, oldest first. Some may have been removed.",
+  ),
+  report: optional(z.string()).describe(
+    "For a background task: the task that brings its result to the conversation that started it.",
+  ),
+  reportOf: optional(z.array(z.string())).describe(
+    "For a report: the background tasks whose results it brings. Its input is a note, and not a user's message.",
+  ),
   scores: optional(z.record(z.string(), scoreView)).describe(
     "By name. `quality` is its latest rating.",
   ),

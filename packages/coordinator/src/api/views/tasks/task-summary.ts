@@ -34,6 +34,10 @@ interface TaskSummary extends GoesOnView, Labels, OutcomeView {
   readonly rounds?: number;
   readonly usage?: Usage;
   readonly calledBy?: CallerView;
+  readonly startedBy?: CallerView;
+  readonly started?: readonly string[];
+  readonly report?: string;
+  readonly reportOf?: readonly string[];
 }
 
 export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
@@ -54,8 +58,17 @@ export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
     ...goesOnView(state, task),
     ...labelsOf(task),
     ...(calledBy === undefined ? {} : { calledBy }),
+    ...showBackground(task),
     ...outcomeView(state, task.id),
   };
+}
+
+function showBackground({ background, started }: TaskRecord): Partial<TaskSummary> {
+  const startedField = started && { started: started.map(({ task }) => task) };
+  if (background === undefined) return { ...startedField };
+  if (background.kind === "report") return { ...startedField, reportOf: background.of };
+  const { owner: task, step, conversation, report } = background;
+  return { ...startedField, startedBy: { task, step, conversation }, ...(report && { report }) };
 }
 
 /**

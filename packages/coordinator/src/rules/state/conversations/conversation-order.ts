@@ -79,3 +79,7 @@ export function isAsking(task: TaskRecord): boolean {
 export function isFree(tx: StateReader, { busy: runningTaskId }: ConversationRecord): boolean {
   return runningTaskId === null || waitsForOutsideEvent(tx, tx.task(runningTaskId));
 }
+
+/** Whether the task reports results of background tasks, and has not begun. */
+export const isQueuedReport = ({ background, phase, step }: TaskRecord): boolean =>
+  background?.kind === "report" && phase === "queued" && step === null;

@@ -6,7 +6,7 @@
  * that step saw, before and after its own message. A task with a `parent` is a subagent's.
  */
 
-import { type FactsDelta, labelsOf } from "@triad/protocol";
+import { CLUSTER_VOICE, type FactsDelta, labelsOf } from "@triad/protocol";
 import { hasRoute } from "../features/chats/chat-store.ts";
 import { readLinkedFiles } from "../features/chats/linked-files.ts";
 import { applyShape } from "../features/chats/shaped-history.ts";
@@ -83,8 +83,11 @@ export function appendMessage(
   facts: FactsDelta,
   copiedEvents: SeenEvents | undefined,
 ): ConversationRecord {
-  // A subagent's input was written by its caller, so it is not attributed to the user.
-  const author = task.parent === undefined && !input.staffTry?.isCalled ? labelsOf(task) : {};
+  // An agent has written the input of a subagent or a background task, and Triad that of a report.
+  const author =
+    (task.parent ?? task.background) === undefined && !input.staffTry?.isCalled
+      ? labelsOf(task)
+      : {};
   const files = input.files ?? copiedEvents?.opened.files;
   const body = getAgentInputBody(input);
   const message = {
@@ -99,7 +102,7 @@ export function appendMessage(
     type: "opened",
     task: task.id,
     step: 0,
-    by: "user",
+    by: task.background?.kind === "report" ? CLUSTER_VOICE : "user",
     ...message,
   });
   if (copiedEvents === undefined) return conversation;

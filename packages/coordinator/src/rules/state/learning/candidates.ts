@@ -17,8 +17,8 @@ export type Asker = "user" | "agent";
  * an ensemble's answers. An operator's trial run of a step can reach the same agents as an agent
  * can.
  */
-export function getAsker({ parent, step, isStaffTry }: TaskRecord): Asker {
-  if (step?.askedBy !== undefined || isStaffTry) return "agent";
+export function getAsker({ parent, background, step, isStaffTry }: TaskRecord): Asker {
+  if ((step?.askedBy ?? background) !== undefined || isStaffTry) return "agent";
   return parent !== undefined || (step !== null && step.n > 1 && step.joins !== true)
     ? "agent"
     : "user";

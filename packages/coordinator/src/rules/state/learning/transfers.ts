@@ -23,7 +23,8 @@ const STEPS_READ_MAX = 64;
  */
 export function countTransfers(tx: StateReader, task: TaskRecord): number | undefined {
   if (tx.agent(ROUTING_AGENT) === undefined) return undefined;
-  if (task.to !== undefined || task.parent !== undefined || !isForAnybody(task)) return undefined;
+  if ((task.to ?? task.parent ?? task.background) !== undefined || !isForAnybody(task))
+    return undefined;
   if (task.inheritedJob !== undefined) return undefined;
   const version = chooseVersion(tx, task);
   if (readAgentManifest(tx, version, ROUTING_AGENT)?.routing?.transfers !== true) return undefined;

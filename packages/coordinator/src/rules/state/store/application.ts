@@ -142,6 +142,13 @@ export class Application {
   readonly ended: { readonly task: string; readonly sees: number }[] = [];
   /** The tasks that were written, and may have become suspended or woken up. See idle-tasks.ts. */
   readonly mayRest: string[] = [];
+  /**
+   * Background tasks that have ended, each with the `runtimeContext` that it had. After the command,
+   * their results are reported.
+   */
+  readonly endedStarts: { readonly task: string; readonly context: string | undefined }[] = [];
+  /** Background tasks were marked as cancelled. After the command, the first batch of them ends. */
+  hasMarkedFollowers = false;
   /** How many records this command has spent on cancelling subagent tasks (cancel-calls.ts). */
   cancelledRecords = 0;
   /** The fences that this command has issued. Each command has a range of FENCE_STRIDE. */

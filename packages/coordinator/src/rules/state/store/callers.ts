@@ -10,3 +10,21 @@ export function listCallChain(tx: StateReader, task: TaskRecord): readonly TaskR
   const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
   return caller === undefined ? [task] : [task, ...listCallChain(tx, caller)];
 }
+
+/**
+ * Like `listCallChain`, but also leads from a background task to the task that has started it, and
+ * from a report to the reported task. The last one is the task of the original request.
+ */
+export function listOrigins(tx: StateReader, task: TaskRecord): readonly TaskRecord[] {
+  const origins: TaskRecord[] = [];
+  for (let one: TaskRecord | undefined = task; one !== undefined; one = findOrigin(tx, one))
+    origins.push(one);
+  return origins;
+}
+
+function findOrigin(tx: StateReader, { parent, background }: TaskRecord): TaskRecord | undefined {
+  if (background === undefined) return parent && tx.task(parent.task);
+  if (background.kind === "report") return tx.task(background.of[0] ?? "");
+  // Retention keeps the owner for its started tasks, but not its subagents.
+  return tx.task(background.caller) ?? tx.task(background.owner);
+}

@@ -25,7 +25,9 @@ export function removeCancelMark(tx: Transaction, task: string): boolean {
 
 /** Whether the task or one of its callers is marked. An undo that has begun goes on. */
 export function isBeingCancelled(tx: StateReader, task: TaskRecord | undefined): boolean {
-  if (task?.parent === undefined || tx.meta().hasCancelMarks !== true) return false;
+  if (task === undefined || (task.parent ?? task.background) === undefined) return false;
+  if (tx.meta().hasCancelMarks !== true) return false;
   if (task.phase === "ended" || task.undoing !== undefined) return false;
-  return hasCancelMark(tx, task.id) || isBeingCancelled(tx, tx.task(task.parent.task));
+  const caller = task.parent && tx.task(task.parent.task);
+  return hasCancelMark(tx, task.id) || isBeingCancelled(tx, caller);
 }

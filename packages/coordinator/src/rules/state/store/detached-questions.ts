@@ -11,7 +11,7 @@ import type { DetachedQuestion, DetachedRecord } from "../records/effect-records
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "./application.ts";
-import { addEndedTask } from "./ended-tasks.ts";
+import { resumeRetention } from "./ended-tasks.ts";
 import { type JournalAddress, listStepQuestions } from "./journal.ts";
 import type { StateReader } from "./state-reader.ts";
 
@@ -105,14 +105,4 @@ function putDetached(app: Application, { id, parent }: TaskRecord, record: Detac
     questions,
     subagents: exists ? [...subagents, id] : subagents.filter((other) => other !== id),
   });
-}
-
-/** If the task became due while it was kept, retention has taken it off its list. */
-function resumeRetention(app: Application, id: string): void {
-  const { endedAt = null, scores } = app.tx.task(id) ?? {};
-  // A scoring task is removed with the task that it has scored.
-  if (!isRealEnd(endedAt) || scores !== undefined) return;
-  addEndedTask(app, id, endedAt);
-  const meta = app.tx.meta();
-  app.tx.put(keys.meta, { ...meta, oldestTask: Math.min(meta.oldestTask ?? endedAt, endedAt) });
 }

@@ -123,6 +123,7 @@ export function enterChat(
   app: Application,
   before: ConversationRecord,
   { task, sender, user, isTemporary }: OpenTask,
+  { background }: Pick<TaskRecord, "background">,
 ): ConversationRecord {
   const { place } = sender ?? {};
   const chat =
@@ -145,7 +146,9 @@ export function enterChat(
     });
   }
   if (before.chat !== undefined) {
-    putChat(app, { ...chat, head: task }); // See C1 above.
+    // See C1 above. Only a report does not bring back a branch that the user has left.
+    const isShown = background === undefined || app.tx.task(chat.head)?.conversation === before.id;
+    if (isShown) putChat(app, { ...chat, head: task });
     return before;
   }
   const branch = {
@@ -187,16 +190,27 @@ function createBranch(
   };
 }
 
-/** A task of a chat is open now (1), or has ended (−1). */
+/** A task of a chat, or a background task that follows from one, is open now (1) or has ended (−1). */
 export function countInChat(app: Application, task: TaskRecord, change: 1 | -1): void {
-  const chat = task.chat === undefined ? undefined : readChat(app.tx, task.chat);
-  if (chat?.branches.some(({ conversation }) => conversation === task.conversation) !== true)
-    return;
+  const chat = findCountingChat(app.tx, task);
+  if (chat === undefined) return;
   const isAbandoned = change === -1 && task.error?.code === "TRIAD_CHAT_EXPIRED";
   const times = isAbandoned
     ? { dueAt: app.at }
     : { updatedAt: app.at, dueAt: computeChatExpiry(app, chat) };
   putChat(app, { ...chat, open: chat.open + change, ...times });
+}
+
+/** Undefined once that chat is being removed, even if a new chat has its id. */
+function findCountingChat(tx: StateReader, task: TaskRecord): ChatRecord | undefined {
+  const key = task.chat ?? task.background?.chat;
+  const chat = key === undefined ? undefined : readChat(tx, key);
+  if (chat === undefined) return undefined;
+  const isOwn =
+    task.chat === undefined
+      ? chat.createdAt <= task.openedAt
+      : chat.branches.some(({ conversation }) => conversation === task.conversation);
+  return isOwn ? chat : undefined;
 }
 
 /** Turns an existing conversation into a stored chat with one branch. */

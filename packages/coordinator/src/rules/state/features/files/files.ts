@@ -31,7 +31,7 @@ import type { FileRecord } from "../../records/file-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
-import { listCallChain } from "../../store/callers.ts";
+import { listOrigins } from "../../store/callers.ts";
 import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { getRequestDefaults } from "../../store/task-defaults.ts";
@@ -43,14 +43,15 @@ export const readFileRecord = (tx: StateReader, id: string): FileRecord | undefi
   tx.get(keys.file(id));
 
 /**
- * Returns the file if the task's conversation holds it, or the conversation of one of its callers.
+ * Returns the file if the task's conversation holds it, or the conversation of a task that has
+ * called or started it.
  */
 export function findTaskFile(
   tx: StateReader,
   task: TaskRecord,
   id: string,
 ): FileRecord | undefined {
-  return listCallChain(tx, task).some(({ conversation }) => hasFile(tx, conversation, id))
+  return listOrigins(tx, task).some(({ conversation }) => hasFile(tx, conversation, id))
     ? readFileRecord(tx, id)
     : undefined;
 }
@@ -193,7 +194,7 @@ export function addFile(
   tx.put(keys.file(file.id), { ...record, until, ...(isShared && { isShared }) });
   if (user !== undefined) noteUploader(app, user, file, until);
   // A subagent makes its files for its callers too.
-  for (const task of creatingTask === undefined ? [] : listCallChain(tx, creatingTask)) {
+  for (const task of creatingTask === undefined ? [] : listOrigins(tx, creatingTask)) {
     holdFiles(app, task, [file]);
     if (made?.attach === true && made.atCommit !== true && task.phase !== "ended")
       app.putTask({ ...task, outputFiles: [...listOtherFiles(task, file), file] });
@@ -215,7 +216,7 @@ function checkCreatingTask(
     return refuseCommand("TRIAD_CANCELLED", "the task has ended");
   if (
     !attach ||
-    listCallChain(tx, task).every((one) => listOtherFiles(one, file).length < limits.FILES_MAX)
+    listOrigins(tx, task).every((one) => listOtherFiles(one, file).length < limits.FILES_MAX)
   )
     return undefined;
   return refuseCommand(TOO_MANY_FILES.code, TOO_MANY_FILES.message);

@@ -223,7 +223,7 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
     task.status !== "completed" ||
     task.isStaffTry ||
     task.isTemporary ||
-    task.parent !== undefined ||
+    (task.parent ?? task.background) !== undefined ||
     task.refusal === "input"
   )
     return;

@@ -59,7 +59,8 @@ const isSameSubject = (a: ScoreSubject, b: ScoreSubject): boolean =>
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
   if (app.isDryRun) return;
   // The tasks of subagents, those that compute scores, and an operator's trial runs don't count.
-  const isUserRequest = task.parent === undefined && task.scores === undefined && !task.isStaffTry;
+  const isUserRequest =
+    (task.parent ?? task.scores ?? task.background) === undefined && !task.isStaffTry;
   const counted = isUserRequest ? listScoreValues(app, task, outcome) : [];
   for (const [subject, oldScore] of outcome.counted)
     if (!counted.some(([other]) => isSameSubject(subject, other)))

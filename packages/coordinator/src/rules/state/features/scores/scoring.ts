@@ -39,7 +39,7 @@ const truncateReason = (text: string): string =>
 export function handleTaskEnded(app: Application, id: string, lastEventSeq: number): void {
   const { tx } = app;
   const task = tx.task(id);
-  if (task?.phase !== "ended" || task.parent !== undefined) return;
+  if (task?.phase !== "ended" || (task.parent ?? task.background) !== undefined) return;
   // A temporary chat is neither scored nor titled, so that no other model reads it.
   if (task.isTemporary) return;
   if (task.scores !== undefined) {

@@ -6,7 +6,7 @@
  * All this applies per member: a step has one, or one for each agent of an ensemble.
  */
 
-import type { CommandResult, EffectDone, EffectIntended } from "@triad/protocol";
+import type { CommandResult } from "@triad/protocol";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import { type Application, refuseCommand } from "../../store/application.ts";
 import { isBeingCancelled } from "../../store/cancel-marks.ts";
@@ -56,7 +56,7 @@ export function findOwnedStep(app: Application, report: StepReport): OwnedStep |
  */
 export function findJournalWriter(
   app: Application,
-  command: EffectIntended | EffectDone,
+  command: StepReport,
 ): OwnedStep | CommandResult {
   const stepOrReply = findOwnedStep(app, command);
   if (isOwned(stepOrReply) || stepOrReply.outcome !== "duplicate") return stepOrReply;

@@ -18,13 +18,17 @@ export function createFirstStep(
   if (inheritedJob !== undefined && listJobAgents(tx, task, inheritedJob.requires).length > 0)
     return { ...createStep(n, null, to, members), ...inheritedJob };
 
-  // 2. The request names an agent, skills or an ensemble.
+  // 2. A report must not take the conversation from the agent that keeps it.
+  const keeper = task.background?.kind === "report" && findFixedAgent(tx, conversation, task);
+  if (keeper && keeper.rule === "keeps") return createStep(n, null, keeper.agent, members);
+
+  // 3. The request names an agent, skills or an ensemble.
   if (to !== null || !isForAnybody(task)) {
     const askedBy = to === null ? findCallerOfSkill(tx, task) : undefined;
     return { ...createStep(n, task.requires, to, members), ...(askedBy && { askedBy }) };
   }
 
-  // 3. The last agent keeps the conversation, or the entry agent gets it. Otherwise the router
+  // 4. The last agent keeps the conversation, or the entry agent gets it. Otherwise the router
   //    chooses by the message's text.
   const fixed = findFixedAgent(tx, conversation, task);
   return fixed?.requires === undefined

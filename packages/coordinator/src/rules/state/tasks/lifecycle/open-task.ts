@@ -12,6 +12,7 @@ import { type CommandResult, labelsOf, type OpenTask } from "@triad/protocol";
 import { noteWriter } from "../../accounts/owners.ts";
 import { checkSpaceLimits } from "../../accounts/spaces.ts";
 import { countForUser } from "../../accounts/user-limit.ts";
+import { isQueuedReport } from "../../conversations/conversation-order.ts";
 import { checkFromStep } from "../../conversations/copied-events.ts";
 import { putInput } from "../../conversations/input-store.ts";
 import { inheritFactsOfOriginal } from "../../conversations/shared-facts.ts";
@@ -35,6 +36,12 @@ import type { CallContext } from "../subagents/call-context.ts";
 import { checkAdmission, countRequestBytes, countStoredBytes, findDuplicate } from "./admission.ts";
 import { countTask } from "./task-counts.ts";
 import { endTask, getConversation, startOrEnqueue } from "./task-lifecycle.ts";
+
+/**
+ * `parent` for a subagent's task, `scores` for a task that scores another, `background` for a
+ * background task or its report, and empty for a user's request.
+ */
+type Origin = Pick<TaskRecord, "parent" | "scores" | "background">;
 
 /**
  * @param parent the effect that calls this task
@@ -63,21 +70,16 @@ export function openTask(
   );
 }
 
-/**
- * Opens a task without admission control.
- * @param origin `parent` for a subagent's task, `scores` for a task that scores another, and empty
- * for a user's request
- */
+/** Opens a task without admission control. */
 export function addTask(
   app: Application,
   command: OpenTask,
-  origin: Pick<TaskRecord, "parent" | "scores">,
+  origin: Origin,
   inherit: CallContext["inherit"] = (empty) => empty,
 ): CommandResult {
   const { tx } = app;
   const needsGuardrails =
-    origin.parent === undefined &&
-    origin.scores === undefined &&
+    (origin.parent ?? origin.scores ?? origin.background) === undefined &&
     !command.staffTry?.isCalled &&
     // A chat agent's request skips the guardrails, which belong to other agents (checkChatAgent).
     command.chatRequest === undefined &&
@@ -92,17 +94,20 @@ export function addTask(
       place: Number.POSITIVE_INFINITY,
     });
   cancelEditedTasks(app, command.sender?.otherVersions?.replaced ?? []);
-  if (origin.scores === undefined) endRouterQuestions(app, command);
+  if ((origin.scores ?? origin.background) === undefined) endRouterQuestions(app, command);
   denyApprovals(app, command.chatRequest?.denied ?? []);
 
   // 2. Find or create its conversation.
   const baseConversation =
     tx.conversation(command.conversation) ?? inherit(createConversation(command.conversation));
-  const before = enterChat(app, baseConversation, command);
+  const before = enterChat(app, baseConversation, command, origin);
 
   // 3. Store the task, and the records by which it is found.
   const task = createTaskRecord(app, command, origin, before, needsGuardrails);
-  const storedBytes = countStoredBytes(command, task.parent === undefined ? "user" : "agent");
+  const storedBytes = countStoredBytes(
+    command,
+    (task.parent ?? task.background) === undefined ? "user" : "agent",
+  );
   putInput(app, task, createInputRecord(app, command, needsGuardrails, storedBytes));
   tx.put(keys.open(task.id), { openedAt: app.at });
   if (command.key !== undefined) {
@@ -143,7 +148,8 @@ export function addTask(
 
 /**
  * The user now wants the newest task, so all earlier ones are cancelled. The queued ones come
- * first, so that none of them starts.
+ * first, so that none of them starts. A report that has not begun stays, because the conversation
+ * does not have its result yet.
  */
 export function interruptEarlierTasks(
   app: Application,
@@ -159,6 +165,7 @@ export function interruptEarlierTasks(
     if (
       before !== undefined &&
       before.place < place &&
+      !isQueuedReport(before) &&
       before.phase !== "ended" &&
       before.undoing === undefined
     )
@@ -219,7 +226,7 @@ export function createConversation(id: string): ConversationRecord {
 function createTaskRecord(
   app: Application,
   command: OpenTask,
-  origin: Pick<TaskRecord, "parent" | "scores">,
+  origin: Origin,
   conversation: ConversationRecord,
   needsGuardrails: boolean,
 ): TaskRecord {

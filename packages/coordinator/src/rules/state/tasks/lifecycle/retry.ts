@@ -13,6 +13,7 @@ import {
 import { checkOverload } from "../../accounts/shares.ts";
 import { checkSpaceLimits } from "../../accounts/spaces.ts";
 import { announceToOtherBranches } from "../../conversations/watched-tasks.ts";
+import { findEndingFollower } from "../../features/background/followers.ts";
 import { removeScores } from "../../features/scores/scoring.ts";
 import { keys } from "../../records/keys.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
@@ -57,6 +58,11 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   if (!isAwaited(tx, task)) {
     const message = `task ${task.id} can't be retried: its caller has gone on without it or has ended for good, so its work could be done twice`;
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
+  }
+  const follower = findEndingFollower(tx, task);
+  if (follower !== undefined) {
+    const message = `task ${task.id} can't be retried yet: its background task ${follower.id} is still being cancelled and undone`;
+    return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message, { task: follower.id });
   }
   const overload = checkOverload(tx, task.id, 0) ?? checkSpaceLimits(tx, task.id, app.at);
   if (overload !== undefined) return overload;

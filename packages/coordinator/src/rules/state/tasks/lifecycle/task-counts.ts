@@ -40,3 +40,10 @@ export function countTask(app: Application, task: TaskRecord, change: 1 | -1): v
 
 const isEnd = (status: TaskStatus): status is EndStatus =>
   (END_STATUSES as readonly string[]).includes(status);
+
+/** Call this when the input of an open task grows. The task's end subtracts its whole size. */
+export function countInputBytes({ tx }: Application, { id }: TaskRecord, bytes: number): void {
+  const meta = tx.meta();
+  tx.put(keys.meta, { ...meta, openBytes: meta.openBytes + bytes });
+  addToShare(tx, spaceOf(id), { bytes });
+}

@@ -31,6 +31,7 @@ import { readSeenEvents } from "../../conversations/copied-events.ts";
 import { appendHistory, appendMessage } from "../../conversations/opening-events.ts";
 import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
+import { cancelFollowers } from "../../features/background/followers.ts";
 import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
 import { selectRequestFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { rememberExchange } from "../../features/memory/user-memory.ts";
@@ -40,7 +41,7 @@ import type { ConversationRecord, OpenStep, TaskRecord } from "../../records/rec
 import { scheduleRemoval } from "../../retention/retention.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { isHeldByGuardrail, isInGuardrailStep, isUnchecked } from "../../store/guardrail-state.ts";
-import { removeContext } from "../../store/runtime-context.ts";
+import { readRuntimeContext, removeContext } from "../../store/runtime-context.ts";
 import { removePartials } from "../../store/step-outputs.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../../store/usage.ts";
 import { abortOtherMembers, assignPicks, NO_MEMBER } from "../execution/assignment.ts";
@@ -208,7 +209,7 @@ export function endTask(
   // 1. Tell the conversation of the open step's calls. If there is work to undo, `continueUndo`
   //    ends the task afterwards.
   const step = ending.failedStep ?? before.step;
-  const conversation =
+  const withCalls =
     ending.isUndone === true || isHeldByGuardrail(before)
       ? conversationBefore
       : reportOpenStep(
@@ -218,6 +219,8 @@ export function endTask(
           status === "completed" ? "committed" : "stopped",
         );
   const undoes = status !== "completed" && ending.keepsWork !== true;
+  const conversation =
+    undoes && ending.isUndone !== true ? cancelFollowers(app, before, withCalls) : withCalls;
   if (step !== null && ending.isUndone !== true)
     detachStepQuestions(app, before, step, undoes ? "undone" : "stopped");
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
@@ -244,6 +247,8 @@ export function endTask(
   countTask(app, ended, -1);
   if (status !== "completed") addUnansweredTask(app, task.id, ended.failedStep?.members ?? []);
   tx.remove(keys.open(task.id));
+  if (task.background?.kind === "started")
+    app.endedStarts.push({ task: task.id, context: readRuntimeContext(tx, task) });
   removeContext(app, task.id);
   rememberExchange(app, ended, conversation.lastAgent ?? "");
   if (task.scores === undefined) {
@@ -339,8 +344,13 @@ function leaveConversation(
   // So the next step to start reports any remaining changes.
   const withCallReport =
     task.status === "completed" ? before : reportEarlyEnd(app, before, task, ending);
+  // The router compares the user's next message with their last one, and not with a report.
+  const lastTurn =
+    task.background?.kind === "report"
+      ? before.lastTurn
+      : (app.tx.input(task.id)?.embedding ?? null);
   const conversation = app.append(
-    { ...withCallReport, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
+    { ...withCallReport, queue, lastTurn },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },
   );
   app.ended.push({ task: task.id, sees: conversation.events });

@@ -45,13 +45,12 @@ export function collectCallContext(
   const { tx } = app;
   const view = getPinnedView(tx, caller, address.member);
   const earlierCalls = findEarlierCalls(tx, caller, address, view, order);
-  const factsOfEarlierCalls = recallFacts(tx, earlierCalls);
   // With older `defaults`, the subagent gets truncated copies. Otherwise it shares the caller's
   // records.
   if (!getTaskDefaults(tx, caller).sharesCallerContext) {
     const { facts, notes } = fitFacts(
       order.facts,
-      readCallerFacts(tx, caller, view, factsOfEarlierCalls),
+      readCallerFacts(tx, caller, view, recallFacts(tx, earlierCalls)),
       limits.CALL_FACT_BYTES_MAX,
     );
     const remainingBytes =
@@ -62,7 +61,20 @@ export function collectCallContext(
       inherit: (empty) => recallEvents(app, empty, earlierCalls),
     };
   }
+  return shareCallerContext(app, caller, address, view, order, earlierCalls);
+}
 
+/** @param earlierCalls the tasks that the subagent remembers */
+export function shareCallerContext(
+  app: Application,
+  caller: TaskRecord,
+  address: JournalAddress,
+  view: PinnedView,
+  order: Pick<CallOrder, "task" | "facts" | "withoutMessages">,
+  earlierCalls: readonly TaskRecord[],
+): CallContext {
+  const { tx } = app;
+  const factsOfEarlierCalls = recallFacts(tx, earlierCalls);
   const { factBytes, factChanges = 0 } = view.conversation;
   const sharesFacts = factBytes > COPIED_FACT_BYTES_MAX;
   const copiedFacts = sharesFacts

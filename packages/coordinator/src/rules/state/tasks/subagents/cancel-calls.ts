@@ -3,7 +3,8 @@
  * and finished with the first answer, or its own task was cancelled.
  *
  * There may be thousands, so a command ends only one batch. It marks the others (cancel-marks.ts),
- * and each tick (an empty command of the leader) ends the next batch.
+ * and each tick (an empty command of the leader) ends the next batch. Background tasks that are
+ * cancelled with their owner get the same marks.
  */
 
 import { chargeCallers } from "../../accounts/paid-calls.ts";
@@ -19,6 +20,10 @@ import { countMembers } from "../execution/members.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 
 const ERROR = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
+const OWNER_ERROR = {
+  code: "TRIAD_CANCELLED",
+  message: "the task that started it did not complete",
+};
 /** How many records one command may spend on ending subagent tasks. */
 const BATCH_RECORDS = 600;
 
@@ -47,7 +52,8 @@ function cancelCall(app: Application, id: string): void {
   const { task = "", step = 0 } = called.parent ?? {};
   const caller = app.tx.task(task);
   const keepsWork = caller !== undefined && keepsCalledWork(caller, step);
-  const ending = { error: ERROR, picks: [], ...(keepsWork && { keepsWork }) };
+  const error = called.background === undefined ? ERROR : OWNER_ERROR;
+  const ending = { error, picks: [], ...(keepsWork && { keepsWork }) };
   endTask(app, called, conversation, "cancelled", ending);
 }
 

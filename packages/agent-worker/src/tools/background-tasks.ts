@@ -1,0 +1,181 @@
+/**
+ * Implements `turn.start` and `turn.cancel`. Each is a write with a record of its own. Inside a
+ * recorded tool or an effect, nothing else can be recorded, so the command is simply sent again
+ * whenever that code runs again. The cluster recognizes a repeated start by its keys.
+ */
+
+import {
+  type CommandResult,
+  type Defaults,
+  type Dispatch,
+  errorFromBody,
+  type FactsDelta,
+  isId,
+  type Json,
+  parseStart,
+  START_FORMS,
+  type TaskStatus,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
+import type { CancelBackground, StartBackground } from "@triad/protocol/internal";
+import { parseInput } from "../authoring/input/parse-input.ts";
+import type { AnswerSchema, BackgroundOptions, Callee } from "../authoring/turn.ts";
+import { createEffectKey, type EffectCall, never } from "../effects/effect-call.ts";
+import { type CallMarks, callMarks } from "../effects/journal/call-marks.ts";
+import type { EffectJournal } from "../effects/journal/effect-journal.ts";
+import { hashJson } from "../effects/replay/input-digest.ts";
+import { COMMAND_BYTES } from "../effects/step-command.ts";
+import type { EffectRecorder } from "../ports.ts";
+import { readCallInput } from "./agent-calls.ts";
+import { invalid, parseDuration } from "./arguments.ts";
+import { asJson } from "./json-value.ts";
+
+const START_EFFECT = "turn.start";
+const CANCEL_EFFECT = "turn.cancel";
+/** Coordinators of an earlier level can't decode the commands. */
+const LEVEL = 10;
+/** Enough to tell the starts of one request apart. Their owner's record stores the keys. */
+const KEY_LENGTH = 16;
+
+export interface BackgroundPorts {
+  readonly dispatch: Dispatch;
+  readonly defaults: Defaults;
+  readonly journal: EffectJournal;
+  readonly recorder: EffectRecorder;
+  /** The facts that this step has changed, and that the cluster does not have yet. */
+  facts(): FactsDelta;
+  /** The schema of an agent's typed input, if it has one. */
+  findSchema(agent: string): AnswerSchema<unknown> | undefined;
+}
+
+/** For each run of a call's code: how often it has started a task of each name. */
+const startCounts = new WeakMap<CallMarks, Map<string, number>>();
+let commandCounter = 0;
+
+export async function startTask(
+  callee: Callee,
+  options: BackgroundOptions,
+  ports: BackgroundPorts,
+): Promise<string> {
+  if (typeof callee === "string" && /^https?:/i.test(callee))
+    throw invalid(
+      START_EFFECT,
+      "it takes an agent of the team; let that one call the remote agent",
+    );
+  const input = readCallInput(callee, options ?? {}, START_EFFECT, ports.defaults);
+  const { facts, startAt, report, id } = options;
+  const time = parseStartTime(startAt);
+  const target = typeof callee === "string" ? { to: callee } : { requires: callee.requires };
+  const content = asJson({ ...target, input, facts, startAt });
+  // As for a sleep, code such as "now plus ten minutes" gives another date in each run.
+  const stableContent = startAt instanceof Date ? asJson({ ...target, input, facts }) : content;
+
+  const send = async (keys: readonly string[]): Promise<string> => {
+    if (typeof callee === "string") await checkInput(callee, input, ports);
+    const order = { ...target, input, facts: asJson({ ...ports.facts(), ...facts }) as FactsDelta };
+    const fields = { keys, order, ...time, ...(report === true && { report }), assign: [] };
+    const { task } = await propose({ type: "StartBackground", ...fields }, START_EFFECT, ports);
+    return task as string;
+  };
+  const running = callMarks.getStore();
+  if (running?.call !== undefined) {
+    const names =
+      id === undefined
+        ? [`exact ${hashJson(content)}`, `stable ${ports.journal.hashStable(stableContent)}`]
+        : [`id ${id}`];
+    return send(createKeys(running, countStarts(running, names), ports.dispatch));
+  }
+  const call = { input: content, stableInput: stableContent, ...(id !== undefined && { id }) };
+  const sendOwn = (): Promise<string> =>
+    send(createKeys(callMarks.getStore() as CallMarks, [START_EFFECT], ports.dispatch));
+  return (await recordWrite({ name: START_EFFECT, ...call }, sendOwn, ports)) as string;
+}
+
+export async function cancelTask(task: string, ports: BackgroundPorts): Promise<TaskStatus> {
+  if (typeof task !== "string" || !isId(task))
+    throw new TriadError("TRIAD_TASK_NOT_FOUND", `${CANCEL_EFFECT}: this is not the id of a task`);
+  const send = async (): Promise<unknown> =>
+    (await propose({ type: "CancelBackground", started: task }, CANCEL_EFFECT, ports)).status;
+  const isInCall = callMarks.getStore()?.call !== undefined;
+  const call = { name: CANCEL_EFFECT, input: { task } };
+  return (await (isInCall ? send() : recordWrite(call, send, ports))) as TaskStatus;
+}
+
+function recordWrite(
+  call: Pick<EffectCall, "name" | "input" | "stableInput" | "id">,
+  send: () => Promise<unknown>,
+  { journal }: BackgroundPorts,
+): Promise<unknown> {
+  return journal.run({ ...call, kind: "effect", onDoubt: "sameKey" }, send);
+}
+
+/** The agent parses its input again. But nobody waits for it, so its error could go unnoticed. */
+async function checkInput(agent: string, input: string, ports: BackgroundPorts): Promise<void> {
+  const schema = ports.findSchema(agent);
+  const parsed = schema && (await parseInput(input, schema));
+  if (parsed === undefined || "value" in parsed) return;
+  const message = `${START_EFFECT}: the input does not fit the schema of agent "${agent}": ${parsed.problem}`;
+  throw new TriadError("TRIAD_INPUT_INVALID", message);
+}
+
+function parseStartTime(
+  startAt: BackgroundOptions["startAt"],
+): Pick<StartBackground, "startAt" | "startInMs"> {
+  if (startAt === undefined) return {};
+  if (typeof startAt === "number")
+    return { startInMs: parseDuration(START_EFFECT, "`startAt`", startAt) };
+  const time = startAt instanceof Date ? { at: startAt.getTime() } : parseStart(String(startAt));
+  if (time === undefined || ("at" in time && Number.isNaN(time.at)))
+    throw invalid(START_EFFECT, `\`startAt\` must be milliseconds, a date, or ${START_FORMS}`);
+  return "at" in time ? { startAt: Math.max(0, time.at) } : { startInMs: time.inMs };
+}
+
+/** Equal starts of one run are told apart by their order. Other starts may come in any order. */
+function countStarts(running: CallMarks, names: readonly string[]): readonly Json[] {
+  const counts = startCounts.get(running) ?? new Map<string, number>();
+  startCounts.set(running, counts);
+  return names.map((name) => {
+    const count = (counts.get(name) ?? 0) + 1;
+    counts.set(name, count);
+    return [name, count];
+  });
+}
+
+/**
+ * A call that runs again keeps its idempotency key or its record, but not always both. A model's
+ * repeat has a new record, and a retry after a rejected request has a new key. So both name the start.
+ */
+function createKeys(
+  { call }: CallMarks,
+  names: readonly Json[],
+  dispatch: Dispatch,
+): readonly string[] {
+  const callKeys = call ? new Set([call.key, createEffectKey(dispatch, call.n, 0)]) : [];
+  return names.flatMap((name) =>
+    [...callKeys].map((key) => hashJson([key, name]).slice(0, KEY_LENGTH)),
+  );
+}
+
+type StepFields = "task" | "step" | "member" | "fence" | "n";
+
+async function propose(
+  fields: Omit<StartBackground, StepFields> | Omit<CancelBackground, StepFields>,
+  method: string,
+  { dispatch, recorder }: BackgroundPorts,
+): Promise<CommandResult> {
+  const { task, step, member, fence, level = 0 } = dispatch;
+  if (level < LEVEL) {
+    const message = `${method}: an agent can have background tasks once every coordinator of the cluster runs this version (see \`triad level\`).`;
+    throw new TriadError("TRIAD_NOT_AVAILABLE", message);
+  }
+  const result = await recorder.record(
+    { ...fields, task, step, member, fence, n: ++commandCounter },
+    COMMAND_BYTES + utf8Length(JSON.stringify(fields)),
+  );
+  if (result.outcome === "ok") return result;
+  // The step has ended or belongs to another worker, so none of its code may go on.
+  if (result.outcome !== "refused") return never();
+  const { code = "TRIAD_STEP_INVALID", message, details } = result;
+  throw errorFromBody({ code, message: `${method}: ${message}`, details });
+}

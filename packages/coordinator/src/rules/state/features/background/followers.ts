@@ -1,0 +1,79 @@
+/**
+ * If a task does not complete, the background tasks that follow from it are cancelled too, at any
+ * depth. Those that have ended stay. This file only marks them, because there may be a hundred.
+ * cancel-calls.ts then ends them in batches, beginning in the same command.
+ */
+import { appendNote } from "../../conversations/notes.ts";
+import type { BackgroundRecord } from "../../records/background-records.ts";
+import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { markCancelled } from "../../store/cancel-marks.ts";
+import { isHeldByGuardrail } from "../../store/guardrail-state.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+
+export const isCancellable = (task: TaskRecord): boolean =>
+  task.phase !== "ended" && task.undoing === undefined;
+
+/**
+ * The owner's started tasks at any depth, and the reports that those get. The reports to the owner
+ * itself are left out, because their results must still reach its conversation.
+ */
+function listFollowers(tx: StateReader, owner: TaskRecord): readonly TaskRecord[] {
+  const ids = new Set(owner.started?.map(({ task }) => task));
+  const followers: TaskRecord[] = [];
+  // A set may grow while it is iterated. Added tasks are visited too.
+  for (const id of ids) {
+    const task = tx.task(id);
+    if (task === undefined) continue;
+    followers.push(task);
+    const { background, started = [] } = task;
+    for (const entry of started) ids.add(entry.task);
+    if (background?.kind === "started" && background.report && background.owner !== owner.id)
+      ids.add(background.report);
+  }
+  return followers;
+}
+
+/** Call this when the owner ends early. Returns its conversation, with a note for the model. */
+export function cancelFollowers(
+  app: Application,
+  owner: TaskRecord,
+  conversation: ConversationRecord,
+): ConversationRecord {
+  // If this task is a follower itself, its own followers are already marked.
+  if (owner.started === undefined || owner.background?.cancelledWith !== undefined)
+    return conversation;
+  const open = listFollowers(app.tx, owner).filter(
+    (task) => isCancellable(task) && task.background?.cancelledWith === undefined,
+  );
+  for (const task of open) {
+    const background = { ...(task.background as BackgroundRecord), cancelledWith: owner.id };
+    app.putTask({ ...task, background });
+    markCancelled(app.tx, task.id);
+    app.hasMarkedFollowers = true;
+  }
+  return noteFollowers(app, owner, conversation, open, "are cancelled, and send no result");
+}
+
+export const listCancelledWith = (tx: StateReader, owner: TaskRecord): readonly TaskRecord[] =>
+  listFollowers(tx, owner).filter(({ background }) => background?.cancelledWith === owner.id);
+
+/** A task that is still being undone could not be resumed, so the owner's retry must wait for it. */
+export const findEndingFollower = (tx: StateReader, owner: TaskRecord): TaskRecord | undefined =>
+  listCancelledWith(tx, owner).find(({ phase }) => phase !== "ended");
+
+/** The model knows only the tasks that its own conversation has started. */
+export function noteFollowers(
+  app: Application,
+  owner: TaskRecord,
+  conversation: ConversationRecord,
+  followers: readonly TaskRecord[],
+  state: string,
+): ConversationRecord {
+  const ids = followers.flatMap(({ id, background }) =>
+    background?.kind === "started" && background.owner === owner.id ? id : [],
+  );
+  if (ids.length === 0 || isHeldByGuardrail(owner)) return conversation;
+  const text = `These background tasks ${state}: ${ids.join(", ")}`;
+  return appendNote(app, conversation, { task: owner.id, step: 0, text });
+}

@@ -1,0 +1,39 @@
+/** Record types for background tasks and their reports (features/background). From level 10 on. */
+
+interface BackgroundFields {
+  /** The key of the stored chat that the work comes from. It counts the task while that is open. */
+  readonly chat?: string;
+  /** The task whose early end has cancelled this one. A retry of that task resumes this one. */
+  readonly cancelledWith?: string;
+}
+
+/** Marks a task that an agent has started. */
+export interface StartRecord extends BackgroundFields {
+  readonly kind: "started";
+  /** The task whose step has started it. That may be a subagent's task. */
+  readonly caller: string;
+  /** The outermost task of `caller`, with its conversation and the step that was open. */
+  readonly owner: string;
+  readonly conversation: string;
+  readonly step: number;
+  /** The agent that gets the report. Absent if the task sends none. */
+  readonly reportTo?: string;
+  /** The task that has reported its latest end. */
+  readonly report?: string;
+}
+
+/** Marks a task whose message is a note with the results of started tasks. */
+export interface ReportRecord extends BackgroundFields {
+  readonly kind: "report";
+  /** The reported tasks. The first one has opened the report, and its budget pays for it. */
+  readonly of: readonly string[];
+}
+
+export type BackgroundRecord = StartRecord | ReportRecord;
+
+/** An entry in the owner's list. It outlasts the started task, so that no replay starts it again. */
+export interface StartedEntry {
+  readonly task: string;
+  /** See `StartBackground`. */
+  readonly keys: readonly string[];
+}
