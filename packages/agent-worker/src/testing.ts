@@ -21,7 +21,11 @@ import type { TeamDefinition } from "./authoring/define.ts";
 import { getModelLabel } from "./authoring/models/model-label.ts";
 import type { ReplayChanges, Replayed } from "./replay/replay-types.ts";
 import { Conversation } from "./testing/conversation.ts";
-import type { ConversationGiven, TestConversation } from "./testing/conversation-types.ts";
+import type {
+  ConversationGiven,
+  TestConversation,
+  TestConversationWithReports,
+} from "./testing/conversation-types.ts";
 import { runStepWith } from "./testing/run-step.ts";
 import type { MockOptions, StepGiven, StepRun } from "./testing/step-run.ts";
 import { modelsOf, type TestAdapters } from "./testing/test-models.ts";
@@ -123,13 +127,13 @@ export async function runStep(
 export function testConversation(
   team: TeamDefinition,
   given?: OrLive<ConversationGiven>,
-): TestConversation;
+): TestConversationWithReports;
 /** @hidden Released programs read the last overload with `Parameters`. */
 export function testConversation(team: TeamDefinition, given?: ConversationGiven): TestConversation;
 export function testConversation(
   team: TeamDefinition,
   given: OrLive<ConversationGiven> = {},
-): TestConversation {
+): TestConversationWithReports {
   const { model, ...rest } = given;
   const [adapters, script] = chooseModels(model);
   return new Conversation(adapters, team, { ...rest, ...script });
@@ -212,7 +216,9 @@ export type {
   ConversationGiven,
   MessageOptions,
   Reply,
+  StartedTask,
   TestConversation,
+  TestConversationWithReports,
 } from "./testing/conversation-types.ts";
 export type {
   EffectMock,

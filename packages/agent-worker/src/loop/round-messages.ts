@@ -110,6 +110,14 @@ export function requireAnswer(messages: readonly ConversationMessage[]): Convers
   );
 }
 
+const describeRequest = (
+  history: History,
+  dispatch: Dispatch,
+): { request: string; isNote?: true } => ({
+  request: getTaskInput(history, dispatch),
+  ...(dispatch.isReport && { isNote: true }),
+});
+
 /** @param from the first event that the summary does not cover */
 export function createSummaryMessages(
   { response, record }: ModelCallResult,
@@ -124,7 +132,7 @@ export function createSummaryMessages(
     type: "summary",
     text: `A summary of the earlier conversation: ${response.text}`,
     from,
-    request: getTaskInput(history, dispatch),
+    ...describeRequest(history, dispatch),
     rounds: covered + entries.filter(({ seq }) => seq < from).length,
     ...(files && { files }),
     ...(foundTools.length > 0 && { foundTools: foundTools.slice(-FOUND_TOOLS_KEPT) }),
@@ -156,10 +164,10 @@ export function restoreOwnMessage(
   const { task, agent, files } = dispatch;
   if (summary === undefined || summary.task === task) return undefined;
   if (entries.some((entry) => entry.type === "opened" && entry.task === task)) return undefined;
-  const { seq, task: _task, files: _files, rounds: _rounds, ...part } = summary;
+  const { seq, task: _task, files: _files, rounds: _rounds, isNote: _isNote, ...part } = summary;
   const { memoryOf } = entries.find((entry) => entry.seq === seq)?.messages.at(-1) ?? {};
-  const request = getTaskInput(history, dispatch);
-  const message = createTriadMessage(agent, { ...part, request, ...(files && { files }) });
+  const request = describeRequest(history, dispatch);
+  const message = createTriadMessage(agent, { ...part, ...request, ...(files && { files }) });
   return [memoryOf === undefined ? message : { ...message, memoryOf }];
 }
 

@@ -7,6 +7,7 @@ import type {
   Refusal,
   Requirements,
   Strategy,
+  TaskStatus,
   TranscriptEvent,
   WhenBusy,
 } from "@triad/protocol";
@@ -87,10 +88,26 @@ export interface Reply {
   readonly refusal: Refusal | undefined;
   /** The tools that ran for this message so far, also in subagents. */
   readonly toolCalls: readonly ToolRun[];
+  /** The background tasks that it has started, if there are any, as they are now. */
+  readonly started?: readonly StartedTask[];
   /** The scores by name, if the test has asked for them. */
   readonly scores?: Readonly<Record<string, Scored>>;
   /** For a chat agent: the chunks that the browser has got. */
   readonly chunks?: readonly PageChunk[];
+}
+
+/** A task that an agent has started in the background. */
+export interface StartedTask {
+  /** The task's id. */
+  readonly task: string;
+  /** The agent that has got it, or was named for it. */
+  readonly agent: string | undefined;
+  /** Its input as a text. */
+  readonly input: string;
+  /** `queued` until its `startAt`. */
+  readonly status: TaskStatus;
+  /** Empty unless the task has completed. */
+  readonly output: string;
 }
 
 export interface AgentRequest extends ModelRequest {
@@ -174,4 +191,16 @@ export interface TestConversation {
   readonly unusedMocks?: readonly string[];
   /** @deprecated Use `unusedMocks`. */
   readonly unusedStandIns: readonly string[];
+}
+
+/** What `testConversation` returns. Programs of earlier releases may implement {@link TestConversation}. */
+export interface TestConversationWithReports extends TestConversation {
+  /**
+   * Runs the background tasks until each has ended or waits for a person or a signal, and skips time
+   * for that. Returns the replies to all reports of this conversation, the oldest first.
+   * @example
+   * await chat.say("Research bees.");
+   * const [reply] = await chat.reports();
+   */
+  reports(): Promise<readonly Reply[]>;
 }

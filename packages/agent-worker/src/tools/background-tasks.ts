@@ -21,9 +21,10 @@ import {
 import type { CancelBackground, StartBackground } from "@triad/protocol/internal";
 import { parseInput } from "../authoring/input/parse-input.ts";
 import type { AnswerSchema, BackgroundOptions, Callee } from "../authoring/turn.ts";
-import { createEffectKey, type EffectCall, never } from "../effects/effect-call.ts";
+import { createEffectKey, type EffectCall } from "../effects/effect-call.ts";
 import { type CallMarks, callMarks } from "../effects/journal/call-marks.ts";
 import type { EffectJournal } from "../effects/journal/effect-journal.ts";
+import { enclosingTool } from "../effects/journal/enclosing-tool.ts";
 import { hashJson } from "../effects/replay/input-digest.ts";
 import { COMMAND_BYTES } from "../effects/step-command.ts";
 import type { EffectRecorder } from "../ports.ts";
@@ -107,7 +108,8 @@ function recordWrite(
   send: () => Promise<unknown>,
   { journal }: BackgroundPorts,
 ): Promise<unknown> {
-  return journal.run({ ...call, kind: "effect", onDoubt: "sameKey" }, send);
+  const write: EffectCall = { ...call, kind: "effect", onDoubt: "sameKey" };
+  return journal.run(enclosingTool.getStore()?.applyRules(write, true) ?? write, send);
 }
 
 /** The agent parses its input again. But nobody waits for it, so its error could go unnoticed. */
@@ -174,8 +176,8 @@ async function propose(
     COMMAND_BYTES + utf8Length(JSON.stringify(fields)),
   );
   if (result.outcome === "ok") return result;
-  // The step has ended or belongs to another worker, so none of its code may go on.
-  if (result.outcome !== "refused") return never();
+  if (result.outcome !== "refused")
+    throw new TriadError("TRIAD_CANCELLED", `${method}: the step has ended, or was reassigned`);
   const { code = "TRIAD_STEP_INVALID", message, details } = result;
   throw errorFromBody({ code, message: `${method}: ${message}`, details });
 }

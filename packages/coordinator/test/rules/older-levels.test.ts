@@ -21,3 +21,13 @@ it("a cluster of level 9 refuses the defaults that its release does not know", (
   expect(tooEarly(team, 10)).toBeUndefined();
   expect(tooEarly(registerTeam(manifest({ defaults: "1.0" })), 9)).toBeUndefined();
 });
+
+it("rejects a background task below level 10", () => {
+  const step = { task: "t", step: 1, member: 0, fence: 1, n: 1 };
+  const order = { to: "worker", input: "x", facts: {} };
+  const start = { type: "StartBackground", ...step, keys: ["k"], order, assign: [] } as const;
+  for (const command of [start, { type: "CancelBackground", ...step, started: "s" } as const]) {
+    expect(tooEarly(command, 9)?.code).toBe("TRIAD_NOT_AVAILABLE");
+    expect(tooEarly(command, 10)).toBeUndefined();
+  }
+});

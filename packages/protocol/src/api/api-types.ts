@@ -507,6 +507,7 @@ export type ExportLine = {
   readonly at: string;
   /** Its branch. */
   readonly conversation: string;
+  /** `user`, `assistant`, or `note` for the results of background tasks. */
   readonly role: string;
   readonly agent: string | null;
   readonly text: string;

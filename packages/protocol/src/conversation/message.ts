@@ -104,6 +104,8 @@ export interface SummaryPart {
    * summary covers them.
    */
   readonly request?: string;
+  /** `request` is the note of a report, and not a user's message. */
+  readonly isNote?: true;
   readonly files?: readonly FileReference[];
   /** How many of the agent's rounds in that task it covers. */
   readonly rounds?: number;

@@ -73,6 +73,7 @@ export function renderOpening(
     (summary.task !== selection.task && (isLeftOut || lengthMax !== undefined))
   )
     return [...opening, ...calls];
+  if (summary.isNote) return [...opening, ...calls, createNote(summary.request)];
   return [
     ...opening,
     ...calls,

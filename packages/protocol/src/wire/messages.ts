@@ -171,6 +171,8 @@ export const dispatchBodySchema = z.object({
   keptSpans: optional(keptSpansSchema),
   /** The chat UI is served through `client.streamChat`, with `defaults: "0.8"` or later. */
   hasRoute: optional(z.literal(true)),
+  /** The input is a note with the results of background tasks. From feature level 10. */
+  isReport: optional(z.literal(true)),
   /** Only the guardrails run, and check the message. */
   check: optional(checkSchema),
   /** Set in the first step if the message has passed its check. */

@@ -13,10 +13,12 @@
  *   conversation (rules/state/accounts/owners.ts).
  * - W4: A user's memory belongs to that user. A request can't name another user (access-check.ts).
  */
+
 import { createHash } from "node:crypto";
 import { idIn, isId, nameIn, spaceOf, TriadError } from "@triad/protocol";
 import { ownsFile } from "../../rules/state/accounts/owners.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { answersAgent } from "../../rules/state/store/callers.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Caller } from "./guard.ts";
 
@@ -41,7 +43,7 @@ export function reaches({ space, user }: Person, resource: Resource): boolean {
   return (
     spaceOf(task.id) === space &&
     task.user === user &&
-    task.parent === undefined &&
+    !answersAgent(task) &&
     task.scores === undefined &&
     !task.isStaffTry
   );

@@ -3,7 +3,9 @@
  * instructions or with an internal agent. This file detects such a trial (`staffTry`), and checks
  * the permission.
  */
+
 import { type OpenTask, TriadError } from "@triad/protocol";
+import { answersAgent } from "../../rules/state/store/callers.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { SubmitRequest } from "./api.ts";
 
@@ -20,7 +22,8 @@ export function readOperatorTrial(
   if (fromStep === undefined) return {};
   const { instructions, ...step } = fromStep;
   const agent = to === undefined ? undefined : state.agent(to)?.manifest;
-  const staffTry = state.task(step.task)?.parent === undefined ? {} : { isCalled: true as const };
+  const original = state.task(step.task);
+  const staffTry = original && answersAgent(original) ? { isCalled: true as const } : {};
   if (instructions === undefined)
     return agent?.internal && operator !== undefined ? { staffTry, who: operator } : {};
 

@@ -11,7 +11,9 @@ import { type DispatchBody, type DispatchHead, limits } from "@triad/protocol";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import { describeTransfers } from "../../rules/state/learning/transfers.ts";
+import { isReport } from "../../rules/state/records/background-records.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
+import { answersAgent } from "../../rules/state/store/callers.ts";
 import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
 import { readJournalChanges, readKnownEffects } from "../../rules/state/store/journal.ts";
 import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
@@ -58,10 +60,6 @@ export function buildDispatch(
   const task = tx.task(id);
   return task && buildTaskDispatch(tx, task, memberIndex, readTranscript, mayResume, sentChat);
 }
-
-/** Whether an agent gets the task's answer, as the result of its call or in a report. */
-const answersAgent = ({ parent, background }: TaskRecord): boolean =>
-  parent !== undefined || (background?.kind === "started" && background.reportTo !== undefined);
 
 /** The same for a task's record that need not be the stored one. */
 export function buildTaskDispatch(
@@ -124,6 +122,7 @@ export function buildTaskDispatch(
     ...((answersAgent(task) || input.staffTry?.isCalled) && { called: true as const }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
     ...buildChatFields(tx, task, input, sentChat),
+    ...(isReport(task) && { isReport: true as const }),
     ...(task.hasPage && { hasPage: task.hasPage }),
     ...(hasRoute(tx, task) && { hasRoute: true as const }),
 

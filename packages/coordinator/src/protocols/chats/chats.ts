@@ -17,10 +17,12 @@
  * - C6: A new conversation of a chat with an id inherits the idempotency keys of the earlier ones.
  *   So a client that shortens its history does not cause a payment to be made twice.
  */
+
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import { getSizeLimits } from "@triad/protocol/internal";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
+import { skipLaterReports } from "../../rules/state/conversations/conversation-order.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
@@ -336,8 +338,9 @@ export class ChatMessage {
   ): Promise<string | undefined> {
     const { state } = this.ports;
     const { said: messages } = this.request;
-    if (earlier === undefined || state.conversation(earlier.conversation)?.opened !== earlier.place)
-      return undefined;
+    if (earlier === undefined) return undefined;
+    const last = skipLaterReports(state, earlier);
+    if (state.conversation(last.conversation)?.opened !== last.place) return undefined;
     const system = filterSystemMessages(messages.slice(0, lastKnownIndex + 1));
     // Follows C3.
     const changedSystemMessages =
@@ -352,7 +355,7 @@ export class ChatMessage {
       const task = await this.submit(
         { conversation: earlier.conversation, ...(steers ? { whenBusy: "steer" } : {}) },
         history,
-        earlier.id,
+        last.id,
       );
       if (steers) await this.session.note(this.digests.asked(messages), task);
       return task;

@@ -2,6 +2,7 @@
  * Converts between a chat's history and a conversation: reads what a conversation already knows of
  * its chat, and turns the messages that it lacks into the observations of a new task.
  */
+
 import {
   type EarlierMessage,
   type ImportedMessage,
@@ -11,6 +12,7 @@ import {
 } from "@triad/protocol";
 import type { SizeLimits } from "@triad/protocol/internal";
 import { countTextBytes, joinOldest } from "../../api/requests/value-limits.ts";
+import { isReport } from "../../rules/state/records/background-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { endedBeforeAnyAgent } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -41,8 +43,8 @@ export async function readHistory(
     const { input = "", observations = [] } = state.input(task.id) ?? {};
     const output = task.output ?? "";
     const chatMessages = [
-      ...observations.map(toChatEntry),
-      { by: "user", text: input },
+      // The message of a report is a note, and must not come back as the user's words.
+      ...(isReport(task) ? [] : [...observations.map(toChatEntry), { by: "user", text: input }]),
       { by: "assistant", text: typeof output === "string" ? output : await readBody(output) },
     ];
     newestFirst.push(chatMessages);

@@ -35,7 +35,7 @@ export const exportLine = z
       type: z.literal("message"),
       ...ofTask,
       conversation: text.describe("Its branch."),
-      role: text,
+      role: text.describe("`user`, `assistant`, or `note` for the results of background tasks."),
       agent: text.nullable(),
       text,
       status: text.describe("Of its task."),

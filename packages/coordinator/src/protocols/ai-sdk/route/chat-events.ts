@@ -2,10 +2,12 @@
  * Reads the events of a chat's conversation, and groups them so that they can be compared with the
  * messages that a route has passed: by task, by import key, summaries, and Triad's own notes.
  */
+
 import { CLUSTER_VOICE, type ConversationMessage, decodeEvent, REFUSED } from "@triad/protocol";
 import { HiddenEvents, readMarker } from "@triad/protocol/internal";
 import { Pace } from "../../../api/views/pace.ts";
 import { isSummaryEvent } from "../../../rules/state/features/chats/shaped-history.ts";
+import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 
@@ -24,7 +26,7 @@ export class ChatEvents {
   /** What a model would read now, without the summaries. */
   readonly shown: readonly EventRecord[];
   readonly summaries: readonly EventRecord[];
-  /** The notes in which Triad tells the model about the states of calls. */
+  /** The notes in which Triad tells the model about calls and background tasks. */
   readonly notes: EventRecord[] = [];
   readonly byTask: Map<string, TaskEvents> = new Map();
   readonly byKey: Map<string, EventRecord> = new Map();
@@ -42,10 +44,10 @@ export class ChatEvents {
       all.push(event);
       if (pace.shouldYield(event.text.length)) await pace.yield();
     }
-    return new ChatEvents(all);
+    return new ChatEvents(all, (task) => isReport(state.task(task)));
   }
 
-  private constructor(all: readonly EventRecord[]) {
+  private constructor(all: readonly EventRecord[], isReportTask: (task: string) => boolean) {
     const hidden = new HiddenEvents();
     const shown = all
       .toReversed()
@@ -57,7 +59,7 @@ export class ChatEvents {
     this.summaries = shown.filter((event) => summaries.has(event));
     for (const event of all)
       if ((event.copyOf ?? readMarker(event)) === undefined && !summaries.has(event))
-        this.add(event);
+        this.add(event, isReportTask);
   }
 
   /**
@@ -67,12 +69,14 @@ export class ChatEvents {
     return this.all[copyOf - 1]?.importKey ?? copyOf;
   }
 
-  private add(event: EventRecord): void {
+  private add(event: EventRecord, isReportTask: (task: string) => boolean): void {
     const { importKey, type, by, step, task, text, messages = "" } = event;
     // `CLUSTER_VOICE` is the author of the events that Triad writes itself.
     if (importKey !== undefined) this.byKey.set(importKey, event);
     else if (by === CLUSTER_VOICE && !messages.startsWith('[{"role":"assistant"'))
       this.notes.push(event);
+    // A long result comes before the note of its report.
+    else if (type === "observed" && step === 0 && isReportTask(task)) this.notes.push(event);
     // Skips the history that was imported under older `defaults`. It has no import key, so it is
     // imported once more.
     else if (type !== "observed" || step > 0) {

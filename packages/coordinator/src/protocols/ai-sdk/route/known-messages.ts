@@ -6,7 +6,9 @@
  */
 
 import { Pace } from "../../../api/views/pace.ts";
+import { skipLaterReports } from "../../../rules/state/conversations/conversation-order.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
+import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { isSentAgain } from "../message-digest.ts";
@@ -75,12 +77,20 @@ export async function findRoutePosition(
   }
   // The user may have gone back to another version of the chat.
   const newest = known.findLast((one) => one !== undefined)?.task;
-  const after = newest === undefined || shownBranch.has(newest.id) ? chat.head() : newest;
+  const after =
+    newest === undefined || shownBranch.has(newest.id)
+      ? chat.head()
+      : skipLaterReports(state, newest);
   const previous = messages.slice(0, -1).findLastIndex(({ role }) => role === "user");
-  const isNext = previous === -1 ? messages.length > 1 : known[previous]?.task.id === after?.id;
+  const isNext =
+    previous === -1
+      ? messages.length > 1
+      : chat.skipReports(known[previous]?.task)?.id === chat.skipReports(after)?.id;
   // Only matching ids decide what a message may answer or cancel. Matching texts only decide what
   // the model reads.
-  const visibleTasks = [...shownBranch.values()].filter((task) => chat.shows(task));
+  const visibleTasks = [...shownBranch.values()].filter(
+    (task) => chat.shows(task) && !isReport(task),
+  );
   const matches =
     newest === undefined ? await matchByContent(state, visibleTasks, messages) : known;
   return { known: matches, repeated: undefined, after, isEdit, isNext };

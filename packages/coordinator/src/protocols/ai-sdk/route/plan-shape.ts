@@ -4,10 +4,12 @@
  * Events stay in place as long as their order matches, so a chat that only grows keeps its summary
  * and the provider's prompt cache.
  */
+
 import { findParts, type ImportedMessage, limits, TriadError } from "@triad/protocol";
 import type { EventRange, HistoryShape } from "@triad/protocol/internal";
 import { countEventBytes } from "../../../rules/state/conversations/copied-events.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
+import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import { hasInputGuardrails } from "../../../rules/state/store/guardrail-state.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
@@ -67,6 +69,8 @@ export async function planShape(
       `At most ${limits.SHAPED_EVENTS_MAX} events with ${limits.SHAPED_BYTES_MAX} bytes may follow a changed message. Pass fewer messages.`,
     );
   const tasks = [...chat.path(after)]
+    // The route can't have passed a report that is still open, so it has not removed it.
+    .filter((task) => !isReport(task) || task.phase === "ended")
     .map(({ id }) => ({ task: id, removed: wanted.listRemoved(id) }))
     .filter(
       ({ task, removed }) => removed.join() !== (readChatMessage(state, task).removed ?? []).join(),

@@ -108,18 +108,18 @@ export class RouteMessage extends StoredMessage {
    * if the message does not follow that task, or if there is no question that a text can answer.
    */
   async answerOpenQuestion({ after }: HistoryMatch): Promise<Taken | undefined> {
-    const { head } = this;
-    if (head === undefined || after?.id !== head.id || this.asked.hasClicked) return undefined;
-    const question = this.questionOf(head);
+    const { head, asking } = this;
+    if (asking === undefined || after?.id !== head?.id || this.asked.hasClicked) return undefined;
+    const question = this.questionOf(asking);
     if (question === undefined || isAboutCall(this.ports.state, question)) return undefined;
-    return this.reply(head, question);
+    return this.reply(asking, question);
   }
 
   /** If the message follows the chat's last task, it declines its open approvals and browser tools. */
   async declineOpenCalls({ after }: HistoryMatch): Promise<void> {
-    const { head } = this;
-    if (head !== undefined && after?.id === head.id)
-      await this.createUiAnswers(head).declineCalls();
+    const { head, asking } = this;
+    if (asking !== undefined && after?.id === head?.id)
+      await this.createUiAnswers(asking).declineCalls();
   }
 
   /** Opens a new task. Only an edit or a repeated message cancels the tasks that it replaces. */

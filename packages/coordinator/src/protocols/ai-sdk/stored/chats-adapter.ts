@@ -1,4 +1,5 @@
 /** Lists, opens, changes and deletes the stored chats of one person. */
+
 import {
   idIn,
   isFileId,
@@ -18,10 +19,12 @@ import { sendFile } from "../../../api/http/routes/file-routes.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../../api/http/routes/protocol-routes.ts";
 import { Pace } from "../../../api/views/pace.ts";
 import { iso } from "../../../iso-time.ts";
+import { listFollowers } from "../../../rules/state/features/background/followers.ts";
 import { readChat } from "../../../rules/state/features/chats/chat-store.ts";
 import { readFileRecord } from "../../../rules/state/features/files/files.ts";
 import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import { keys } from "../../../rules/state/records/keys.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { readChatHeaders } from "../../chats/chat-request.ts";
 import { waitsForReviewer } from "../../parts/questions.ts";
@@ -224,9 +227,20 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
   const pace = new Pace();
   const cancelled: string[] = [];
   // The newest first, so that no queued task begins.
-  for (const task of chat.tasks()) {
-    if (task.phase !== "ended") cancelled.push((await commands.cancel(task.id, who)).task);
-    if (pace.shouldYield()) await pace.yield();
+  const cancelAll = async (tasks: Iterable<TaskRecord>): Promise<void> => {
+    for (const task of tasks) {
+      if (task.phase !== "ended") cancelled.push((await commands.cancel(task.id, who)).task);
+      if (pace.shouldYield()) await pace.yield();
+    }
+  };
+  await cancelAll(chat.tasks());
+  // Meanwhile, a background task may end and open a report, which may start further tasks.
+  for (let count = -1; count < cancelled.length && chat.record()?.open !== 0; ) {
+    count = cancelled.length;
+    for (const task of chat.tasks()) {
+      const current = [task, ...listFollowers(state, task)];
+      await cancelAll(current.filter(({ id }) => !cancelled.includes(id)));
+    }
   }
   const { deletedChatKeepsSignals } = chat.defaults();
   const scope = deletedChatKeepsSignals ? { keepsSignals: true as const } : {};

@@ -3,11 +3,13 @@
  * again. The streaming code produces their chunks, and the AI SDK joins the chunks as `useChat`
  * does, so an opened chat looks like a live one.
  */
+
 import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { nextIteration } from "../../../api/views/pace.ts";
 import { waitsForOutsideEvent } from "../../../rules/state/conversations/conversation-order.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
+import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { NO_USAGE } from "../../../rules/state/store/usage.ts";
@@ -126,12 +128,16 @@ function readImportedHistory(
   );
 }
 
-/** The user's message and the answer. Each typed answer to a question adds two more. */
+/**
+ * The user's message and the answer. Each typed answer to a question adds two more. A report has only
+ * an answer, because its message is a note for the model.
+ */
 async function readExchange(
   ports: AdapterPorts,
-  { id }: TaskRecord,
+  task: TaskRecord,
   reader: UiReader,
 ): Promise<RebuiltMessages> {
+  const { id } = task;
   const { notice, replies = [] } = readChatMessage(ports.state, id);
   const parts = [
     ...createNoticeParts(notice),
@@ -148,13 +154,9 @@ async function readExchange(
   const messages: UIMessage[] = [];
   let error: string | undefined;
   for (const [n, reply] of [undefined, ...replies].entries()) {
-    messages.push(
-      withFileUrls(
-        reply === undefined
-          ? readUserMessage(ports.state, id)
-          : decodeMessageForm(reply.message, reply.form, reply.text),
-      ),
-    );
+    if (reply !== undefined)
+      messages.push(withFileUrls(decodeMessageForm(reply.message, reply.form, reply.text)));
+    else if (!isReport(task)) messages.push(withFileUrls(readUserMessage(ports.state, id)));
     const messageParts = takePartsUntil(parts, replies[n]);
     const answer = await joinChunks(
       streamMessageChunks(

@@ -3,6 +3,7 @@
  * the tree is a conversation, and the head is the last task of the branch that the chat shows. The
  * rules that write the tree are in rules/state/features/chats/chats.ts.
  */
+
 import {
   type ChatReply,
   chatTitleOf,
@@ -19,6 +20,7 @@ import {
   readChatMessage,
   readTaskAt,
 } from "../../../rules/state/features/chats/chat-store.ts";
+import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
@@ -162,6 +164,12 @@ export class StoredChat {
   /** From this task back to the chat's first one. */
   *path(last: TaskRecord | undefined): Generator<TaskRecord> {
     for (let task = last; task !== undefined; task = this.parentOf(task)) yield task;
+  }
+
+  /** The newest task on the path to `last` that a user's message has opened. */
+  skipReports(last: TaskRecord | undefined): TaskRecord | undefined {
+    for (const task of this.path(last)) if (!isReport(task)) return task;
+    return undefined;
   }
 
   /** The last tasks of the shown branch, the oldest first. */

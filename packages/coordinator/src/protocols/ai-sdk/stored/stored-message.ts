@@ -19,7 +19,9 @@
 import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
 import { getSizeLimits, OLDER_SIZE_LIMITS } from "@triad/protocol/internal";
 import { checkSpeakers } from "../../../api/access/chat-rules.ts";
+import { skipLaterReports } from "../../../rules/state/conversations/conversation-order.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
+import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import {
@@ -78,6 +80,8 @@ export interface Position {
 
 /** The most ids of open questions that are stored with a typed answer. */
 const STORED_QUESTION_IDS_MAX = 16;
+const NO_REPORT_EDIT =
+  "This answer follows the result of a background task, so there is no message to send again.";
 const NO_EDIT =
   "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
 
@@ -97,6 +101,8 @@ export class StoredMessage {
   protected readonly caller: ChatRequest["caller"];
   /** The last task of the branch that the chat shows. */
   protected readonly head: TaskRecord | undefined;
+  /** The task whose open question the message may answer. A report that follows it does not hide it. */
+  protected readonly asking: TaskRecord | undefined;
   /** The request's last message, in the AI SDK's format. */
   protected readonly sent: SentMessage;
   /** The message that an edit or a regenerate names. */
@@ -119,12 +125,18 @@ export class StoredMessage {
     this.chat = chat;
     this.asked = asked;
     this.head = chat.head();
+    this.asking = this.head?.phase === "open" ? this.head : chat.skipReports(this.head);
     const storedMessage =
       asked.route === undefined ? this.findLast(last?.id ?? messageId) : undefined;
     const isSame =
       storedMessage !== undefined && (last === undefined || chat.isUnchanged(storedMessage, last));
     const replaced = isRegenerate || messageId === undefined ? undefined : chat.find(messageId);
     this.replacedMessage = replaced ?? (isRegenerate || !isSame ? storedMessage : undefined);
+    if (
+      isReport(this.replacedMessage?.task) ||
+      (isSame && isReport(storedMessage.task) && !storedMessage.reply)
+    )
+      throw new TriadError("TRIAD_BAD_REQUEST", NO_REPORT_EDIT);
     this.previousTask =
       isSame && storedMessage.reply === undefined ? storedMessage.task : undefined;
     // For a known message, the stored version is used. The browser's copy may be redacted, or have
@@ -154,12 +166,14 @@ export class StoredMessage {
    * else opens a task.
    */
   async take(): Promise<Taken> {
-    const { asked, replacedMessage: named, previousTask: repeated, head, sent } = this;
+    const { asked, replacedMessage: named, previousTask: repeated, head, asking, sent } = this;
     const { state } = this.ports;
     const earlierTasks = findTasksByDigest(state, this.request().sender.chat).filter(
       ({ id }) => this.chat.task(id) !== undefined,
     );
-    for (const task of [named?.task, head, ...earlierTasks].filter((one) => one !== undefined)) {
+    for (const task of [named?.task, head, asking, ...earlierTasks].filter(
+      (one) => one !== undefined,
+    )) {
       const reply = readChatMessage(state, task.id).replies?.find(
         ({ message }) => message === sent.id,
       );
@@ -171,10 +185,10 @@ export class StoredMessage {
     if (existingTask !== undefined) return this.repeat(existingTask, earlierTasks); // Follows S4.
     const position = this.choosePosition();
     const mayBeAnswer = named === undefined && position.after?.id === head?.id && !asked.hasClicked;
-    const question = mayBeAnswer ? this.questionOf(head) : undefined;
-    return head === undefined || question === undefined
+    const question = mayBeAnswer ? this.questionOf(asking) : undefined;
+    return asking === undefined || question === undefined
       ? this.open(position)
-      : this.reply(head, question); // Follows S3.
+      : this.reply(asking, question); // Follows S3.
   }
 
   /**
@@ -223,7 +237,7 @@ export class StoredMessage {
       readChatMessage(this.ports.state, parent.task.id).replies?.at(-1)?.message
     )
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
-    return { after: parent.task, history: [] };
+    return { after: skipLaterReports(this.ports.state, parent.task), history: [] };
   }
 
   /** Returns the history to import (rule S5). The server's `oldMessages` win over the browser's. */

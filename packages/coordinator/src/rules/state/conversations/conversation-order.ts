@@ -8,6 +8,8 @@
  * waits for subagents' tasks. Otherwise it waits for a person, a signal or a timer.
  */
 
+import { isReport } from "../records/background-records.ts";
+import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import { listStepQuestions } from "../store/journal.ts";
 import { readOpenCalls } from "../store/journal-index.ts";
@@ -81,5 +83,18 @@ export function isFree(tx: StateReader, { busy: runningTaskId }: ConversationRec
 }
 
 /** Whether the task reports results of background tasks, and has not begun. */
-export const isQueuedReport = ({ background, phase, step }: TaskRecord): boolean =>
-  background?.kind === "report" && phase === "queued" && step === null;
+export const isQueuedReport = (task: TaskRecord): boolean =>
+  isReport(task) && task.phase === "queued" && task.step === null;
+
+/**
+ * The last of the reports that directly follow the task, or else the task itself. A chat client may
+ * not have seen those reports, but its next message belongs after them.
+ */
+export function skipLaterReports(tx: StateReader, task: TaskRecord): TaskRecord {
+  for (let last = task; ; ) {
+    const entry = tx.get(keys.conversationTask(last.conversation, last.place + 1));
+    const next = entry && tx.task(entry.task);
+    if (next === undefined || !isReport(next)) return last;
+    last = next;
+  }
+}

@@ -10,6 +10,7 @@ import { CLUSTER_VOICE, type FactsDelta, labelsOf } from "@triad/protocol";
 import { hasRoute } from "../features/chats/chat-store.ts";
 import { readLinkedFiles } from "../features/chats/linked-files.ts";
 import { applyShape } from "../features/chats/shaped-history.ts";
+import { isReport } from "../records/background-records.ts";
 import { applyRewrite, getAgentInput, getAgentInputBody } from "../records/input-records.ts";
 import type { ConversationRecord, InputRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -102,7 +103,7 @@ export function appendMessage(
     type: "opened",
     task: task.id,
     step: 0,
-    by: task.background?.kind === "report" ? CLUSTER_VOICE : "user",
+    by: isReport(task) || copiedEvents?.opened.by === CLUSTER_VOICE ? CLUSTER_VOICE : "user",
     ...message,
   });
   if (copiedEvents === undefined) return conversation;

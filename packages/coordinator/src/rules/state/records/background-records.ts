@@ -37,3 +37,6 @@ export interface StartedEntry {
   /** See `StartBackground`. */
   readonly keys: readonly string[];
 }
+
+export const isReport = (task: { readonly background?: BackgroundRecord } | undefined): boolean =>
+  task?.background?.kind === "report";

@@ -28,3 +28,7 @@ function findOrigin(tx: StateReader, { parent, background }: TaskRecord): TaskRe
   // Retention keeps the owner for its started tasks, but not its subagents.
   return tx.task(background.caller) ?? tx.task(background.owner);
 }
+
+/** Whether an agent gets the task's answer, as the result of its call or in a report. */
+export const answersAgent = ({ parent, background }: TaskRecord): boolean =>
+  parent !== undefined || (background?.kind === "started" && background.reportTo !== undefined);

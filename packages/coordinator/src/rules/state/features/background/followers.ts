@@ -18,7 +18,7 @@ export const isCancellable = (task: TaskRecord): boolean =>
  * The owner's started tasks at any depth, and the reports that those get. The reports to the owner
  * itself are left out, because their results must still reach its conversation.
  */
-function listFollowers(tx: StateReader, owner: TaskRecord): readonly TaskRecord[] {
+export function listFollowers(tx: StateReader, owner: TaskRecord): readonly TaskRecord[] {
   const ids = new Set(owner.started?.map(({ task }) => task));
   const followers: TaskRecord[] = [];
   // A set may grow while it is iterated. Added tasks are visited too.

@@ -71,13 +71,20 @@ export function reportEnd(
 
   const queued = findQueuedReport(tx, task, order);
   app.putTask({ ...task, background: { ...start, report: queued?.id ?? order.task } });
-  if (queued !== undefined) {
-    joinReport(app, queued, task, order);
-    return;
+  if (queued !== undefined) joinReport(app, queued, task, order);
+  else {
+    if (context !== undefined) tx.put(keys.runtimeContext(order.task), { sealed: context });
+    const { chat } = start;
+    addTask(app, order, { background: { kind: "report", of: [id], ...(chat && { chat }) } });
   }
-  if (context !== undefined) tx.put(keys.runtimeContext(order.task), { sealed: context });
-  const { chat } = start;
-  addTask(app, order, { background: { kind: "report", of: [id], ...(chat && { chat }) } });
+  attachFiles(app, queued?.id ?? order.task);
+}
+
+/** As with a subagent, the files that the reported tasks have made come with the answer. */
+function attachFiles(app: Application, id: string): void {
+  const report = app.tx.task(id);
+  const { files } = app.tx.input(id) ?? {};
+  if (report !== undefined && files !== undefined) app.putTask({ ...report, outputFiles: files });
 }
 
 function describeEnd(tx: StateReader, task: TaskRecord): Pick<OpenTask, "input" | "observations"> {

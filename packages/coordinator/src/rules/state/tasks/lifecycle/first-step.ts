@@ -1,6 +1,8 @@
 /** Opens a task's first step, for the agent or the skill that its request or the team's rules name. */
+
 import { findFixedAgent, isForAnybody } from "../../learning/first-agent.ts";
 import { listJobAgents, nameCallee } from "../../learning/jobs.ts";
+import { isReport } from "../../records/background-records.ts";
 import type { ConversationRecord, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { createStep } from "../execution/members.ts";
@@ -19,7 +21,7 @@ export function createFirstStep(
     return { ...createStep(n, null, to, members), ...inheritedJob };
 
   // 2. A report must not take the conversation from the agent that keeps it.
-  const keeper = task.background?.kind === "report" && findFixedAgent(tx, conversation, task);
+  const keeper = isReport(task) && findFixedAgent(tx, conversation, task);
   if (keeper && keeper.rule === "keeps") return createStep(n, null, keeper.agent, members);
 
   // 3. The request names an agent, skills or an ensemble.

@@ -36,6 +36,7 @@ import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
 import { selectRequestFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { rememberExchange } from "../../features/memory/user-memory.ts";
 import { checkNamedAgent, checkRequirements } from "../../learning/candidates.ts";
+import { isReport } from "../../records/background-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { ConversationRecord, OpenStep, TaskRecord } from "../../records/records.ts";
 import { scheduleRemoval } from "../../retention/retention.ts";
@@ -345,10 +346,7 @@ function leaveConversation(
   const withCallReport =
     task.status === "completed" ? before : reportEarlyEnd(app, before, task, ending);
   // The router compares the user's next message with their last one, and not with a report.
-  const lastTurn =
-    task.background?.kind === "report"
-      ? before.lastTurn
-      : (app.tx.input(task.id)?.embedding ?? null);
+  const lastTurn = isReport(task) ? before.lastTurn : (app.tx.input(task.id)?.embedding ?? null);
   const conversation = app.append(
     { ...withCallReport, queue, lastTurn },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },

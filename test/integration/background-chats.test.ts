@@ -1,0 +1,147 @@
+/** Background tasks and their reports in each kind of chat, in exports and in deletions. */
+
+import { writeFileSync } from "node:fs";
+import { chatHandler } from "@triad/client";
+import { runCli } from "@triad/testkit";
+import { createUIMessageStreamResponse, type UIMessage } from "ai";
+import { describe, expect, it } from "vitest";
+import { House, TOKEN } from "./protocols/house.ts";
+import { type Route, RoutePage } from "./protocols/route-page.ts";
+import { Site, StoredPage, WAIT_MS } from "./protocols/stored-page.ts";
+
+const house = new House({ team: "background.ts" });
+const WAIT = { timeout: WAIT_MS };
+
+const listTasks = async (user: string) => (await house.owner.tasks({ user })).tasks;
+const listReports = async (user: string) => (await listTasks(user)).filter((one) => one.reportOf);
+
+/** Lets the task for this topic complete, and waits until the user's report has this status. */
+async function finish(user: string, topic: string, status = "completed"): Promise<void> {
+  const [{ task = "" } = {}] = await listTasks(user);
+  await house.owner.signal(topic, {}, task.endsWith("@acme") ? { space: "acme" } : {});
+  await expect.poll(() => listReports(user), WAIT).toMatchObject([{ status }]);
+}
+
+const showMessages = (messages: readonly UIMessage[]): readonly string[] =>
+  messages.map(
+    ({ role, parts }) =>
+      `${role}: ${parts.flatMap((part) => (part.type === "text" ? part.text : []))}`,
+  );
+
+describe("a stored chat", () => {
+  async function begin(user: string) {
+    const site = new Site(house, user);
+    const page = new StoredPage(site, "chat", "parent");
+    await page.type("hello");
+    await page.type(`research ${user}`);
+    return { site, page, show: async () => showMessages((await site.open("chat")).messages) };
+  }
+
+  it("shows the answer to a report without its note, and goes on after it", async () => {
+    const { site, page, show } = await begin("ada");
+    await finish("ada", "ada");
+    expect((await show()).slice(2)).toEqual([
+      "user: research ada",
+      "assistant: heard hello,research; read ",
+      "assistant: heard hello,research; read found ada",
+    ]);
+    const reopened = new StoredPage(site, "chat", "last", [...(await site.open("chat")).messages]);
+    await reopened.regenerate();
+    expect(reopened.error).toBeDefined();
+
+    // This browser has not seen the report.
+    expect(await page.type("thanks")).toBe("heard hello,research,thanks; read found ada");
+    expect(await site.open("chat")).toMatchObject({ messages: { length: 7 }, versions: [] });
+    const roles: string[] = [];
+    for await (const line of house.owner.chats.export())
+      if (line.type === "message" && line.text.includes("background task")) roles.push(line.role);
+    expect(roles).toEqual(["note"]);
+  });
+
+  it("keeps showing the new branch if the report belongs to an edited message", async () => {
+    const { page, show } = await begin("bob");
+    await page.type("never mind", 2);
+    const before = await show();
+    await finish("bob", "bob");
+    expect(await show()).toEqual(before);
+  });
+
+  it("gets the report in the new branch if only a later message was edited", async () => {
+    const { page, show } = await begin("cem");
+    await page.type("red");
+    await page.type("blue", 4);
+    await finish("cem", "cem");
+    expect((await show()).at(-1)).toBe("assistant: heard hello,research,blue; read found cem");
+  });
+
+  it("stops its running answer, and not the report behind it", async () => {
+    const { site, page } = await begin("dan");
+    const holding = page.type(`hold ${house.input()}`);
+    await expect.poll(() => listTasks("dan"), WAIT).toHaveLength(4);
+    await finish("dan", "dan", "queued");
+    await site.request("POST", "/chat/stop");
+    await holding;
+    await expect.poll(() => listReports("dan"), WAIT).toMatchObject([{ status: "completed" }]);
+  });
+
+  it("is not removed as old while its task is open, but is deleted with it on request", async () => {
+    const { site } = await begin("eve");
+    const usedBefore = new Date(Date.now() + 60_000);
+    expect(await house.owner.chats.countOld({ usedBefore })).toMatchObject({ open: 1 });
+    await site.json("DELETE", "/chat");
+    await expect.poll(() => listTasks("eve"), WAIT).toEqual([]);
+  });
+});
+
+const streamRoute =
+  (user: string): Route =>
+  async (request) => {
+    const { id, messages } = await request.json();
+    const stream = await house.owner.streamChat({ id, user, messages });
+    return createUIMessageStreamResponse({ stream });
+  };
+const browserRoute =
+  (user: string): Route =>
+  (request) =>
+    chatHandler({ url: house.url, token: TOKEN, user: () => user })(request);
+
+describe.each([
+  ["streamChat", "route", streamRoute],
+  ["a history that the browser keeps", "browser", browserRoute],
+])("a chat with %s", (_name, kind, createRoute) => {
+  it.each(["short", "long"])("keeps a %s result that its browser has not seen", async (length) => {
+    const user = `${length}${kind}`;
+    const page = new RoutePage(createRoute(user));
+    await page.sendMessage({ text: `research ${user}` });
+    await finish(user, user);
+    await page.sendMessage({ text: "thanks" });
+    expect(page.text).toBe(`heard research,thanks; read found ${user}`);
+  });
+
+  it("keeps a result that waits in front of a new message", async () => {
+    const [user, file] = [`queued${kind}`, house.input()];
+    const page = new RoutePage(createRoute(user));
+    await page.sendMessage({ text: `research ${user}` });
+    const holding = page.sendMessage({ text: `hold ${file}` });
+    await expect.poll(() => listTasks(user), WAIT).toHaveLength(3);
+    await finish(user, user, "queued");
+    writeFileSync(file, "");
+    await holding;
+    await page.sendMessage({ text: "thanks" });
+    expect(page.text).toBe(`heard research,hold,thanks; read found ${user}`);
+  });
+});
+
+it("the deletion of a user leaves nothing of their background tasks", async () => {
+  const { owner } = house;
+  await (await owner.submit({ user: "zoe", input: "research zoe" })).result();
+  await finish("zoe", "zoe");
+  const { stdout, code } = await runCli(["data", "delete", "--user", "zoe", "--url", house.url], {
+    cwd: house.folder,
+    timeoutMs: WAIT_MS,
+    env: { ...process.env, TRIAD_API_TOKEN: TOKEN } as Record<string, string>,
+  });
+  expect(code, stdout).toBe(0);
+  await expect.poll(() => listTasks("zoe"), WAIT).toEqual([]);
+  expect(await Array.fromAsync(owner.users.conversations("zoe"))).toEqual([]);
+});
