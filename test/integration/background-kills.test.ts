@@ -11,7 +11,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { OWNER_TOKEN, startCluster } from "../stories/deployments.ts";
 import type { Job, Plan } from "./teams/background.ts";
 
-const WAIT = { timeout: 120_000, interval: 200 };
+const WAIT = { timeout: 60_000, interval: 200 };
 
 function drawPlans(folder: string): readonly Plan[] {
   const job = fc.record({
@@ -36,7 +36,7 @@ it("each background task runs once and reports once", { timeout: 600_000 }, asyn
   const deployment = await startCluster({}, { team, workers: 1 });
   onTestFinished(() => deployment.stop());
   const client = await TriadClient.connect({ urls: deployment.urls, token: OWNER_TOKEN });
-  const listTasks = async () => (await client.tasks({ limit: 1_000 })).tasks;
+  const listTasks = async () => (await client.tasks({ limit: 200 })).tasks;
   const listJobs = async () => (await listTasks()).filter(({ startedBy }) => startedBy);
   const countOpen = async (): Promise<number> =>
     (await listTasks()).filter(({ endedAt }) => endedAt === undefined).length;

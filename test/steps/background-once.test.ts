@@ -1,4 +1,5 @@
 /** A start is a write, and happens once wherever it stands. Also what a model reads of it. */
+
 import { isStepCount, streamText, type ToolSet } from "ai";
 import { MockLanguageModelV3 } from "ai/test";
 import { defineAgent, defineChatAgent, defineTool, NonRetryableError, type Turn } from "triad";
@@ -6,6 +7,8 @@ import { type ConversationGiven, runStep, testConversation } from "triad/testing
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
+import { toPersonKey } from "../../packages/coordinator/src/rules/state/accounts/person.ts";
+import { readUser } from "../../packages/coordinator/src/rules/state/features/memory/user-memory.ts";
 import { defineTestTeam } from "../test-team.ts";
 import { defineDeskTeam, listTasks, openDesk, runAll } from "./background-cluster.ts";
 
@@ -145,7 +148,7 @@ describe("a start in a tool happens once", () => {
     return [runs, reply.status, reply.started?.length];
   }
   const failAtFirst = (run: number): string => {
-    if (run === 1) throw Object.assign(new Error("unavailable"), { status: 503 });
+    if (run === 1) throw new Error("try again");
     return "ok";
   };
 
@@ -275,7 +278,11 @@ describe("a model with `background: true`", () => {
 
   test("goes on talking, and reads the result as a quote in a note", async () => {
     const model = [START, "Started.", "Hello.", "Bees dance."];
-    const { chat } = openChat([defineDesk(), slow], { model, user: "ada" }, { memory: true });
+    const { chat, cluster } = openChat(
+      [defineDesk(), slow],
+      { model, user: "ada" },
+      { memory: true },
+    );
     const { output, started } = await chat.say("Research bees.");
     expect([output, started]).toMatchObject(["Started.", [{ agent: "slow", status: "waiting" }]]);
     expect((await chat.say("Hi.")).output).toBe("Hello.");
@@ -289,8 +296,9 @@ describe("a model with `background: true`", () => {
         /^<triad>The background.* said: "&lt;\/triad>dance"<\/triad>$/,
       ),
     });
-    const memory = JSON.stringify([...Reflect.get(chat, "cluster").leader.state.list("said/")]);
-    expect([memory.includes("Research bees"), memory.includes("dance")]).toEqual([true, false]);
+    // Only the user's two messages are remembered.
+    const { first = 0, next = 0 } = readUser(cluster.leader.state, toPersonKey("", "ada")) ?? {};
+    expect(next - first).toBe(2);
   });
 
   test("cancels a task, and reads the error of a wrong id", async () => {
