@@ -355,3 +355,40 @@ it("imports no second copy of an answer that the page has resumed under another 
   expect(page.text).not.toBe(answerText);
   expect(page.text.split("\n")).toHaveLength(plain.text.split("\n").length);
 });
+
+it.each([
+  ["delegate", 3],
+  ["delegate+order", 3],
+  ["delegateOrder", 4],
+])("counts a finished subagent once, in the streams of %s", async (wish, total) => {
+  const finishes: { outputTokens: number; costUsd: number }[] = [];
+  const stepModels = new Set<string>();
+  const route: Route = async (request) => {
+    const { id, messages } = await request.json();
+    const stream = await house.owner.streamChat({
+      id,
+      user,
+      messages,
+      agent: "manager",
+      messageMetadata({ part }) {
+        if (part.type === "finish-step") stepModels.add(part.response.modelId);
+        if (part.type === "finish")
+          finishes.push({ outputTokens: part.totalUsage.outputTokens, costUsd: part.costUsd });
+      },
+    });
+    return createUIMessageStreamResponse({ stream });
+  };
+  const [page, log] = await begin(route, wish);
+  if (wish !== "delegate") {
+    await page.click(true);
+    await page.sendMessage();
+  }
+
+  // Each model call writes one token, for a dollar.
+  const sumOf = (field: "outputTokens" | "costUsd"): number =>
+    finishes.reduce((sum, finish) => sum + finish[field], 0);
+  const { task = "" } = (await listTasks(log)).find(({ calledBy }) => !calledBy) ?? {};
+  expect((await house.owner.task(task)).usage?.tokensOut).toBe(total);
+  expect([sumOf("outputTokens"), sumOf("costUsd")]).toEqual([total, total]);
+  expect([...stepModels]).toEqual(["plain"]);
+});

@@ -204,6 +204,15 @@ const ofTriad = {
   }),
 };
 
+/** With `fanOut`, the subagent reads only its input, and not the user's message. */
+const delegate = (wish: string) =>
+  defineTool({
+    description: "Asks a subagent.",
+    inputSchema,
+    effect: false,
+    execute: ({ log }, { turn }) => turn.fanOut([{ to: "buyer", input: `${wish} ${log}` }]),
+  });
+
 export default defineTestTeam({
   name: "shop",
   guardrails: [
@@ -214,6 +223,25 @@ export default defineTestTeam({
   entry: "assistant",
   agents: [
     ...READERS,
+    defineAgent({
+      name: "manager",
+      model: settings.model,
+      instructions: "Help.",
+      price: { inputUsdPerMillion: 0, outputUsdPerMillion: 1_000_000 },
+      tools: {
+        order: ofTriad.order,
+        delegate: delegate("greet"),
+        delegateOrder: delegate("order"),
+      },
+    }),
+    defineAgent({
+      name: "buyer",
+      internal: true,
+      model: settings.model,
+      instructions: "Help.",
+      price: { inputUsdPerMillion: 0, outputUsdPerMillion: 1_000_000 },
+      tools: { order: ofTriad.order },
+    }),
     defineAgent({
       name: "assistant",
       ...settings,

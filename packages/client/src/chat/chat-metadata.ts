@@ -34,13 +34,15 @@ export type ChatMetadataPart =
       readonly costUsd: number;
     };
 
-/** One call of a model, as a coordinator sends it. */
+/** One call of a model, or the sum of a finished subagent, as a coordinator sends it. */
 interface ModelCall extends Partial<Record<Count, number>> {
   readonly id: string;
   readonly modelId: string;
   readonly finishReason: string;
   /** False for the call of a guardrail or a tool. */
   readonly isAnswer: boolean;
+  /** A subagent may use several models, so it has only its id and its counts. */
+  readonly isSubagent?: true;
 }
 type Count =
   | "tokensIn"
@@ -87,7 +89,7 @@ export async function* addMetadata(
         totalUsage: sumUsage(all),
         costUsd: sum(all, "costUsd"),
       };
-    const stepCalls = all.slice(reportedCount);
+    const stepCalls = all.slice(reportedCount).filter(({ isSubagent }) => !isSubagent);
     reportedCount = all.length;
     const last = stepCalls.findLast(({ isAnswer }) => isAnswer) ?? stepCalls.at(-1);
     return (
