@@ -60,12 +60,11 @@ it("takes a click in a long answer, and resumes that answer", async () => {
   expect(page.world.runs).toHaveLength(1);
 });
 
-it("counts only the unanswered messages that it does not have", async () => {
+it("rejects a message that is too large, and answers the next one", async () => {
   const page = new AppPage(house.owner);
-  const messages = ["a ", "b "].map((word) => say("user", word.repeat(1.5 * MIB)));
+  const messages = [say("user", "a ".repeat(2.1 * MIB))];
   await expect(page.request(messages)).rejects.toMatchObject({ code: "TRIAD_BODY_TOO_LARGE" });
-  expect(await readEnd(page, messages.slice(0, 1))).toBe("finish");
-  expect(await readEnd(page, messages)).toBe("finish");
+  expect(await readEnd(page, [...messages, say("user", "Hello.")])).toBe("finish");
 });
 
 it("answers although another agent has a guardrail, which still guards that agent", async () => {

@@ -38,14 +38,14 @@ export function packRequest(
 ): Pick<ChatAgentRequest, "packs" | "spans"> {
   const cutMessages = (some: readonly object[]): Piece[] =>
     some.flatMap((one) => [...cut(one, "message")]);
-  const answeredCount = messages.findLastIndex(({ role }) => role === "assistant") + 1;
+  const earlierCount = messages.length - Number(messages.at(-1)?.role !== "assistant");
   const bodyPieces = [...cut(body, "body")];
-  const unanswered = cutMessages(messages.slice(answeredCount));
-  const pieces = [...bodyPieces, ...cutMessages(messages.slice(0, answeredCount)), ...unanswered];
+  const newMessage = cutMessages(messages.slice(earlierCount));
+  const pieces = [...bodyPieces, ...cutMessages(messages.slice(0, earlierCount)), ...newMessage];
   checkCount(pieces);
 
   const spansByDigest = indexEarlierPieces(state, conversation ?? "");
-  checkNewBytes([...bodyPieces, ...unanswered].filter(({ digest }) => !spansByDigest.has(digest)));
+  checkNewBytes([...bodyPieces, ...newMessage].filter(({ digest }) => !spansByDigest.has(digest)));
 
   const packs: { readonly kind: Kind; text: string; readonly index: string[] }[] = [];
   const store = ({ kind, text, digest }: Piece): ChatSpan => {
@@ -113,16 +113,16 @@ function checkCount(pieces: readonly Piece[]): void {
 }
 
 /**
- * Limits the size of the new text. Messages up to the last answer don't count, even if Triad has
- * not stored them: a long answer first comes back with the next request, and a chat may have begun
- * elsewhere. Rejecting such messages would block the chat for good.
+ * Limits the size of `body` and the new message. Earlier messages don't count, even if Triad has not
+ * stored them: a long answer first comes back with the next request, a rejected message stays in
+ * the history, and a chat may have begun elsewhere. Rejecting them would block the chat for good.
  */
 function checkNewBytes(pieces: readonly Piece[]): void {
   const texts = pieces.filter(({ kind }) => kind !== "file");
   const bytes = texts.reduce((sum, { text }) => sum + Buffer.byteLength(text), 0);
   const bytesMax = limits.VALUE_BYTES_MAX;
   if (bytes > bytesMax) {
-    const message = `Without their files, \`body\` and the new messages have ${bytes} bytes; at most ${bytesMax} are allowed. Send a long text as a file.`;
+    const message = `Without their files, \`body\` and the new message have ${bytes} bytes; at most ${bytesMax} are allowed. Send a long text as a file.`;
     throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
   }
 }
