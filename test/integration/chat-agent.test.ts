@@ -147,12 +147,96 @@ describe.each([6, 7] as const)("with ai %i", (version) => {
     expect(page.world.saved.filter(({ isAborted }) => !isAborted)).toHaveLength(1);
   });
 
+  it("saves and bills an answer that is stopped while it waits for a provider", async () => {
+    const page = new AppPage(house.owner, { version, has: ["saves"] });
+    page.options = { agent: "patient" };
+    const saying = page.say("write", ...Array(99).fill(503));
+    await expect.poll(async () => (await listTasks(page))[0]?.outage).toBeDefined();
+    await Promise.all([stop(page), saying]);
+    const listStopped = () => page.world.saved.filter(({ isRestart }) => !isRestart);
+    await expect.poll(listStopped).toHaveLength(1);
+    const [{ parts, usage }] = listStopped() as [(typeof page.world.saved)[number]];
+    expect(parts.filter(isToolUIPart)).toMatchObject([{ output: "receipt 10" }]);
+    expect(Object.values(usage)).toEqual([{ tokensIn: 100, tokensOut: 10 }]);
+    expect([page.chunks.at(-1)?.type, page.world.runs.length]).toEqual(["abort", 1]);
+
+    await page.say();
+    const statuses = (await listTasks(page)).map(({ status }) => status);
+    expect([page.chat.error, statuses]).toEqual([undefined, ["completed", "cancelled"]]);
+  });
+
   it("shows nothing twice when a subagent makes it run again", async () => {
     const page = new AppPage(house.owner, { version, has: ["database", "title", "smooth"] });
     await page.say(429, "card+yields", "expert");
     expect(page.calls.map(({ output }) => output)).toEqual(["ok", "ready", "Because."]);
     expect(page.chunks.filter(({ type }) => type === "data-card")).toHaveLength(1);
     expect([page.texts.length, page.world.bodies.length]).toEqual([3, 5]);
+  });
+});
+
+describe.each([6, 7] as const)("with `ai` %i, a saved history continues", (version) => {
+  /** Sends a message that the model must answer, and returns what the model has read. */
+  async function continueChat(page: AppPage): Promise<string> {
+    await page.say();
+    expect([page.chat.error, page.texts.at(-1)]).toEqual([
+      undefined,
+      expect.stringMatching("here"),
+    ]);
+    return page.world.bodies.at(-1) ?? "";
+  }
+
+  async function stopInTool(): Promise<AppPage> {
+    const page = new AppPage(house.owner, { version });
+    const [held, saying] = [page.world.hold("write"), page.say("write")];
+    await held;
+    await expect.poll(() => page.calls[0]?.state).toBe("input-available");
+    await Promise.all([stop(page), saying]);
+    return page;
+  }
+
+  it("under another chat id", async () => {
+    const page = await stopInTool();
+    page.reload();
+    expect(await continueChat(page)).toContain("may have happened");
+  });
+
+  it("without a new message", async () => {
+    const page = await stopInTool();
+    await page.chat.sendMessage();
+    expect([page.chat.error, page.world.bodies.at(-1)]).toEqual([
+      undefined,
+      expect.stringContaining("may have happened"),
+    ]);
+  });
+
+  it.each(["this", "another"])("if %s chat has answered its question again", async (which) => {
+    const page = await stopInTool();
+    const stopped = page.chat.messages;
+    if (which === "another") page.reload();
+    await page.chat.regenerate();
+    page.chat.messages = stopped;
+    expect(await continueChat(page)).toContain("may have happened");
+  });
+
+  it("after a result that can't be sent", async () => {
+    const page = new AppPage(house.owner, { version });
+    await page.say("count+draw");
+    expect(page.chat.error).toBeDefined();
+    expect(await continueChat(page)).toMatch(/rows.*7.*may have happened/);
+  });
+
+  it("after an approval that was never sent", async () => {
+    const page = new AppPage(house.owner, { version });
+    await page.say("pay");
+    await page.click();
+    expect(await continueChat(page)).toContain("may have happened");
+    expect(page.world.runs).toEqual([]);
+  });
+
+  it("and leaves a question that the user has ignored to the application", async () => {
+    const page = new AppPage(house.owner, { version });
+    await page.say("draw");
+    expect(await continueChat(page)).not.toContain("interrupted");
   });
 });
 

@@ -94,6 +94,9 @@ describe.each(SDKS)("with the package $ai", (sdk) => {
     await second.resumed;
     expect(outline(second.messages)).toEqual(outline(first.messages));
     expect([drawings, app.requests]).toEqual([1, ["POST 200", "POST 200"]]);
+    expect(app.database.listBills()).toEqual(
+      Array(2).fill({ m: { tokensIn: 100, tokensOut: 10 } }),
+    );
   });
 
   it("shows a running answer once, and then goes on live", async () => {

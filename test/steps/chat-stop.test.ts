@@ -9,7 +9,14 @@ import {
   type UIMessage,
 } from "ai";
 import { MockLanguageModelV3 } from "ai/test";
-import { type ChatAgentOptions, type ChatTurn, defineAgent, defineChatAgent } from "triad";
+import {
+  type ChatAgentOptions,
+  type ChatTurn,
+  defineAgent,
+  defineChatAgent,
+  type EffectOptions,
+  NonRetryableError,
+} from "triad";
 import { type ConversationGiven, testConversation } from "triad/testing";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
@@ -31,7 +38,7 @@ const clerk = defineAgent({
 });
 
 interface Setup extends Pick<ConversationGiven, "model"> {
-  readonly defaults?: "0.9";
+  readonly defaults?: "0.9" | "1.0";
 }
 
 function open(chat: ChatAgentOptions["chat"], { defaults, ...given }: Setup = {}) {
@@ -94,13 +101,54 @@ describe("after Stop, an effect", () => {
     expect(warnings).toEqual([]);
   });
 
-  it("gives its error to the code, and is not retried", async () => {
-    const bill = vi.fn(() => Promise.reject(new Error("No credit.")));
+  const retry = { attempts: 3, backoffMs: 1 };
+  it.each<[string, number, EffectOptions, Error?, Setup?]>([
+    ["with `retry`", 3, { retry }],
+    ["without `retry`", 1, {}],
+    ["with a permanent error", 1, { retry }, new NonRetryableError("No credit.")],
+    [
+      "whose second retry would begin after a minute",
+      2,
+      { retry: { attempts: 3, backoffMs: 30_000 } },
+    ],
+    ['with `defaults: "1.0"`', 1, { retry }, new Error("No credit."), { defaults: "1.0" }],
+  ])("%s is called %i times with one key", async (_what, count, options, error, setup) => {
+    const bill = vi.fn((_key: string) => Promise.reject(error ?? new Error("No credit.")));
     const { result } = await runUntilStop(async (turn, stop) => {
       await stop();
-      return turn.effect("bill", {}, bill, { retry: { attempts: 3 } }).catch(String);
+      return turn.effect("bill", {}, bill, options).catch(({ message }) => message);
+    }, setup);
+    expect(result).toBe("No credit.");
+    expect(bill.mock.calls).toEqual(Array(count).fill(bill.mock.calls[0]));
+  });
+
+  it.each(["before", "after"])("that begins %s it times out, and is retried", async (moment) => {
+    const [begun, keys] = [Promise.withResolvers<void>(), [] as string[]];
+    const { result } = await runUntilStop(async (turn, stop) => {
+      const bill = (key: string): Promise<string> | string => {
+        begun.resolve();
+        return keys.push(key) > 1 && !turn.signal.aborted
+          ? "receipt"
+          : new Promise(() => undefined);
+      };
+      if (moment === "after") await stop();
+      const billing = turn.effect("bill", {}, bill, { timeoutMs: 200, retry });
+      if (moment === "before") await begun.promise.then(stop);
+      return billing;
     });
-    expect([result, bill.mock.calls.length]).toEqual(["Error: No credit.", 1]);
+    expect([result, keys]).toEqual(["receipt", [keys[0], keys[0]]]);
+  });
+
+  it("that has failed before it makes only its remaining tries", async () => {
+    const keys: string[] = [];
+    const { result } = await runUntilStop(async (turn, stop) => {
+      const bill = async (key: string): Promise<never> => {
+        if (keys.push(key) === 2) await stop();
+        throw new Error("Busy.");
+      };
+      return turn.effect("bill", {}, bill, { retry }).catch(String);
+    });
+    expect([result, keys]).toEqual(["Error: Busy.", Array(3).fill(keys[0])]);
   });
 
   it.each(["is running", "has not begun"])("that %s runs once, and returns", async (moment) => {
@@ -123,7 +171,7 @@ describe("after Stop, an effect", () => {
     const bill = vi.fn();
     let starts = 0;
     const { result } = await runUntilStop(async (turn, stop) => {
-      if (++starts === 2) await stop();
+      if (++starts === 2) await turn.effect("stop", {}, () => null).then(stop);
       await turn.effect("bill", {}, bill);
       // The step waits for the subagent, and then starts again.
       return turn.call("clerk", { input: "Book." });
@@ -195,6 +243,7 @@ describe("`turn.signal.reason.isRestart`", () => {
       // The undo replays this code.
       if (isStopped) await new Promise(() => undefined);
       await turn.call("clerk", { input: "Book." });
+      await turn.effect("confirm", {}, () => null);
       isStopped = true;
       await stop();
       return turn.signal.reason;
@@ -203,7 +252,7 @@ describe("`turn.signal.reason.isRestart`", () => {
   });
 });
 
-it("tells the model about a call that Stop has interrupted, and about no other", async () => {
+it('with `defaults: "1.0"`, tells the model only about a call that Stop has interrupted', async () => {
   const keys: string[] = [];
   const inputSchema = z.object({});
   const chat = open(
@@ -221,7 +270,7 @@ it("tells the model about a call that Stop has interrupted, and about no other",
         abortSignal: turn.signal,
       }).toUIMessageStream();
     },
-    { model: () => ({ calls: [{ id: "call_1", name: "pay" }] }) },
+    { defaults: "1.0", model: () => ({ calls: [{ id: "call_1", name: "pay" }] }) },
   );
   expect((await chat.say("Pay.")).status).toBe("cancelled");
 

@@ -1,21 +1,10 @@
 /** A page of teams/chat-app.ts, with the chat client of its own version of `ai`. */
-import type { ChatTurn } from "@triad/agent-worker";
 import type { RunChatOptions, TriadClient } from "@triad/client";
 import { type AbstractChat, isToolUIPart, type UIMessage, type UIMessageChunk } from "ai";
 import { createChatState } from "../protocols/route-page.ts";
 import { chat, SDKS, type Settings } from "../teams/chat-app.ts";
+import { createTurnWithoutTriad } from "./without-triad.ts";
 import { World } from "./world.ts";
-
-function createTurnWithoutTriad(): ChatTurn {
-  const turn = {
-    model: (model: unknown) => model,
-    tools: (tools: unknown, options?: object) => {
-      Object.assign(turn, options);
-      return tools;
-    },
-  };
-  return turn as ChatTurn;
-}
 
 export class AppPage {
   readonly world = new World();
@@ -84,7 +73,12 @@ export class AppPage {
 
   private async route(messages: UIMessage[]): Promise<Response> {
     const answer = await (this.client?.runChat(this.describe(messages)) ??
-      chat({ id: this.chat.id, messages, body: this.body, turn: createTurnWithoutTriad() }));
+      chat({
+        id: this.chat.id,
+        messages,
+        body: this.body,
+        turn: createTurnWithoutTriad(SDKS[this.body.version]),
+      }));
     return answer instanceof Response
       ? answer
       : SDKS[this.body.version].createUIMessageStreamResponse({ stream: answer as ReadableStream });

@@ -64,6 +64,15 @@ export async function holdNestedLoops(
     const requests = plain.world.bodies.length + plain.world.innerBodies.length;
     const [task] = (await client.tasks({ user: page.user })).tasks;
     expect((await client.task(task?.task ?? "")).usage?.tokensOut, scene).toBe(10 * requests);
+    const bills = page.world.saved.map(({ usage }) => usage);
+    expect(bills, scene).toEqual(plain.world.saved.map(({ usage }) => usage));
+    expect(bills.flatMap(Object.values), scene).toEqual([
+      { tokensIn: 100 * requests, tokensOut: 10 * requests },
+    ]);
+
+    page.reload([...page.chat.messages.slice(0, 1), ...page.world.saved]);
+    await page.say();
+    expect([page.chat.error, page.texts.length], scene).toEqual([undefined, 1]);
   };
 }
 

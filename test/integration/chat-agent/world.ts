@@ -33,7 +33,11 @@ export class World {
   readonly innerRuns: World["runs"] = [];
   /** The bodies of the requests that `hold` has left unfinished. */
   readonly held: string[] = [];
-  readonly saved: (UIMessage & { readonly isAborted: boolean })[] = [];
+  readonly saved: (UIMessage & {
+    readonly isAborted: boolean;
+    readonly isRestart: boolean;
+    readonly usage: object;
+  })[] = [];
   private holding:
     | { readonly moment: string; left: number; reach(response: ServerResponse): void }
     | undefined;

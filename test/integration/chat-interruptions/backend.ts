@@ -42,9 +42,11 @@ export class Backend {
   readonly moments: string[] = [];
   /** The bodies of the requests to models and the shop, by their names. */
   readonly requests = new Map<string, string[]>();
-  readonly reports = { title: [] as string[], bill: [] as string[], save: [] as UIMessage[] };
+  readonly reports = { title: [] as string[], bill: [] as object[], save: [] as UIMessage[] };
   /** The title's model answers only then, so that it is running at every moment. */
   readonly titleGate = Promise.withResolvers<void>();
+  /** While this is set, the models reject each request with a transient error. */
+  isDown = false;
   private readonly plan: Plan;
   private readonly holds = new Map<string, (held: Held) => void>();
 
@@ -59,6 +61,9 @@ export class Backend {
 
   async answer(route: readonly string[], body: string, response: ServerResponse): Promise<void> {
     const [kind, name = "", format] = route;
+    if (kind === "model" && this.isDown) {
+      return void response.writeHead(503).end("{}");
+    }
     if (kind === "model") {
       return this.answerAsModel(name, format as keyof typeof FORMATS, body, response);
     }

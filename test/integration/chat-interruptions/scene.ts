@@ -1,12 +1,12 @@
 /** Plays one answer without Triad, then again as a chat agent with interruptions, and compares the two. */
-import type { ChatTurn } from "@triad/agent-worker";
 import type { TriadClient } from "@triad/client";
 import { isToolUIPart, type UIMessage, type UIMessageChunk } from "ai";
 import fc from "fast-check";
 import { expect } from "vitest";
+import { createTurnWithoutTriad } from "../chat-agent/without-triad.ts";
 import { PROVIDERS, SDKS } from "../teams/chat-app.ts";
 import { type AppSettings, chat } from "../teams/research-app.ts";
-import { Backend, FIRST, type Plan } from "./backend.ts";
+import { Backend, FIRST, type Held, type Plan } from "./backend.ts";
 
 const planOf = (depth: number): fc.Arbitrary<Plan> =>
   fc.array(
@@ -22,17 +22,10 @@ export const scripts = fc.record({
   request: fc.noBias(fc.nat(1_000)),
   event: fc.noBias(fc.nat(1_000)),
   reloadAt: fc.option(fc.noBias(fc.nat(1_000))),
-  interruption: fc.constantFrom("restart", "restart", "stop", "outage"),
+  interruption: fc.constantFrom("restart", "restart", "stop", "outage", "stopInOutage"),
   reloadsAfterwards: fc.boolean(),
 });
 type Script = typeof scripts extends fc.Arbitrary<infer Drawn> ? Drawn : never;
-
-const WITHOUT_TRIAD = {
-  model: (model: unknown) => model,
-  tools: (tools: unknown) => tools,
-  effect: (_name: string, _input: unknown, run: () => unknown) => run(),
-  signal: new AbortController().signal,
-} as unknown as ChatTurn;
 
 const ask = (id: string): UIMessage => ({ id, role: "user", parts: [{ type: "text", text: id }] });
 const pick = <T>(items: readonly T[], drawn: number): T => items[drawn % items.length] as T;
@@ -95,7 +88,12 @@ export class Scene {
     const body = this.getSettings(plain);
     await new Page(
       script.version,
-      chat({ id: this.id, messages: [ask(FIRST)], body, turn: WITHOUT_TRIAD }),
+      chat({
+        id: this.id,
+        messages: [ask(FIRST)],
+        body,
+        turn: createTurnWithoutTriad(SDKS[script.version]),
+      }),
     ).done;
 
     this.interrupted = pick([...plain.requests.keys()], script.request);
@@ -115,14 +113,29 @@ export class Scene {
       await Promise.all([this.reload(), release()]);
     }
     const held = await atMoment;
-    if (script.interruption === "stop") {
-      await this.stop();
-    } else if (script.interruption === "outage" && /^model first-\d$/.test(this.interrupted)) {
-      // An answer waits only for the provider of its outermost loop, and only when nothing else runs.
+    // An answer waits only for the provider of its outermost loop, and only when nothing else runs.
+    const canWait = /^model first-\d$/.test(this.interrupted);
+    if (script.interruption === "outage" && canWait) {
       backend.titleGate.resolve();
       held.cut();
       await this.page.done;
+    } else if (script.interruption === "stopInOutage" && canWait) {
+      await this.beginOutage(held);
+      await this.stop();
+    } else if (script.interruption.startsWith("stop")) {
+      await this.stop();
     }
+  }
+
+  private async beginOutage(held: Held): Promise<void> {
+    const { backend, client, id } = this;
+    backend.titleGate.resolve();
+    await expect.poll(() => backend.reports.title).not.toEqual([]);
+    backend.isDown = true;
+    held.cut();
+    await expect
+      .poll(async () => (await client.tasks({ user: id })).tasks[0]?.outage)
+      .toBeDefined();
   }
 
   /** Call this after the restart. */
@@ -151,12 +164,13 @@ export class Scene {
     const whole = outline(plain.reports.save[0]);
     expect([...backend.requests.keys()]).toEqual([...plain.requests.keys()]);
     expect(backend.reports.save.map((one) => outline(one))).toEqual([whole]);
-    expect(backend.reports.bill).toEqual([FIRST]);
+    expect(backend.reports.bill).toEqual(plain.reports.bill);
     // The model says the same again, so the page's broken text goes on where it was cut.
     expect(outline(this.page.message)).toEqual(whole);
     await this.reload();
     await this.page.done;
     expect(outline(this.page.message)).toEqual(whole);
+    await this.continueChat(backend.reports.save[0] as UIMessage, crypto.randomUUID());
   }
 
   private async stop(): Promise<void> {
@@ -164,8 +178,9 @@ export class Scene {
     this.isStopped = true;
     await this.client.chats.stop(this.id, { user: this.id });
     backend.titleGate.resolve();
-    await expect.poll(() => backend.reports.save).toHaveLength(1);
+    await expect.poll(() => backend.reports.bill).toHaveLength(1);
     await this.page.done;
+    backend.isDown = false;
   }
 
   private async checkStopped(): Promise<void> {
@@ -177,25 +192,40 @@ export class Scene {
       expect(whole.progress.slice(0, progress.length)).toEqual(progress);
     }
 
-    await this.send([ask(FIRST), saved, ask("second")]);
+    // The title and each finished response are billed.
+    const isFinished = (name: string): boolean => /^model/.test(name) && name !== this.interrupted;
+    const calls = [...backend.requests.keys()].filter(isFinished).length + 1;
+    expect(backend.reports.save).toHaveLength(1);
+    expect(backend.reports.bill.flatMap(Object.values)).toEqual([
+      { tokensIn: 100 * calls, tokensOut: 10 * calls },
+    ]);
+
+    const wasInTool = !/^model first-\d$/.test(this.interrupted);
+    for (const id of [this.id, crypto.randomUUID()]) {
+      expect((await this.continueChat(saved, id)).includes("may have happened")).toBe(wasInTool);
+    }
+  }
+
+  /** Sends the next message under this chat id, and returns the model's request. */
+  private async continueChat(saved: UIMessage, id: string): Promise<string> {
+    const { reports, requests } = this.backend;
+    await this.send([ask(FIRST), saved, ask("second")], id);
     await this.page.done;
     expect([this.page.errors, outline(this.page.message).texts]).toEqual([[], ["About second-0."]]);
-    expect(backend.reports.bill).toEqual([FIRST, "second"]);
-    const wasInTool = !/^model first-\d$/.test(this.interrupted);
-    const [prompt = ""] = backend.requests.get("model second-0") ?? [];
-    expect(prompt.includes("may have happened")).toBe(wasInTool);
+    expect(Object.values(reports.bill.at(-1) ?? {})).toEqual([{ tokensIn: 100, tokensOut: 10 }]);
+    return requests.get("model second-0")?.at(-1) ?? "";
   }
 
   private getSettings({ url }: Backend): AppSettings {
     return { url, version: this.script.version, provider: this.script.provider };
   }
 
-  private async send(messages: UIMessage[]): Promise<void> {
-    const { id, leaving } = this;
+  private async send(messages: UIMessage[], id: string = this.id): Promise<void> {
+    const { leaving } = this;
     const body = this.getSettings(this.backend);
     const answer = await this.client.runChat({
       id,
-      user: id,
+      user: this.id,
       messages,
       body,
       signal: leaving.signal,

@@ -108,6 +108,8 @@ function createTools({ turn, body }: ChatRequest<ai7.UIMessage, Settings>): ai7.
         yield* ["loading", "ready"];
       },
     },
+    // JSON has no big integers, so this result can't be sent to the browser.
+    count: { inputSchema, execute: () => lookUp().then(() => ({ rows: 7n })) },
     card: { inputSchema, execute: () => turn.writer.write({ type: "data-card", data: 1 }) ?? "ok" },
     expert: {
       inputSchema,
@@ -195,7 +197,7 @@ async function streamAnswer(
     : sdk.streamText({ ...settings, ...call, system });
 }
 
-function createStreamOptions({ messages, body }: ChatRequest<ai7.UIMessage, Settings>) {
+function createStreamOptions({ messages, body, turn }: ChatRequest<ai7.UIMessage, Settings>) {
   const { has, url } = body;
   const sdk = SDKS[body.version];
   return {
@@ -211,7 +213,8 @@ function createStreamOptions({ messages, body }: ChatRequest<ai7.UIMessage, Sett
     },
     async onFinish({ responseMessage, isAborted }) {
       if (has.includes("saves")) {
-        await tell(url, "save", { ...responseMessage, isAborted });
+        const { isRestart = false } = turn.signal.reason ?? {};
+        await tell(url, "save", { ...responseMessage, isAborted, isRestart, usage: turn.usage() });
       }
     },
   } satisfies ai7.UIMessageStreamOptions<ai7.UIMessage>;

@@ -69,9 +69,7 @@ export function chat(request: Request): ReadableStream<UIMessageChunk> {
   return sdk.createUIMessageStream({
     generateId: () => `answer to ${question}`,
     async execute({ writer }) {
-      // Without Triad, there is no `turn.writer`.
-      const show = (data: string): void =>
-        (turn.writer ?? writer).write({ type: "data-progress", data });
+      const show = (data: string): void => turn.writer.write({ type: "data-progress", data });
       const result = sdk.streamText({
         model: getModel(request, question),
         tools: turn.tools(createTools(request, show), { writer }),
@@ -89,8 +87,8 @@ export function chat(request: Request): ReadableStream<UIMessageChunk> {
       if (turn.signal.reason?.isRestart) {
         return;
       }
-      await turn.effect("bill", {}, () => report("bill", question));
       await report("save", responseMessage);
+      await turn.effect("bill", {}, () => report("bill", turn.usage()));
     },
   });
 }

@@ -24,6 +24,18 @@ export interface ChatToolsOptions {
   readonly writer?: { write(chunk: any): void } | undefined;
 }
 
+/** The tokens of one model in `turn.usage()`. */
+export interface ChatModelUsage {
+  /** All tokens that the model has read, including cached ones. */
+  readonly tokensIn: number;
+  /** All tokens that the model has written, including reasoning. */
+  readonly tokensOut: number;
+  /** How many of `tokensIn` the provider read from its cache. Absent if none. */
+  readonly tokensInCached?: number;
+  /** How many of `tokensIn` the provider wrote to its cache. Absent if none. */
+  readonly tokensInCacheWrite?: number;
+}
+
 /** What a chat agent has of a {@link Turn} unchanged. */
 export const SHARED_WITH_TURN = [
   "task",
@@ -65,6 +77,12 @@ export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] |
    * @example const tools = turn.tools({ findOrder });
    */
   tools<Tools extends object | InlineTools>(tools: Tools, options?: ChatToolsOptions): Tools;
+  /**
+   * The tokens of this request's finished calls of `turn.model`, by `modelId`. It includes the calls
+   * inside tools, also after a restart.
+   * @example await turn.effect("bill", {}, () => console.log(turn.usage()));
+   */
+  usage(): Record<string, ChatModelUsage>;
   /** Sends chunks to the browser. What a tool writes here is recorded with its result. */
   readonly writer: PageWriter;
 }
@@ -90,7 +108,7 @@ export type ChatAnswer =
 export interface ChatAgentOptions<Message = any, Body = any>
   extends Pick<CommonAgentOptions, "name" | "price" | "limits" | "modelCallsMax" | "pool"> {
   /** Answers one request. It may run again after a crash, and then gets the recorded results. */
-  readonly chat: (request: ChatRequest<Message, Body>) => ChatAnswer | PromiseLike<ChatAnswer>;
+  chat(request: ChatRequest<Message, Body>): ChatAnswer | PromiseLike<ChatAnswer>;
   /** What it is for. The dashboard shows it. Default: none. */
   readonly description?: string;
   /** The timeout of each call of a model or a tool. Default: 900,000. */

@@ -14,6 +14,8 @@ export type EndCause = "stop" | "restart" | "failure";
 export const STOP_GRACE_MS = 10_000;
 
 export class AnswerEnd {
+  /** The time of the abort, or 0 before it. */
+  abortedAtMs = 0;
   private readonly controller = new AbortController();
   private readonly graceController = new AbortController();
   private readonly graceBegan = Promise.withResolvers<void>();
@@ -41,6 +43,7 @@ export class AnswerEnd {
       return;
     }
     this.cause = cause;
+    this.abortedAtMs = Date.now();
     const reason = createAbortReason(cause === "restart");
     if (this.allowsUnrecordedCalls()) {
       this.graceBegan.resolve();

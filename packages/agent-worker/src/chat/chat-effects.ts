@@ -1,13 +1,14 @@
 /**
  * Implements `turn.effect` for a chat agent. Applications bill tokens and save the answer in
  * callbacks that also run after the user has pressed Stop. The task is cancelled by then and can't
- * record anything, so such an effect runs once without a record.
+ * record anything, so such an effect runs without a record.
  */
 import { createUnofferedError } from "../authoring/chat-agent.ts";
 import type { EffectOptions } from "../authoring/turn.ts";
 import { journalOfRunningCall } from "../effects/journal/running-call.ts";
 import { hashJson } from "../effects/replay/input-digest.ts";
-import type { ChatPorts } from "./chat-ports.ts";
+import { type ChatPorts, isMismatch } from "./chat-ports.ts";
+import { type BegunTries, runAfterStop } from "./effect-after-stop.ts";
 
 export class ChatEffects {
   private readonly ports: ChatPorts;
@@ -24,7 +25,13 @@ export class ChatEffects {
     run: (key: string) => T | Promise<T>,
     options?: EffectOptions,
   ): Promise<T> {
-    const { turn, journal, end, fail, defaults } = this.ports;
+    const { turn, journal, end, fail, failReplay, defaults } = this.ports;
+    const record = (code: typeof run): Promise<T> => {
+      this.warnIfEnded(name);
+      return turn
+        .effect(name, input, code, options)
+        .catch((error: unknown) => (isMismatch(error) ? failReplay(error) : Promise.reject(error)));
+    };
     const isAtMostOnce = options?.onDoubt === "ask";
     if (options?.undo !== undefined || (isAtMostOnce && !defaults.unifiesCallRules)) {
       const names = defaults.unifiesCallRules ? "`undo`" : '`undo` or `onDoubt: "ask"`';
@@ -32,8 +39,7 @@ export class ChatEffects {
     }
     // Without a record, nobody could be asked about the call, so it does not run after Stop.
     if (isAtMostOnce) {
-      this.warnIfEnded(name);
-      return turn.effect(name, input, run, options);
+      return record(run);
     }
     // A nested effect and a missing function are both left to the journal, which explains them.
     if (journalOfRunningCall.getStore() === journal || typeof run !== "function") {
@@ -42,21 +48,25 @@ export class ChatEffects {
 
     const count = (this.counts.get(name) ?? 0) + 1;
     this.counts.set(name, count);
-    let latestTry: Promise<T> | undefined;
+    let begun: BegunTries | undefined;
     const runTry = (key: string): Promise<T> => {
-      latestTry = new Promise((resolve) => resolve(run(key)));
-      return latestTry;
+      const latestAtMs = Date.now();
+      const { count: earlierTries = 0, firstAtMs = latestAtMs } = begun ?? {};
+      const latest = new Promise<T>((resolve) => resolve(run(key)));
+      begun = { key, count: earlierTries + 1, firstAtMs, latestAtMs, latest };
+      return latest;
     };
     // `turn.effect` reads from the number of parameters whether the code takes its key.
     Object.defineProperty(runTry, "length", { value: run.length });
 
-    return end.finishDespiteStop(
-      () => {
-        this.warnIfEnded(name);
-        return turn.effect(name, input, runTry, options);
-      },
-      () => latestTry ?? runTry(this.createKeyAfterStop(name, count)),
-    );
+    const runUnrecorded = async (): Promise<unknown> => {
+      const key = begun?.key ?? this.createKeyAfterStop(name, count);
+      if (defaults.finishesStoppedChats) {
+        return runAfterStop({ name, key, options: options ?? {}, begun, run }, this.ports);
+      }
+      return begun?.latest ?? run(key);
+    };
+    return end.finishDespiteStop(() => record(runTry), runUnrecorded as () => Promise<T>);
   }
 
   private warnIfEnded(name: string): void {

@@ -1,9 +1,10 @@
 /**
- * Completes the tool calls that Stop or a closed connection has left without a result. The AI SDK
- * rejects a history with such a call, and if the call were dropped, the model might repeat it.
+ * Completes the tool calls that Stop, a failure or a closed connection has left without a result.
+ * The AI SDK rejects a history with such a call, and if the call were dropped, the model might
+ * repeat it.
  *
- * Other calls without a result stay as they are, such as a question that the user has ignored.
- * Triad has not interrupted them, so the application decides what they mean.
+ * A call stays open if a completed answer of this chat has left it to the browser or the user, such
+ * as a question that the user has ignored. The application decides what that means.
  */
 import { limits, loadOutcome } from "@triad/protocol";
 import { OPEN_CALLS_MAX, type OpenCall, type OpenCallState } from "@triad/protocol/internal";
@@ -33,24 +34,26 @@ interface Message {
 interface OpenPart {
   readonly call: OpenCall;
   readonly part: ToolPart;
+  readonly message: Message;
   replace(part: ToolPart): void;
 }
 
 const OUTCOME_UNKNOWN =
   "The answer was interrupted before this call returned its result. The outcome is unknown: the call may have happened.";
 const NOT_APPROVED = "The answer was interrupted before this call was approved, so it did not run.";
-const OPEN_STATES: readonly unknown[] = [
-  "input-available",
-  "approval-requested",
-  "approval-responded",
-];
+const APPROVAL_STATES: readonly unknown[] = ["approval-requested", "approval-responded"];
+const OPEN_STATES: readonly unknown[] = ["input-available", ...APPROVAL_STATES];
 
 /** Changes the messages in place. */
 export async function completeInterruptedCalls(
   messages: readonly Message[],
   ports: ChatStepPorts,
 ): Promise<void> {
-  const open = [...listOpenParts(messages)];
+  const { finishesStoppedChats } = ports.defaults;
+  const open = [...listOpenParts(finishesStoppedChats ? messages : messages.slice(0, -1))].filter(
+    // The AI SDK handles the approvals of the last message itself.
+    ({ part, message }) => message !== messages.at(-1) || !APPROVAL_STATES.includes(part.state),
+  );
   while (open.length > 0) {
     const states = await ports.readOpenCalls(open.slice(0, OPEN_CALLS_MAX).map(({ call }) => call));
     // A coordinator of release 0.9.0 does not support this request, and returns nothing.
@@ -63,10 +66,10 @@ export async function completeInterruptedCalls(
   }
 }
 
-/** Skips the last message, because the request may continue it. */
 function* listOpenParts(messages: readonly Message[]): Generator<OpenPart> {
   let userMessageId: string | undefined;
-  for (const { id, role, parts } of messages.slice(0, -1)) {
+  for (const message of messages) {
+    const { id, role, parts } = message;
     userMessageId = role === "user" ? id : userMessageId;
     for (const [index, part] of parts.entries()) {
       if (!lacksResult(part)) {
@@ -78,7 +81,7 @@ function* listOpenParts(messages: readonly Message[]): Generator<OpenPart> {
         toolCall: String(part.toolCallId).slice(0, limits.KEY_LENGTH_MAX).toWellFormed(),
         messages: [id, userMessageId].flatMap((one) => one?.toWellFormed() ?? []),
       };
-      yield { call, part, replace: (completed) => void parts.splice(index, 1, completed) };
+      yield { call, part, message, replace: (completed) => void parts.splice(index, 1, completed) };
     }
   }
 }
@@ -92,9 +95,11 @@ const lacksResult = ({ toolCallId, state, preliminary, providerExecuted }: ToolP
 async function completeCall(
   part: ToolPart,
   { isInterrupted, outcome }: OpenCallState,
-  { readBody }: ChatStepPorts,
+  { readBody, defaults }: ChatStepPorts,
 ): Promise<ToolPart & { readonly errorText?: string }> {
-  if (!isInterrupted) {
+  // The request with this decision has not reached this chat, and no later request acts on it.
+  const hasLostDecision = defaults.finishesStoppedChats && part.state === "approval-responded";
+  if (!isInterrupted && !hasLostDecision) {
     return part;
   }
   const { output: _output, preliminary: _preliminary, approval, ...call } = part;

@@ -22,5 +22,9 @@ export interface RunningTool {
 /** The tool whose code runs here. */
 export const runningTool: StepStorage<RunningTool> = new StepStorage();
 
+/** Adds the running tool to a call's id. A tool with `effect: false` may run its own model loop. */
+export const scopeCallId = (toolCallId: unknown): string =>
+  `${runningTool.getStore()?.id} ${toolCallId}`;
+
 /** Undefined unless the code of a recorded tool runs here. */
 export const findInnerCalls = (): InnerCalls | undefined => runningTool.getStore()?.inner;

@@ -145,6 +145,7 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     approval: describeApproval(use),
     onKeyNotes: use.onKeyNotes,
     onRun: use.onRun,
+    onRecord: use.onRecord,
     key: use.key,
     ...use.content,
     endsAtTimeout: chosenPolicy === undefined && tool.readOnly !== true,

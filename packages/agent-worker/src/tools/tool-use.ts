@@ -46,6 +46,7 @@ export interface ToolUse extends RequestedCall {
    */
   readonly onKeyNotes?: EffectCall["onKeyNotes"];
   readonly onRun?: EffectCall["onRun"];
+  readonly onRecord?: EffectCall["onRecord"];
   readonly key?: EffectCall["key"];
   readonly content?: Pick<EffectCall, "contentId" | "stableInput"> | undefined;
   /**

@@ -8,6 +8,7 @@ export type ReleasedDefaults = Omit<
   Defaults,
   | "checksNewModels"
   | "failsOverForCustomersKey"
+  | "finishesStoppedChats"
   | "handlesUnknownErrors"
   | "keepsRejectedAnswer"
   | "overtakesWaitingCalls"

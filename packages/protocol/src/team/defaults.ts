@@ -31,6 +31,22 @@ type Row<Value> = { readonly without: Cell<Value> } & {
 const defineRow = <Value>(row: Row<Value>): Row<Value> => row;
 
 const ROWS = {
+  finishesStoppedChats: defineRow({
+    "1.1": [
+      true,
+      [
+        "A chat agent [continues any saved history](chat-agent-limits.md#calls-without-a-result), also under another chat id. A call without a result gets an error which says that its outcome is unknown.",
+        "[After Stop](chat-agent-limits.md#after-stop), `turn.effect` keeps its `timeoutMs` and `retry`, and `onFinish` also runs if the answer was waiting for a provider or a subagent.",
+      ].join("\n"),
+    ],
+    without: [
+      false,
+      [
+        "Only the calls of the same chat's answers get a result, and only before the last message.",
+        "The effect runs once without a timeout, and the waiting answer is neither saved nor billed.",
+      ].join("\n"),
+    ],
+  }),
   unifiesCallRules: defineRow({
     "1.1": [
       true,

@@ -227,6 +227,8 @@ export const dispatchBodySchema = z.object({
   undoes: optional(z.literal(true)),
   /** The undo asks nobody in this start. */
   asksLater: optional(z.literal(true)),
+  /** With `undoes`: a chat agent's answer is replayed and then stopped, so that it can be saved. */
+  replaysAfterStop: optional(z.literal(true)),
   pastWaits: optional(pastWaitsSchema),
   /**
    * The last start of this attempt that was suspended with `hasCaughtUp` (see StepWaits), and the

@@ -2,7 +2,7 @@
  * The application around the guide's code: all that it imports from `@/lib`. The database is a folder,
  * because the route and the team run in different threads. The model and the bank are simulated.
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createOpenAI } from "@ai-sdk/openai";
 import type { ToolSet, UIMessage } from "ai";
@@ -31,6 +31,16 @@ export function saveMessage(user: string, id: string, message: UIMessage): void 
   const saved = loadChat(user, id);
   const at = saved.findIndex((one) => one.id === message.id);
   saveChat(user, id, at < 0 ? [...saved, message] : saved.with(at, message));
+}
+
+/** Each key is one file, so a repeated key bills once. */
+export function bill(user: string, usage: object, key: string): void {
+  writeFileSync(join(FOLDER, `bill ${user} ${key}`), JSON.stringify(usage));
+}
+
+export function listBills(): unknown[] {
+  const files = readdirSync(FOLDER).filter((name) => name.startsWith("bill "));
+  return files.map((name) => JSON.parse(readFileSync(join(FOLDER, name), "utf8")));
 }
 
 export const getUserId = async (): Promise<string> => "ada";

@@ -72,7 +72,7 @@ export interface Kept {
     ChatAgentOptions: [PassedIn<was0.ChatAgentOptions, is0.ChatAgentOptions>, Nothing<Lacks<was0.ChatAgentOptions, is0.ChatAgentOptions>>];
     ChatAnswer: [GotBack<was0.ChatAnswer, is0.ChatAnswer>, Nothing<Lacks<was0.ChatAnswer, is0.ChatAnswer>>];
     ChatModelOptions: [PassedIn<was0.ChatModelOptions, is0.ChatModelOptions>, Nothing<Lacks<was0.ChatModelOptions, is0.ChatModelOptions>>];
-    ChatRequest: [PassedIn<was0.ChatRequest, is0.ChatRequest>, Nothing<Lacks<was0.ChatRequest, is0.ChatRequest>>];
+    ChatRequest: [GotBack<was0.ChatRequest, is0.ChatRequest>, Nothing<Lacks<was0.ChatRequest, is0.ChatRequest>>];
     ChatToolsOptions: [PassedIn<was0.ChatToolsOptions, is0.ChatToolsOptions>, Nothing<Lacks<was0.ChatToolsOptions, is0.ChatToolsOptions>>];
     ChatTurn: [GotBack<was0.ChatTurn, is0.ChatTurn>, Nothing<Lacks<was0.ChatTurn, is0.ChatTurn>>];
     InlineTools: [GotBack<was0.InlineTools, is0.InlineTools>, Nothing<Lacks<was0.InlineTools, is0.InlineTools>>];
@@ -1096,7 +1096,7 @@ export interface Kept {
     ChatAgentOptions: [PassedIn<was23.ChatAgentOptions, is23.ChatAgentOptions>, Nothing<Lacks<was23.ChatAgentOptions, is23.ChatAgentOptions>>];
     ChatAnswer: [GotBack<was23.ChatAnswer, is23.ChatAnswer>, Nothing<Lacks<was23.ChatAnswer, is23.ChatAnswer>>];
     ChatModelOptions: [PassedIn<was23.ChatModelOptions, is23.ChatModelOptions>, Nothing<Lacks<was23.ChatModelOptions, is23.ChatModelOptions>>];
-    ChatRequest: [PassedIn<was23.ChatRequest, is23.ChatRequest>, Nothing<Lacks<was23.ChatRequest, is23.ChatRequest>>];
+    ChatRequest: [GotBack<was23.ChatRequest, is23.ChatRequest>, Nothing<Lacks<was23.ChatRequest, is23.ChatRequest>>];
     ChatsConfig: [PassedIn<was23.ChatsConfig, is23.ChatsConfig>, Nothing<Lacks<was23.ChatsConfig, is23.ChatsConfig>>];
     ChatToolsOptions: [PassedIn<was23.ChatToolsOptions, is23.ChatToolsOptions>, Nothing<Lacks<was23.ChatToolsOptions, is23.ChatToolsOptions>>];
     ChatTurn: [GotBack<was23.ChatTurn, is23.ChatTurn>, Nothing<Lacks<was23.ChatTurn, is23.ChatTurn>>];

@@ -3,8 +3,11 @@ import { entriesOf, modulesOf } from "./declarations.ts";
 import { exportedTypes, neededArguments, valuesOf } from "./exported-types.ts";
 import { unionPairs } from "./open-unions.ts";
 
-/** Types whose values users write. All other types are returned to users. */
-const PASSED_IN = /(?:Options|Request|Config|Word|Given|StandIn|Input|Requirements)$/;
+/**
+ * Types whose values users write. All other types are returned to users. That includes a
+ * `ChatRequest`, which Triad passes to `chat` with its `turn`.
+ */
+const PASSED_IN = /(?:Options|(?<!^Chat)Request|Config|Word|Given|StandIn|Input|Requirements)$/;
 
 /**
  * These grow in place. What a program could pass, it can still pass, but a field that it reads may

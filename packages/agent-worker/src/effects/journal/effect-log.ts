@@ -201,8 +201,12 @@ export class EffectLog {
     return storedOutcome;
   }
 
-  /** Remembers the last record inside a tool with `effect: false`, for `recordToolEnd`. */
+  /**
+   * Tells a call its record. Also remembers the last record inside a tool with `effect: false`, for
+   * `recordToolEnd`.
+   */
   noteRecord(record: ToolRecord, call: EffectCall): void {
+    call.onRecord?.(record.n);
     const isOfTool = describeEnclosingTool(call) !== undefined;
     const toolCall = isOfTool ? enclosingTool.getStore()?.toolCallId : call.toolCall;
     if (toolCall === undefined || call.parent !== undefined) return;

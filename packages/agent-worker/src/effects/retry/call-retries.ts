@@ -46,6 +46,8 @@ export const UNDO_BACKOFF_MS = 500;
  */
 type RetryDecision = number | "exhausted" | "none";
 
+type RetryPorts = Pick<JournalPorts, "defaults" | "agentRetry" | "isChat" | "failedReads">;
+
 export class CallRetries {
   /** The attempts and the backoff of the default retries. Undefined if the team has none. */
   private readonly defaultOptions: RetryOptions | undefined;
@@ -56,7 +58,7 @@ export class CallRetries {
   private readonly readOptions: RetryOptions;
   private readonly shortRetries: ShortRetries | undefined;
 
-  constructor({ defaults, agentRetry = {}, isChat, failedReads }: JournalPorts) {
+  constructor({ defaults, agentRetry = {}, isChat, failedReads }: RetryPorts) {
     const defaultRetry = defaults.retriesInPlace ? agentRetry : undefined;
     const { attempts = OUTAGE_ATTEMPTS, backoffMs = 0 } = defaultRetry ?? {};
     // An agent's `retry` can only raise the defaults, unless it asks for fewer attempts than a step

@@ -58,7 +58,7 @@ export class UndoWork {
   /** Newest first. */
   private readonly records: readonly RecordedEffect[];
   private readonly reachedCalls = new Map<number, ReachedCall>();
-  /** The records with an undo that the replay has not reached yet. */
+  /** The records that the replay must reach, and has not reached yet. */
   private readonly unreachedNumbers: Set<number>;
   private readonly allReached: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   /** Resolves when a branch of the replayed code has reached a call that it must not get past. */
@@ -75,9 +75,11 @@ export class UndoWork {
     const { effects = [], openEffects = [] } = dispatch;
     this.dispatch = dispatch;
     this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);
-    this.unreachedNumbers = new Set(
-      this.records.flatMap(({ n, undo }) => (undo === true ? [n] : [])),
-    );
+    // To save a stopped answer, its code must get as far as it has been before.
+    const isNeeded = ({ undo, kind, parent, isUndo }: RecordedEffect): boolean =>
+      undo === true ||
+      (dispatch.replaysAfterStop === true && kind !== "note" && parent === undefined && !isUndo);
+    this.unreachedNumbers = new Set(this.records.filter(isNeeded).map(({ n }) => n));
     if (this.unreachedNumbers.size === 0) this.allReached.resolve();
   }
 
@@ -106,7 +108,7 @@ export class UndoWork {
       // With `ask`, a person says whether the call was made, and what it returned.
       const asksPerson =
         call.undo !== undefined && (call.onDoubt === "ask" || match.question !== undefined);
-      const isInBackoff = match.retryAt !== undefined;
+      const isInBackoff = match.retryAt !== undefined || this.waitedForProvider(match);
       if (!isInBackoff && match.outcome !== undefined) return false;
       if (!isInBackoff && asksPerson) {
         if (this.dispatch.asksLater !== true) return false;
@@ -116,6 +118,13 @@ export class UndoWork {
     this.hasStoppedAtWork ||= getCallKind(call).endedBy === "worker";
     this.replayStopped.resolve();
     return true;
+  }
+
+  /** The code of a stopped answer has never got the error of such a call. */
+  private waitedForProvider({ n, outcome }: RecordedEffect): boolean {
+    const { replaysAfterStop, effects = [] } = this.dispatch;
+    if (replaysAfterStop !== true || outcome?.kind !== "threw") return false;
+    return effects.some((record) => record.n === n && record.again === true);
   }
 
   /** The code gets the result of a call. */

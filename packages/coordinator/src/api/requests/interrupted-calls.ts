@@ -1,27 +1,37 @@
 /**
  * Finds out what became of the tool calls that have no result in the messages of a chat agent's
  * request. The earlier tasks of the chat have ended by then, so each start gets the same answer.
+ *
+ * A call stays open only if a completed answer of this chat has left it to the browser or the user.
+ * Every other call counts as interrupted, because it may have begun.
  */
-import { calledName, limits, utf8Length } from "@triad/protocol";
+import { calledName, limits, type StoredBody, utf8Length } from "@triad/protocol";
 import type { OpenCall, OpenCallState } from "@triad/protocol/internal";
 import { readChatMessage } from "../../rules/state/features/chats/chat-store.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
+import { readChatAnswer } from "../views/chat-answer.ts";
+
+interface Ports {
+  readonly state: StateReader;
+  readBody(body: StoredBody): Promise<string>;
+}
 
 const TASKS_SEARCHED = 2_048;
 
 /** Returns the states of the first calls only, if their results don't fit into one reply. */
-export function readOpenCalls(
-  state: StateReader,
+export async function readOpenCalls(
+  ports: Ports,
   task: TaskRecord,
   calls: readonly OpenCall[],
-): readonly OpenCallState[] {
-  const answers = new EarlierAnswers(state, task);
+): Promise<readonly OpenCallState[]> {
+  const answers = new EarlierAnswers(ports, task);
   const states: OpenCallState[] = [];
   let bytes = 0;
   for (const call of calls) {
-    const callState = answers.readCall(call);
+    const callState = await answers.readCall(call);
     bytes += utf8Length(JSON.stringify(callState));
     if (bytes > limits.READ_PAGE_BYTES_MAX && states.length > 0) {
       break;
@@ -32,15 +42,20 @@ export function readOpenCalls(
 }
 
 class EarlierAnswers {
-  private readonly state: StateReader;
-  /** The newest task for each id of a request's last message. */
-  private readonly byMessage = new Map<string | undefined, TaskRecord>();
+  private readonly ports: Ports;
+  private readonly closesUnknownCalls: boolean;
+  /** The tasks for each id of a request's last message, the newest first. */
+  private readonly byMessage = new Map<string | undefined, TaskRecord[]>();
   /** The earlier tasks that were stopped or have failed. */
   private readonly incomplete: TaskRecord[] = [];
   private readonly effects = new Map<string, readonly EffectRecord[]>();
+  private readonly shownCallIds = new Map<string, ReadonlySet<unknown>>();
 
-  constructor(state: StateReader, { id, conversation }: TaskRecord) {
-    this.state = state;
+  constructor(ports: Ports, current: TaskRecord) {
+    const { state } = ports;
+    const { id, conversation } = current;
+    this.ports = ports;
+    this.closesUnknownCalls = getTaskDefaults(state, current).finishesStoppedChats;
     const newest = state.conversation(conversation)?.opened ?? 0;
     for (let position = Math.max(1, newest - TASKS_SEARCHED + 1); position <= newest; position++) {
       const listed = state.get(keys.conversationTask(conversation, position));
@@ -49,7 +64,8 @@ class EarlierAnswers {
         break;
       }
       if (task !== undefined) {
-        this.byMessage.set(readChatMessage(state, task.id).message, task);
+        const { message } = readChatMessage(state, task.id);
+        this.byMessage.set(message, [task, ...(this.byMessage.get(message) ?? [])]);
       }
       if (task !== undefined && task.status !== "completed") {
         this.incomplete.push(task);
@@ -57,28 +73,46 @@ class EarlierAnswers {
     }
   }
 
-  readCall(call: OpenCall): OpenCallState {
+  async readCall(call: OpenCall): Promise<OpenCallState> {
     // After an approval, the answer continues in a request whose last message is the answer itself.
-    const [task] = call.messages.flatMap((message) => this.byMessage.get(message) ?? []);
-    if (task === undefined) {
-      // No task matches, so the application has changed its messages' ids. Some models reuse call
-      // ids, so the call's id alone is not enough to return a recorded result.
-      return { isInterrupted: this.incomplete.some((one) => this.findRecord(one, call)) };
+    // After Regenerate, a message has several answers, and the history may have any of them.
+    const tasks = call.messages.flatMap((message) => this.byMessage.get(message) ?? []);
+    let hasIncompleteAnswer = false;
+    for (const task of tasks) {
+      const record = this.findRecord(task, call);
+      if (record !== undefined) {
+        const { outcome } = record;
+        return { isInterrupted: true, ...(outcome?.kind === "returned" && { outcome }) };
+      }
+      hasIncompleteAnswer ||= task.status !== "completed";
+      if (!hasIncompleteAnswer && (await this.showsCall(task, call))) {
+        return { isInterrupted: false };
+      }
     }
-
-    const record = this.findRecord(task, call);
-    return {
-      isInterrupted: record !== undefined || task.status === "cancelled",
-      ...(record?.outcome?.kind === "returned" && { outcome: record.outcome }),
-    };
+    // The answer is from another chat, or the application has changed its messages' ids. Some models
+    // reuse call ids, so the call's id alone is not enough to return a recorded result.
+    const hasBegun = (): boolean => this.incomplete.some((task) => this.findRecord(task, call));
+    return { isInterrupted: hasIncompleteAnswer || this.closesUnknownCalls || hasBegun() };
   }
 
   private findRecord({ id }: TaskRecord, { name, toolCall }: OpenCall): EffectRecord | undefined {
     // A chat agent's task has one step with one member.
-    const effects = this.effects.get(id) ?? this.state.effects(id, 1, 0);
+    const effects = this.effects.get(id) ?? this.ports.state.effects(id, 1, 0);
     this.effects.set(id, effects);
     return effects.findLast(
       (one) => one.toolCall === toolCall && one.parent === undefined && calledName(one) === name,
     );
+  }
+
+  /** Whether the task's answer has sent this call to the browser. */
+  private async showsCall({ id }: TaskRecord, { toolCall }: OpenCall): Promise<boolean> {
+    if (!this.shownCallIds.has(id)) {
+      const { lines } = await readChatAnswer(this.ports.state, id, this.ports.readBody);
+      const callIds = lines.flatMap((line) => Object(JSON.parse(line)).toolCallId ?? []);
+      const toStoredId = (callId: unknown): string =>
+        String(callId).slice(0, limits.KEY_LENGTH_MAX).toWellFormed();
+      this.shownCallIds.set(id, new Set(callIds.map(toStoredId)));
+    }
+    return this.shownCallIds.get(id)?.has(toolCall) === true;
   }
 }

@@ -88,7 +88,7 @@ export function buildUndoFields(
   task: TaskRecord,
   effects: readonly JournalEntry[],
   openEffects: readonly Pick<JournalEntry, "n" | "call">[],
-): Pick<DispatchBody, "undoes" | "callsWithoutUndo" | "asksLater"> {
+): Pick<DispatchBody, "undoes" | "callsWithoutUndo" | "asksLater" | "replaysAfterStop"> {
   // An undo first does whatever needs no person, and asks its questions in a second pass.
   const asksLater = isInFirstPass(task);
   const finished = effects.filter(({ call }) => call !== undefined && hasNothingToUndo(tx, call));
@@ -99,6 +99,7 @@ export function buildUndoFields(
   return {
     undoes: true,
     ...(asksLater && { asksLater }),
+    ...(task.replaysAfterStop && { replaysAfterStop: true }),
     ...(callsWithoutUndo.length > 0 && { callsWithoutUndo }),
   };
 }

@@ -73,6 +73,10 @@ class AnswerFollower {
         if (task === undefined || task.phase === "ended") {
           return yield* this.end(task);
         }
+        // The replay of a stopped answer sends no chunks, so the browser need not wait for it.
+        if (task.replaysAfterStop) {
+          return yield* this.end({ ...task, ...task.undoing });
+        }
         await this.changed.promise;
       }
     } finally {
@@ -83,7 +87,9 @@ class AnswerFollower {
   }
 
   /** Sends the remaining lines and the `end` event. A missing task was deleted with its chat. */
-  private async *end(task: TaskRecord | undefined): AsyncGenerator<Event, void> {
+  private async *end(
+    task: Pick<TaskRecord, "status" | "error"> | undefined,
+  ): AsyncGenerator<Event, void> {
     const { status = "cancelled", error } = task ?? {};
     if (status !== "cancelled") {
       const { fence, lines } = await readChatAnswer(this.ports.state, this.id, this.ports.readBody);

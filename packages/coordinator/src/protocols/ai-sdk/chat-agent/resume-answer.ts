@@ -60,7 +60,7 @@ export async function resumeAnswer(
   // later one.
   const isUnwanted = resumesChatWork && task.phase === "ended" && !hasAnswerTo;
   // A stopped answer has no record of its chunks.
-  if (isUnwanted || task.status === "cancelled") {
+  if (isUnwanted || task.status === "cancelled" || task.replaysAfterStop) {
     await call.reply.code(204).send();
     return;
   }

@@ -31,6 +31,7 @@ import { readSeenEvents } from "../../conversations/copied-events.ts";
 import { appendHistory, appendMessage } from "../../conversations/opening-events.ts";
 import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
+import { planReplayAfterStop } from "../../features/chats/replay-after-stop.ts";
 import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
 import { selectRequestFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { rememberExchange } from "../../features/memory/user-memory.ts";
@@ -220,8 +221,9 @@ export function endTask(
   const undoes = status !== "completed" && ending.keepsWork !== true;
   if (step !== null && ending.isUndone !== true)
     detachStepQuestions(app, before, step, undoes ? "undone" : "stopped");
-  if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
-    return;
+  const undoing = { status, error: ending.error ?? null, step };
+  const stopping = planReplayAfterStop(tx, before, status);
+  if (undoes && beginUndo(app, stopping, conversation, undoing)) return;
 
   // 2. Stop the open step, and count its usage. That of a committed step was counted already.
   const task =

@@ -11,7 +11,7 @@ import { putJournal, readJournal } from "../../store/journal.ts";
 import { indexOpenWait } from "../../store/journal-index.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { abortOtherMembers, replaceMember } from "../execution/assignment.ts";
-import { freeConversation } from "../lifecycle/task-lifecycle.ts";
+import { continueUndo, freeConversation } from "../lifecycle/task-lifecycle.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
 import { deferStepUndo, isInFirstPass, openUndoStep } from "./undo-passes.ts";
 import { canUndo } from "./undoable.ts";
@@ -60,6 +60,15 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   )
     return;
 
+  const calls = effects
+    .filter((effect) => canUndo(app.tx, effect))
+    .map(({ name, n }) => `"${name}" (effect ${n})`);
+  // The step was opened only to let the application save its answer, and a person can't do that.
+  if (task.replaysAfterStop && calls.length === 0) {
+    continueUndo(app, task, []);
+    return;
+  }
+
   // The first pass of an undo asks nobody, and defers this step to the second (undo-passes.ts).
   const next = isInFirstPass(task) ? deferStepUndo(app, task) : undefined;
   if (next !== undefined) {
@@ -73,9 +82,6 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     return;
   }
 
-  const calls = effects
-    .filter((effect) => canUndo(app.tx, effect))
-    .map(({ name, n }) => `"${name}" (effect ${n})`);
   const question =
     `Step ${step.n} could not undo its work: ${why.message.slice(0, WHY_LENGTH_MAX)}. ` +
     `Undo these calls yourself, unless the task shows their undo, and then say so: ${calls.join(", ")}`;

@@ -12,6 +12,7 @@
 import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
 import { isInRounds } from "../../conversations/pinned-view.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
+import { reopenStoppedAnswer } from "../../features/chats/replay-after-stop.ts";
 import {
   dropEffectFiles,
   dropFilesFromStep,
@@ -73,7 +74,7 @@ export function beginUndo(
     return true;
   };
   if (!indexSteps(app.tx, task, createWorkBudget())) return postponeUndo();
-  const step = findStepToUndo(app.tx, task);
+  const step = findStepToUndo(app.tx, task) ?? reopenStoppedAnswer(task);
   if (step === undefined) return false;
   if (!isHeldByGuardrail(task)) watchTasks(app, conversation, [task.id], "own");
   const revertResult = revertUndoneWork(app, task, conversation, progress?.walks);

@@ -1,0 +1,104 @@
+/**
+ * Runs an effect after Stop with its own `timeoutMs` and retries. The task is cancelled by then, so
+ * nothing is recorded, and a crash ends the retries.
+ */
+import type { EffectOptions } from "../authoring/turn.ts";
+import type { EffectCall } from "../effects/effect-call.ts";
+import type { CallOutcome } from "../effects/outcome/call-outcome.ts";
+import { invokeCall } from "../effects/outcome/invocation.ts";
+import { hashJson } from "../effects/replay/input-digest.ts";
+import { CallRetries } from "../effects/retry/call-retries.ts";
+import { sleepOnTimer } from "../effects/timeouts/pause-step.ts";
+import type { ChatPorts } from "./chat-ports.ts";
+
+/** The tries that an effect has begun before Stop. */
+export interface BegunTries {
+  readonly key: string;
+  readonly count: number;
+  readonly firstAtMs: number;
+  readonly latestAtMs: number;
+  readonly latest: Promise<unknown>;
+}
+
+interface StoppedEffect {
+  readonly name: string;
+  readonly key: string;
+  readonly options: EffectOptions;
+  readonly begun: BegunTries | undefined;
+  run(key: string): unknown;
+}
+
+/** No retry begins later than this after Stop. */
+const RETRY_AFTER_STOP_MS = 60_000;
+
+export async function runAfterStop(effect: StoppedEffect, ports: ChatPorts): Promise<unknown> {
+  const { name, begun, options } = effect;
+  const { onDoubt = "sameKey", certain, readOnly, retry, retryForMs } = options;
+  const call: EffectCall = {
+    kind: "effect",
+    name,
+    input: null,
+    onDoubt,
+    certain,
+    readOnly,
+    retry: retry ?? (retryForMs === undefined ? undefined : {}),
+    retryForMs,
+  };
+  const retries = new CallRetries({ defaults: ports.defaults });
+  let until = Math.min(
+    ports.end.abortedAtMs + RETRY_AFTER_STOP_MS,
+    (begun?.firstAtMs ?? Date.now()) + (retryForMs ?? Number.POSITIVE_INFINITY),
+  );
+  const { sleep = sleepOnTimer } = ports.calls;
+
+  for (let tries = begun?.count ?? 1; ; tries++) {
+    const outcome = await makeTry(call, effect, tries, ports);
+    if (outcome.state === "succeeded") {
+      return outcome.value;
+    }
+    const backoffMs = retries.decide(call, outcome, tries, until);
+    if (typeof backoffMs !== "number") {
+      throw outcome.error;
+    }
+    const endsAt = Date.now() + backoffMs;
+    await sleep(backoffMs, new AbortController().signal);
+    // The test kit skips a backoff, and the skipped time counts too.
+    until -= Math.max(0, endsAt - Date.now());
+  }
+}
+
+/** Begins try number `tries`, or awaits it if it has begun before Stop. */
+function makeTry(
+  call: EffectCall,
+  { name, key: firstKey, options, begun, run }: StoppedEffect,
+  tries: number,
+  { calls, journal }: ChatPorts,
+): Promise<CallOutcome> {
+  const joined = tries === begun?.count ? begun : undefined;
+  const needsNewKey = call.onDoubt === "repeat" && tries > 1 && joined === undefined;
+  const key = needsNewKey ? hashJson([firstKey, tries]) : firstKey;
+  const elapsedMs = joined === undefined ? 0 : Date.now() - joined.latestAtMs;
+  const timed = {
+    kind: "effect",
+    name,
+    timeoutMs: options.timeoutMs && Math.max(1, options.timeoutMs - elapsedMs),
+    // A retry waits for an earlier try that has timed out and still runs.
+    listIdentities: () => (joined === undefined ? [firstKey] : []),
+    signal: new AbortController().signal,
+  } as const;
+  return invokeCall(call, () => calls.callTimeouts.run(timed, () => joined?.latest ?? run(key)), {
+    journal,
+    watchedKeys: [key],
+    // The requests of a try that began before Stop were not seen here.
+    judgesRequests: joined === undefined && call.readOnly !== true,
+    hasRetries: true,
+    sharesKey: false,
+    keyNotes: undefined,
+    followsUnknownTry: false,
+    isDuplicate: false,
+    isRetriedLater: () => true,
+    pauseStepTimeout: calls.pause,
+    nowMs: calls.nowMs,
+    isAborted: () => false,
+  });
+}

@@ -1,0 +1,95 @@
+/** A chat agent's replay that can no longer run a recorded call fails, and saves nothing. */
+import { describe, expect, it, vi } from "vitest";
+import { z } from "zod";
+import { calling, inputSchema, openScene } from "./chat-scene.ts";
+
+interface Change {
+  /** Replaces the tool "ticket" in the replay. */
+  readonly ticket?: object | null;
+  readonly settings?: () => object;
+}
+
+function open(version: 6 | 7, change: Change, defaults?: "1.0") {
+  const execute = vi.fn(() => "created");
+  const scene = openScene({
+    version,
+    ...(defaults && { defaults }),
+    model: [calling("ticket"), calling("crash"), "Done."],
+    tools({ count, crash }) {
+      const ticket = { inputSchema, execute };
+      const replayed = change.ticket === null ? {} : { ticket: { ...ticket, ...change.ticket } };
+      return { ...(count > 1 ? replayed : { ticket }), crash: { inputSchema, execute: crash } };
+    },
+    settings: ({ count }) => (count > 1 && change.settings?.()) || {},
+  });
+  return { ...scene, execute };
+}
+
+const CHANGES: Readonly<Record<string, Change>> = {
+  "the tool is missing": { ticket: null },
+  "the tool is not active": { settings: () => ({ activeTools: ["crash"] }) },
+  "the tool rejects the input": { ticket: { inputSchema: z.object({ title: z.string() }) } },
+};
+
+describe.each([6, 7] as const)("with `ai` %i", (version) => {
+  describe.each([undefined, "1.0"] as const)("and the defaults %s", (defaults) => {
+    it.each(Object.entries(CHANGES))("the answer fails if %s", async (_name, change) => {
+      const { conversation, saved, execute } = open(version, change, defaults);
+      const { error, chunks = [] } = await conversation.say("Hello");
+      expect(error).toMatchObject({
+        code: "TRIAD_EFFECT_MISMATCH",
+        message: expect.stringContaining('"ticket"'),
+      });
+      expect(chunks.filter(({ type }) => type.endsWith("error"))).toEqual([]);
+      expect([saved, execute.mock.calls.length]).toEqual([[], 1]);
+      expect(conversation.modelRequests).toHaveLength(2);
+    });
+  });
+
+  it("nothing is saved if a model call does not match its record", async () => {
+    const settings = () => ({ messages: [{ role: "user", content: "Something else." }] });
+    const { conversation, saved } = open(version, { settings });
+    expect((await conversation.say("Hello")).error?.code).toBe("TRIAD_EFFECT_MISMATCH");
+    expect(saved).toEqual([]);
+  });
+
+  it("the answer continues if another tool is missing, or a name was repaired", async () => {
+    const execute = vi.fn(() => "created");
+    const { conversation, saved } = openScene({
+      version,
+      model: [calling("Ticket"), calling("crash"), "Done."],
+      tools: ({ count, crash }) => ({
+        ticket: { inputSchema, execute },
+        crash: { inputSchema, execute: crash },
+        ...(count === 1 && { unused: { inputSchema, execute } }),
+      }),
+      settings: () => ({
+        experimental_repairToolCall: async ({ toolCall }: { toolCall: object }) => ({
+          ...toolCall,
+          toolName: "ticket",
+        }),
+      }),
+    });
+    expect((await conversation.say("Hello")).output).toBe("Done.");
+    expect([saved.length, execute.mock.calls.length]).toEqual([1, 1]);
+  });
+
+  it("the answer fails if the tool of an approved call is missing", async () => {
+    const execute = vi.fn(() => "created");
+    const { conversation, saved } = openScene({
+      version,
+      crashingRun: 2,
+      model: [calling("ticket"), calling("crash"), "Done."],
+      tools: ({ count, crash }) => ({
+        ...(count < 3 && { ticket: { inputSchema, execute, needsApproval: true } }),
+        crash: { inputSchema, execute: crash },
+      }),
+    });
+    await conversation.say("Hello");
+    const { status, chunks = [] } = await conversation.answer("yes");
+    expect([status, execute.mock.calls.length]).toEqual(["failed", 1]);
+    expect(chunks.filter(({ type }) => type.startsWith("tool-output"))).toEqual([]);
+    // Version 7 rejects the history itself, and saves the message that it was to continue.
+    expect(saved.at(-1)?.parts).toContainEqual(expect.objectContaining({ type: "tool-ticket" }));
+  });
+});
