@@ -85,6 +85,11 @@ export interface WorkerOptions {
    */
   readonly drainMs?: number;
   /**
+   * After this much of a drain, steps begin no new calls. A step that asks for one resumes on
+   * another worker once its open calls have ended. Default: no hand-over.
+   */
+  readonly handOverMs?: number;
+  /**
    * Letters, digits, `_` and `-`. A worker that starts with a known id replaces the one that has
    * it.
    */
@@ -489,6 +494,10 @@ function createSession(options: WorkerOptions, parts: SessionParts): WorkerSessi
     lagMs: () => lag.takeMs(),
     stepsMax: () => threads.stepsMax,
     busyRatio: () => threads.recentBusyRatio,
+    handOver:
+      options.handOverMs === undefined
+        ? undefined
+        : { afterMs: options.handOverMs, begin: () => threads.handOver() },
   });
 }
 

@@ -17,6 +17,11 @@ import {
   type TokenCounts,
 } from "../authoring/models/price.ts";
 import { classifyFailure } from "../core/failures/classify.ts";
+import {
+  duringModelWait,
+  letModelCallFinish,
+  runningModelCall,
+} from "../effects/journal/hand-over.ts";
 import type { CallEnd } from "../ports.ts";
 import { CallMeter, estimateTokens } from "./call-meter.ts";
 import { isCustomersFailure } from "./model-keys.ts";
@@ -94,6 +99,8 @@ export async function sendMeteredRequest<T>(
     // The model's adapter reads the conversation's files from this async context.
     const files = { ...ports.files, whole: ports.wholeFile, warn: ports.warn };
     const result = await shownFiles.run(files, send, meter);
+    // A replay would pay for this response again.
+    letModelCallFinish();
     const spent = priceResponse(label, measure(result), meter, ports);
     countInMetrics(true, spent);
     releaseSlot?.({ tokens: spent.tokensIn + spent.tokensOut });
@@ -115,7 +122,7 @@ export async function sendMeteredRequest<T>(
 /**
  * Waits until the model's rate limits allow the request. The wait does not count towards the step's
  * timeout. Returns the function that releases the slot, or undefined if the step runs without a
- * cluster, where there are no limits.
+ * cluster, where there are no limits. A hand-over holds the request here.
  */
 async function acquireSlot<T>(
   { queue, content, outputTokensMax = ASSUMED_OUTPUT_TOKENS }: MeteredRequest<T>,
@@ -129,7 +136,15 @@ async function acquireSlot<T>(
   const resumeClock = ports.pause();
   try {
     const options = { estimateTokens: estimate, ...(limits && { limits }) };
-    return await waitInQueue(key?.line ?? queue, ports.signal(), options);
+    const call = runningModelCall.getStore();
+    for (;;) {
+      if (call?.handOver.holds(call.n)) await call.handOver.hold(call.n);
+      const release = await duringModelWait(
+        waitInQueue(key?.line ?? queue, ports.signal(), options),
+      );
+      if (!call?.handOver.holds(call.n)) return release;
+      release({});
+    }
   } finally {
     resumeClock();
   }

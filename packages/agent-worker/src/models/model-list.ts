@@ -7,6 +7,7 @@
 import { limits, TriadError } from "@triad/protocol";
 import { decideNext, getLastFailure, lacksAccess } from "../core/failures/policy.ts";
 import { callMarks, pickedModelErrors } from "../effects/journal/call-marks.ts";
+import { duringModelWait } from "../effects/journal/hand-over.ts";
 import { markOutage } from "../effects/retry/outages.ts";
 import { pauseStep } from "../effects/timeouts/pause-step.ts";
 import { isCustomersFailure } from "./model-keys.ts";
@@ -49,7 +50,7 @@ export async function askModels<T, Cut = never>(
         case "ask":
           if (previous !== undefined && model.error === undefined)
             ports.warn(`the next model is asked: ${previous.error?.message}`);
-          if (decision.afterMs > 0) await pauseStep(decision.afterMs, ports);
+          if (decision.afterMs > 0) await duringModelWait(pauseStep(decision.afterMs, ports));
           // `form` chooses the version of the request: the whole one, or one that leaves something
           // out.
           await model.ask(decision.form, model !== last, state);
@@ -72,10 +73,8 @@ export async function askModels<T, Cut = never>(
           // After an account's rate limit, the leader's queue spreads the calls without jitter.
           const isQueuedByLeader =
             getLastFailure(model)?.isOfAccount === true && ports.turn !== undefined;
-          await pauseStep(
-            Math.round(decision.ms * (isQueuedByLeader ? 1 : 1 + JITTER * ports.random())),
-            ports,
-          );
+          const jitter = isQueuedByLeader ? 0 : JITTER * ports.random();
+          await duringModelWait(pauseStep(Math.round(decision.ms * (1 + jitter)), ports));
           break;
         }
         case "accept":

@@ -18,6 +18,7 @@ import { BoundedMap } from "@triad/protocol";
 import type { TokenCounts } from "../authoring/models/price.ts";
 import { classifyFailure, type Failure } from "../core/failures/classify.ts";
 import type { ProbeResult } from "../core/failures/fault.ts";
+import { letModelCallFinish } from "../effects/journal/hand-over.ts";
 import type { Model } from "../model.ts";
 import { createCallLimiter } from "../tools/call-limits.ts";
 import { type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
@@ -144,6 +145,8 @@ async function sendTinyRequest(
   queue: string,
   ports: ModelPorts,
 ): Promise<Failure | undefined> {
+  // Calls of other steps may be waiting for this probe.
+  letModelCallFinish();
   // The random number keeps a gateway from responding out of its cache.
   const text = `Reply with OK. (${Math.floor(ports.random() * 1e9)})`;
   const silence = new SilenceWatch(model.label, PROBE_LIMITS, ports.clock, ports.signal());

@@ -40,6 +40,7 @@ import { type Intent, recordIntent, recordIntentAlone } from "./call-intent.ts";
 import { orderedCall } from "./call-order.ts";
 import type { CallResults } from "./call-results.ts";
 import type { RecordRef } from "./effect-log.ts";
+import { runningModelCall } from "./hand-over.ts";
 import { awaitEndOfSleep } from "./sleep-end.ts";
 import type { StepStart } from "./step-start.ts";
 
@@ -184,7 +185,7 @@ export class CallMaker {
     const { call } = pending;
     let backoffMs = retryAt === undefined ? undefined : Math.max(0, retryAt - Date.now());
     for (;;) {
-      if (backoffMs !== undefined && !(await this.waitForBackoff(backoffMs, progress)))
+      if (backoffMs !== undefined && !(await this.waitForBackoff(call, backoffMs, progress)))
         return undefined;
       const outcome = await this.makeTry(pending, progress);
       if (outcome === undefined) return undefined;
@@ -225,16 +226,23 @@ export class CallMaker {
     progress: CallProgress,
   ): Promise<CallOutcome | undefined> {
     const { stepRun } = this;
-    const { phase, activity, log } = stepRun;
+    const { phase, activity, log, handOver } = stepRun;
     const { call, input } = pending;
 
     // The slot is acquired before the intent is recorded. Otherwise a crash during the wait would
     // leave an unknown outcome for a call that never began.
     const releaseLimit =
-      call.acquireSlot === undefined
+      call.acquireSlot === undefined || handOver.holdsCall(call)
         ? () => undefined
-        : await activity.during(phase.waitForLimit(withRetryDeadline(call.acquireSlot, progress)));
+        : await this.waitForSlot(call, withRetryDeadline(call.acquireSlot, progress));
     if (releaseLimit === undefined) return undefined;
+    if (handOver.holdsCall(call)) {
+      releaseLimit();
+      // The step is not idle meanwhile. If it were suspended for a question or a subagent, the held
+      // call would wait for that too.
+      await activity.during(handOver.hold(call.parent));
+      return phase.isOver ? undefined : this.makeTry(pending, progress);
+    }
 
     const isRepeat = progress.ref !== undefined;
     progress.ref ??= stepRun.allocateRecord(input.sought);
@@ -242,6 +250,7 @@ export class CallMaker {
     log.noteRecord({ n: ref.n }, call);
     if (call.retryForMs !== undefined) progress.retryUntil ??= Date.now() + call.retryForMs;
     activity.beginCall();
+    handOver.beginCall(ref.n, call, releaseLimit);
     try {
       const keepsRunning = mayAsk && stepRun.asksWhileRunning;
       const sendIntent = mayAsk && !keepsRunning ? recordIntentAlone : recordIntent;
@@ -254,13 +263,23 @@ export class CallMaker {
       return reply && (await this.runCode(pending, ref.n, reply, progress));
     } finally {
       releaseLimit();
+      handOver.endCall(ref.n);
       activity.endCall();
     }
   }
 
+  private waitForSlot(call: EffectCall, wait: SlotWait): Promise<(() => void) | undefined> {
+    const { phase, activity, handOver } = this.stepRun;
+    return activity.during(handOver.duringWait(call.parent, phase.waitForLimit(wait)));
+  }
+
   /** Returns false if the step's run has ended meanwhile. The replay then continues the retries. */
-  private async waitForBackoff(ms: number, progress: CallProgress): Promise<boolean> {
-    const { phase, activity, log, ports } = this.stepRun;
+  private async waitForBackoff(
+    call: EffectCall,
+    ms: number,
+    progress: CallProgress,
+  ): Promise<boolean> {
+    const { phase, activity, log, ports, handOver } = this.stepRun;
     if (phase.isOver) return false;
     const wait = async (endSignal: AbortSignal): Promise<() => void> => {
       const signal = (): AbortSignal => AbortSignal.any([ports.pauses.signal(), endSignal]);
@@ -268,7 +287,8 @@ export class CallMaker {
       return () => undefined;
     };
     const endsAt = Date.now() + ms;
-    const hasWaited = await activity.duringBackoff(endsAt, phase.waitForLimit(wait));
+    const waiting = handOver.duringWait(call.parent, phase.waitForLimit(wait));
+    const hasWaited = await activity.duringBackoff(endsAt, waiting);
     // The test kit skips a backoff, and the skipped time counts too.
     if (progress.retryUntil !== undefined) progress.retryUntil -= Math.max(0, endsAt - Date.now());
     return hasWaited !== undefined;
@@ -329,7 +349,7 @@ export class CallMaker {
     { effect, equalCall, hasTimedOut }: CommandResult,
     progress: CallProgress,
   ): Promise<CallOutcome> {
-    const { dispatch, attemptEnd, ports, phase, queue } = this.stepRun;
+    const { dispatch, attemptEnd, ports, phase, queue, handOver } = this.stepRun;
     if (equalCall?.isBlocked) {
       progress.isDuplicate = true;
       return createBlockedFailure();
@@ -356,8 +376,11 @@ export class CallMaker {
       if (hasTimedOut && call.endsAtTimeout) throwTimedOut();
       // A crash or a rate limit has delayed this retry beyond `retryForMs`.
       if (lastFailure !== undefined && isOverdue(progress)) throw lastFailure.error;
+      // A replay would begin with the first run, and not with its immediate repeat.
+      if (runs > 0) handOver.letFinish(n);
       call.onRun?.({ n, name: `${progress.failedTries}.${runs++}` });
-      return invoke(key);
+      const isModelCall = call.kind === "model" || call.kind === "embedding";
+      return isModelCall ? runningModelCall.run({ handOver, n }, invoke, key) : invoke(key);
     };
     this.running.add(call);
     attemptEnd.hasCalled = true;
@@ -393,15 +416,17 @@ export class CallMaker {
     record: RecordedEffect | undefined,
   ): Promise<unknown> {
     const { stepRun, results } = this;
-    const { phase, activity, log, queue, waits } = stepRun;
+    const { phase, activity, log, queue, waits, handOver } = stepRun;
     const ref = record ?? stepRun.allocateRecord(input.sought);
     const isAgentCall = getCallKind(call).endedBy === "task";
     log.noteRecord(ref, call);
     if (record?.isOpen !== true) {
       activity.beginCall();
+      handOver.beginCall(ref.n, call);
       try {
         await recordIntent(stepRun, { ref, call, input, keepsRunning: !isAgentCall });
       } finally {
+        handOver.endCall(ref.n);
         activity.endCall();
       }
     }

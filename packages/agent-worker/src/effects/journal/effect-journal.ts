@@ -191,12 +191,32 @@ export class EffectJournal implements StepJournal {
   }
 
   /**
+   * Holds the step's further calls (hand-over.ts). Resolves when the step can start again on
+   * another worker, because the log has all outcomes. Stays pending if the step ends here.
+   */
+  async handOver(): Promise<void> {
+    const listRuns = (): StepStart[] => [this, ...this.innerJournals].map((one) => one.stepRun);
+    await new Promise<void>((leave) =>
+      this.stepRun.handOver.begin({
+        hasPendingResults: () => listRuns().some(({ queue }) => queue.isDelivering),
+        leave,
+      }),
+    );
+    for (const { phase, heldFailures } of listRuns()) {
+      phase.end("suspended");
+      heldFailures.record();
+    }
+    await this.log.allRecorded;
+  }
+
+  /**
    * Call this if this run of the step will never continue. Once no call is running, it rejects the
    * open calls, so that the code can release its locks (open-calls.ts).
    */
   async release(): Promise<void> {
     if (this.isFrozen) return;
-    await this.stepRun.activity.untilNoCalls();
+    // The calls that a hand-over has held never end.
+    if (!this.stepRun.handOver.hasLeft) await this.stepRun.activity.untilNoCalls();
     this.onRelease?.();
     this.openCalls.release();
   }
@@ -618,8 +638,11 @@ export class EffectJournal implements StepJournal {
    * result does not count then.
    */
   async closeAfterReturn(isHandoff = false): Promise<void> {
-    const { phase, heldFailures, queue, matcher, undoing, ports, codeChanges } = this.stepRun;
+    const { phase, heldFailures, queue, matcher, undoing, ports, codeChanges, handOver } =
+      this.stepRun;
     if (this.isAsking) await phase.gate;
+    // If the step finished here, a held call that its code has not awaited would never be made.
+    if (handOver.hasHeldCalls) await handOver.hold(undefined);
     if (this.guardLoading !== undefined) await this.guardLoading;
     codeChanges.checkReturn(isHandoff);
     if (this.stepRun.hasMismatch) return this.stepRun.exitOnMismatch();

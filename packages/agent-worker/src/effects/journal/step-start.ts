@@ -25,6 +25,7 @@ import { AttemptEnd } from "../retry/attempt-end.ts";
 import { HeldFailures } from "../retry/held-failures.ts";
 import { UndoWork } from "../undo/undo-work.ts";
 import { EffectLog, type RecordRef } from "./effect-log.ts";
+import { HandOver } from "./hand-over.ts";
 import { InputNotes } from "./input-notes.ts";
 import { OpenWaits } from "./open-waits.ts";
 import { Phase } from "./phase.ts";
@@ -53,6 +54,7 @@ export class StepStart {
   readonly activity: StepActivity;
   readonly heldFailures: HeldFailures;
   readonly waits: OpenWaits;
+  readonly handOver: HandOver;
   readonly inputNotes: InputNotes;
   /** Set if the step starts only to undo what it did. */
   readonly undoing: UndoWork | undefined;
@@ -108,6 +110,7 @@ export class StepStart {
       new EffectLog(dispatch, ports.recorder, new JournalBudget(dispatch.effects ?? []));
     this.heldFailures = new HeldFailures(this.log);
     this.waits = new OpenWaits(this.activity, () => void this.suspend());
+    this.handOver = root?.handOver ?? new HandOver(this.phase, ports.pauses);
     this.inputNotes = root?.inputNotes ?? new InputNotes(this, scopeRecords);
   }
 
