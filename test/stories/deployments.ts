@@ -28,6 +28,8 @@ export type Environment = Readonly<Record<string, string>>;
 interface Setup {
   readonly team?: string;
   readonly workers?: number;
+  /** Only for `triad start`. */
+  readonly drainFlags?: readonly string[];
 }
 
 export interface Deployment {
@@ -40,12 +42,12 @@ export interface Deployment {
 
 export async function startServer(
   env: Environment,
-  { team = TEAM }: Setup = {},
+  { team = TEAM, drainFlags = ["--drain", "1s"] }: Setup = {},
 ): Promise<Deployment> {
   const port = await freePorts();
   const url = `http://127.0.0.1:${port}`;
   const folder = mkdtempSync(join(tmpdir(), "triad-stories-"));
-  const flags = ["--http", `${port}`, "--data-dir", folder, "--drain", "1s", "--log-level", "warn"];
+  const flags = ["--http", `${port}`, "--data-dir", folder, ...drainFlags, "--log-level", "warn"];
   let child: ChildProcess;
   let version = 1;
   let log = "";

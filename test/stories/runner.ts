@@ -102,7 +102,11 @@ export class Runner implements AsyncDisposable {
       DEFAULTS: this.defaults ?? "",
       GUARDED: story.isGuarded ? "yes" : "",
     };
-    const deployment = await (needsCluster(story) ? startCluster(env) : startServer(env));
+    // At a deployment, short steps finish, others are handed over, and slow calls are cut.
+    const drainFlags = ["--drain", "1s", "--hand-over", "200ms"];
+    const deployment = await (needsCluster(story)
+      ? startCluster(env)
+      : startServer(env, { drainFlags }));
     const owner = await TriadClient.connect({
       urls: deployment.urls,
       token: OWNER_TOKEN,

@@ -19,6 +19,9 @@ import { nameClusterInHints } from "./terminal/hints.ts";
 import { note } from "./terminal/output.ts";
 import { packageVersion } from "./version.ts";
 
+const HAND_OVER_HELP =
+  "time into a drain after which steps begin no new calls, and resume on another worker or after the restart, such as 2s (default: no hand-over)";
+
 /** Runs `triad` with these arguments and returns its exit code. Never throws and never exits. */
 export async function runCli(args: readonly string[]): Promise<number> {
   let code: number = EXIT.done;
@@ -157,6 +160,7 @@ function addOneProcessOptions(command: Command, defaultPort: string): Command {
       "--drain <time>",
       "time that running steps get to finish when the process is stopped, such as 5m (default: 10s)",
     )
+    .option("--hand-over <time>", HAND_OVER_HELP)
     .option(
       "--queue-wait <time>",
       "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)",
@@ -296,6 +300,7 @@ function addClusterCommands(program: Command, done: Done): void {
       "--drain <time>",
       "time that a worker's running steps get to finish in `scale` and `restart`, such as 5m (default: 10s)",
     )
+    .option("--hand-over <time>", HAND_OVER_HELP)
     .option("--detach", "return once everything is ready; `triad down` stops the cluster")
     .option("--json", "print addresses and process ids as JSON")
     .action(async (options) =>
@@ -647,6 +652,7 @@ function addProcessCommands(program: Command, done: Done): void {
       "--drain <time>",
       "time that running steps get to finish when the worker is stopped, such as 5m (default: 10s)",
     )
+    .option("--hand-over <time>", HAND_OVER_HELP)
     .option(
       "--share <part>",
       "share of new conversations for a new version of the team, such as 10% (default: all)",

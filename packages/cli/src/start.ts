@@ -31,6 +31,11 @@ export interface StartOptions {
   /** The time that running steps get in `close` and `reload`. Default: TRIAD_DRAIN, or "10s". */
   readonly drain?: string;
   /**
+   * After this much of the drain, steps begin no new calls. A step that asks for one resumes after
+   * the reload or the next start. Default: TRIAD_HAND_OVER, or no hand-over.
+   */
+  readonly handOver?: string;
+  /**
    * New tasks are rejected while the oldest has waited longer. Default: TRIAD_QUEUE_WAIT, or no
    * limit.
    */
@@ -224,7 +229,7 @@ function validateOptions(options: StartOptions): ValidOptions {
 
 type ServerOptions = Pick<
   OneProcessOptions,
-  "host" | "token" | "drainMs" | "workerHttp" | "coordinator"
+  "host" | "token" | "drainMs" | "handOverMs" | "workerHttp" | "coordinator"
 >;
 
 /** The host and the token never come from the environment, where they may be another cluster's. */
@@ -236,10 +241,19 @@ async function readServerOptions(options: StartOptions): Promise<ServerOptions> 
       import("./settings/coordinator-settings.ts"),
       import("./settings/sign-in-settings.ts"),
     ]);
-  const { host = "127.0.0.1", token, drain, queueWait, workerPort, holdLevel = false } = options;
+  const {
+    host = "127.0.0.1",
+    token,
+    drain,
+    handOver,
+    queueWait,
+    workerPort,
+    holdLevel = false,
+  } = options;
   checkText("host", host, settings.host.parse);
   checkText("token", token, parseToken);
   checkText("drain", drain, settings.drain.parse);
+  checkText("handOver", handOver, settings.handOver.parse);
   checkText("queueWait", queueWait, settings.queueWait.parse);
   if (typeof holdLevel !== "boolean") throw invalidOption("holdLevel", "true or false", holdLevel);
   if (!settings.isLoopback(host) && token === undefined)
@@ -247,12 +261,15 @@ async function readServerOptions(options: StartOptions): Promise<ServerOptions> 
       "TRIAD_TOKEN_REQUIRED",
       `startTriad: listening on ${host} requires \`token\``,
     );
-  const layers = { flags: { drain, queueWait }, env: process.env, file: {} };
+  const layers = { flags: { drain, handOver, queueWait }, env: process.env, file: {} };
+  const times = resolveSettings({ drain: settings.drain, handOver: settings.handOver }, layers);
+  settings.checkHandOver(times);
   const signIn = token === undefined ? undefined : signInOptions(token);
   return {
     host,
     token,
-    drainMs: resolveSettings({ drain: settings.drain }, layers).drain,
+    drainMs: times.drain,
+    handOverMs: times.handOver,
     workerHttp: workerPort === undefined ? undefined : { host, port: workerPort },
     coordinator: { ...readCoordinatorSettings(layers), signIn, holdLevel },
   };

@@ -116,6 +116,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--file-mib": NUMBERS,
   "--find": "any",
   "--from": "any",
+  "--hand-over": TIMES,
   "--host": HOSTS,
   "--http": [...NUMBERS, "0", "65536"],
   "--http-host": HOSTS,

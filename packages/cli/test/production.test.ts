@@ -73,6 +73,15 @@ it("triad start takes its settings, logs JSON, drains, and then closes the team"
   for (const line of log.trim().split("\n")) expect(JSON.parse(line)).toHaveProperty("level");
 });
 
+it.each(["start", "up", "worker"])(
+  "triad %s rejects a hand-over after the drain",
+  async (command) => {
+    const { code, err } = await runTriad([command, "--drain", "3s", "--hand-over", "3s"]);
+    expect(code).toBe(2);
+    expect(err).toContain("the hand-over time (3 s) must be shorter than the drain (3 s)");
+  },
+);
+
 it("startTriad takes a token and a drain, and keeps the key in its own folder", async () => {
   writeFileSync(join(folder, "events"), "");
   const options = { team, folder: join(folder, "data"), token, drain: "1ms" };

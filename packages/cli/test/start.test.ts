@@ -100,6 +100,7 @@ it("startTriad refuses invalid options, and the folder can be used afterwards", 
     { log: "all" },
     { token: "" },
     { drain: 5 },
+    { handOver: "soon" },
     { host: "a b" },
   ])
     expect([wrong, await code({ team, folder: at("three"), ...wrong })]).toEqual([

@@ -210,6 +210,7 @@ export function workerChild(
       TRIAD_WORKER_POOL: pool,
       ...(version === undefined ? {} : { [CODE_FILE]: codeFile(files, version) }),
       ...(plan.drainMs === undefined ? {} : { TRIAD_DRAIN: `${plan.drainMs}ms` }),
+      ...(plan.handOverMs === undefined ? {} : { TRIAD_HAND_OVER: `${plan.handOverMs}ms` }),
     },
     logFile: files.logFile(id),
     stopMs: STOP_MS.worker,

@@ -6,9 +6,11 @@ import { apiToken, type Layers, resolveSettings } from "../settings/configuratio
 import { readCoordinatorSettings } from "../settings/coordinator-settings.ts";
 import { httpOrigins } from "../settings/http-origins.ts";
 import {
+  checkHandOver,
   dataDir,
   defaultTeamFile,
   drain,
+  handOver,
   host,
   http,
   isLoopback,
@@ -29,10 +31,11 @@ export interface OneProcessFlags {
   readonly retention?: string;
   readonly keyTtl?: string;
   readonly drain?: string;
+  readonly handOver?: string;
   readonly queueWait?: string;
 }
 
-const SETTINGS = { host, http, httpOrigins, dataDir, threads, retention, keyTtl, drain };
+const SETTINGS = { host, http, httpOrigins, dataDir, threads, retention, keyTtl, drain, handOver };
 
 export function findTeamFile(command: "dev" | "start", layers: Layers): string {
   const own = resolve("team.ts");
@@ -48,6 +51,7 @@ export function readOneProcessSettings(
   layers: Layers,
 ): Omit<OneProcessOptions, "log" | "onFatal"> {
   const settings = resolveSettings(SETTINGS, layers);
+  checkHandOver(settings);
   const file = findTeamFile(command, layers);
   const token = apiToken();
   if (!isLoopback(settings.host) && token === undefined)
@@ -64,6 +68,7 @@ export function readOneProcessSettings(
     retentionMs: settings.retention,
     keyTtlMs: settings.keyTtl,
     drainMs: settings.drain,
+    handOverMs: settings.handOver,
     trustedOrigins: settings.httpOrigins,
     token,
     coordinator: { ...readCoordinatorSettings(layers), signIn: signInOptions(token) },

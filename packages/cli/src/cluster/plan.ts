@@ -37,6 +37,8 @@ export interface ClusterPlan {
   readonly queueWaitMs?: number;
   /** The drain's timeout for `scale` and `restart` without `--drain`, and after a SIGTERM. */
   readonly drainMs?: number;
+  /** The workers' `--hand-over`. */
+  readonly handOverMs?: number;
   /** Absolute path of the team file. */
   readonly team: string;
   /** The team version whose code was kept (kept-versions.ts). Absent: the current file is used. */

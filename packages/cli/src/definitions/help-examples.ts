@@ -8,7 +8,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   init: ["triad init library", "triad init library --from ../tarballs --json"],
   generate: ["triad generate compose", "triad generate systemd src/team.ts --out ops"],
   dev: ["triad dev team.ts", "triad dev team.ts --http 8080 --threads 4"],
-  start: ["triad start team.ts", "triad start team.ts --host 0.0.0.0 --drain 5m"],
+  start: ["triad start team.ts", "triad start team.ts --host 0.0.0.0 --drain 5m --hand-over 2s"],
   test: ["triad test", "triad test team.test.ts"],
   replay: [
     "triad replay next.ts --last 300",

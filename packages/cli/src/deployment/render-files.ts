@@ -92,7 +92,11 @@ function listEdits(path: string, plan: DeploymentPlan): readonly Edit[] {
           "WORKDIR /var/lib/triad",
           `ENV NODE_ENV=production TRIAD_TEAM=${team} TRIAD_DRAIN=300s TRIAD_WORKER_PORT=7170\nWORKDIR ${toImagePath(project, ".")}`,
         ],
-        ['CMD ["--help"]', 'CMD ["start", "--http", "7070", "--data-dir", "/var/lib/triad/data"]'],
+        // The hand-over is a flag of `start`, because the workers of a cluster use this image too.
+        [
+          'CMD ["--help"]',
+          'CMD ["start", "--http", "7070", "--data-dir", "/var/lib/triad/data", "--hand-over", "2s"]',
+        ],
       ];
     case "docker/entry":
       return [["node_modules/@triad/cli/bin/triad.js", plan.entry]];

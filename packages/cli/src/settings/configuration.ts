@@ -120,6 +120,7 @@ const CONFIG_KEYS: ReadonlySet<string> = new Set([
   "skipModelCheck",
   "queueWait",
   "drain",
+  "handOver",
 ]);
 
 /**

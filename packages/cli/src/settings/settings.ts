@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { dirname, join, resolve } from "node:path";
-import { DEFAULT_POOL, isToken } from "@triad/protocol/words";
+import { DEFAULT_POOL, DRAIN_MS, isToken, TriadError } from "@triad/protocol/words";
 import type { Setting } from "./configuration.ts";
 import {
   type LogLevel,
@@ -161,6 +161,33 @@ export const drain: Setting<number, undefined> = optional({
   key: "drain",
   parse: parseDurationMs,
 });
+
+/** After this much of a drain, a worker begins no new calls. Absent: no hand-over. */
+export const handOver: Setting<number, undefined> = optional({
+  flag: "--hand-over",
+  env: "TRIAD_HAND_OVER",
+  key: "handOver",
+  parse(word) {
+    const parsed = parseDurationMs(word);
+    if (parsed.ok) return parsed;
+    return /^0(ms|s|m|h)?$/.test(word)
+      ? { ok: true, value: 0 }
+      : { ok: false, problem: `must be 0 or a duration such as 500ms, 2s or 1m, not "${word}"` };
+  },
+});
+
+/** @throws TriadError if the drain would end before the hand-over begins */
+export function checkHandOver(values: {
+  readonly drain: number | undefined;
+  readonly handOver: number | undefined;
+}): void {
+  const { drain: drainMs = DRAIN_MS, handOver: handOverMs } = values;
+  if (handOverMs === undefined || handOverMs < drainMs) return;
+  throw new TriadError(
+    "TRIAD_USAGE",
+    `the hand-over time (${handOverMs / 1_000} s) must be shorter than the drain (${drainMs / 1_000} s); lower --hand-over (TRIAD_HAND_OVER), or raise --drain (TRIAD_DRAIN)`,
+  );
+}
 
 /** `1` and `0` come from environment variables; a flag without a value arrives as `true`. */
 export function parseSwitch(word: string): Parsed<boolean> {

@@ -46,6 +46,7 @@ export interface UpFlags {
   readonly holdLevel?: boolean;
   readonly queueWait?: string;
   readonly drain?: string;
+  readonly handOver?: string;
   readonly detach?: boolean;
   readonly json?: boolean;
 }
@@ -205,9 +206,11 @@ async function readSettings(flags: UpFlags): Promise<Settings> {
       holdLevel,
       queueWait,
       drain,
+      handOver: settings.handOver,
     },
     layers,
   );
+  settings.checkHandOver(values);
   const file = values.team ?? settings.defaultTeamFile();
   if (file === undefined)
     throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");

@@ -9,8 +9,10 @@ import { readStoredTeamVersion } from "../../cluster/kept-versions.ts";
 import { withOwnCredentials } from "../../nats/own-credentials.ts";
 import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import {
+  checkHandOver,
   defaultTeamFile,
   drain,
+  handOver,
   logLevel,
   nats,
   skipModelCheck,
@@ -34,6 +36,7 @@ export interface WorkerFlags {
   readonly pool?: string;
   readonly skipModelCheck?: boolean;
   readonly drain?: string;
+  readonly handOver?: string;
 }
 
 export function runWorker(flags: WorkerFlags): Promise<number> {
@@ -55,11 +58,13 @@ async function work(flags: WorkerFlags): Promise<number> {
       httpPort: workerPort,
       pool: workerPools,
       drain,
+      handOver,
       skipModelCheck,
       logLevel,
     },
     layers,
   );
+  checkHandOver(settings);
   if (settings.nats === undefined)
     throw new TriadError(
       "TRIAD_USAGE",
@@ -97,6 +102,7 @@ async function work(flags: WorkerFlags): Promise<number> {
     ...(flags.cluster === undefined ? {} : { cluster: flags.cluster }),
     ...(settings.threads === undefined ? {} : { threads: settings.threads }),
     ...(settings.drain === undefined ? {} : { drainMs: settings.drain }),
+    ...(settings.handOver === undefined ? {} : { handOverMs: settings.handOver }),
     ...(settings.pool && { pools: settings.pool }),
     ...(share === undefined ? {} : { share: share.value }),
     ...(deployedVersion === undefined ? {} : { code: deployedVersion.code }),
