@@ -41,6 +41,7 @@ const triad =
   TRIAD_URL === undefined
     ? await startTriad({ team: here("team.ts"), folder: here(".triad") })
     : undefined;
+if (triad !== undefined) process.stderr.write(`Reviewers answer at ${triad.url}\n`);
 const chat = chatListener({
   urls: (triad?.url ?? TRIAD_URL ?? "").split(","),
   ...(TRIAD_KEY === undefined ? {} : { token: TRIAD_KEY }),

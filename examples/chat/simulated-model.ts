@@ -53,6 +53,15 @@ function script(request: string, order: string | undefined, results: string): Ch
       call("refund", { order }),
     ];
   }
+  if (/voucher/i.test(request)) {
+    const asked = results.match(/"giveVoucher"/g)?.length ?? 0;
+    const given = results.match(/"euros"/g)?.length ?? 0;
+    if (asked < (/two/i.test(request) ? 2 : 1))
+      return [...say("I will ask a colleague."), call("giveVoucher", { euros: 10 })];
+    return say(
+      given === 0 ? "I can't give you a voucher." : `You get **${10 * given} euros** off.`,
+    );
+  }
   if (/lamp/i.test(request)) {
     if (results === "[]")
       return [
@@ -116,7 +125,9 @@ export const simulatedModel = new MockLanguageModelV4({
       ? "Getting started"
       : /refund/i.test(chat)
         ? "Refund request"
-        : "Lamp delivery";
+        : /voucher/i.test(chat)
+          ? "Voucher request"
+          : "Lamp delivery";
     return { content: [{ type: "text", text }], ...end, warnings: [] };
   },
 });

@@ -1,6 +1,6 @@
 /**
- * A shop's assistant. One tool notes the order as a fact, one asks the customer, and one needs an
- * approval.
+ * A shop's assistant. One tool notes the order as a fact, one asks the customer, one needs the
+ * customer's approval, and one needs a reviewer's.
  */
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { z } from "zod";
@@ -38,6 +38,14 @@ const refund = defineTool({
   execute: ({ order }, { key }) => ({ order, receipt: key.slice(0, 8) }),
 });
 
+const giveVoucher = defineTool({
+  description: "gives the customer a voucher, if a reviewer agrees",
+  inputSchema: z.object({ euros: z.number() }),
+  needsApproval: true,
+  answeredBy: "staff",
+  execute: ({ euros }, { key }) => ({ euros, code: key.slice(0, 8) }),
+});
+
 export default defineTeam({
   name: "shop",
   defaults: "1.1",
@@ -48,7 +56,7 @@ export default defineTeam({
       name: "assistant",
       instructions: ({ facts }) =>
         `You help the customers of Lumen, a shop for lamps. The current order is ${facts["order"] ?? "not known"}.`,
-      tools: { findOrder, chooseOrder, refund },
+      tools: { findOrder, chooseOrder, refund, giveVoucher },
       show: { reasoning: true },
     }),
   ],

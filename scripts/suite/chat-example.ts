@@ -18,10 +18,18 @@ export const chatExample: Part = {
   name: "chat",
   does: "only if named: installs examples/chat and uses it in Chromium",
   onRequest: true,
-  run: (root) => withExample(root, "chat", (folder, checks) => useExample(root, folder, checks)),
+  run: (root) =>
+    withExample(root, "chat", (folder, checks, isToday) =>
+      useExample(root, folder, checks, isToday),
+    ),
 };
 
-async function useExample(root: string, folder: string, checks: Checks): Promise<void> {
+async function useExample(
+  root: string,
+  folder: string,
+  checks: Checks,
+  isToday: boolean,
+): Promise<void> {
   const { openPage, startBrowser } = await import("../../test/integration/support/page-browser.ts");
   const hasStoredChats = existsSync(join(folder, "page/thread.tsx"));
   // The simulated model of 0.6.0 takes the note about a refund for a request, also on 0.6.0 itself.
@@ -60,16 +68,18 @@ async function useExample(root: string, folder: string, checks: Checks): Promise
   await using browser = await startBrowser();
   if (hasStoredChats) {
     const { useStoredChats } = await import("./chat-product.ts");
-    await useStoredChats(
-      {
-        browser,
-        address: String(address).trim(),
-        cluster,
-        killServing,
-        screenshots: join(root, ".screenshots"),
-      },
-      checks,
-    );
+    const site = {
+      browser,
+      address: String(address).trim(),
+      cluster,
+      killServing,
+      screenshots: join(root, ".screenshots"),
+    };
+    await useStoredChats(site, checks);
+    if (isToday) {
+      const { useReviews } = await import("./chat-reviews.ts");
+      await useReviews(site, { root, folder }, checks);
+    }
     return;
   }
   const { page, mistakes } = await openPage(browser, String(address).trim());

@@ -26,7 +26,7 @@ export interface ChatSite {
 }
 
 /** A browser of its own, with its own cookies and storage. */
-class Visitor {
+export class Visitor {
   readonly page: Page;
   readonly answer: Locator;
   readonly list: Locator;

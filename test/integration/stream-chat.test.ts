@@ -13,6 +13,7 @@ import { House, TOKEN } from "./protocols/house.ts";
 import { type Route, RoutePage } from "./protocols/route-page.ts";
 import { chooseForRequest, compareWithSdk, readRuns } from "./protocols/same-as-sdk.ts";
 import { testShapedHistories } from "./protocols/shaped-history.ts";
+import { Site, StoredPage, WAIT_MS } from "./protocols/stored-page.ts";
 
 const house = new House({ team: "sdk-shop.ts" });
 const user = "ada";
@@ -391,4 +392,24 @@ it.each([
   expect((await house.owner.task(task)).usage?.tokensOut).toBe(total);
   expect([sumOf("outputTokens"), sumOf("costUsd")]).toEqual([total, total]);
   expect([...stepModels]).toEqual(["plain"]);
+});
+
+it("gives a stored chat a new version at each review, and says that it waits", async () => {
+  const log = house.input();
+  const site = new Site(house, user);
+  const page = new StoredPage(site, "reviewed");
+  await page.type(`audited ${log}`);
+  const { version, waitsForStaff } = await site.open(page.id);
+  expect(waitsForStaff).toBeUndefined();
+  await page.click(true);
+  const waiting = await site.open(page.id);
+  expect(waiting.version).toBeGreaterThan(version);
+  expect(waiting.waitsForStaff).toBe(true);
+  const { task } = page;
+  await page.type(`weather ${log}`);
+  expect((await site.open(page.id)).waitsForStaff).toBe(true);
+  await house.owner.cancel(task);
+  await expect
+    .poll(async () => (await site.open(page.id)).waitsForStaff, { timeout: WAIT_MS })
+    .toBeUndefined();
 });

@@ -1,16 +1,18 @@
 /**
- * Keeps the open chat as Triad has it: after a reload, after a lost connection, and when another
- * tab writes.
+ * Keeps the open chat as Triad has it: after a reload, after a lost connection, when another
+ * tab writes, and when a reviewer has decided.
  */
 import { useAui, useAuiState } from "@assistant-ui/react";
 import { useAISDKChat } from "@assistant-ui/react-ai-sdk";
 import { useEffect, useEffectEvent, useState } from "react";
 import { NotFound, type Opened, openChat } from "./api.ts";
 
-const RETRY_MS = 1_000;
+const BACKOFF_MS = 500;
+const BACKOFF_MS_MAX = 10_000;
 
 export interface FollowedChat {
   readonly versions: Opened["versions"];
+  readonly waitsForStaff: boolean;
   readonly problem: string | undefined;
   /** Set if there are earlier messages. */
   readonly showEarlier: (() => Promise<void>) | undefined;
@@ -60,6 +62,7 @@ export function useFollowedChat(): FollowedChat {
     if (id === undefined || !isIdle) return;
     const left = new AbortController();
     const follow = async (): Promise<void> => {
+      let failures = 0;
       for (let version: number | undefined; !left.signal.aborted; ) {
         try {
           const next = await openChat(
@@ -69,13 +72,15 @@ export function useFollowedChat(): FollowedChat {
           );
           if (next.version !== version && !left.signal.aborted) show(next);
           version = next.version;
+          failures = 0;
           setOffline(false);
         } catch (error) {
           if (left.signal.aborted) return;
           if (error instanceof NotFound) return leave();
           setOffline(true);
           version = undefined;
-          await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+          const backoffMs = Math.min(BACKOFF_MS * 2 ** failures++, BACKOFF_MS_MAX);
+          await new Promise((resolve) => setTimeout(resolve, backoffMs));
         }
       }
     };
@@ -91,6 +96,7 @@ export function useFollowedChat(): FollowedChat {
   };
   return {
     versions: opened?.versions ?? [],
+    waitsForStaff: opened?.waitsForStaff === true,
     problem: isOffline
       ? "The connection is lost. Trying again…"
       : isIdle

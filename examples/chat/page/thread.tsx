@@ -12,6 +12,7 @@ import {
   ChevronLeft,
   ChevronRight,
   Copy,
+  Hourglass,
   Paperclip,
   Pencil,
   RefreshCw,
@@ -29,7 +30,7 @@ const Versions = createContext<Opened["versions"]>([]);
 const useChatId = (): string => useAuiState((state) => state.threadListItem.remoteId) ?? "";
 
 export function Thread({ user }: { readonly user: string }): ReactNode {
-  const { versions, problem, showEarlier } = useFollowedChat();
+  const { versions, waitsForStaff, problem, showEarlier } = useFollowedChat();
   const isNew = useAuiState(
     (state) => state.thread.messages.length === 0 && state.threadListItem.remoteId === undefined,
   );
@@ -48,6 +49,11 @@ export function Thread({ user }: { readonly user: string }): ReactNode {
               components={{ UserMessage, AssistantMessage, EditComposer }}
             />
           </Versions>
+          {waitsForStaff && (
+            <p className="review" role="status">
+              <Hourglass /> A reviewer is being asked. The answer will appear here.
+            </p>
+          )}
           {problem && <p role="alert">{problem}</p>}
         </div>
         <ThreadPrimitive.ViewportFooter className="footer">

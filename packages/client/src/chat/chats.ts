@@ -56,6 +56,8 @@ export interface OpenedChat<
   readonly next?: string;
   /** The last answer is still being written. */
   readonly running: boolean;
+  /** One of these answers waits for a reviewer. It need not be the last one. */
+  readonly waitsForStaff?: true;
   /** Why the last answer has failed. */
   readonly error?: string;
 }

@@ -7,8 +7,19 @@ import type { AnyPart } from "@triad/protocol";
 /** For protocols that have only text. */
 export const WAITS_FOR_REVIEWER = "This request waits for a decision of the staff.";
 
+/** @param parts all parts of a task so far */
+export function waitsForReviewer(parts: readonly AnyPart[]): boolean {
+  const answered = new Set(parts.flatMap((part) => (part.type === "answer" ? [part.id] : [])));
+  return (
+    parts.at(-1)?.type !== "end" &&
+    parts.some(
+      (part) => part.type === "question" && part.answeredBy === "staff" && !answered.has(part.id),
+    )
+  );
+}
+
 export async function* hideReviewerQuestions(
-  parts: AsyncIterable<AnyPart>,
+  parts: AsyncIterable<AnyPart> | Iterable<AnyPart>,
 ): AsyncGenerator<AnyPart, void> {
   /** The open questions for reviewers: the question's id → the call that it approves, if any. */
   const openQuestions = new Map<string, string | undefined>();

@@ -13,7 +13,7 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { NO_USAGE } from "../../../rules/state/store/usage.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { createNoticeParts } from "../../chats/chat-parts.ts";
-import { hideReviewerQuestions } from "../../parts/reviewer-questions.ts";
+import { hideReviewerQuestions, waitsForReviewer } from "../../parts/reviewer-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
 import {
   type AnswerMessage,
@@ -48,6 +48,8 @@ export interface MessagePage {
   readonly next?: string;
   /** The last answer is still being written. */
   readonly running: boolean;
+  /** An answer on this page waits for a reviewer. */
+  readonly waitsForStaff?: true;
   /** Why the last answer has failed. */
   readonly error?: string;
 }
@@ -76,16 +78,21 @@ export async function readMessagePage(
     !(head.status === "waiting" && waitsForOutsideEvent(ports.state, head));
   const messages: UIMessage[] = [];
   const versions: MessagePage["versions"][number][] = [];
-  const optionalFields: { next?: string; error?: string } = {};
+  const optionalFields: { next?: string; error?: string; waitsForStaff?: true } = {};
   let [tasks, length] = [0, 0];
   for (const task of chat.path(
     query.before === undefined ? head : findPreviousTask(chat, query.before),
   )) {
     if (!chat.shows(task)) continue;
-    const { messages: taskMessages, error } = await readExchange(ports, task, query.reader);
+    const {
+      messages: taskMessages,
+      error,
+      waitsForStaff,
+    } = await readExchange(ports, task, query.reader);
     const isFirst = chat.parentOf(task) === undefined;
     messages.unshift(...(isFirst ? readImportedHistory(ports, task) : []), ...taskMessages);
     if (task.id === head?.id && error !== undefined) optionalFields.error = error;
+    if (waitsForStaff) optionalFields.waitsForStaff = true;
     const leaves = chat.versionsOf(task, record);
     const heads = leaves.map(({ id }) => createAnswerId({ task: id, mark: "" }));
     const shown = leaves.findIndex(({ conversation }) => conversation === task.conversation);
@@ -131,15 +138,12 @@ async function readExchange(
   ports: AdapterPorts,
   { id }: TaskRecord,
   reader: UiReader,
-): Promise<RebuiltMessages> {
+): Promise<RebuiltMessages & { readonly waitsForStaff: boolean }> {
   const { notice, replies = [] } = readChatMessage(ports.state, id);
+  const taskParts = await collectItems(readTaskParts(id, ports, chooseUiDetail(ports.state, id)));
   const parts = [
     ...createNoticeParts(notice),
-    ...(
-      await collectItems(
-        hideReviewerQuestions(readTaskParts(id, ports, chooseUiDetail(ports.state, id))),
-      )
-    ).map(withoutIsOver),
+    ...(await collectItems(hideReviewerQuestions(taskParts))).map(withoutIsOver),
   ];
   const withFileUrls = (message: UIMessage): UIMessage => ({
     ...message,
@@ -166,7 +170,7 @@ async function readExchange(
     messages.push(...answer.messages);
     error = answer.error;
   }
-  return { messages, error };
+  return { messages, error, waitsForStaff: waitsForReviewer(taskParts) };
 }
 
 /**

@@ -82,6 +82,12 @@ export function noteChatChange(app: Application, task: TaskRecord): void {
   if (chat?.open === 0 || (chat !== undefined && task.phase === "ended")) putChat(app, chat);
 }
 
+/** Call this when a task begins to wait, so that a browser that polls the chat shows its question. */
+export function noteChatWait(app: Application, task: TaskRecord): void {
+  const chat = findTaskChat(app.tx, findRootTask(app.tx, task));
+  if (chat !== undefined) putChat(app, chat);
+}
+
 function unlistChat(app: Application, chat: ChatRecord): void {
   removeFromLists(app.tx, chat);
   app.tx.remove(keys.listedChat(chat));

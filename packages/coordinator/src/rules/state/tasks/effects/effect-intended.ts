@@ -17,6 +17,7 @@
 import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
 import { findExhaustedBudget } from "../../accounts/budget.ts";
 import { checkChatQuestion } from "../../features/chats/chat-agents.ts";
+import { noteChatWait } from "../../features/chats/chat-store.ts";
 import type { EffectRecord } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {
@@ -41,6 +42,8 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   const reply = checkChatQuestion(app.tx, owner.task, command) ?? recordIntent(app, owner, command);
   const isAccepted = reply.effect !== undefined;
   if (!isAccepted) return reply;
+  const isWaiting = reply.effect?.parked === true || command.question !== undefined;
+  if (isWaiting && reply.outcome !== "duplicate") noteChatWait(app, owner.task);
   if (awaitsHumanDecision(app, command)) return { ...reply, isAsked: true };
 
   // The worker also learns of an earlier call with the same tool and input, and of a spent budget.
