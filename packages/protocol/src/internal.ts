@@ -29,6 +29,7 @@ export {
   type StoreTexts,
 } from "./commands/shared-texts.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
+export type { UserFactHistory } from "./commands/user-memory.ts";
 export { guessSharedJobs } from "./compat/guessed-jobs.ts";
 export { createCallId, isUniqueCallId } from "./conversation/call-ids.ts";
 export { escapeAddedLinks } from "./conversation/file-lines.ts";
@@ -53,6 +54,7 @@ export {
   type OmittedCallsQuery,
 } from "./conversation/omitted-calls.ts";
 export { hasThoughts } from "./conversation/refused-thoughts.ts";
+export { insertMemoryNotes, type MemoryNote } from "./conversation/selection.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listUiApprovals, type UiApproval } from "./conversation/ui-approvals.ts";
 export { listFaults } from "./display/cluster-text.ts";

@@ -12,6 +12,7 @@ import { expect, it } from "vitest";
 import { SHAPES, type Shape } from "../../history-shapes.ts";
 import type { House } from "./house.ts";
 import { RoutePage } from "./route-page.ts";
+import { Site, StoredPage } from "./stored-page.ts";
 
 class ShapedChat {
   readonly warnings: string[] = [];
@@ -64,6 +65,52 @@ async function collect<T>(stream: ReadableStream<T> | null): Promise<T[]> {
 }
 
 export function testShapedHistories(house: House): void {
+  it.each(["whole", "withNotes", "window", "summarized"] as const)(
+    "notes a changed memory once, after the older answers, with the shape %s",
+    async (shape) => {
+      const chat = new ShapedChat(house);
+      await house.owner.users.setFacts(chat.user, { "user:city": "Rome" });
+      await chat.say("first", "second");
+      await house.owner.users.setFacts(chat.user, { "user:city": "Oslo" });
+      await chat.say("third");
+      chat.shape = SHAPES[shape];
+      for (const text of ["fourth", "fifth"]) {
+        const request = await chat.say(text);
+        expect(request.match(/Rome|Oslo/g)).toEqual(["Rome", "Oslo"]);
+        expect(request).toMatch(shape === "whole" ? /third[^"]*has changed/ : /fourth.*Oslo/);
+      }
+      await house.owner.users.forget(chat.user);
+      expect(await chat.say("sixth")).not.toMatch(/Rome|Oslo/);
+    },
+  );
+
+  it("keeps the notes about a changed memory in a stored chat's branches, and shows none", async () => {
+    const [user, log] = [crypto.randomUUID(), house.input()];
+    const site = new Site(house, user, {
+      history: "stored",
+      agents: ["reader"],
+      facts: () => ({ log }),
+    });
+    const page = new StoredPage(site, "moved");
+    const readLastRequest = (): string =>
+      readFileSync(`${log}.requests`, "utf8").trim().split("\n").at(-1) ?? "";
+    for (const [city, text] of [
+      ["Rome", "first"],
+      ["Oslo", "second"],
+      ["Bern", "third"],
+    ] as const) {
+      await house.owner.users.setFacts(user, { "user:city": city });
+      await page.type(text);
+    }
+    const request = readLastRequest();
+    expect(request).toMatch(/Rome.*first.*second.*Oslo.*third.*Bern/);
+    await page.regenerate();
+    expect(readLastRequest()).toBe(request);
+    await page.type("edited", 2);
+    expect(readLastRequest().match(/Rome|Oslo|Bern|edited/g)).toEqual(["Rome", "edited", "Bern"]);
+    expect(JSON.stringify(await site.open(page.id))).not.toMatch(/Rome|Bern|remembered/);
+  });
+
   it("keeps the facts and a note of a dropped call, and can bring the call back", async () => {
     const chat = new ShapedChat(house);
     await chat.say("use book");

@@ -34,7 +34,7 @@ import type { History } from "./history.ts";
 import { type Changes, runPrepareStep } from "./hooks.ts";
 import { findLastUserText } from "./last-user-text.ts";
 import { findOwnRounds } from "./own-rounds.ts";
-import { omitFactsInHistory } from "./remembered.ts";
+import { layOutUserFacts } from "./remembered.ts";
 import { findLastRepeats, isStuck } from "./repeats.ts";
 import type { RequestInput } from "./round-context.ts";
 
@@ -151,9 +151,7 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
       Math.floor(tokens * HISTORY_SHARE_MIN),
     );
 
-  const userFacts = getDefaults(agent).rememberKeepsCache
-    ? omitFactsInHistory(dispatch.userFacts ?? {}, history)
-    : undefined;
+  const { complete, cached } = layOutUserFacts(dispatch, history, getDefaults(agent));
 
   let hookResult: Changes | undefined;
   const getChanges = async (messages: readonly object[]): Promise<Changes> => {
@@ -171,10 +169,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     omitted: Omissions | undefined,
   ): Promise<FittedHistory & Pick<Changes, "activeTools">> => {
     const omittedCalls = await input.loadOmittedCalls(history, model, omitted?.events);
-    // User facts are omitted only if the model sees the `remember` calls that have set them. A
-    // smaller request may lack those calls, and so may the messages from `prepareStep`.
+    // A smaller request may lack the calls and notes that have the newest user facts, and so may
+    // the messages from `prepareStep`.
     const hasAllCalls = omitted === undefined && hookResult?.messages === undefined;
-    const reader = { ...dispatch, omittedCalls, ...(hasAllCalls && userFacts && { userFacts }) };
+    const reader = { ...dispatch, omittedCalls, ...((hasAllCalls && cached) || complete) };
     const fitWithTools = (changes: Changes, omissions = omitted): FittedHistory =>
       fitHistory(history, reader, model, getHistoryBudget(tokens, changes), omissions);
     const withAllTools = fitWithTools({});
@@ -192,7 +190,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
   };
 
   const fitWithoutSummary = (model = ""): readonly object[] =>
-    fitHistory(history, dispatch, model, contextTokens, { events: [], summary: "none" }).messages;
+    fitHistory(history, { ...dispatch, ...complete }, model, contextTokens, {
+      events: [],
+      summary: "none",
+    }).messages;
 
   const buildLegacyRequest = (model: string | undefined, changes: Changes): ModelRequest => {
     const reader = createReader(dispatch, model, input.tools, getHistoryBudget(contextTokens));
@@ -217,7 +218,7 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     const isSummary = summaryUpTo !== undefined;
     const changes: Changes = isSummary ? { activeTools } : await getChanges(messages);
     // The hook has replaced the messages, so build the request again with all user facts.
-    if (userFacts && changes.messages && !hasHookRun) return build(model, omitted);
+    if (cached && changes.messages && !hasHookRun) return build(model, omitted);
     // A summary must use the same model and API key that `prepareStep` chooses for other requests.
     const { picked } =
       isSummary && getDefaults(agent).asksPickedModel

@@ -6,6 +6,7 @@
 import {
   buildPrompt,
   type Dispatch,
+  type FactsDelta,
   findParts,
   isShared,
   type LeftOut,
@@ -17,9 +18,11 @@ import {
   renderOpening,
   type Selection,
 } from "@triad/protocol";
+import { insertMemoryNotes, type MemoryNote } from "@triad/protocol/internal";
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
 import { countMessageTokens } from "../models/output-size.ts";
 import type { Entry, History } from "./history.ts";
+import type { ShownFacts } from "./remembered.ts";
 
 /**
  * The largest shares of the history's token budget for one event and for a summary. So the newest
@@ -44,7 +47,7 @@ export interface Omissions {
 export interface FittedHistory {
   readonly messages: PromptMessage[];
   readonly selection: Selection;
-  /** The note about the user, if the request has one. */
+  /** The notes about the user, if the request has any. See `SentRequest`. */
   readonly known: string | undefined;
   /** The first event of those that a summary should leave as they are. */
   readonly keptFrom: number;
@@ -56,7 +59,8 @@ interface SizedEvent {
 }
 
 type HistoryReader = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts"> &
-  Pick<Selection, "omittedCalls">;
+  Pick<Selection, "omittedCalls"> &
+  Partial<Pick<ShownFacts, "factChanges">>;
 
 /** @param tokenBudget the tokens that the history may have */
 export function fitHistory(
@@ -66,7 +70,7 @@ export function fitHistory(
   tokenBudget: number,
   omitted?: Omissions,
 ): FittedHistory {
-  const { selection, pieces, known, opening, openingTokens } = measureHistory(
+  const { selection, pieces, known, notes, opening, openingTokens } = measureHistory(
     history,
     reader,
     model,
@@ -76,7 +80,19 @@ export function fitHistory(
   const end =
     omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, tokenBudget, openingTokens);
   if (end === undefined)
-    return { messages: buildPrompt(opening, pieces, {}), selection, known, keptFrom: 0 };
+    return {
+      messages: buildPrompt(
+        opening,
+        insertMemoryNotes(pieces, notes, history.entries, selection),
+        {},
+      ),
+      selection:
+        notes.length === 0
+          ? selection
+          : { ...selection, memoryNotes: notes.map(({ after }) => after) },
+      known: notes.length === 0 ? known : [known, ...notes.map(({ text }) => text)].join("\n"),
+      keptFrom: 0,
+    };
   // If an answer stays outside the summary, so does the hidden round before it, because the answer
   // is measured by that round. See `measureEvents`.
   const isHiddenRound = (seq: number): boolean =>
@@ -140,7 +156,7 @@ export function selectNewestMessages(
  */
 function measureHistory(
   { entries, summary, isCut }: History,
-  { agent, task, called, user, userFacts, omittedCalls }: HistoryReader,
+  { agent, task, called, user, userFacts = {}, factChanges = [], omittedCalls }: HistoryReader,
   model: string | undefined,
   tokenBudget: number,
   { events: leftOut, thoughtsUpTo }: Omissions = { events: [] },
@@ -183,13 +199,13 @@ function measureHistory(
       piece.isChanged === true ? countMessageTokens(piece.messages) : (sizes.get(piece.seq) ?? 0),
     ),
   }));
-  const userFactsNote = describeUserFacts(userFacts, openingMax);
-  const opening = renderOpening(userFactsNote, entries, selection);
+  const { known, notes } = describeMemory({ userFacts, factChanges }, openingMax);
+  const opening = renderOpening(known, entries, selection);
   const openingTokens = opening.reduce(
     (sum, { content }) => sum + Math.min(openingMax, countTokens(content as string)),
-    0,
+    countNoteTokens(notes),
   );
-  return { selection, pieces, known: userFactsNote, opening, openingTokens };
+  return { selection, pieces, known, notes, opening, openingTokens };
 }
 
 const describeCut = (count: number): string => `… [${count} more characters are not shown]`;
@@ -221,17 +237,35 @@ function findLengthPerText({ messages }: Entry, tokensMax: number): number {
   );
 }
 
-function describeUserFacts(
-  userFacts: Dispatch["userFacts"] = {},
+/** If the notes would crowd out the history, the newest values stand at the top instead. */
+function describeMemory(
+  { userFacts, factChanges }: ShownFacts,
   tokensMax: number,
-): string | undefined {
-  const names = Object.keys(userFacts).sort();
-  if (names.length === 0) return undefined;
-  const facts = Object.fromEntries(
-    names.map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]),
+): { readonly known: string | undefined; readonly notes: readonly MemoryNote[] } {
+  const notes = factChanges.map(({ after, facts }) => ({
+    after,
+    text: `What is remembered about this user has changed. These values are new, and replace earlier ones: ${formatFacts(facts)}`,
+  }));
+  if (notes.length > 0 && countNoteTokens(notes) > tokensMax) {
+    const newest = Object.assign({}, userFacts, ...factChanges.map(({ facts }) => facts));
+    return describeMemory({ userFacts: newest, factChanges: [] }, tokensMax);
+  }
+  if (Object.keys(userFacts).length === 0) return { known: undefined, notes };
+  const text = `What is remembered about this user: ${formatFacts(userFacts)}`;
+  const known = fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, describeCut);
+  return { known, notes };
+}
+
+const countNoteTokens = (notes: readonly MemoryNote[]): number =>
+  notes.reduce((sum, { text }) => sum + countTokens(text), 0);
+
+function formatFacts(facts: FactsDelta): string {
+  const names = Object.keys(facts).sort();
+  return JSON.stringify(
+    Object.fromEntries(
+      names.map((name) => [name.slice(limits.USER_FACT_PREFIX.length), facts[name]]),
+    ),
   );
-  const text = `What is remembered about this user: ${JSON.stringify(facts)}`;
-  return fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, describeCut);
 }
 
 /** How many of the oldest pieces must go so that the others fit. The newest one always stays. */

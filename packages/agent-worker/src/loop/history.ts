@@ -49,6 +49,8 @@ export interface History {
    * nor cut.
    */
   readonly hiddenFrom?: number;
+  /** Set together with `hiddenFrom`: the markers that were read, oldest first. */
+  readonly markers?: readonly Entry[];
 }
 
 export interface EventSource extends EventPages {
@@ -145,7 +147,10 @@ export class Histories {
       summary: findNewestSummary(visibleEntries),
       entries: visibleEntries,
       isCut,
-      ...(hidden.hasMarker && { hiddenFrom: isCut ? seq + 1 : (summary?.from ?? 1) }),
+      ...(hidden.hasMarker && {
+        hiddenFrom: isCut ? seq + 1 : (summary?.from ?? 1),
+        markers: entriesToCache.filter(({ hides }) => hides !== undefined),
+      }),
     };
   }
 

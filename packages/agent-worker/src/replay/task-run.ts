@@ -10,6 +10,7 @@ import {
   CHECK_STEP,
   type Command,
   type Dispatch,
+  limits,
   type RecordedCall,
   type Recording,
 } from "@triad/protocol";
@@ -210,6 +211,22 @@ export class TaskRun {
       ...sent,
       ...(variant === undefined ? {} : { variant: chosen }),
       ...(userFacts && { userFacts: { ...Object.fromEntries(recordedFacts), ...userFacts } }),
+      ...this.continueFactHistory(sent),
+    };
+  }
+
+  /** A model reads the user's facts where the recorded task's model did, unless the run sets some. */
+  private continueFactHistory({
+    task,
+    userFactHistory,
+  }: Dispatch): Pick<Dispatch, "userFactHistory"> {
+    const past = this.past.userFactHistory;
+    const setsUserFacts = Object.keys(this.changes.facts ?? {}).some((name) =>
+      name.startsWith(limits.USER_FACT_PREFIX),
+    );
+    if (past === undefined || task !== this.past.task || setsUserFacts) return {};
+    return {
+      userFactHistory: { ...past, later: [...past.later, ...(userFactHistory?.later ?? [])] },
     };
   }
 

@@ -4,6 +4,7 @@
  * in their projects, so fields may be added to the format, but never removed.
  */
 import { z } from "zod";
+import { userFactHistorySchema } from "../commands/user-memory.ts";
 import { earlierMessagesSchema } from "../conversation/message-check.ts";
 import { omittedCallsSchema } from "../conversation/omitted-calls.ts";
 import { ALL_EVENT_TYPES, REFUSALS } from "../tasks/enums.ts";
@@ -107,6 +108,8 @@ export const recordingSchema = z.object({
    */
   inheritedAgent: optional(z.string()),
   userFacts: factsDeltaSchema,
+  /** Set if the user's facts have changed between the conversation's first step and this task's. */
+  userFactHistory: optional(userFactHistorySchema),
   /** The variant that each agent used, by the agent's name. */
   variants: z.record(z.string(), z.string()),
   /** The steps of the task and of its subagents. */

@@ -48,6 +48,15 @@ export const forgetUploads = z.object({
 /** Removes those of a user's uploads that no task has used. */
 export interface ForgetUploads extends Shape<typeof forgetUploads> {}
 
+export const userFactHistorySchema = z.object({
+  /** The facts at the conversation's first step. */
+  first: factsDeltaSchema,
+  /** The new and changed facts, oldest first. `after` is the last event before they arrived. */
+  later: z.array(z.object({ after: whole, facts: factsDeltaSchema })),
+});
+/** A user's facts as they have reached a conversation, without those that were deleted since. */
+export interface UserFactHistory extends Shape<typeof userFactHistorySchema> {}
+
 const rememberedText = text(limits.REMEMBERED_LENGTH_MAX);
 /** `n` counts from 1 for each user. */
 const exchange = z.object({

@@ -11,6 +11,7 @@ export type ReleasedDefaults = Omit<
   | "finishesStoppedChats"
   | "handlesUnknownErrors"
   | "keepsRejectedAnswer"
+  | "notesChangedMemory"
   | "overtakesWaitingCalls"
   | "releasesEndedStarts"
   | "resumesChatWork"

@@ -23,6 +23,15 @@ export interface Selection extends Reader {
   readonly summaryUpTo?: number | undefined;
   /** A summary has failed, so the model is asked for a short one. */
   readonly isShort?: true | undefined;
+  /** For each note about a change of the user's memory: the event that it follows. */
+  readonly memoryNotes?: readonly number[] | undefined;
+}
+
+/** Tells a model that the user's memory has changed. */
+export interface MemoryNote {
+  /** The event that it follows. With 0, it follows the opening. */
+  readonly after: number;
+  readonly text: string;
 }
 
 const NOT_SHOWN = "Earlier messages are not shown.";
@@ -53,10 +62,7 @@ export function renderOpening(
   selection: Selection,
 ): readonly PromptMessage[] {
   const summary = findNewestSummary(entries);
-  // In an omission (left-out.ts), event 0 stands for the summary and the user's memory.
-  const isLeftOut = findOmissions(entries, selection).some(
-    ({ from, seq }) => from === 0 && seq > (summary?.seq ?? 0),
-  );
+  const isLeftOut = isOpeningLeftOut(entries, selection);
   const lengthMax = summary && selection.cuts?.[summary.seq];
   const notes = isLeftOut
     ? []
@@ -78,6 +84,24 @@ export function renderOpening(
     ...calls,
     { role: "user", content: withFileLines(escapeNoteTags(summary.request), summary.files) },
   ];
+}
+
+/** In an omission (left-out.ts), event 0 stands for the summary and the user's memory. */
+function isOpeningLeftOut(entries: readonly DecodedEvent[], selection: Selection): boolean {
+  const summarySeq = findNewestSummary(entries)?.seq ?? 0;
+  return findOmissions(entries, selection).some(({ from, seq }) => from === 0 && seq > summarySeq);
+}
+
+/** Returns the pieces with each note at its position. */
+export function insertMemoryNotes(
+  pieces: readonly Piece[],
+  notes: readonly MemoryNote[],
+  entries: readonly DecodedEvent[],
+  selection: Selection,
+): readonly Piece[] {
+  if (notes.length === 0 || isOpeningLeftOut(entries, selection)) return pieces;
+  const notePieces = notes.map(({ after, text }) => ({ seq: after, messages: [createNote(text)] }));
+  return [...pieces, ...notePieces].sort((a, b) => a.seq - b.seq);
 }
 
 /**

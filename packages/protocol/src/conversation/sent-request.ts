@@ -16,7 +16,7 @@ export interface SentRequest {
   readonly selection: string;
   /**
    * The instructions, the settings and the tools as JSON, and what is remembered about the user, if
-   * anything. From feature level 9, a fourth text has the messages if they don't follow from the
+   * anything. In that text, each note about a change is a further line. From feature level 9, a fourth text has the messages if they don't follow from the
    * transcript. Before, these are a field of the second text.
    */
   readonly texts: readonly string[];

@@ -251,6 +251,13 @@ const ROWS = {
       "the model reads Triad's copy of the history, and any changed user message counts as an edit. The browser gets different call ids, inputs in one piece, and the last tool result as text. An `undefined` fact keeps its value",
     ],
   }),
+  notesChangedMemory: defineRow({
+    "1.1": [
+      true,
+      "an agent with instructions reads a [changed memory](../agents/memory.md#remember-facts-about-a-user) as a note at the end of the history. Only a deletion changes the first message",
+    ],
+    without: [false, "a change from another conversation rewrites the first message"],
+  }),
   rememberKeepsCache: defineRow({
     "0.8": [
       true,

@@ -21,7 +21,12 @@ import {
 } from "../commands/files.ts";
 import { mcpSessionsSchema } from "../commands/mcp-sessions.ts";
 import { pastWaitsSchema } from "../commands/outages.ts";
-import { memoryPage, type ReadMemory, readMemory } from "../commands/user-memory.ts";
+import {
+  memoryPage,
+  type ReadMemory,
+  readMemory,
+  userFactHistorySchema,
+} from "../commands/user-memory.ts";
 import { checkSchema } from "../conversation/message-check.ts";
 import { eventSchema } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
@@ -155,6 +160,8 @@ export const dispatchBodySchema = z.object({
    * the team has no memory.
    */
   userFacts: optional(factsDeltaSchema),
+  /** What a model reads of these facts. Absent if that is just `userFacts`. From level 10 on. */
+  userFactHistory: optional(userFactHistorySchema),
   /** Another user has answered a question of the task, so it changes no fact of its user. */
   hasOthersAnswer: optional(z.literal(true)),
   /** The files that came with the input. */

@@ -17,7 +17,7 @@ import {
   type Selection,
   type StoredBody,
 } from "@triad/protocol";
-import { HiddenEvents } from "@triad/protocol/internal";
+import { HiddenEvents, insertMemoryNotes } from "@triad/protocol/internal";
 import type { EffectRecord } from "../../rules/state/records/records.ts";
 import { readSentText } from "../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -56,9 +56,11 @@ export async function requestView(
     if (pace.shouldYield(text.length)) await pace.yield();
   }
   const visibleEvents = redactForUser(entries.reverse(), selection.user);
+  const [firstFacts, ...changes] = known?.split("\n") ?? [];
+  const notes = changes.map((text, i) => ({ after: selection.memoryNotes?.[i] ?? 0, text }));
   const messages = buildPrompt(
-    renderOpening(known, visibleEvents, selection),
-    renderEvents(visibleEvents, selection),
+    renderOpening(firstFacts || undefined, visibleEvents, selection),
+    insertMemoryNotes(renderEvents(visibleEvents, selection), notes, visibleEvents, selection),
     selection,
   );
   return { instructions, tools, settings, messages: messages as unknown as Json[] };

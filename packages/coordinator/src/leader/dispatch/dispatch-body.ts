@@ -115,7 +115,7 @@ export function buildTaskDispatch(
     // `hasPage`: a chat UI can run browser tools. `hasRoute`: `client.streamChat` serves that UI.
     ...(task.user === undefined ? {} : { user: task.user }),
     ...(runtimeContext === undefined ? {} : { runtimeContext }),
-    ...buildMemoryFields(tx, task, step),
+    ...buildMemoryFields(tx, task, step, view.sees),
     ...(input.files === undefined ? {} : { files: input.files }),
     ...((task.parent !== undefined || input.staffTry?.isCalled) && { called: true as const }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),

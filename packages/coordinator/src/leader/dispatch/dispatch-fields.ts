@@ -7,9 +7,14 @@
  */
 
 import type { DispatchBody, JournalEntry } from "@triad/protocol";
+import { isSameJson } from "@triad/protocol/internal";
 import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
 import { listEarlierMessages } from "../../rules/state/features/chats/imported-checks.ts";
-import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/features/memory/user-facts.ts";
+import {
+  hasOthersAnswer,
+  readUserFactHistory,
+  readUserFactsAt,
+} from "../../rules/state/features/memory/user-facts.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
 import type {
   InputRecord,
@@ -36,10 +41,17 @@ export function buildMemoryFields(
   tx: StateReader,
   task: TaskRecord,
   step: number,
-): Pick<DispatchBody, "userFacts" | "hasOthersAnswer"> {
+  sees: number,
+): Pick<DispatchBody, "userFacts" | "userFactHistory" | "hasOthersAnswer"> {
   const userFacts = readUserFactsAt(tx, task, step);
   if (userFacts === undefined) return {};
-  return hasOthersAnswer(tx, task) ? { userFacts, hasOthersAnswer: true } : { userFacts };
+  const history = readUserFactHistory(tx, task, sees);
+  const differs = history && (history.later.length > 0 || !isSameJson(history.first, userFacts));
+  return {
+    userFacts,
+    ...(differs && { userFactHistory: history }),
+    ...(hasOthersAnswer(tx, task) && { hasOthersAnswer: true }),
+  };
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   spaceOf,
   type TaskError,
 } from "@triad/protocol";
+import type { UserFactHistory } from "@triad/protocol/internal";
 import { getCommandTime, noteFactsDeleted } from "../../accounts/memory-deletions.ts";
 import { hasWritten, noteWriter } from "../../accounts/owners.ts";
 import { toPersonKey } from "../../accounts/person.ts";
@@ -35,8 +36,11 @@ import type { ConversationRecord, EffectRecord, TaskRecord } from "../../records
 import type { ChangeTime, FactNoteRecord, UserFact } from "../../records/user-records.ts";
 import type { Application } from "../../store/application.ts";
 import { listCallChain } from "../../store/callers.ts";
+import { isInGuardrailStep } from "../../store/guardrail-state.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { chooseVersion, findVersionByWorkerId } from "../../store/version-choice.ts";
+import { noteMemoryRead, readFactHistory } from "./fact-history.ts";
 import { readStableRetention } from "./memory-retention.ts";
 import {
   changeUserFacts,
@@ -93,8 +97,14 @@ export function pinUserFacts(app: Application, task: TaskRecord, worker: string)
   )
     return task;
   const person = findTaskPerson(app.tx, task, findVersionByWorkerId(app.tx, worker));
-  const { facts = {}, version = 0 } =
-    (person === undefined ? undefined : readUser(app.tx, person)) ?? {};
+  const user = person === undefined ? undefined : readUser(app.tx, person);
+  if (
+    person !== undefined &&
+    !isInGuardrailStep(task) &&
+    getTaskDefaults(app.tx, task).notesChangedMemory
+  )
+    noteMemoryRead(app, task, user);
+  const { facts = {}, version = 0 } = user ?? {};
   if (version === (task.known?.version ?? 0)) return task;
   const seen = Object.fromEntries(Object.entries(facts).map(([name, { value }]) => [name, value]));
   return addNote(app, task, { step: task.step.n, seen }, version);
@@ -109,6 +119,21 @@ export function readUserFactsAt(
   for (const record of readNotes(tx, task))
     if ("seen" in record && record.step <= step) return record.seen;
   return findTaskPerson(tx, task) === undefined ? undefined : {};
+}
+
+/**
+ * What a model reads of the user's facts. Unlike a step's snapshot, it lacks those deleted since.
+ * @param sees the last event that the step sees
+ */
+export function readUserFactHistory(
+  tx: StateReader,
+  task: TaskRecord,
+  sees: number,
+): UserFactHistory | undefined {
+  const person = findTaskPerson(tx, task);
+  const conversation = tx.conversation(task.conversation);
+  if (person === undefined || !getTaskDefaults(tx, task).notesChangedMemory) return undefined;
+  return conversation && readFactHistory(conversation, readUser(tx, person), sees);
 }
 
 export const USER_MISSING: TaskError = {

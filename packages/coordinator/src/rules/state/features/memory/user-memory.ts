@@ -34,6 +34,7 @@ import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { chooseVersion, readTeamSettings } from "../../store/version-choice.ts";
+import { addChanges } from "./fact-history.ts";
 import { computeMinimumRetention, readStableRetention } from "./memory-retention.ts";
 
 export const USER_FACTS_TOO_LARGE: {
@@ -176,20 +177,40 @@ function removeExchange(app: Application, person: string, user: UserRecord, n: n
 
 export type FactChanges = readonly (readonly [name: string, fact: UserFact | null])[];
 
-function applyFactChanges(
-  app: Application,
-  person: string,
-  user: UserRecord,
-  changes: FactChanges,
-): UserRecord {
+/** A removed fact loses its earlier values too. */
+function applyFactChanges(app: Application, user: UserRecord, newFacts: FactChanges): UserRecord {
+  const { changes: allChanges = [], ...rest } = user;
   const facts = new Map(Object.entries(user.facts));
-  for (const [name, fact] of changes) {
-    putTrace(app, facts.get(name)?.conversation ?? "", person, name, false);
-    putTrace(app, fact?.conversation ?? "", person, name, true);
+  for (const [name, fact] of newFacts) {
     if (fact === null) facts.delete(name);
     else facts.set(name, fact);
   }
-  return { ...user, facts: Object.fromEntries(facts), version: app.seq };
+  const changes = allChanges.filter(({ name }) => facts.has(name));
+  return {
+    ...rest,
+    ...(changes.length > 0 && { changes }),
+    facts: Object.fromEntries(facts),
+    version: app.seq,
+  };
+}
+
+/** Stores the record, with a trace from each conversation that has set one of its facts' values. */
+function putFacts(app: Application, person: string, user: UserRecord): void {
+  const listTraces = ({ facts, changes = [] }: UserRecord) =>
+    new Map(
+      [
+        ...Object.entries(facts),
+        ...changes.map(({ name, replaced }) => [name, replaced] as const),
+      ].map(([name, { conversation } = { conversation: "" }]) => [
+        `${conversation} ${name}`,
+        { conversation, name },
+      ]),
+    );
+  const [before, after] = [listTraces(readUser(app.tx, person) ?? EMPTY_MEMORY), listTraces(user)];
+  for (const [key, { conversation, name }] of [...before, ...after])
+    if (before.has(key) !== after.has(key))
+      putTrace(app, conversation, person, name, after.has(key));
+  putUser(app, person, user);
 }
 
 export function fitsUser(tx: StateReader, person: string, changes: FactChanges): boolean {
@@ -210,7 +231,11 @@ export function changeUserFacts(
   changes: FactChanges,
   task?: TaskRecord,
 ): void {
-  putUser(app, person, applyFactChanges(app, person, touchUser(app, person, task), changes));
+  const touched = touchUser(app, person, task);
+  const user = getTaskDefaults(app.tx, task).notesChangedMemory
+    ? { ...touched, changes: addChanges(touched, changes, app.seq) }
+    : touched;
+  putFacts(app, person, applyFactChanges(app, user, changes));
 }
 
 /**
@@ -273,11 +298,20 @@ export function forgetItems(
   const factRemovals = items.flatMap((item) =>
     typeof item === "string" ? [[item, null] as const] : [],
   );
-  putUser(
-    app,
-    person,
-    factRemovals.length === 0 ? user : applyFactChanges(app, person, user, factRemovals),
+  if (factRemovals.length === 0) putUser(app, person, user);
+  else putFacts(app, person, applyFactChanges(app, user, factRemovals));
+}
+
+/** Forgets the values that this conversation has set, and that others have replaced since. */
+function forgetReplacedValues(app: Application, person: string, conversation: string): void {
+  const user = readUser(app.tx, person);
+  if (!user?.changes?.some(({ replaced }) => replaced?.conversation === conversation)) return;
+  const changes = user.changes.map((change) =>
+    change.replaced?.conversation === conversation
+      ? { name: change.name, seq: change.seq }
+      : change,
   );
+  putFacts(app, person, { ...user, changes });
 }
 
 /** Forgets some of the messages that are remembered of a conversation. */
@@ -299,7 +333,7 @@ export const hasTraces = (tx: StateReader, conversation: string): boolean =>
   tx.first(keys.traces(conversation), 1).size > 0 || hasHolders(tx, { conversation });
 
 /**
- * Forgets the conversation's exchanges, and the facts that it has set last. Forgets at most
+ * Forgets the conversation's exchanges, and the values of facts that it has set. Forgets at most
  * `countMax`, and returns their number.
  */
 export function forgetTraces(app: Application, conversation: string, countMax: number): number {
@@ -310,7 +344,12 @@ export function forgetTraces(app: Application, conversation: string, countMax: n
     if (!itemsByPerson.has(person)) itemsByPerson.set(person, []);
     itemsByPerson.get(person)?.push(item);
   }
-  for (const [person, personItems] of itemsByPerson) {
+  for (const [person, tracedItems] of itemsByPerson) {
+    forgetReplacedValues(app, person, conversation);
+    const facts = readUser(app.tx, person)?.facts ?? {};
+    const personItems = tracedItems.filter(
+      (item) => typeof item === "number" || facts[item]?.conversation === conversation,
+    );
     forgetItems(app, person, personItems);
     noteFactsDeleted(
       app,
