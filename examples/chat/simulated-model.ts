@@ -53,7 +53,8 @@ function script(request: string, order: string | undefined, results: string): Ch
       call("refund", { order }),
     ];
   }
-  if (/voucher/i.test(request)) {
+  // If the user has written during the review, only the result tells what the request was.
+  if (/voucher/i.test(request + results)) {
     const asked = results.match(/"giveVoucher"/g)?.length ?? 0;
     const given = results.match(/"euros"/g)?.length ?? 0;
     if (asked < (/two/i.test(request) ? 2 : 1))

@@ -116,6 +116,11 @@ async function review(
   const { page } = visitor;
   const client = await TriadClient.connect({ urls: cluster.info.http });
   const notice = page.getByRole("status").getByText("A reviewer is being asked");
+  const request = async (text: string): Promise<void> => {
+    await page.getByLabel("Message", { exact: true }).fill(text);
+    await visitor.click("Send");
+    await notice.waitFor();
+  };
   const decide = async (answer: "yes" | "no"): Promise<void> => {
     await notice.waitFor();
     const findWaiting = async () => (await client.tasks({ status: ["waiting"] })).tasks[0];
@@ -130,15 +135,14 @@ async function review(
   };
 
   // Two reviews in a row.
-  await visitor.say("Two vouchers, please", "I will ask a colleague.");
+  await request("Two vouchers, please");
   await decide("yes");
   await visitor.answer.getByText("I will ask a colleague.").nth(1).waitFor({ timeout: 20_000 });
   await decide("yes");
   await seeAnswer("20 euros");
 
   // Another message and a reload during the wait, and then a denial.
-  await visitor.say("Another voucher?", "I will ask a colleague.");
-  await notice.waitFor();
+  await request("Another voucher?");
   await visitor.say("Thank you", "You are welcome.");
   await page.getByRole("button", { name: "Send", exact: true }).waitFor();
   await page.reload();
@@ -155,17 +159,16 @@ async function review(
     (route) => route.abort(),
     { times: 2 },
   );
-  await visitor.say("One last voucher", "I will ask a colleague.");
-  await notice.waitFor();
+  await request("One last voucher");
   assert.equal((await cluster.down()).code, 0);
   await cluster.up();
   await decide("yes");
   await page.getByText("10 euros").waitFor();
+  await notice.waitFor({ state: "hidden" });
   assert.equal(await page.locator(".message").count(), 8);
 
   // Leaving the chat during a review ends its poll.
-  await visitor.say("And a voucher for my son", "I will ask a colleague.");
-  await notice.waitFor();
+  await request("And a voucher for my son");
   await eventually("the page polls", () => polls.size > 0);
   await visitor.click("New chat");
   await notice.waitFor({ state: "hidden" });

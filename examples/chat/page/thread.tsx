@@ -51,7 +51,7 @@ export function Thread({ user }: { readonly user: string }): ReactNode {
           </Versions>
           {waitsForStaff && (
             <p className="review" role="status">
-              <Hourglass /> A reviewer is being asked. The answer will appear here.
+              <Hourglass /> A reviewer is being asked. You can keep chatting.
             </p>
           )}
           {problem && <p role="alert">{problem}</p>}

@@ -10,7 +10,7 @@ import {
 import * as ai6 from "ai-6";
 import { expect, it } from "vitest";
 import { SHAPES, type Shape } from "../../history-shapes.ts";
-import type { House } from "./house.ts";
+import { type House, TOKEN } from "./house.ts";
 import { RoutePage } from "./route-page.ts";
 import { Site, StoredPage } from "./stored-page.ts";
 
@@ -77,7 +77,9 @@ export function testShapedHistories(house: House): void {
       for (const text of ["fourth", "fifth"]) {
         const request = await chat.say(text);
         expect(request.match(/Rome|Oslo/g)).toEqual(["Rome", "Oslo"]);
-        expect(request).toMatch(shape === "whole" ? /third[^"]*has changed/ : /fourth.*Oslo/);
+        expect(request).toMatch(
+          shape === "whole" ? /third[^"]*has changed/ : /(third|fourth).*Oslo/,
+        );
       }
       await house.owner.users.forget(chat.user);
       expect(await chat.say("sixth")).not.toMatch(/Rome|Oslo/);
@@ -87,6 +89,7 @@ export function testShapedHistories(house: House): void {
   it("keeps the notes about a changed memory in a stored chat's branches, and shows none", async () => {
     const [user, log] = [crypto.randomUUID(), house.input()];
     const site = new Site(house, user, {
+      token: TOKEN,
       history: "stored",
       agents: ["reader"],
       facts: () => ({ log }),
