@@ -156,7 +156,10 @@ describe("Stop", () => {
     cluster.leader.demand({ type: "EndTask", task, status: "cancelled", assign: [] });
     if (failsReplay) {
       const error = { code: "TRIAD_AGENT_UNKNOWN", message: "no worker has the agent" };
-      cluster.leader.demand({ type: "EndTask", task, status: "failed", error, assign: [] });
+      const { fence = 0 } = state.task(task)?.step?.members[0] ?? {};
+      const failure = { cause: "invalid", terminal: true, error, retryAt: 0 } as const;
+      const step = { task, step: 1, member: 0, fence };
+      cluster.leader.demand({ type: "StepFailed", ...step, ...failure, assign: [] });
       expect(state.task(task)).toMatchObject({ phase: "ended", status: "cancelled" });
     }
     expect((await reply).status).toBe("cancelled");
