@@ -61,6 +61,7 @@ export const LIBRARY_PAGES: Readonly<Record<string, readonly Entry[]>> = {
     { name: "testConversation" },
     { name: "ConversationGiven", title: "Options of testConversation" },
     { name: "TestConversation", title: "The conversation", receiver: "chat" },
+    { name: "TestConversationWithReports", title: "Its background tasks", receiver: "chat" },
     { name: "runStep" },
     { name: "replayTask" },
     { name: "recordedAnswers" },

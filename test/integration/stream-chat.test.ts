@@ -13,6 +13,7 @@ import { House, TOKEN } from "./protocols/house.ts";
 import { type Route, RoutePage } from "./protocols/route-page.ts";
 import { chooseForRequest, compareWithSdk, readRuns } from "./protocols/same-as-sdk.ts";
 import { testShapedHistories } from "./protocols/shaped-history.ts";
+import { Site, StoredPage, WAIT_MS } from "./protocols/stored-page.ts";
 
 const house = new House({ team: "sdk-shop.ts" });
 const user = "ada";
@@ -354,4 +355,61 @@ it("imports no second copy of an answer that the page has resumed under another 
   await plain.sendMessage({ text: "hello" });
   expect(page.text).not.toBe(answerText);
   expect(page.text.split("\n")).toHaveLength(plain.text.split("\n").length);
+});
+
+it.each([
+  ["delegate", 3],
+  ["delegate+order", 3],
+  ["delegateOrder", 4],
+])("counts a finished subagent once, in the streams of %s", async (wish, total) => {
+  const finishes: { outputTokens: number; costUsd: number }[] = [];
+  const stepModels = new Set<string>();
+  const route: Route = async (request) => {
+    const { id, messages } = await request.json();
+    const stream = await house.owner.streamChat({
+      id,
+      user,
+      messages,
+      agent: "manager",
+      messageMetadata({ part }) {
+        if (part.type === "finish-step") stepModels.add(part.response.modelId);
+        if (part.type === "finish")
+          finishes.push({ outputTokens: part.totalUsage.outputTokens, costUsd: part.costUsd });
+      },
+    });
+    return createUIMessageStreamResponse({ stream });
+  };
+  const [page, log] = await begin(route, wish);
+  if (wish !== "delegate") {
+    await page.click(true);
+    await page.sendMessage();
+  }
+
+  // Each model call writes one token, for a dollar.
+  const sumOf = (field: "outputTokens" | "costUsd"): number =>
+    finishes.reduce((sum, finish) => sum + finish[field], 0);
+  const { task = "" } = (await listTasks(log)).find(({ calledBy }) => !calledBy) ?? {};
+  expect((await house.owner.task(task)).usage?.tokensOut).toBe(total);
+  expect([sumOf("outputTokens"), sumOf("costUsd")]).toEqual([total, total]);
+  expect([...stepModels]).toEqual(["plain"]);
+});
+
+it("gives a stored chat a new version at each review, and says that it waits", async () => {
+  const log = house.input();
+  const site = new Site(house, user);
+  const page = new StoredPage(site, "reviewed");
+  await page.type(`audited ${log}`);
+  const { version, waitsForStaff } = await site.open(page.id);
+  expect(waitsForStaff).toBeUndefined();
+  await page.click(true);
+  const waiting = await site.open(page.id);
+  expect(waiting.version).toBeGreaterThan(version);
+  expect(waiting.waitsForStaff).toBe(true);
+  const { task } = page;
+  await page.type(`weather ${log}`);
+  expect((await site.open(page.id)).waitsForStaff).toBe(true);
+  await house.owner.cancel(task);
+  await expect
+    .poll(async () => (await site.open(page.id)).waitsForStaff, { timeout: WAIT_MS })
+    .toBeUndefined();
 });

@@ -24,6 +24,18 @@ export interface ChatToolsOptions {
   readonly writer?: { write(chunk: any): void } | undefined;
 }
 
+/** The tokens of one model in `turn.usage()`. */
+export interface ChatModelUsage {
+  /** All tokens that the model has read, including cached ones. */
+  readonly tokensIn: number;
+  /** All tokens that the model has written, including reasoning. */
+  readonly tokensOut: number;
+  /** How many of `tokensIn` the provider read from its cache. Absent if none. */
+  readonly tokensInCached?: number;
+  /** How many of `tokensIn` the provider wrote to its cache. Absent if none. */
+  readonly tokensInCacheWrite?: number;
+}
+
 /** What a chat agent has of a {@link Turn} unchanged. */
 export const SHARED_WITH_TURN = [
   "task",
@@ -44,15 +56,8 @@ export const SHARED_WITH_TURN = [
 /** Gives types to the parameters of a tool that is written without `tool()`, as `streamText` does. */
 export type InlineTools = Record<string, Record<string, (input: any, options: any) => unknown>>;
 
-/** Programs of earlier releases may build a {@link ChatRequest}, so its type can't require these. */
-type BackgroundMethod = "start" | "cancel";
-
-/**
- * The `turn` of a chat agent. Inside `defineChatAgent`, it also has `start` and `cancel` of
- * {@link Turn}.
- */
-export interface ChatTurn
-  extends Pick<Turn, Exclude<(typeof SHARED_WITH_TURN)[number], BackgroundMethod> | "effect"> {
+/** The `turn` of a chat agent. */
+export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] | "effect"> {
   /**
    * Pass it as `abortSignal`. It fires at Stop, and when the answer is about to start again. In
    * that case `signal.reason.isRestart` is true, and `onFinish` must not save the answer.
@@ -74,6 +79,12 @@ export interface ChatTurn
    * @example const tools = turn.tools({ findOrder });
    */
   tools<Tools extends object | InlineTools>(tools: Tools, options?: ChatToolsOptions): Tools;
+  /**
+   * The tokens of this request's finished calls of `turn.model`, by `modelId`. It includes the calls
+   * inside tools, also after a restart.
+   * @example await turn.effect("bill", {}, () => console.log(turn.usage()));
+   */
+  usage(): Record<string, ChatModelUsage>;
   /** Sends chunks to the browser. What a tool writes here is recorded with its result. */
   readonly writer: PageWriter;
 }
@@ -99,7 +110,7 @@ export type ChatAnswer =
 export interface ChatAgentOptions<Message = any, Body = any>
   extends Pick<CommonAgentOptions, "name" | "price" | "limits" | "modelCallsMax" | "pool"> {
   /** Answers one request. It may run again after a crash, and then gets the recorded results. */
-  readonly chat: (request: ChatRequest<Message, Body>) => ChatAnswer | PromiseLike<ChatAnswer>;
+  chat(request: ChatRequest<Message, Body>): ChatAnswer | PromiseLike<ChatAnswer>;
   /** What it is for. The dashboard shows it. Default: none. */
   readonly description?: string;
   /** The timeout of each call of a model or a tool. Default: 900,000. */
@@ -155,18 +166,9 @@ export const createUnofferedError = (what: string): TriadError =>
  * @throws TriadError TRIAD_TEAM_INVALID for an option that it does not offer
  */
 export function defineChatAgent<Message = any, Body = any>(
-  options: Omit<ChatAgentOptions<Message, Body>, "chat"> & {
-    readonly chat: (
-      request: ChatRequest<Message, Body> & { readonly turn: Pick<Turn, "start" | "cancel"> },
-    ) => ChatAnswer | PromiseLike<ChatAnswer>;
-  },
-): StepAgentOptions;
-/** @hidden Released programs read the last overload with `Parameters`. */
-export function defineChatAgent<Message = any, Body = any>(
   options: ChatAgentOptions<Message, Body>,
-): StepAgentOptions;
-export function defineChatAgent(options: object): StepAgentOptions {
-  const { chat, ...common } = { ...(options as ChatAgentOptions) };
+): StepAgentOptions {
+  const { chat, ...common } = { ...options };
   const problems = Object.keys(common)
     .filter((option) => !OPTIONS.includes(option))
     .map((option) => describeUnoffered(`\`${option}\``));

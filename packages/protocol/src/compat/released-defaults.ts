@@ -8,8 +8,10 @@ export type ReleasedDefaults = Omit<
   Defaults,
   | "checksNewModels"
   | "failsOverForCustomersKey"
+  | "finishesStoppedChats"
   | "handlesUnknownErrors"
   | "keepsRejectedAnswer"
+  | "notesChangedMemory"
   | "overtakesWaitingCalls"
   | "releasesEndedStarts"
   | "resumesChatWork"

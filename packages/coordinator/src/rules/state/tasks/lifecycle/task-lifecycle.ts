@@ -32,6 +32,7 @@ import { appendHistory, appendMessage } from "../../conversations/opening-events
 import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { cancelFollowers } from "../../features/background/followers.ts";
+import { planReplayAfterStop } from "../../features/chats/replay-after-stop.ts";
 import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
 import { selectRequestFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { rememberExchange } from "../../features/memory/user-memory.ts";
@@ -224,8 +225,9 @@ export function endTask(
     undoes && ending.isUndone !== true ? cancelFollowers(app, before, withCalls) : withCalls;
   if (step !== null && ending.isUndone !== true)
     detachStepQuestions(app, before, step, undoes ? "undone" : "stopped");
-  if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
-    return;
+  const undoing = { status, error: ending.error ?? null, step };
+  const stopping = planReplayAfterStop(tx, before, status);
+  if (undoes && beginUndo(app, stopping, conversation, undoing)) return;
 
   // 2. Stop the open step, and count its usage. That of a committed step was counted already.
   const task =
