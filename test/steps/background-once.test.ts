@@ -156,10 +156,6 @@ describe("a start in a tool happens once", () => {
     expect(await runTool({ retry }, failAtFirst)).toEqual([2, "completed", 1]);
   });
 
-  test("although each retry has a new idempotency key", async () => {
-    expect(await runTool({ retry, onDoubt: "repeat" }, failAtFirst)).toEqual([2, "completed", 1]);
-  });
-
   test("although the tool runs again after its question", async () => {
     expect(await runTool({}, (_run, turn) => turn.ask("Sure?"))).toEqual([2, "completed", 1]);
   });

@@ -164,7 +164,9 @@ describe("a wrong start", () => {
   test("can't ask for a report that its agent could not take", async () => {
     const cluster = new SmallCluster(defineDeskTeam(startOne, undefined, { agents: [typed] }));
     cluster.open("owner", '{"n":1}', { to: "typed" });
-    expect(await readError(cluster)).toMatchObject({ message: expect.stringContaining("takes a typed input") });
+    expect(await readError(cluster)).toMatchObject({
+      message: expect.stringContaining("takes a typed input"),
+    });
   });
 
   test("in an operator's trial starts nothing", async () => {
@@ -187,7 +189,9 @@ describe("a wrong start", () => {
     const options = { input: "x", reports: true };
     const cluster = openDesk((turn) => turn.start("worker", options));
     await runAll(cluster);
-    expect(cluster.warnings).toEqual(["turn.start has no option `reports`; did you mean `report`?"]);
+    expect(cluster.warnings).toEqual([
+      "turn.start has no option `reports`; did you mean `report`?",
+    ]);
   });
 });
 

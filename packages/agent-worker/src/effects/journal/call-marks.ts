@@ -27,7 +27,7 @@ export interface CallMarks {
   failedModels?: EffectDone["failedModels"];
   invalidCalls?: EffectDone["invalidCalls"];
   /** Identifies the running call for the tasks that its code starts. It is not recorded. */
-  readonly call?: { readonly n: number; readonly key: string };
+  readonly call?: { readonly n: number; readonly key: string } | undefined;
 }
 
 /** The marks of the call whose code runs in this async context. */

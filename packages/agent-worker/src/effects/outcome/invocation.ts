@@ -34,8 +34,8 @@ import { classifyError, neverArrived, OutcomeUnknown } from "./unknown-outcome.t
 
 interface InvocationPorts {
   readonly journal: StepJournal;
-  /** The number of the call's record, and its idempotency key. */
-  readonly identity: NonNullable<CallMarks["call"]>;
+  /** The number of the call's record, and its idempotency key. Absent if the call has no record. */
+  readonly identity?: CallMarks["call"];
   /** The idempotency keys, if the call's requests are to be watched. */
   readonly watchedKeys: readonly string[] | undefined;
   /** The call's requests count as evidence of whether it has happened. */

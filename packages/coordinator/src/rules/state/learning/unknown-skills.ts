@@ -3,7 +3,7 @@
  * typing mistake is easy to see.
  */
 import type { Requirements } from "@triad/protocol";
-import { formatNames } from "../records/format-names.ts";
+import { formatNames } from "../format-names.ts";
 
 const KNOWN_MAX = 64;
 

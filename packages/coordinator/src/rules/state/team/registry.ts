@@ -19,7 +19,7 @@ import {
 } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
 import { describeDelayedRetention } from "../features/memory/memory-retention.ts";
-import { formatNames } from "../records/format-names.ts";
+import { formatNames } from "../format-names.ts";
 import { keys } from "../records/keys.ts";
 import type { WorkerRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";

@@ -17,13 +17,13 @@ import type {
 } from "@triad/protocol";
 import { findExhaustedBudget } from "../../accounts/budget.ts";
 import { noteFileOwner } from "../../accounts/owners.ts";
+import { formatNames } from "../../format-names.ts";
 import { countCandidates, describeChatAgent } from "../../learning/candidates.ts";
 import { isForAnybody } from "../../learning/first-agent.ts";
 import { listHandoffAlternatives, listJobAgents } from "../../learning/jobs.ts";
 import { learnRouting } from "../../learning/routing-feedback.ts";
 import { getTaskRoutingRules } from "../../learning/team-routing.ts";
 import { countHandOff } from "../../learning/work-counts.ts";
-import { formatNames } from "../../records/format-names.ts";
 import type {
   ConversationRecord,
   OpenStep,

@@ -12,7 +12,7 @@ import { CHECK_STEP, type Fact, type FactsDelta } from "@triad/protocol";
 import { mergeFacts, readFactChange, readFacts } from "../../conversations/facts.ts";
 import { appendNote } from "../../conversations/notes.ts";
 import { undoUserFacts, walkNotes } from "../../features/memory/user-facts.ts";
-import { formatNames } from "../../records/format-names.ts";
+import { formatNames } from "../../format-names.ts";
 import type { FactsWalk, UndoWalks, WorkBudget } from "../../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";

@@ -19,18 +19,18 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import type { CancelBackground, StartBackground } from "@triad/protocol/internal";
-import { parseInput } from "../authoring/input/parse-input.ts";
-import type { AnswerSchema, BackgroundOptions, Callee } from "../authoring/turn.ts";
-import { createEffectKey, type EffectCall } from "../effects/effect-call.ts";
-import { type CallMarks, callMarks } from "../effects/journal/call-marks.ts";
-import type { EffectJournal } from "../effects/journal/effect-journal.ts";
-import { enclosingTool } from "../effects/journal/enclosing-tool.ts";
-import { hashJson } from "../effects/replay/input-digest.ts";
-import { COMMAND_BYTES } from "../effects/step-command.ts";
-import type { EffectRecorder } from "../ports.ts";
-import { readCallInput } from "./agent-calls.ts";
-import { invalid, parseDuration } from "./arguments.ts";
-import { asJson } from "./json-value.ts";
+import { parseInput } from "../../authoring/input/parse-input.ts";
+import type { AnswerSchema, BackgroundOptions, Callee } from "../../authoring/turn.ts";
+import { createEffectKey, type EffectCall } from "../../effects/effect-call.ts";
+import { type CallMarks, callMarks } from "../../effects/journal/call-marks.ts";
+import type { EffectJournal } from "../../effects/journal/effect-journal.ts";
+import { enclosingTool } from "../../effects/journal/enclosing-tool.ts";
+import { hashJson } from "../../effects/replay/input-digest.ts";
+import { COMMAND_BYTES } from "../../effects/step-command.ts";
+import type { EffectRecorder } from "../../ports.ts";
+import { readCallInput } from "../../tools/agent-calls.ts";
+import { invalid, parseDuration } from "../../tools/arguments.ts";
+import { asJson } from "../../tools/json-value.ts";
 
 const START_EFFECT = "turn.start";
 const CANCEL_EFFECT = "turn.cancel";
