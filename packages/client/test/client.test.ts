@@ -63,6 +63,17 @@ describe("TriadClient.connect", () => {
     for (const url of urls) expect(error.message).toContain(url);
   });
 
+  it("does not report a request that is not JSON as an unreachable cluster", async () => {
+    const fetch = (): Promise<Response> => Promise.resolve(Response.json({ status: "ok" }));
+    const client = await TriadClient.connect({ url: "http://well", fetch });
+    const messages = [{ id: "m", role: "user", parts: [], metadata: { order: 1n } }];
+    const error = await errorOf(client.runChat({ agent: "assistant", id: "c", messages }));
+    expect([error.code, error.message]).toEqual([
+      "TRIAD_BAD_REQUEST",
+      expect.stringContaining("BigInt"),
+    ]);
+  });
+
   it("does not wait long for a coordinator that accepts connections but stands still", async () => {
     const asked: string[] = [];
     const fetch = (url: string, { signal }: RequestInit): Promise<Response> => {
