@@ -71,7 +71,8 @@ export class Backend {
       this.noteRequest(`order ${name}`, body);
       await this.pass(`order ${name}`, response);
     } else {
-      this.reports[name as keyof Backend["reports"]].push(JSON.parse(body));
+      const reports: unknown[] = this.reports[name as keyof Backend["reports"]];
+      reports.push(JSON.parse(body));
     }
     response.end();
   }

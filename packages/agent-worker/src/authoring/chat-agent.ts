@@ -108,7 +108,7 @@ export type ChatAnswer =
 export interface ChatAgentOptions<Message = any, Body = any>
   extends Pick<CommonAgentOptions, "name" | "price" | "limits" | "modelCallsMax" | "pool"> {
   /** Answers one request. It may run again after a crash, and then gets the recorded results. */
-  chat(request: ChatRequest<Message, Body>): ChatAnswer | PromiseLike<ChatAnswer>;
+  readonly chat: (request: ChatRequest<Message, Body>) => ChatAnswer | PromiseLike<ChatAnswer>;
   /** What it is for. The dashboard shows it. Default: none. */
   readonly description?: string;
   /** The timeout of each call of a model or a tool. Default: 900,000. */

@@ -14,7 +14,16 @@ export type Nothing<Found extends never> = Found;
 /**
  * What programs can't do any more with a type, although it is still assignable in its direction.
  */
-export type Lacks<Was, Is> = Exclude<Lost<Was, Is> | Unusable<Was, Is>, Contradicted>;
+export type Lacks<Was, Is> = Exclude<
+  Lost<Was, Is> | Unusable<Was, Is>,
+  Contradicted | GivenByTriad
+>;
+
+/**
+ * Triad calls these functions of a program with its own `turn`, and a `turn` may get new members,
+ * as that of a step does.
+ */
+type GivenByTriad = `${"" | "defineChatAgent.parameters.0."}chat.() needs other arguments`;
 
 /**
  * Here two releases contradict each other, so no type can serve the programs of both.
