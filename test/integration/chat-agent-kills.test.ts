@@ -102,3 +102,19 @@ it.each([
   }
   await Promise.all(checks.map((check) => check()));
 });
+
+it("saves an answer that is stopped just after a restart", { timeout: 600_000 }, async () => {
+  const deployment = await startServer({}, { team: TEAM, workers: 1 });
+  onTestFinished(() => deployment.stop());
+  const client = await TriadClient.connect({ urls: deployment.urls, token: OWNER_TOKEN });
+  const page = new AppPage(client, { version: 7, has: ["saves"] });
+  const [held, saying] = [page.world.hold("text 2"), page.say("write")];
+  await held;
+  await expect.poll(() => page.texts[1]).toContain("is ");
+  void page.world.hold("text 3");
+
+  await deployment.disrupt("kill");
+  await Promise.all([client.chats.stop(page.chat.id, { user: page.user }), saying]);
+  await expect.poll(() => JSON.stringify(page.world.saved)).toContain("receipt 10");
+  expect(listRuns(page)).toBe("write");
+});

@@ -20,6 +20,7 @@ import {
 import { type ConversationGiven, testConversation } from "triad/testing";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
+import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
 import { defineTestTeam } from "../test-team.ts";
 
 const NO_ANSWER = (): ReadableStream => createUIMessageStream({ execute: () => undefined });
@@ -114,11 +115,12 @@ describe("after Stop, an effect", () => {
     ['with `defaults: "1.0"`', 1, { retry }, new Error("No credit."), { defaults: "1.0" }],
   ])("%s is called %i times with one key", async (_what, count, options, error, setup) => {
     const bill = vi.fn((_key: string) => Promise.reject(error ?? new Error("No credit.")));
-    const { result } = await runUntilStop(async (turn, stop) => {
+    const { result, warnings } = await runUntilStop(async (turn, stop) => {
       await stop();
       return turn.effect("bill", {}, bill, options).catch(({ message }) => message);
     }, setup);
     expect(result).toBe("No credit.");
+    expect(warnings.join().includes("has failed after Stop")).toBe(setup === undefined);
     expect(bill.mock.calls).toEqual(Array(count).fill(bill.mock.calls[0]));
   });
 
@@ -165,6 +167,26 @@ describe("after Stop, an effect", () => {
       return billing;
     });
     expect([result, bill.mock.calls.length]).toEqual(["receipt", 1]);
+  });
+
+  it("that a crash has interrupted keeps its key", async () => {
+    const keys: string[] = [];
+    const billed = Promise.withResolvers<void>();
+    let starts = 0;
+    const chat = open(async ({ turn }) => {
+      if (++starts === 2) {
+        void chat.cancel();
+        await once(turn.signal, "abort");
+      }
+      await turn.effect("bill", {}, (key) => {
+        if (keys.push(key) > 1) return billed.resolve();
+        (Reflect.get(chat, "cluster") as MemoryCluster).lose();
+        return new Promise<void>(() => undefined);
+      });
+      return NO_ANSWER();
+    });
+    await Promise.all([chat.say("Hello"), billed.promise]);
+    expect(new Set(keys).size).toBe(1);
   });
 
   it("does not run if an earlier start has made it", async () => {

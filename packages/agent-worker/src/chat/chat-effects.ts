@@ -5,6 +5,7 @@
  */
 import { createUnofferedError } from "../authoring/chat-agent.ts";
 import type { EffectOptions } from "../authoring/turn.ts";
+import { createEffectKey } from "../effects/effect-call.ts";
 import { journalOfRunningCall } from "../effects/journal/running-call.ts";
 import { hashJson } from "../effects/replay/input-digest.ts";
 import { type ChatPorts, isMismatch } from "./chat-ports.ts";
@@ -78,15 +79,24 @@ export class ChatEffects {
     }
   }
 
-  /** @throws if an earlier start has made this call, because a new key would make it count twice */
+  /**
+   * A call that a restart has interrupted keeps its key.
+   * @throws if an earlier start has made this call, because a new key would make it count twice
+   */
   private createKeyAfterStop(name: string, count: number): string {
-    const { dispatch, turn } = this.ports;
-    const records = [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])];
-    if (records.filter((record) => record.name === name).length >= count) {
-      throw new Error(
-        `The effect "${name}" was already called before a restart, so it does not run again after Stop.`,
-      );
+    const { dispatch, turn, defaults } = this.ports;
+    const { effects = [], openEffects = [] } = dispatch;
+    const record = [...effects, ...openEffects]
+      .filter((other) => other.name === name)
+      .sort((a, b) => a.n - b.n)[count - 1];
+    if (record === undefined) {
+      return hashJson([turn.idempotencyKey, "after Stop", name, count]);
     }
-    return hashJson([turn.idempotencyKey, "after Stop", name, count]);
+    if (defaults.finishesStoppedChats && openEffects.includes(record)) {
+      return record.key ?? createEffectKey(dispatch, record.n, record.round ?? 0);
+    }
+    throw new Error(
+      `The effect "${name}" was already called before a restart, so it does not run again after Stop.`,
+    );
   }
 }

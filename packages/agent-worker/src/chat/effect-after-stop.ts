@@ -58,6 +58,8 @@ export async function runAfterStop(effect: StoppedEffect, ports: ChatPorts): Pro
     }
     const backoffMs = retries.decide(call, outcome, tries, until);
     if (typeof backoffMs !== "number") {
+      // The task has ended, so the log is the only place where an operator can see this.
+      ports.calls.warn(`the effect "${name}" has failed after Stop: ${String(outcome.error)}`);
       throw outcome.error;
     }
     const endsAt = Date.now() + backoffMs;

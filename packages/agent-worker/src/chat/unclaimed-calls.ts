@@ -87,5 +87,5 @@ export class UnclaimedCalls {
 const createError = (tool: string): TriadError =>
   new TriadError(
     "TRIAD_EFFECT_MISMATCH",
-    `The answer was interrupted after it had called the tool "${tool}". It can't continue, because that tool is now missing or rejects the call. The call stays done.`,
+    `The answer was interrupted after it had called the tool "${tool}". It can't continue, because that tool is now missing or rejects the call. What the call has done is not undone.`,
   );

@@ -123,6 +123,8 @@ export const openTask = z.object({
    * request may then name only that user's files, and counts towards this rate limit.
    */
   byUser: optional(z.object({ tasksPerMinute: whole })),
+  /** As in {@link EndTask}, for the answer that this request may interrupt. */
+  isWorkerSilent: optional(z.literal(true)),
   assign,
 });
 /** Accepts a request as a new task, and creates its conversation if that does not exist yet. */
@@ -139,6 +141,8 @@ export const endTask = z.object({
   error: optional(taskErrorSchema),
   /** Leaves what the task's calls have done as it is, instead of undoing it. */
   keepsWork: optional(z.literal(true)),
+  /** Set by the leader if it has not heard lately from the worker of a chat agent's answer. */
+  isWorkerSilent: optional(z.literal(true)),
   who,
   assign,
 });

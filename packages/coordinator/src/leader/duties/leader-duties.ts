@@ -295,13 +295,14 @@ export class LeaderDuties {
     this.heartbeats.check(message);
   }
 
+  readonly isWorkerAlive = (worker: string): boolean =>
+    this.workerWatch.isAlive(worker, this.ports.clock.monotonicMs());
+
   /** See {@link reviewTeamRefusal}. */
   reviewTeamRefusal(sender: string, refusal: CommandResult): CommandResult {
-    const { state, clock } = this.ports;
-    const isAlive = (worker: string): boolean =>
-      this.workerWatch.isAlive(worker, clock.monotonicMs());
+    const { state } = this.ports;
     const send = (command: Command): void => this.proposeOwnCommand(command);
-    return reviewTeamRefusal({ state, isAlive, send }, sender, refusal);
+    return reviewTeamRefusal({ state, isAlive: this.isWorkerAlive, send }, sender, refusal);
   }
 
   private noteWorkerAlive(worker: string): void {

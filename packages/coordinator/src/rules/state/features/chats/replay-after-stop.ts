@@ -18,6 +18,7 @@ export function planReplayAfterStop(
   tx: StateReader,
   task: TaskRecord,
   status: EndStatus,
+  isWorkerSilent: boolean,
 ): TaskRecord {
   if (task.replaysAfterStop) {
     const { replaysAfterStop: _isDone, ...replayed } = task;
@@ -30,7 +31,7 @@ export function planReplayAfterStop(
   const effects = tx.effects(task.id, 1, 0);
   // A run that has recorded nothing has not caught up with the earlier ones.
   const own = member.state === "assigned" ? effects.filter((e) => e.fence === member.fence) : [];
-  const isAnswering = own.length > 0 && !own.some(waitsForProvider);
+  const isAnswering = !isWorkerSilent && own.length > 0 && !own.some(waitsForProvider);
   return isAnswering || effects.length === 0 ? task : { ...task, replaysAfterStop: true };
 }
 

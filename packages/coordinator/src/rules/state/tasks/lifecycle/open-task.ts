@@ -86,12 +86,16 @@ export function addTask(
   // 1. End the tasks that this one replaces. A message with guardrails interrupts others only once
   //    it has passed them.
   if (command.whenBusy === "interrupt" && !needsGuardrails)
-    interruptEarlierTasks(app, {
-      id: command.task,
-      conversation: command.conversation,
-      place: Number.POSITIVE_INFINITY,
-    });
-  cancelEditedTasks(app, command.sender?.otherVersions?.replaced ?? []);
+    interruptEarlierTasks(
+      app,
+      {
+        id: command.task,
+        conversation: command.conversation,
+        place: Number.POSITIVE_INFINITY,
+      },
+      command.isWorkerSilent,
+    );
+  cancelEditedTasks(app, command);
   if (origin.scores === undefined) endRouterQuestions(app, command);
   denyApprovals(app, command.chatRequest?.denied ?? []);
 
@@ -148,6 +152,7 @@ export function addTask(
 export function interruptEarlierTasks(
   app: Application,
   { id, conversation, place }: Pick<TaskRecord, "id" | "conversation" | "place">,
+  isWorkerSilent?: true,
 ): void {
   const { queue = [], busy = null } = app.tx.conversation(conversation) ?? {};
   const error = {
@@ -162,7 +167,11 @@ export function interruptEarlierTasks(
       before.phase !== "ended" &&
       before.undoing === undefined
     )
-      endTask(app, before, getConversation(app, before), "cancelled", { error, picks: [] });
+      endTask(app, before, getConversation(app, before), "cancelled", {
+        error,
+        picks: [],
+        isWorkerSilent,
+      });
   }
 }
 
@@ -170,7 +179,8 @@ export function interruptEarlierTasks(
  * Cancels the tasks whose messages an edit has replaced, and removes them from the user's memory. A
  * stored chat may show those messages again, so their memory is kept there.
  */
-function cancelEditedTasks(app: Application, ids: readonly string[]): void {
+function cancelEditedTasks(app: Application, { sender, isWorkerSilent }: OpenTask): void {
+  const ids = sender?.otherVersions?.replaced ?? [];
   const error = { code: "TRIAD_CANCELLED", message: "the user has edited the message" };
   const conversationsWithoutChat = new Set<string>();
   for (const id of ids) {
@@ -179,7 +189,7 @@ function cancelEditedTasks(app: Application, ids: readonly string[]): void {
     const conversation = getConversation(app, task);
     if (conversation.chat === undefined) conversationsWithoutChat.add(conversation.id);
     if (task.phase !== "ended" && task.undoing === undefined)
-      endTask(app, task, conversation, "cancelled", { error, picks: [] });
+      endTask(app, task, conversation, "cancelled", { error, picks: [], isWorkerSilent });
   }
   for (const conversation of conversationsWithoutChat)
     forgetExchanges(app, conversation, ({ task }) => ids.includes(task));

@@ -186,6 +186,8 @@ export interface EndOptions {
   readonly missing?: readonly number[];
   /** Nothing is undone. */
   readonly keepsWork?: true;
+  /** The worker of the task's open step may be dead. */
+  readonly isWorkerSilent?: true | undefined;
   /** The task's work has been undone, and the conversation has been told about its calls. */
   readonly isUndone?: true;
   /** The step that was open when the undo began. A retry may go on from an earlier one. */
@@ -222,7 +224,7 @@ export function endTask(
   if (step !== null && ending.isUndone !== true)
     detachStepQuestions(app, before, step, undoes ? "undone" : "stopped");
   const undoing = { status, error: ending.error ?? null, step };
-  const stopping = planReplayAfterStop(tx, before, status);
+  const stopping = planReplayAfterStop(tx, before, status, ending.isWorkerSilent === true);
   if (undoes && beginUndo(app, stopping, conversation, undoing)) return;
 
   // 2. Stop the open step, and count its usage. That of a committed step was counted already.
