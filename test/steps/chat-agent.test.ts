@@ -190,7 +190,7 @@ describe("a chat agent refuses", () => {
       (turn) => turn.effect("a", 1, execute, { undo: execute }),
       "defineAgent",
     ],
-    ["a question", (turn) => (turn as Turn).ask("Yes?"), "defineAgent"],
+    ["a question", (turn) => (turn as unknown as Turn).ask("Yes?"), "defineAgent"],
     ["a subagent's question", (turn) => turn.call("expert", { input: "ask" }), "defineAgent"],
     [
       "a call that no model has made",
