@@ -145,3 +145,25 @@ it("the deletion of a user leaves nothing of their background tasks", async () =
   await expect.poll(() => listTasks("zoe"), WAIT).toEqual([]);
   expect(await Array.fromAsync(owner.users.conversations("zoe"))).toEqual([]);
 });
+
+it("shows in the terminal where a task comes from, and what it has started", async () => {
+  const print = async (...args: readonly string[]): Promise<string> => {
+    const { stdout, code } = await runCli(["tasks", ...args, "--url", house.url], {
+      cwd: house.folder,
+      timeoutMs: WAIT_MS,
+      env: { ...process.env, TRIAD_API_TOKEN: TOKEN } as Record<string, string>,
+    });
+    expect(code, stdout).toBe(0);
+    return stdout;
+  };
+  const request = await house.owner.submit({ user: "yan", input: "research yan" });
+  await request.result();
+  await finish("yan", "yan");
+  const [{ task: report = "", reportOf: [started = ""] = [] } = {}] = await listReports("yan");
+
+  expect(await print("show", request.id)).toMatch(new RegExp(`${started} +completed +yan`));
+  expect(await print("show", started)).toContain(`in the background by step 1 of ${request.id}`);
+  expect(await print("show", report)).toContain(`report of ${started}\nnote from Triad: The`);
+  expect(await print("tree", request.id)).toContain(`started researcher [completed] ${started}`);
+  expect(await print("list", "--user", "yan")).toContain("[report] The");
+});

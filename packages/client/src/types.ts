@@ -69,6 +69,7 @@ export type {
   TaskEventData,
   TaskEventName,
   TaskFilter,
+  TaskLink,
   TaskListView,
   TaskRow,
   TaskStatus,

@@ -73,6 +73,7 @@ export {
   diffStop,
   NO_RECORDED_DIFFERENCE,
 } from "./display/stop-diff.ts";
+export { labelInput } from "./display/task-input.ts";
 export {
   type Branch,
   countOwnFailures,
@@ -81,6 +82,7 @@ export {
   listMarks,
   type TreeLine,
 } from "./display/tree-lines.ts";
+export { expandLinks } from "./display/tree-links.ts";
 export {
   BUSY_LEADER_MS,
   NEW_TASK_WAIT_MS_MAX,

@@ -4,6 +4,7 @@
  */
 import type { ClusterView } from "@triad/client";
 import { type Metrics, parseMetrics } from "@triad/client/metrics";
+import { labelInput } from "@triad/protocol/internal";
 import { clusterView } from "../cluster/readiness.ts";
 
 /** A process that does not answer within this time has no metrics in the snapshot. */
@@ -89,7 +90,10 @@ export class ClusterPoller {
         task: String(row.task),
         conversation: String(row.conversation),
         status: row.queued === true ? "queued" : String(row.status),
-        input: String(row.input ?? ""),
+        input: labelInput({
+          input: String(row.input ?? ""),
+          reportOf: row.reportOf as readonly string[] | undefined,
+        }),
         agent: String(row.lastAgent ?? ""),
         steps: Number(row.steps ?? 0),
         openedAt: String(row.openedAt ?? ""),

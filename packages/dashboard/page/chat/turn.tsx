@@ -187,7 +187,7 @@ function TaskFooter({ view, path }: { readonly view: TaskView; readonly path: st
 }
 
 export interface TurnProps
-  extends Pick<TaskTimelineView, "task" | "input" | "status" | "asked" | "endedAt"> {
+  extends Pick<TaskTimelineView, "task" | "input" | "status" | "asked" | "endedAt" | "reportOf"> {
   readonly conversation: string;
   /** Its latest events of the type `round`. */
   readonly rounds: readonly TranscriptEvent[];
@@ -202,6 +202,7 @@ export function Turn({
   status,
   endedAt,
   asked = [],
+  reportOf,
   rounds,
   isFollowed,
 }: TurnProps) {
@@ -251,9 +252,13 @@ export function Turn({
       .map((event) => <RoundDetails key={`round ${event.seq}`} event={event} />);
   return (
     <li ref={item} class="turn" tabIndex={-1}>
-      <div class="said is-own">
+      <div class={reportOf === undefined ? "said is-own" : "said is-round"}>
+        {reportOf === undefined ? null : <p class="quiet">Report of background tasks</p>}
         <FieldsOr text={view?.input ?? input}>
-          <LongText text={view?.input ?? input} label="Asked" />
+          <LongText
+            text={view?.input ?? input}
+            label={reportOf === undefined ? "Asked" : "Report"}
+          />
         </FieldsOr>
         <Files of={view?.files} />
       </div>

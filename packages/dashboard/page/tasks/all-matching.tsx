@@ -2,6 +2,7 @@
  * Retries, cancels or exports all tasks that match the list's filter. The tasks are found and
  * counted first. Only those tasks are changed, and none that is opened later.
  */
+import { labelInput } from "@triad/protocol/internal";
 import {
   batchesOf,
   type ChangedTask,
@@ -177,9 +178,9 @@ function MatchingTasks({ action, filter }: { readonly action: Action; readonly f
         {LABELS[action].means}
       </p>
       <ul class="examples" aria-label="The first of them">
-        {rows.slice(0, EXAMPLES).map(({ task, input }) => (
-          <li key={task} class="one-line" dir="auto">
-            {input || task}
+        {rows.slice(0, EXAMPLES).map((row) => (
+          <li key={row.task} class="one-line" dir="auto">
+            {labelInput(row) || row.task}
           </li>
         ))}
       </ul>

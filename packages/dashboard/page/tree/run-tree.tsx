@@ -2,6 +2,7 @@
 import {
   type Branch,
   countOwnFailures,
+  expandLinks,
   linkRows,
   listLines,
   type TreeLine,
@@ -12,7 +13,7 @@ import { plural, whole } from "../format.ts";
 import { Failed, Loading } from "../parts/controls/states.tsx";
 import { Shape } from "../parts/values/status.tsx";
 import { hrefs } from "../route.ts";
-import { createHref, findSelected, getCall, type Selection } from "./selection.ts";
+import { createHref, createLinkHref, findSelected, getCall, type Selection } from "./selection.ts";
 import { createAxis } from "./time-axis.ts";
 import { TreeBox } from "./tree-box.tsx";
 import { joinTrees, type Trees, useTrees } from "./use-trees.ts";
@@ -139,10 +140,11 @@ function useLines({ conversation, runs, selection }: RunTreeProps, branches: rea
   const onOpen = (line: TreeLine): void => {
     const branch = byKey.get(line.key);
     if (branch === undefined) onToggle(line);
+    else if (branch.row.link !== undefined) location.assign(createLinkHref(branch.row.link));
     else open(branch);
   };
   const onMove = (line: TreeLine): void =>
-    step > 0 && !line.isFold ? onOpen(line) : setCursor(line.key);
+    step > 0 && !line.isFold && line.row.link === undefined ? onOpen(line) : setCursor(line.key);
   return { selected, open, box: { lines, cursor, onToggle, onOpen, onMove } };
 }
 
@@ -153,7 +155,7 @@ export function RunTree(props: RunTreeProps) {
   const nowMs = Math.max(...trees.map((tree) => Date.parse(tree.openedAt) + tree.nowMs));
   const { branches, axis } = useMemo(() => {
     const rows = joinTrees(tasks, byTask);
-    return { branches: linkRows(rows), axis: createAxis(rows, nowMs) };
+    return { branches: linkRows(expandLinks(rows)), axis: createAxis(rows, nowMs) };
   }, [tasks.join(), byTask]);
   const { selected, open, box } = useLines(props, branches);
   return (

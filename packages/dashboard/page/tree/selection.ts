@@ -1,6 +1,6 @@
 /** Translates between a row of a tree and the address that opens it. Pure. */
 import type { Branch } from "@triad/protocol/internal";
-import type { TreeRow } from "@triad/protocol/words";
+import type { TaskLink, TreeRow } from "@triad/protocol/words";
 import { hrefs } from "../route.ts";
 
 export interface Selection {
@@ -33,6 +33,9 @@ export function createHref(conversation: string, branch: Branch): string {
     run: root.row.task === task ? undefined : root.row.task,
   });
 }
+
+export const createLinkHref = ({ conversation, task, step }: TaskLink): string =>
+  hrefs.conversation(conversation, task, step);
 
 /** Finds the selected row. A step has no row of its own, so its agent's row is selected. */
 export function findSelected(

@@ -128,6 +128,8 @@ export function TreeBox(props: TreeBoxProps) {
   };
   const onClick = (event: MouseEvent): void => {
     const target = event.target as Element;
+    // The browser follows a link itself, also into a new tab.
+    if (target.closest("a") !== null) return;
     const clicked = target.closest<HTMLElement>(".tree-line")?.dataset["key"];
     const line = lines.find(({ key }) => key === clicked);
     if (line !== undefined) (target.matches(".tree-toggle") ? onToggle : onOpen)(line);

@@ -2,6 +2,7 @@
 import { summarizeJson, type TreeLine } from "@triad/protocol/internal";
 import type { TreeRow } from "@triad/protocol/words";
 import { costWords, duration, usd, whole } from "../format.ts";
+import { createLinkHref } from "./selection.ts";
 import type { TimeAxis } from "./time-axis.ts";
 
 const ICONS: Readonly<Record<TreeRow["kind"], string>> = {
@@ -15,6 +16,7 @@ const ICONS: Readonly<Record<TreeRow["kind"], string>> = {
   attempt: "M4 4l8 8M12 4l-8 8",
   crash: "M9 2 3.5 9H8l-1 5 5.5-7H8Z",
 };
+const LINK_ICON = "M4 12l8-8M6 4h6v6";
 
 export const toPercent = (share: number): string => `${(100 * share).toFixed(3)}%`;
 
@@ -34,20 +36,33 @@ interface LineProps {
 }
 
 function Label({ line: { row, isOpen, isFold, marks } }: Pick<LineProps, "line">) {
-  const { kind, name, note, depth } = row;
+  const { kind, name, note, depth, link } = row;
   const text = summarizeJson(row.text);
-  // A top-level task is labelled with its message instead of its name.
-  const isMessage = kind === "task" && depth === 0 && text !== "";
+  // A top-level task is labelled with its message instead of its name. A report keeps its name,
+  // because no user has written its message.
+  const isMessage = name === "task" && depth === 0 && text !== "";
   return (
     <span class="tree-label" title={[name, note, text].filter(Boolean).join("\n")}>
       <span class="tree-indent" style={{ "--depth": depth }} />
       <span class={isOpen === undefined ? "tree-leaf" : "tree-toggle"} />
       {isFold ? null : (
-        <svg class="tree-icon" viewBox="0 0 16 16" role="img" aria-label={kind}>
-          <path d={ICONS[kind]} />
+        <svg class="tree-icon" viewBox="0 0 16 16" role="img" aria-label={link ? "link" : kind}>
+          <path d={link ? LINK_ICON : ICONS[kind]} />
         </svg>
       )}
-      <bdi class="tree-name">{isMessage ? text : name}</bdi>{" "}
+      <bdi class="tree-name">
+        {link === undefined ? (
+          isMessage ? (
+            text
+          ) : (
+            name
+          )
+        ) : (
+          <a href={createLinkHref(link)} tabIndex={-1}>
+            {name}
+          </a>
+        )}
+      </bdi>{" "}
       {marks.map(({ tone, words }) => (
         <span key={words} class={`badge tone-${tone}`}>
           {words}
@@ -71,7 +86,7 @@ export function Line({ id, line, axis, nowMs, isSelected, hasCursor }: LineProps
       role="treeitem"
       class={hasCursor ? "tree-line has-cursor" : "tree-line"}
       data-key={line.key}
-      data-kind={line.isFold ? "fold" : kind}
+      data-kind={line.isFold ? "fold" : line.row.link ? "link" : kind}
       data-state={line.row.isRetried ? "retried" : state}
       aria-level={depth + 1}
       aria-expanded={line.isOpen}

@@ -1,5 +1,5 @@
 /** A hook that reads the run trees of several tasks, and polls those that have not ended. */
-import type { RunTree, TreeRow } from "@triad/protocol/words";
+import type { RunTree, TaskLink, TreeRow } from "@triad/protocol/words";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { Reread } from "../reread.ts";
@@ -16,7 +16,14 @@ export interface Trees {
   readonly again: () => void;
 }
 
-const isOpen = (tree: RunTree): boolean => tree.rows.some(({ endMs }) => endMs === undefined);
+const OPEN_STATUSES: readonly TaskLink["status"][] = ["queued", "running", "waiting"];
+
+/** A tree also changes with the statuses of the tasks that it links to. */
+const isOpen = (tree: RunTree): boolean =>
+  tree.rows.some(
+    ({ endMs, links }) =>
+      endMs === undefined || links?.some(({ status }) => OPEN_STATUSES.includes(status)),
+  );
 const isRunning = (tree: RunTree): boolean => tree.rows.some(({ state }) => state === "running");
 
 /** @param wanted each task with a text that changes if its tree must be read at once */
@@ -84,7 +91,7 @@ export function joinTrees(tasks: readonly string[], byTask: Trees["byTask"]): re
         ...(row.endMs !== undefined && { endMs: origin + row.endMs }),
       };
       if (!row.hasMore || !byTask.has(row.task)) return shiftedRow;
-      const { hasMore: _, ...subagentRow } = shiftedRow;
+      const { hasMore: _, links: _links, ...subagentRow } = shiftedRow;
       const [head, ...calls] = listRows(row.task, shiftedRow.depth);
       return [{ ...head, ...subagentRow }, ...calls];
     });

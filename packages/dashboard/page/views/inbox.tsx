@@ -6,7 +6,7 @@
  * - I2: A new question gets the focus itself, never one of its answers. So a key that is pressed
  *   twice answers only once.
  */
-import { summarizeJson } from "@triad/protocol/internal";
+import { labelInput, summarizeJson } from "@triad/protocol/internal";
 import { limits, type OpenQuestion, type QuestionList } from "@triad/protocol/words";
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
@@ -45,7 +45,7 @@ function Receipts({ of: receipts }: { readonly of: readonly Receipt[] }) {
     <div role="log" aria-label="Your last answers" class="receipts">
       {receipts
         .slice(0, RECEIPTS_SHOWN)
-        .map(({ asked: { task, conversation, input }, sent }, i) => (
+        .map(({ asked: { task, conversation, input, reportOf }, sent }, i) => (
           <p key={receipts.length - i}>
             <Shape tone={sent.state === "stored" ? "ok" : "bad"} />{" "}
             {sent.state === "stored" ? (
@@ -56,7 +56,7 @@ function Receipts({ of: receipts }: { readonly of: readonly Receipt[] }) {
               refusalOf(sent.said, sent.error)
             ) : null}
             <a class="one-line" href={hrefs.conversation(conversation, task)}>
-              <bdi>{summarizeJson(input) || task}</bdi>
+              <bdi>{summarizeJson(labelInput({ input, reportOf })) || task}</bdi>
             </a>
           </p>
         ))}
@@ -92,7 +92,7 @@ function List({ open, at, choose }: ListProps) {
           <button type="button" aria-current={i === at} onClick={() => choose(asked)}>
             <strong dir="auto">{summarizeQuestion(asked.waiting).slice(0, TITLE_LENGTH)}</strong>
             <span class="one-line quiet">
-              {asked.waiting.agent} · <bdi>{summarizeJson(asked.input) || asked.task}</bdi>
+              {asked.waiting.agent} · <bdi>{summarizeJson(labelInput(asked)) || asked.task}</bdi>
             </span>
             <Due at={asked.dueAt} />
           </button>

@@ -2,7 +2,7 @@
  * The task list. It handles thousands of tasks: it draws only visible rows, reads page by page, and
  * updates without moving rows under the mouse.
  */
-import { isRetriedCall, summarizeJson } from "@triad/protocol/internal";
+import { isRetriedCall, labelInput, summarizeJson } from "@triad/protocol/internal";
 import {
   type AgentView,
   describeFailedCall,
@@ -281,7 +281,7 @@ function Row({
     filter.failedCall === undefined
       ? (failedCalls.find((call) => !isRetriedCall(call)) ?? failedCalls[0])
       : findFailedCall(row, filter.failedCall);
-  const input = summarizeJson(row.input);
+  const input = summarizeJson(labelInput(row));
   const answer = row.answer && summarizeJson(row.answer);
   const via =
     row.firstAgent === row.lastAgent || row.firstAgent === null

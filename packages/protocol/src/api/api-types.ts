@@ -813,6 +813,8 @@ export interface OpenQuestion {
   readonly conversation: string;
   /** The beginning of the task's input. */
   readonly input: string;
+  /** If the task is a report: the background tasks whose results it brings. */
+  readonly reportOf?: readonly string[];
   /** The person for whom the task is done. */
   readonly user?: string;
   /** ISO 8601, by the leader's clock. */
@@ -1533,6 +1535,18 @@ export interface TaskFilter {
   readonly after?: string;
 }
 
+export interface TaskLink {
+  /** `started`: the row has started that background task. `startedBy`: that task has started this one. `reportOf`: this task reports the result of that one. */
+  readonly relation: "started" | "startedBy" | "reportOf";
+  readonly task: string;
+  readonly conversation: string;
+  /** For `startedBy`: the step that has started this task. */
+  readonly step?: number;
+  /** Null if no agent has been chosen yet. */
+  readonly agent: string | null;
+  readonly status: TaskStatus;
+}
+
 export interface TaskListView {
   /** Open tasks first, the newest first. Then ended tasks, the latest end first. */
   readonly tasks: readonly TaskRow[];
@@ -1856,6 +1870,8 @@ export interface TreeRow {
   readonly afterCrash?: "kept" | "repeated";
   /** In a large run, a subagent in which nothing failed or waited has only this row. The tree of its `task` has its calls. */
   readonly hasMore?: true;
+  /** The background tasks that this call has started. They are on the agent's row if the call is not known. The first row also links to the tasks that this one comes from. */
+  readonly links?: readonly TaskLink[];
 }
 
 /** Its prompt, its context vector and its skills. For each skill: `quality`, the share of successful steps (`done`), the number of committed steps (`samples`), and their mean duration and cost. */

@@ -5,6 +5,7 @@
  */
 import type { TreeRow } from "../api/api-types.ts";
 import { plural, sumUsage, whole } from "./figures.ts";
+import type { ShownRow } from "./tree-links.ts";
 
 /** A run with more rows begins with its unremarkable subagents closed. */
 const OPEN_ROWS_MAX = 60;
@@ -16,7 +17,7 @@ const FOLD_MIN = 3;
 export interface Branch {
   /** Stays the same while the run grows. */
   readonly key: string;
-  readonly row: TreeRow;
+  readonly row: ShownRow;
   readonly parent: Branch | undefined;
   readonly children: Branch[];
   /** The number of rows in this branch, including its own. */
@@ -35,7 +36,7 @@ export interface Branch {
 export interface TreeLine {
   readonly key: string;
   /** For a fold, the sum of its rows. */
-  readonly row: TreeRow;
+  readonly row: ShownRow;
   /** Undefined if nothing is below it. */
   readonly isOpen: boolean | undefined;
   /** The line stands for several collapsed siblings, as in "480 more". */
@@ -44,9 +45,10 @@ export interface TreeLine {
 }
 
 function getKey(
-  { kind, name, task, step, member, effect, inCheck, startMs }: TreeRow,
+  { kind, name, task, step, member, effect, inCheck, startMs, link }: ShownRow,
   root: TreeRow | undefined,
 ): string {
+  if (link !== undefined) return `${task}/${link.relation}/${link.task}`;
   if (kind === "task") return task;
   const stepKey = `${task}/${inCheck ? 0 : step}/${member}`;
   if (effect !== undefined && kind === "attempt") return `${stepKey}/${effect}/${name}`;
@@ -63,7 +65,7 @@ const isRemarkable = ({ kind, state, failures, afterCrash }: TreeRow): boolean =
   kind === "undo";
 
 /** Builds the tree from rows in depth-first order. Returns a branch for each row, in that order. */
-export function linkRows(rows: readonly TreeRow[]): readonly Branch[] {
+export function linkRows(rows: readonly ShownRow[]): readonly Branch[] {
   const path: Branch[] = [];
   const branches = rows.map((row) => {
     path.length = row.depth;
@@ -222,16 +224,18 @@ const CRASH_MARKS = {
   repeated: { tone: "warn", words: "repeated" },
 } as const;
 
+const COMPLETED: RowMark = { tone: "ok", words: "completed" };
 const RETRIED: RowMark = { tone: "off", words: "retried" };
 const WAITS_FOR_PERSON: RowMark = { tone: "warn", words: "waiting for a person" };
 
 /** The labels beside a row's name. Only a row that has itself failed permanently is red. */
 export function listMarks({
-  row: { kind, state, isRetried, afterCrash },
+  row: { kind, state, isRetried, afterCrash, link },
   retries,
   failures,
   waitsForPerson,
 }: Pick<Branch, "row" | "retries" | "failures" | "waitsForPerson">): readonly RowMark[] {
+  if (link !== undefined) return [{ ...(STATE_MARKS[state] ?? COMPLETED), words: link.status }];
   const isOpen = state === "running" || state === "waiting";
   const hasFailed = state === "failed";
   const showsFailureCount = (kind === "task" || kind === "agent") && failures > (hasFailed ? 1 : 0);

@@ -4,7 +4,7 @@
  */
 
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
-import { isRetriedCall } from "@triad/protocol/internal";
+import { isRetriedCall, labelInput } from "@triad/protocol/internal";
 import {
   costWords,
   describeWait,
@@ -108,7 +108,7 @@ function formatRow(row: TaskRow): readonly (string | number)[] {
     row.usage === undefined ? usd(0) : costWords(row.usage),
     row.steps,
     row.lastAgent ?? "",
-    row.input,
+    labelInput(row),
   ];
 }
 
@@ -152,7 +152,7 @@ export async function runConversationsList(flags: Omit<ListFlags, "status">): Pr
     row.status,
     formatAge(row),
     row.lastAgent ?? "",
-    row.input,
+    labelInput(row),
   ]);
   const fit = { texts: ["ASKED LAST"], optional: ["AGENT"] };
   data(

@@ -20,6 +20,7 @@ import { EXIT } from "../../terminal/exit-code.ts";
 import { hint } from "../../terminal/hints.ts";
 import { data, json, styled, table, windowColumns } from "../../terminal/output.ts";
 import { describeFile } from "./files.ts";
+import { formatStartedTasks } from "./started-tasks.ts";
 
 /** Details are fetched for the latest steps only, because each needs its own request. */
 const STEPS_WITH_DETAILS = 50;
@@ -87,10 +88,14 @@ async function print(
 ): Promise<void> {
   data(`${styled("bold", task.task)}  ${task.status}  in conversation ${task.conversation}`);
   const open = details.find(isOpen);
-  if (task.input !== undefined) data(`asked: ${task.input}`);
+  if (task.reportOf !== undefined) data(`report of ${task.reportOf.join(", ")}`);
+  if (task.input !== undefined)
+    data(`${task.reportOf === undefined ? "asked" : "note from Triad"}: ${task.input}`);
   for (const file of task.files ?? []) data(`with ${describeFile(file)}`);
   if (task.calledBy !== undefined)
     data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);
+  if (task.startedBy !== undefined)
+    data(`started in the background by step ${task.startedBy.step} of ${task.startedBy.task}`);
   const cost = usageLine(task, open);
   data([...formatTimes(task), ...(cost === undefined ? [] : [`cost ${cost}`])].join(", "));
   printSteps(task, details);
@@ -98,6 +103,7 @@ async function print(
     const lines = stepLines(step, task.status, windowColumns());
     if (lines.length > 0) data(`\n${lines.join("\n")}`);
   }
+  if (task.started !== undefined) data(`\n${await formatStartedTasks(client, task.started)}`);
   const facts = Object.entries(task.facts).map(([name, value]) => [name, JSON.stringify(value)]);
   if (facts.length > 0) data(`\n${table(["FACT", "VALUE"], facts, { texts: ["VALUE"] })}`);
   printScores(task);

@@ -1,5 +1,11 @@
 /** `triad tasks tree`: prints a whole run, with its subagents and their calls. */
-import { linkRows, listLines, listMarks, type TreeLine } from "@triad/protocol/internal";
+import {
+  expandLinks,
+  linkRows,
+  listLines,
+  listMarks,
+  type TreeLine,
+} from "@triad/protocol/internal";
 import { costWords, duration, type RunTree, whole } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
@@ -21,16 +27,16 @@ export async function runTasksTree(
 }
 
 function printTree({ task, rows, nowMs, isCut }: RunTree, showsAll: boolean): void {
-  const branches = linkRows(rows);
+  const branches = linkRows(expandLinks(rows));
   const lines: readonly TreeLine[] = showsAll
     ? branches.map((branch) => {
         const { key, row } = branch;
         return { key, row, isOpen: !row.hasMore, isFold: false, marks: listMarks(branch) };
       })
     : listLines(branches);
-  const figures = lines.map(({ row: { startMs, endMs = nowMs, usage } }) => [
-    duration(startMs),
-    duration(Math.max(0, endMs - startMs)),
+  const figures = lines.map(({ row: { startMs, endMs = nowMs, usage, link } }) => [
+    link === undefined ? duration(startMs) : "",
+    link === undefined ? duration(Math.max(0, endMs - startMs)) : "",
     usage === undefined ? "" : whole(usage.tokensIn + usage.tokensOut),
     usage === undefined ? "" : costWords(usage),
   ]);
@@ -45,7 +51,7 @@ function printTree({ task, rows, nowMs, isCut }: RunTree, showsAll: boolean): vo
     const text = fitToWindow(`${align(figures[i])}  ${describeLine(line)}`);
     data(line.row.state === "failed" && !line.row.isRetried ? styled("red", text) : text);
   }
-  if (lines.length < rows.length)
+  if (lines.length < branches.length)
     data(`\nTo open the rows with +: ${hint(`tasks tree ${task} --all`)}`);
   else if (rows.some(({ hasMore }) => hasMore))
     data(`\nTo open a subagent with +: ${hint("tasks tree ID")}`);

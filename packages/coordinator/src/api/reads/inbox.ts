@@ -210,6 +210,7 @@ export class Inbox {
       task: task.id,
       conversation: task.conversation,
       input: beginning(inputOf(this.state, task), INPUT_LENGTH),
+      ...(task.background?.kind === "report" && { reportOf: task.background.of }),
     };
     const times = { askedAt: iso(askedAt), ...(dueAt === null ? {} : { dueAt: iso(dueAt) }) };
     return [

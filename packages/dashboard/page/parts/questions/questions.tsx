@@ -3,6 +3,7 @@
  * leaves the view or removes it. Otherwise the next question would move to where the user is about
  * to click.
  */
+import { labelInput } from "@triad/protocol/internal";
 import { type OpenQuestion, plural } from "@triad/protocol/words";
 import { useRef, useState } from "preact/hooks";
 import { urgent } from "../../open-questions.ts";
@@ -39,6 +40,7 @@ export function toQuestionProps({
   task,
   conversation,
   input,
+  reportOf,
   user,
   askedAt,
   dueAt,
@@ -49,7 +51,7 @@ export function toQuestionProps({
     waiting,
     dueAt,
     about: {
-      text: input || task,
+      text: labelInput({ input, reportOf }) || task,
       href: hrefs.conversation(conversation, task),
       conversation,
       askedAt,

@@ -3,7 +3,7 @@
  * change them.
  */
 
-import { answererWords, summarizeJson } from "@triad/protocol/internal";
+import { answererWords, labelInput, summarizeJson } from "@triad/protocol/internal";
 import {
   type AskedView,
   answerWords,
@@ -127,9 +127,10 @@ function TaskLine({
     <li class="task-line">
       <TaskStatus of={task} isShort />
       <div class="task-line-text">
-        <p dir="auto">{summarizeJson(task.input) || "(empty)"}</p>
+        <p dir="auto">{summarizeJson(labelInput(task)) || "(empty)"}</p>
         <p class="quiet">
-          <Id id={task.task} what="task id" /> · asked <Ago at={task.openedAt} /> ·{" "}
+          <Id id={task.task} what="task id" /> ·{" "}
+          {task.reportOf === undefined ? "asked" : "reported"} <Ago at={task.openedAt} /> ·{" "}
           {formatMetrics(task)}
           {task.user === undefined ? null : (
             <>

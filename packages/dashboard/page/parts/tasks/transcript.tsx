@@ -84,6 +84,7 @@ function EventLabel({
 }) {
   const { type, step, by } = event;
   if (type === "observed") return by === CLUSTER_VOICE ? "note of Triad" : "earlier message";
+  if (type === "opened" && by === CLUSTER_VOICE) return "report";
   if (type === "opened" || type === "ended") return type === "opened" ? "message" : type;
   const what = round === undefined ? "" : round.isSummary ? "summary, " : "round, ";
   return <a href={href}>{`${what}step ${step}`}</a>;

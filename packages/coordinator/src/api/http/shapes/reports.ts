@@ -46,6 +46,9 @@ export const openQuestion = z
     task: z.string(),
     conversation: z.string(),
     input: z.string().describe("The beginning of the task's input."),
+    reportOf: optional(z.array(z.string())).describe(
+      "If the task is a report: the background tasks whose results it brings.",
+    ),
     ...labels,
     askedAt: time,
     dueAt: optional(time).describe(

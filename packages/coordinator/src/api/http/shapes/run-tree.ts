@@ -1,7 +1,20 @@
 /** The schema of a run as a tree. tasks.ts explains how the schemas are used. */
 import { z } from "zod";
 import { optional, time, whole } from "./parts.ts";
-import { usage } from "./tasks.ts";
+import { taskStatus, usage } from "./tasks.ts";
+
+export const taskLink = z.object({
+  relation: z
+    .enum(["started", "startedBy", "reportOf"])
+    .describe(
+      "`started`: the row has started that background task. `startedBy`: that task has started this one. `reportOf`: this task reports the result of that one.",
+    ),
+  task: z.string(),
+  conversation: z.string(),
+  step: optional(whole).describe("For `startedBy`: the step that has started this task."),
+  agent: z.string().nullable().describe("Null if no agent has been chosen yet."),
+  status: taskStatus,
+});
 
 export const treeRow = z.object({
   depth: whole.describe("0 for the first row. A row belongs to the last one with a lower depth."),
@@ -45,6 +58,9 @@ export const treeRow = z.object({
   ),
   hasMore: optional(z.literal(true)).describe(
     "In a large run, a subagent in which nothing failed or waited has only this row. The tree of its `task` has its calls.",
+  ),
+  links: optional(z.array(taskLink)).describe(
+    "The background tasks that this call has started. They are on the agent's row if the call is not known. The first row also links to the tasks that this one comes from.",
   ),
 });
 
