@@ -36,11 +36,20 @@ const GREETING =
   "I am a simulated model, and I write slowly. Reload this page while I do, and you will still get my whole answer, once. " +
   "Then ask me where your lamp is, or for a refund.";
 
+const FINDING = "The **Arc desk lamp** has the best reviews, because its light does not flicker.";
+
+const researcherScript = (results: string): Chunk[] =>
+  results === "[]" ? [call("readReviews")] : say(FINDING);
+
 /**
  * @param order as the instructions name it
  * @param results of the tools since the request, as JSON
  */
 function script(request: string, order: string | undefined, results: string): Chunk[] {
+  if (/research/i.test(request))
+    return results === "[]"
+      ? [call("ask_researcher", { input: request })]
+      : say("I have started a research, and will tell you its result. What else can I do for you?");
   if (/refund/i.test(request)) {
     if (results.includes('"refund"'))
       return say(
@@ -89,6 +98,13 @@ function script(request: string, order: string | undefined, results: string): Ch
   return say(/thank/i.test(request) ? "You are welcome." : GREETING);
 }
 
+const TITLES: readonly (readonly [topic: RegExp, title: string])[] = [
+  [/simulated/, "Getting started"],
+  [/refund/i, "Refund request"],
+  [/voucher/i, "Voucher request"],
+  [/research/i, "Lamp research"],
+];
+
 const end = {
   finishReason: { unified: "stop", raw: undefined },
   usage: {
@@ -107,11 +123,14 @@ export const simulatedModel = new MockLanguageModelV4({
     const order = /A-\d+/.exec(JSON.stringify(prompt[0]))?.[0];
     // After an edit, a note of Triad names the calls that still stand. It is no request.
     const words = (texts.at(-1) ?? "").replace(/<triad>.*?<\/triad>/gs, "");
-    const chunks = script(
-      words,
-      order,
-      JSON.stringify(later.filter(({ role }) => role === "tool")),
-    );
+    const results = JSON.stringify(later.filter(({ role }) => role === "tool"));
+    // A report is only a note, which quotes the researcher.
+    const isReport = words.trim() === "" && texts.at(-1)?.includes(FINDING);
+    const chunks = JSON.stringify(prompt[0]).includes("You compare lamps")
+      ? researcherScript(results)
+      : isReport
+        ? say(`The research is done. ${FINDING}`)
+        : script(words, order, results);
     return {
       stream: simulateReadableStream({
         chunks: [...chunks, { type: "finish", ...end }],
@@ -122,13 +141,7 @@ export const simulatedModel = new MockLanguageModelV4({
   /** Writes a chat's title. */
   async doGenerate({ prompt }) {
     const chat = JSON.stringify(prompt.at(-1));
-    const text = chat.includes("simulated")
-      ? "Getting started"
-      : /refund/i.test(chat)
-        ? "Refund request"
-        : /voucher/i.test(chat)
-          ? "Voucher request"
-          : "Lamp delivery";
+    const text = TITLES.find(([topic]) => topic.test(chat))?.[1] ?? "Lamp delivery";
     return { content: [{ type: "text", text }], ...end, warnings: [] };
   },
 });

@@ -1,6 +1,6 @@
 /**
  * A shop's assistant. One tool notes the order as a fact, one asks the customer, one needs the
- * customer's approval, and one needs a reviewer's.
+ * customer's approval, and one needs a reviewer's. A researcher works in the background.
  */
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { z } from "zod";
@@ -46,6 +46,17 @@ const giveVoucher = defineTool({
   execute: ({ euros }, { key }) => ({ euros, code: key.slice(0, 8) }),
 });
 
+const readReviews = defineTool({
+  description: "reads the customers' reviews of all lamps",
+  inputSchema: z.object({}),
+  effect: false,
+  async execute(_, { turn }) {
+    // This stands for slow work.
+    await turn.sleep("15s");
+    return { best: "Arc desk lamp", stars: 4.8, praise: "Its light does not flicker." };
+  },
+});
+
 export default defineTeam({
   name: "shop",
   defaults: "1.1",
@@ -57,7 +68,15 @@ export default defineTeam({
       instructions: ({ facts }) =>
         `You help the customers of Lumen, a shop for lamps. The current order is ${facts["order"] ?? "not known"}.`,
       tools: { findOrder, chooseOrder, refund, giveVoucher },
+      calls: [{ to: "researcher", background: true }],
       show: { reasoning: true },
+    }),
+    defineAgent({
+      name: "researcher",
+      description: "Compares lamps, which takes a while.",
+      instructions: "You compare lamps by their reviews, and recommend one.",
+      tools: { readReviews },
+      internal: true,
     }),
   ],
 });

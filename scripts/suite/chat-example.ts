@@ -38,6 +38,8 @@ async function useExample(
       join(root, "examples/chat/simulated-model.ts"),
       join(folder, "simulated-model.ts"),
     );
+  const { holdResearch, useResearch } = await import("./chat-research.ts");
+  if (isToday) holdResearch(folder);
   await using cluster = await TestCluster.start({
     team: join(folder, "team.ts"),
     coordinators: 3,
@@ -79,6 +81,7 @@ async function useExample(
     if (isToday) {
       const { useReviews } = await import("./chat-reviews.ts");
       await useReviews(site, { root, folder }, checks);
+      await useResearch(site, checks);
     }
     return;
   }

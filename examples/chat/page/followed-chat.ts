@@ -1,6 +1,6 @@
 /**
  * Keeps the open chat as Triad has it: after a reload, after a lost connection, when another
- * tab writes, and when a reviewer has decided.
+ * tab writes, when a reviewer has decided, and when a research has ended.
  */
 import { useAui, useAuiState } from "@assistant-ui/react";
 import { useAISDKChat } from "@assistant-ui/react-ai-sdk";

@@ -29,8 +29,12 @@ function useThreadRuntime(): AssistantRuntime {
       lastAssistantMessageIsCompleteWithToolCalls(state) ||
       lastAssistantMessageIsCompleteWithApprovalResponses(state),
   });
-  // A message that is typed while a question is open answers it.
-  return useAISDKRuntime(chat, { cancelPendingToolCallsOnSend: false });
+  return useAISDKRuntime(chat, {
+    // A message that is typed while a question is open answers it.
+    cancelPendingToolCallsOnSend: false,
+    // The result of a research follows another answer, and stays a message of its own.
+    joinStrategy: "none",
+  });
 }
 
 const showInAddress = (id: string | undefined): void =>

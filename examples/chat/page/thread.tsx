@@ -24,7 +24,12 @@ import { changeChat, type Opened, stopChat } from "./api.ts";
 import { useFollowedChat } from "./followed-chat.ts";
 import { FileLink, PARTS } from "./parts.tsx";
 
-const SUGGESTIONS = ["Where is my lamp?", "I want a refund", "What can you do?"];
+const SUGGESTIONS = [
+  "Where is my lamp?",
+  "I want a refund",
+  "Research reading lamps",
+  "What can you do?",
+];
 const Versions = createContext<Opened["versions"]>([]);
 
 const useChatId = (): string => useAuiState((state) => state.threadListItem.remoteId) ?? "";
@@ -205,6 +210,10 @@ function EditComposer(): ReactNode {
 }
 
 function AssistantMessage(): ReactNode {
+  // The result of a research follows no message of the user, so there is none to send again.
+  const canRegenerate = useAuiState(
+    ({ thread, message }) => thread.messages[message.index - 1]?.role === "user",
+  );
   return (
     <MessagePrimitive.Root className="message assistant">
       <MessagePrimitive.Parts components={PARTS} />
@@ -213,9 +222,11 @@ function AssistantMessage(): ReactNode {
           <ActionBarPrimitive.Copy className="icon" aria-label="Copy" title="Copy">
             <Copy />
           </ActionBarPrimitive.Copy>
-          <ActionBarPrimitive.Reload className="icon" aria-label="Regenerate" title="Regenerate">
-            <RefreshCw />
-          </ActionBarPrimitive.Reload>
+          {canRegenerate && (
+            <ActionBarPrimitive.Reload className="icon" aria-label="Regenerate" title="Regenerate">
+              <RefreshCw />
+            </ActionBarPrimitive.Reload>
+          )}
         </ActionBarPrimitive.Root>
       </div>
     </MessagePrimitive.Root>
