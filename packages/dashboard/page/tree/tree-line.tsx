@@ -40,7 +40,8 @@ function Label({ line: { row, isOpen, isFold, marks } }: Pick<LineProps, "line">
   const text = summarizeJson(row.text);
   // A top-level task is labelled with its message instead of its name. A report keeps its name,
   // because no user has written its message.
-  const isMessage = name === "task" && depth === 0 && text !== "";
+  const isMessage = kind === "task" && depth === 0 && name !== "report" && text !== "";
+  const title = isMessage ? text : name;
   return (
     <span class="tree-label" title={[name, note, text].filter(Boolean).join("\n")}>
       <span class="tree-indent" style={{ "--depth": depth }} />
@@ -52,11 +53,7 @@ function Label({ line: { row, isOpen, isFold, marks } }: Pick<LineProps, "line">
       )}
       <bdi class="tree-name">
         {link === undefined ? (
-          isMessage ? (
-            text
-          ) : (
-            name
-          )
+          title
         ) : (
           <a href={createLinkHref(link)} tabIndex={-1}>
             {name}
