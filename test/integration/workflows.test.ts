@@ -84,12 +84,9 @@ function writeTeam(modelUrl: string): string {
   const files = [...page.matchAll(/^```ts\n\/\/ (\w+)\.ts\n(.*?)^```/gms)];
   for (const [, name, code = ""] of files) writeFileSync(join(folder, `${name}.ts`), code);
   const lines = [
-    'import { readFileSync } from "node:fs";',
     'import { defineTeam } from "triad";',
     ...files.map(([, name]) => `import * as ${name} from "./${name}.ts";`),
     `const agents = [${files.map(([, name]) => name)}].flatMap(Object.values);`,
-    // The cluster's address is known only after its start.
-    `setInterval(() => (process.env.JOBS_URL = readFileSync("${folder}/url", "utf8")), 50).unref();`,
     `export default defineTeam({ name: "jobs", defaults: "${NEWEST_DEFAULTS}", model: "${modelUrl}", agents });`,
   ];
   writeFileSync(join(folder, "team.ts"), lines.join("\n"));
@@ -100,7 +97,7 @@ beforeAll(async () => {
   await once(outside.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(outside.address() as AddressInfo).port}`;
   const script = "echo start >> starts; until [ -e finish ]; do sleep 0.2; done; echo passed";
-  for (const [name, text] of Object.entries({ "build.sh": script, starts: "", url: "" }))
+  for (const [name, text] of Object.entries({ "build.sh": script, starts: "" }))
     writeFileSync(join(folder, name), text);
   cluster = await TestCluster.start({
     team: writeTeam(`openai-compatible:${url}/v1#simulated`),
@@ -108,7 +105,6 @@ beforeAll(async () => {
     workers: 1,
     env: { STORE_URL: url, PROJECT_DIR: folder },
   });
-  writeFileSync(join(folder, "url"), cluster.info.http[0] as string);
 }, START_MS);
 
 afterAll(async () => {
