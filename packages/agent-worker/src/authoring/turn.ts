@@ -480,6 +480,16 @@ export interface CallOptions {
   readonly id?: string;
 }
 
+/** The options of {@link Turn.model}. Without a model of its own, it takes only `id`. */
+export interface StepModelOptions extends PickOptions {
+  /**
+   * Identifies this model's calls within the step by their order, even if their prompts or the model
+   * change. Loops that run in parallel need different ids. See {@link EffectOptions.id}. Default:
+   * each call's request identifies it.
+   */
+  readonly id?: string | undefined;
+}
+
 /** The options of {@link Turn.start}. */
 export interface BackgroundOptions extends Pick<CallOptions, "input" | "id"> {
   /** Facts for the new task, in addition to those of this conversation. Default: none. */
@@ -678,7 +688,7 @@ export interface Turn extends TurnFiles {
    * `generate`. Default: the agent's model.
    * @example turn.model(createOpenAI({ apiKey })("gpt-4.1"), { keyOwner: turn.user })
    */
-  model(model?: AnyModel, options?: PickOptions): LanguageModelV4;
+  model(model?: AnyModel, options?: StepModelOptions): LanguageModelV4;
   /**
    * Wraps tools of the AI SDK, the OpenAI Agents SDK, Mastra or LangChain. Each call becomes an
    * effect, and a tool with `needsApproval` waits for a person.

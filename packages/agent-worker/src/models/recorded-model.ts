@@ -38,6 +38,8 @@ export interface RecordedModelPorts extends ModelPorts {
   readonly promptTokens: number;
   readonly prompts: SdkPrompts;
   listModels(): Promise<readonly ListedModel[]>;
+  /** The id of the next call, if the author has given the model an `id`. */
+  nextCallId(): string | undefined;
   /** Called with each answer, also with those of earlier starts. */
   answered(answer: LanguageModelV4GenerateResult): void;
   /** @throws the error of a tool that must end the step */
@@ -124,8 +126,10 @@ async function callRecorded(
   // The call's input has only the names of the tools, so their definitions are hashed separately.
   const hashSetup = (): { readonly setup?: string } =>
     tools.length === 0 ? {} : { setup: hashBriefly(tools) };
+  const id = stepPorts.nextCallId();
   const call: EffectCall = {
     ...describeEffect(options, parsedPrompt, stepPorts),
+    ...(id !== undefined && { id }),
     providerTools: tools
       .filter(({ type }) => type === "provider")
       .map(({ name }) => ({ name, mayWrite: true })),

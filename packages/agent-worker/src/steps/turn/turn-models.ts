@@ -11,13 +11,13 @@ import { type Dispatch, getDefaults, spaceOf, TriadError } from "@triad/protocol
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../../authoring/define.ts";
 import { getModelLabel } from "../../authoring/models/model-label.ts";
-import type { PickOptions } from "../../authoring/models/model-pick.ts";
 import type { ByVectors } from "../../authoring/routing/vector-types.ts";
 import type {
   AnyEmbeddingModel,
   AnyModel,
   Generated,
   GenerateOptions,
+  StepModelOptions,
   Tool,
   ToolCallOptions,
   ToolGroup,
@@ -25,8 +25,10 @@ import type {
 } from "../../authoring/turn.ts";
 import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { StepJournal } from "../../effects/effect-call.ts";
+import { enclosingTool } from "../../effects/journal/enclosing-tool.ts";
 import { recordPaid } from "../../effects/journal/paid-call.ts";
 import { prefixError } from "../../effects/outcome/thrown-error.ts";
+import { hashJson } from "../../effects/replay/input-digest.ts";
 import type { OutageWaits } from "../../effects/retry/outages.ts";
 import { isCancelled } from "../../effects/step-failure.ts";
 import type { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
@@ -54,6 +56,7 @@ import type {
   TranscriptReader,
   TurnAtModel,
 } from "../../ports.ts";
+import { invalid } from "../../tools/arguments.ts";
 import { EqualCalls } from "../../tools/equal-calls.ts";
 import { isExecuted } from "../../tools/executed-tool.ts";
 import { readToolName, wrapForeignTool } from "../../tools/foreign-tools.ts";
@@ -116,6 +119,8 @@ export class TurnModels {
   /** Warns if the model calls a tool that was not passed through `turn.tools`. */
   private readonly unrecordedTools = new UnrecordedTools();
   private readonly prompts = new SdkPrompts();
+  /** How many calls the models with an `id` have made. */
+  private readonly callCounts = new Map<string, number>();
   /** An error of a tool that must end the step, even though the AI SDK reports it to the model. */
   private fatalToolError: { readonly error: unknown } | undefined;
   /** The last answer that the AI SDK got. */
@@ -208,7 +213,7 @@ export class TurnModels {
   }
 
   /** A model for the AI SDK whose calls are recorded as effects. */
-  recorded(other?: AnyModel, options?: PickOptions): LanguageModelV4 {
+  recorded(other?: AnyModel, { id, ...options }: StepModelOptions = {}): LanguageModelV4 {
     const { ports } = this;
     const selectedModel = other ?? ports.definition.modelObject ?? ports.definition.model;
     if (selectedModel === undefined)
@@ -217,8 +222,10 @@ export class TurnModels {
         `agent "${ports.definition.name}" declares no model; pass one to turn.model(…)`,
       );
     const isNamed = typeof selectedModel === "string";
-    if (other === undefined && options !== undefined)
-      throw new TriadError("TRIAD_STEP_INVALID", "turn.model takes options only with a model");
+    if (other === undefined && Object.keys(options).length > 0)
+      throw invalid("turn.model", "without a model, it takes only the option `id`");
+    if (id !== undefined && (typeof id !== "string" || id === ""))
+      throw invalid("turn.model", "`id` must be a text that is not empty");
     const { definition } = ports;
     const price = getDefaults(definition).asksPickedModel ? undefined : definition.price;
     const picked = other === undefined ? undefined : { model: other, price, ...options };
@@ -236,6 +243,7 @@ export class TurnModels {
         label: getModelLabel(selectedModel),
         promptTokens: getContextTokens(ports.definition),
         prompts: this.prompts,
+        nextCallId: () => (id === undefined ? undefined : this.numberCall(id)),
         listModels: () => this.picker.listModels(picked),
         answered: (answer) => {
           this.hasAsked = true;
@@ -246,6 +254,14 @@ export class TurnModels {
         checkTools: () => this.checkTools(),
       },
     );
+  }
+
+  /** Each call of a tool counts by itself, so that parallel tools can run the same code. */
+  private numberCall(modelId: string): string {
+    const scope = hashJson([modelId, enclosingTool.getStore()?.toolCallId ?? null]);
+    const count = (this.callCounts.get(scope) ?? 0) + 1;
+    this.callCounts.set(scope, count);
+    return `${scope} ${count}`;
   }
 
   /**

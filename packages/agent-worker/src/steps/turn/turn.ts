@@ -25,7 +25,6 @@ import type { ChatAgentOptions } from "../../authoring/chat-agent.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../../authoring/file-types.ts";
 import { checkTypedText } from "../../authoring/guardrails.ts";
 import type { LoopTurn, MemoryTurn, Message } from "../../authoring/loop-turn.ts";
-import type { PickOptions } from "../../authoring/models/model-pick.ts";
 import { createFinishResult, createHandoffResult } from "../../authoring/results/step-result.ts";
 import type { RoutingTurn } from "../../authoring/routing/routing-step.ts";
 import type { ScoringTurn } from "../../authoring/scores/scoring-step.ts";
@@ -47,6 +46,7 @@ import type {
   Recalled,
   ResultOptions,
   ServerTools,
+  StepModelOptions,
   StepResult,
   ToolGroup,
   Turn,
@@ -512,7 +512,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return { ...options, schema: createChoiceSchema(schema, joins.agents, () => this.answers()) };
   }
 
-  model(model?: AnyModel, options?: PickOptions): LanguageModelV4 {
+  model(model?: AnyModel, options?: StepModelOptions): LanguageModelV4 {
     return this.models.recorded(model, options);
   }
 
