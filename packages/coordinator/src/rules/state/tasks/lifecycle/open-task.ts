@@ -88,15 +88,6 @@ export function addTask(
   // 1. End the tasks that this one replaces. A message with guardrails interrupts others only once
   //    it has passed them.
   if (command.whenBusy === "interrupt" && !needsGuardrails)
-<<<<<<< HEAD
-    interruptEarlierTasks(app, {
-      id: command.task,
-      conversation: command.conversation,
-      place: Number.POSITIVE_INFINITY,
-    });
-  cancelEditedTasks(app, command.sender?.otherVersions?.replaced ?? []);
-  if ((origin.scores ?? origin.background) === undefined) endRouterQuestions(app, command);
-=======
     interruptEarlierTasks(
       app,
       {
@@ -107,8 +98,7 @@ export function addTask(
       command.isWorkerSilent,
     );
   cancelEditedTasks(app, command);
-  if (origin.scores === undefined) endRouterQuestions(app, command);
->>>>>>> main
+  if ((origin.scores ?? origin.background) === undefined) endRouterQuestions(app, command);
   denyApprovals(app, command.chatRequest?.denied ?? []);
 
   // 2. Find or create its conversation.
