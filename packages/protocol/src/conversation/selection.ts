@@ -62,7 +62,7 @@ export function renderOpening(
   selection: Selection,
 ): readonly PromptMessage[] {
   const summary = findNewestSummary(entries);
-  const isLeftOut = isOpeningLeftOut(entries, selection);
+  const isLeftOut = isOpeningLeftOut(entries, selection, summary);
   const lengthMax = summary && selection.cuts?.[summary.seq];
   const notes = isLeftOut
     ? []
@@ -88,8 +88,12 @@ export function renderOpening(
 }
 
 /** In an omission (left-out.ts), event 0 stands for the summary and the user's memory. */
-function isOpeningLeftOut(entries: readonly DecodedEvent[], selection: Selection): boolean {
-  const summarySeq = findNewestSummary(entries)?.seq ?? 0;
+function isOpeningLeftOut(
+  entries: readonly DecodedEvent[],
+  selection: Selection,
+  summary: DecodedEvent | undefined,
+): boolean {
+  const summarySeq = summary?.seq ?? 0;
   return findOmissions(entries, selection).some(({ from, seq }) => from === 0 && seq > summarySeq);
 }
 
@@ -100,7 +104,8 @@ export function insertMemoryNotes(
   entries: readonly DecodedEvent[],
   selection: Selection,
 ): readonly Piece[] {
-  if (notes.length === 0 || isOpeningLeftOut(entries, selection)) return pieces;
+  if (notes.length === 0 || isOpeningLeftOut(entries, selection, findNewestSummary(entries)))
+    return pieces;
   const notePieces = notes.map(({ after, text }) => ({ seq: after, messages: [createNote(text)] }));
   return [...pieces, ...notePieces].sort((a, b) => a.seq - b.seq);
 }
