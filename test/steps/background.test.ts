@@ -1,4 +1,5 @@
 /** `turn.start` and `turn.cancel`: what becomes of a background task, its owner and its report. */
+import { setTimeout as pause } from "node:timers/promises";
 import { limits } from "@triad/protocol";
 import { defineAgent, NonRetryableError, type Turn } from "triad";
 import { describe, expect, test } from "vitest";
@@ -89,6 +90,15 @@ describe("a background task", () => {
     },
   );
 
+  test("starts although its step has not awaited the start", async () => {
+    const schema = z.object({ n: z.number() }).refine(() => pause(20, true));
+    const slow = defineAgent({ name: "slow", input: schema, step: (turn) => turn.finish() });
+    const start = (turn: Turn): void => void turn.start("slow", { input: { n: 1 } });
+    const cluster = openDesk(start, undefined, { agents: [slow] });
+    await runAll(cluster);
+    expect(readStatuses(cluster, "started")).toEqual(["completed"]);
+  });
+
   test("reports its failure, and its result after a retry", async () => {
     let isBroken = true;
     const cluster = openDesk(startOne, () => {
@@ -154,6 +164,9 @@ describe("a wrong start", () => {
     ["worker", {}, "TRIAD_STEP_INVALID", "`input` is missing"],
     ["worker", { input: "x", startAt: "soon" }, "TRIAD_STEP_INVALID", "`startAt` must be"],
     ["worker", { input: "x", startAt: new Date(Number.NaN) }, "TRIAD_STEP_INVALID", "`startAt`"],
+    ["worker", { input: "x", report: "yes" }, "TRIAD_STEP_INVALID", "`report` must be"],
+    ["worker", { input: "x", facts: "x" }, "TRIAD_STEP_INVALID", "`facts` must be"],
+    [null as never, { input: "x" }, "TRIAD_STEP_INVALID", "the name of an agent"],
     ["https://agents.example", { input: "x" }, "TRIAD_STEP_INVALID", "an agent of the team"],
   ])("of %s with %j fails", async (to, options, code, text) => {
     const start = (turn: Turn): Promise<string> => turn.start(to, options as { input: string });

@@ -59,18 +59,16 @@ export async function startTask(
   options: BackgroundOptions,
   ports: BackgroundPorts,
 ): Promise<string> {
-  if (typeof callee === "string" && /^https?:/i.test(callee))
-    throw invalid(
-      START_EFFECT,
-      "it takes an agent of the team; let that one call the remote agent",
-    );
+  const problem = findProblem(callee, options ?? {});
+  if (problem !== undefined) throw invalid(START_EFFECT, problem);
   const input = readCallInput(callee, options ?? {}, START_EFFECT, ports.defaults);
   const { facts, startAt, report, id } = options;
   const time = parseStartTime(startAt);
   const target = typeof callee === "string" ? { to: callee } : { requires: callee.requires };
-  const content = asJson({ ...target, input, facts, startAt });
+  const untimed = { ...target, input, facts, report: report || undefined };
+  const content = asJson({ ...untimed, startAt });
   // As for a sleep, code such as "now plus ten minutes" gives another date in each run.
-  const stableContent = startAt instanceof Date ? asJson({ ...target, input, facts }) : content;
+  const stableContent = startAt instanceof Date ? asJson(untimed) : content;
 
   const send = async (keys: readonly string[]): Promise<string> => {
     if (typeof callee === "string") await checkInput(callee, input, ports);
@@ -91,6 +89,17 @@ export async function startTask(
   const sendOwn = (): Promise<string> =>
     send(createKeys(callMarks.getStore() as CallMarks, [START_EFFECT], ports.dispatch));
   return (await recordWrite({ name: START_EFFECT, ...call }, sendOwn, ports)) as string;
+}
+
+function findProblem(callee: Callee, { facts, report }: BackgroundOptions): string | undefined {
+  if (typeof callee !== "string" && typeof callee?.requires !== "object")
+    return "it takes the name of an agent, or `{ requires }`";
+  if (typeof callee === "string" && /^https?:/i.test(callee))
+    return "it takes an agent of the team; let that one call the remote agent";
+  if (facts !== undefined && (typeof facts !== "object" || Array.isArray(facts)))
+    return "`facts` must be an object";
+  if (report !== undefined && typeof report !== "boolean") return "`report` must be true or false";
+  return undefined;
 }
 
 export async function cancelTask(task: string, ports: BackgroundPorts): Promise<TaskStatus> {

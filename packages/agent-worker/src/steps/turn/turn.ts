@@ -100,6 +100,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   private callCount: CallPorts["callCount"] | undefined;
   /** Calls of agents that have not ended, each with the number of waits that had ended before. */
   private readonly openCalls = new Map<Promise<unknown>, number>();
+  /** The calls of `start` and `cancel` that have not ended. The step ends only after them. */
+  readonly pendingStarts: Set<Promise<unknown>> = new Set();
   private lazyModels: TurnModels | undefined;
   private lazyView: TurnView | undefined;
   private lazyWorkspace: StepWorkspace | undefined;
@@ -582,11 +584,16 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   start(callee: Callee, options: BackgroundOptions): Promise<string> {
     this.checkNames("start", options);
-    return startTask(callee, options, this.backgroundPorts("start"));
+    return this.trackStart(startTask(callee, options, this.backgroundPorts("start")));
   }
 
   cancel(task: string): Promise<TaskStatus> {
-    return cancelTask(task, this.backgroundPorts("cancel"));
+    return this.trackStart(cancelTask(task, this.backgroundPorts("cancel")));
+  }
+
+  private trackStart<T>(start: Promise<T>): Promise<T> {
+    this.pendingStarts.add(start);
+    return start.finally(() => this.pendingStarts.delete(start));
   }
 
   private backgroundPorts(method: string): BackgroundPorts {

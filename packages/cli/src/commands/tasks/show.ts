@@ -96,6 +96,7 @@ async function print(
     data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);
   if (task.startedBy !== undefined)
     data(`started in the background by step ${task.startedBy.step} of ${task.startedBy.task}`);
+  if (task.report !== undefined) data(`reported in ${task.report}`);
   const cost = usageLine(task, open);
   data([...formatTimes(task), ...(cost === undefined ? [] : [`cost ${cost}`])].join(", "));
   printSteps(task, details);

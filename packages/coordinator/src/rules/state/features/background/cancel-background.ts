@@ -32,7 +32,10 @@ export function cancelBackground(
     listBranches(tx, conversation).includes(task.background.conversation) &&
     task.user === user;
   if (!isOwn)
-    return refuseCommand("TRIAD_TASK_NOT_FOUND", `this conversation has not started a task ${id}`);
+    return refuseCommand(
+      "TRIAD_TASK_NOT_FOUND",
+      `this user has not started a task ${id} from this conversation`,
+    );
   if (!isCancellable(task)) return { ...ok, task: id, status: task.undoing?.status ?? task.status };
   endTask(app, task, getConversation(app, task), "cancelled", { error: BY_AGENT, picks: [] });
   return { ...ok, task: id, status: "cancelled" };
