@@ -115,7 +115,7 @@ test("a faulty loop ends at `modelCallsMax`", async () => {
 
 test("a call without `await` gets a warning, and one that loses a race gets none", async () => {
   const forgotten = await runJob(async (turn) => void turn.call("slow", { input: "Work." }));
-  expect(forgotten.chat.warnings.join()).toContain("a task of its own");
+  expect(forgotten.chat.warnings.join()).toContain("use `turn.start`");
   const raced = await runJob((turn) =>
     Promise.race([turn.call("slow", { input: "Work." }), turn.sleep(10)]),
   );

@@ -91,7 +91,7 @@ export function renderOpening(
 function isOpeningLeftOut(
   entries: readonly DecodedEvent[],
   selection: Selection,
-  summary: DecodedEvent | undefined,
+  summary: Pick<DecodedEvent, "seq"> | undefined,
 ): boolean {
   const summarySeq = summary?.seq ?? 0;
   return findOmissions(entries, selection).some(({ from, seq }) => from === 0 && seq > summarySeq);
