@@ -7,7 +7,7 @@ import {
   type ScriptedAnswer,
   type StepGiven,
   type StepRun,
-  type TestConversation,
+  type TestConversationWithReports,
   testConversation,
 } from "triad/testing";
 
@@ -27,8 +27,10 @@ export const call = (name: string, input: Json = {}): ScriptedAnswer => ({
   calls: [{ name, input }],
 });
 
-export const chat = (agents: Agents, model: readonly ScriptedAnswer[]): TestConversation =>
-  testConversation(makeTeam(agents), { model });
+export const chat = (
+  agents: Agents,
+  model: readonly ScriptedAnswer[],
+): TestConversationWithReports => testConversation(makeTeam(agents), { model });
 
 export const step = (agent: Agents[number], given: StepGiven): Promise<StepRun> =>
   runStep(makeTeam([agent]), agent.name, given);
