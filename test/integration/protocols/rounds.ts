@@ -118,7 +118,8 @@ async function steer<First, Next>(
   const { task } = await taskWith(house, `slow ${file}`, ({ lastAgent }) => lastAgent !== null);
   await eventually("the tool waits", () => existsSync(`${file}.waits`));
   const steering = next(`then ${file}`);
-  const queued = await taskWith(house, `then ${file}`, () => true);
+  // A message steers only after it has passed the guardrail. Until then, its task is running.
+  const queued = await taskWith(house, `then ${file}`, (row) => row.queued === true);
   writeFileSync(file, "");
   const answers = [await steered, await steering] as const;
   expect(await house.owner.task(task)).toMatchObject({
