@@ -19,10 +19,11 @@ import type { AnswerGuardrail, MessageGuardrail } from "triad";
 import { chatHandler, chatListener, defineAgent, defineChatAgent, defineTeam, defineTool } from "triad";
 import { NonRetryableError, recall, remember, startTriad, TriadClient, TriadError } from "triad";
 import { recordedAnswers, replayTask, runStep, testConversation } from "triad/testing";
+import type { TestConversationWithReports } from "triad/testing";
 import { z } from "zod";
 
 declare const turn: types.Turn, client: TriadClient, task: types.Task, triad: types.Triad;
-declare const team: types.TeamDefinition, chat: ReturnType<typeof testConversation>;
+declare const team: types.TeamDefinition, chat: TestConversationWithReports;
 declare const support: types.AgentOptions, billing: types.AgentOptions;
 declare const findOrder: types.DefinedTool<{ order: number }, string>, refund: typeof findOrder;
 declare const taskId: string, chatId: string, fileId: string, apiKey: string, instructions: string;

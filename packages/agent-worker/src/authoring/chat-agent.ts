@@ -82,7 +82,14 @@ export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] |
   /**
    * The tokens of this request's finished calls of `turn.model`, by `modelId`. It includes the calls
    * inside tools, also after a restart.
-   * @example await turn.effect("bill", {}, () => console.log(turn.usage()));
+   * @example
+   * defineChatAgent({
+   *   name: "assistant",
+   *   chat: ({ turn }) =>
+   *     streamText({ model: turn.model(model), prompt: "Hi" }).toUIMessageStream({
+   *       onFinish: () => turn.effect("bill", {}, () => console.log(turn.usage())),
+   *     }),
+   * });
    */
   usage(): Record<string, ChatModelUsage>;
   /** Sends chunks to the browser. What a tool writes here is recorded with its result. */
