@@ -39,7 +39,11 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
   for (const { call: first, tries, receipt, traits, isConfirmedByHand } of world.bank.ledger) {
     if (isConfirmedByHand) continue;
     for (const { call, at } of tries.filter((one) => one.call.order !== first.order)) {
-      const isWantedOnce = isRegenerated(world.model, first, call) || isEdited(play, first, call);
+      const firstOfTask = tries.find((one) => one.call.task === call.task)?.call;
+      const isWantedOnce =
+        isRegenerated(world.model, first, call) ||
+        (call.order === firstOfTask?.order && isEarlierInRegenerated(world.model, first, call)) ||
+        isEdited(play, first, call);
       if (hasChatAgent(story) && isWantedOnce) continue;
       const result = results.get(call) ?? "";
       // A chat agent gets each result as it is, so the error of an earlier call must say it. The
@@ -69,6 +73,23 @@ function isRegenerated(model: SimulatedModel, first: ToolCall, later: ToolCall):
     (call) => findRequest(model, call)?.move.content,
   );
   return first.task !== later.task && first.input === later.input && firstRound === laterRound;
+}
+
+/**
+ * Another task answers the same message again, and has not reached the first call's round. Equal
+ * calls can't be told apart, so an earlier one may be the repeat. That holds for one call only.
+ */
+function isEarlierInRegenerated(model: SimulatedModel, first: ToolCall, later: ToolCall): boolean {
+  const firstRound = findRequest(model, first)?.move.content ?? "";
+  const job = /^\[job\d+ /.exec(firstRound)?.[0];
+  const request = findRequest(model, later);
+  return (
+    first.task !== later.task &&
+    first.input === later.input &&
+    job !== undefined &&
+    request?.move.content?.startsWith(job) === true &&
+    !request.text.includes(firstRound)
+  );
 }
 
 /** A task stops only for an edit of the story, or for a question whose text has changed. */
