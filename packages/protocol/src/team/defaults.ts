@@ -98,6 +98,13 @@ const ROWS = {
     ],
     without: [false, "The person is asked again, and can't edit the arguments."],
   }),
+  suggestsAgentNames: defineRow({
+    "1.1": [
+      true,
+      "The error for a hand-off or a call to a misspelt agent suggests the likely name.",
+    ],
+    without: [false, "The error only says that there is no such agent."],
+  }),
   memberHooks: defineRow<boolean>({
     "0.6": [
       true,

@@ -3,7 +3,8 @@
  * agent can ever take must fail instead of waiting for ever.
  */
 
-import type { Requirements, TaskError } from "@triad/protocol";
+import type { Defaults, Requirements, TaskError } from "@triad/protocol";
+import { suggestAgent } from "@triad/protocol/internal";
 import { checkChatAgent } from "../features/chats/chat-agents.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { getSkillIndex } from "../store/skill-index.ts";
@@ -53,6 +54,16 @@ export function checkReachable(tx: StateReader, agent: string, asker: Asker): st
   return manifest.internal === true && asker === "user"
     ? `agent "${agent}" is internal: only hand-offs and calls reach it`
     : undefined;
+}
+
+/** The end of the error for a hand-off or a call to a misspelt agent. It may be empty. */
+export function suggestReachable(tx: StateReader, name: string, defaults: Defaults): string {
+  if (!defaults.suggestsAgentNames || tx.agent(name) !== undefined) return "";
+  const agents = tx.team()?.agents ?? [];
+  return suggestAgent(
+    name,
+    agents.filter((agent) => checkReachable(tx, agent, "agent") === undefined),
+  );
 }
 
 export const describeChatAgent = (agent: string): string =>

@@ -18,7 +18,7 @@ import type {
 import { findExhaustedBudget } from "../../accounts/budget.ts";
 import { noteFileOwner } from "../../accounts/owners.ts";
 import { formatNames } from "../../format-names.ts";
-import { countCandidates, describeChatAgent } from "../../learning/candidates.ts";
+import { countCandidates, describeChatAgent, suggestReachable } from "../../learning/candidates.ts";
 import { isForAnybody } from "../../learning/first-agent.ts";
 import { listHandoffAlternatives, listJobAgents } from "../../learning/jobs.ts";
 import { learnRouting } from "../../learning/routing-feedback.ts";
@@ -32,6 +32,7 @@ import type {
 } from "../../records/records.ts";
 import type { StepMember } from "../../records/step-records.ts";
 import type { Application } from "../../store/application.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 import { reuseStepRecords } from "../undo/undo.ts";
 import { assignPicks } from "./assignment.ts";
@@ -165,9 +166,10 @@ function checkHandoff(
     return { code: "TRIAD_HANDOFF_UNKNOWN_AGENT", message: describeChatAgent(next.to) };
   }
   if (next.to !== undefined && app.tx.agent(next.to) === undefined) {
+    const likely = suggestReachable(app.tx, next.to, getTaskDefaults(app.tx, task));
     return {
       code: "TRIAD_HANDOFF_UNKNOWN_AGENT",
-      message: `there is no agent "${next.to}" to hand off to`,
+      message: `there is no agent "${next.to}" to hand off to${likely}`,
     };
   }
   if (

@@ -27,6 +27,7 @@ import {
   countCandidates,
   isOnlyForInternal,
   ONLY_INTERNAL,
+  suggestReachable,
 } from "../../learning/candidates.ts";
 import { findUnknownSkills } from "../../learning/unknown-skills.ts";
 import { listInputBodies } from "../../records/input-records.ts";
@@ -54,7 +55,7 @@ export function findDuplicate(
       : {
           outcome: "conflict",
           code: "TRIAD_TASK_CONFLICT",
-          message: "the task id exists with another body",
+          message: "a task with this id exists, but its request was different",
           task: byId.id,
         };
   }
@@ -64,7 +65,7 @@ export function findDuplicate(
     return {
       outcome: "conflict",
       code: "TRIAD_IDEMPOTENCY_CONFLICT",
-      message: "the idempotency key was used with another body",
+      message: "the idempotency key was already used for a different request",
       task: byKey.task,
     };
   }
@@ -96,10 +97,11 @@ export function countRequestBytes(command: TaskOrder & Pick<OpenTask, "imported"
 /** Returns why the team can never accept this request, or undefined. */
 export function validateTaskOrder(
   app: { readonly tx: StateReader },
-  command: TaskOrder & Pick<OpenTask, "chatRequest">,
-  asker: Asker = "user",
+  command: TaskOrder & Pick<OpenTask, "chatRequest" | "staffTry">,
+  sender: Asker = "user",
   defaults: Defaults = getRequestDefaults(app.tx),
 ): CommandResult | undefined {
+  const asker = command.staffTry ? "agent" : sender;
   const team = app.tx.team();
   if (team === undefined) return refuseCommand("TRIAD_NO_TEAM", "no team is registered yet");
   const joinerRefusal = checkJoiner(app, command, team.skills);
@@ -126,7 +128,9 @@ export function validateTaskOrder(
   const whyUnreachable = to === undefined ? undefined : checkAgent(app.tx, to, asker);
   if (to !== undefined && whyUnreachable !== undefined) {
     const isSkill = app.tx.agent(to) === undefined && team.skills.includes(to);
-    const advice = isSkill ? "; that is a skill, so name it in `requires`" : "";
+    // The HTTP API adds the likely name for its callers, because it knows who may learn it.
+    const likely = sender === "agent" ? suggestReachable(app.tx, to, defaults) : "";
+    const advice = isSkill ? "; that is a skill, so name it in `requires`" : likely;
     return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable + advice);
   }
   const skillError = findUnknownSkills(command.requires, team.skills);
@@ -167,8 +171,7 @@ export function checkAdmission(
       : getTaskDefaults(app.tx, app.tx.task(caller));
   // An operator's trial run (`staffTry`) may reach internal agents, as an agent may.
   const refusal =
-    validateTaskOrder(app, command, command.staffTry ? "agent" : asker, defaults) ??
-    checkRequestFiles(app.tx, command);
+    validateTaskOrder(app, command, asker, defaults) ?? checkRequestFiles(app.tx, command);
   if (refusal !== undefined) return refusal;
   const { whenBusy } = command;
   const storedBytes = countStoredBytes(command, asker);
@@ -189,7 +192,7 @@ export function checkAdmission(
   if (conversation?.isStaffTry && command.staffTry === undefined && asker === "user")
     return refuseCommand(
       "TRIAD_BAD_REQUEST",
-      `the conversation ${conversation.id} is a try by the staff, and takes no further message; start another try`,
+      `the conversation ${conversation.id} is an operator's trial of a step, and takes no further messages; start a new trial`,
     );
   if (
     whenBusy === "reject" &&
