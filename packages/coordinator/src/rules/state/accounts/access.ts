@@ -28,7 +28,7 @@ export function addKey(
     return {
       outcome: "conflict",
       code: "TRIAD_KEY_EXISTS",
-      message: `there is another key ${id}; revoke it first`,
+      message: `a different key with the id ${id} exists; revoke it first`,
     };
   const tenantKeyCount = allKeys.filter((key) => spaceOf(key.id) === spaceOf(id)).length;
   // The tenants (`space`) share the cluster's limit, and each gets a fair share of it.

@@ -70,19 +70,19 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   // A manifest that is too large for one command was sent in parts (staged) before.
   const manifest = command.manifest ?? knownManifest ?? readStagedTeam(app, digest);
   if (manifest === undefined)
-    return refuseCommand("TRIAD_TEAM_INCOMPLETE", "this team is not here, or not all of its parts");
+    return refuseCommand("TRIAD_TEAM_INCOMPLETE", "the cluster has not received the whole team");
   // The leader's dry run stops here. Installing thousands of agents on its copy as well would be
   // too expensive, and apply decides anyway.
   if (command.manifest === undefined && app.isDryRun) return ok;
   if (manifest.agents.length > limits.AGENTS_MAX)
     return refuseCommand("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
   if (knownManifest === undefined && hashManifest(manifest, app.sha256) !== digest)
-    return refuseCommand("TRIAD_TEAM_INVALID", "the digest is not that of the manifest");
+    return refuseCommand("TRIAD_TEAM_INVALID", "the digest does not match the manifest");
   const fallback = manifest.agents.find(({ routing }) => routing !== undefined)?.routing?.fallback;
   if (manifest.agents.some(({ name, internal }) => name === fallback && internal === true))
     return refuseCommand(
       "TRIAD_TEAM_INVALID",
-      `routing.fallback: "${fallback}" is internal, so no message may go to it`,
+      `routing.fallback: "${fallback}" is internal, so it can't receive messages from users`,
     );
   const unsafePolicy = checkStepPolicy(app, manifest);
   if (unsafePolicy !== undefined) return unsafePolicy;
@@ -145,7 +145,7 @@ function checkPromptVersions(app: Application, manifest: TeamManifest): string |
     );
   });
   if (changed.length === 0) return undefined;
-  return `the prompt has another text under the same version number: ${formatNames(changed.map(({ name }) => name))}`;
+  return `the prompt has changed, but its version number has not: ${formatNames(changed.map(({ name }) => name))}`;
 }
 
 /**
@@ -160,16 +160,13 @@ function checkStepPolicy(
   const { stepPolicy, experiment, lambda, beta } = negotiation;
   if (stepPolicy === "unsafe" && app.tx.config().experiment !== true) {
     const message =
-      "stepPolicy unsafe is for experiments, and this cluster was not begun as one (TRIAD_EXPERIMENT=1)";
+      'stepPolicy "unsafe" is only for experiments, and needs a cluster that was started with TRIAD_EXPERIMENT=1';
     return refuseCommand("TRIAD_STEP_TOO_LARGE", message, {
       alphaMax: 1 / (2 * (2 * lambda + beta)),
     });
   }
   if (experiment !== undefined && stepPolicy !== "unsafe") {
-    return refuseCommand(
-      "TRIAD_TEAM_INVALID",
-      "negotiation.experiment goes with stepPolicy unsafe only",
-    );
+    return refuseCommand("TRIAD_TEAM_INVALID", 'negotiation.experiment needs stepPolicy "unsafe"');
   }
   return undefined;
 }

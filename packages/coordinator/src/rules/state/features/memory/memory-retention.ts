@@ -59,5 +59,5 @@ export function describeDelayedRetention(
   if (userRetentionMs === undefined || userRetentionMs >= computeMinimumRetention(app))
     return undefined;
   const days = limits.EARLIER_RETENTION_MS / (24 * 3_600_000);
-  return `the retention of memory is shorter than before. It applies ${days} days after the earlier version has lost its last share, and then removes older memory for good`;
+  return `the retention of memory is shorter than before. It applies ${days} days after the earlier version stops receiving tasks, and then removes older memory permanently`;
 }

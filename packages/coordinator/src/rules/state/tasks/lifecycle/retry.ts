@@ -52,11 +52,11 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", `task ${task.id} can't be retried: ${why}`);
   }
   if (findRootTask(tx, task).isForChatAgent) {
-    const message = `task ${task.id} can't be retried: the page of a chat agent sends its request again. Only tasks of \`defineAgent\` can be retried`;
+    const message = `task ${task.id} can't be retried: for a chat agent, the chat UI must send its request again. Only tasks of \`defineAgent\` can be retried`;
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
   }
   if (!isAwaited(tx, task)) {
-    const message = `task ${task.id} can't be retried: its caller has gone on without it or has ended for good, so its work could be done twice`;
+    const message = `task ${task.id} can't be retried: its caller has continued without it or can't be retried, so its work could be done twice`;
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
   }
   const follower = findEndingFollower(tx, task);

@@ -38,7 +38,7 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
     return {
       outcome: "conflict",
       code: "TRIAD_SCHEDULE_EXISTS",
-      message: `there is another schedule ${id}; replace it, or choose another id`,
+      message: `a different schedule with the id ${id} exists; replace it, or choose another id`,
     };
   }
   if (nextAt === undefined || nextAt <= app.at)
@@ -94,7 +94,7 @@ export function startSlot(app: Application, command: StartSlot): CommandResult {
   // The slot has started already (S1), or was computed for a schedule that is replaced (S3).
   if (schedule.nextAt !== expectedSlot || isReplaced) return { outcome: "duplicate" };
   if (slot < expectedSlot || slot > app.at || (nextAt !== null && nextAt <= slot)) {
-    return refuseCommand("TRIAD_BAD_REQUEST", `schedule ${schedule.id} has no slot then`);
+    return refuseCommand("TRIAD_BAD_REQUEST", `schedule ${schedule.id} is not due at that time`);
   }
   const error = openScheduledTask(app, schedule, command);
   const lastSkipped =
@@ -114,7 +114,7 @@ export function startSlot(app: Application, command: StartSlot): CommandResult {
 
 const MISSED_WHILE_DOWN: TaskError = {
   code: "TRIAD_NO_LEADER",
-  message: "the cluster was not up at that time, and a later slot had come when it was",
+  message: "the cluster was down at that time, and the next run was already due when it came back",
 };
 
 /** Returns why no task was opened, or undefined if one was. */

@@ -19,7 +19,10 @@ export function freeKey(app: Application, command: FreeKey): CommandResult {
   if (effect && readKey(effect).is === "freed") return { outcome: "duplicate", task: task.id };
   const listed = effect && readListedCall(tx, { task, place: command, effect }, "effect");
   if (listed?.holdsKey !== true || listed.effect.fence !== command.fence)
-    return refuseCommand("TRIAD_KEY_NOT_HELD", "the call was tried again, or holds no key");
+    return refuseCommand(
+      "TRIAD_KEY_NOT_HELD",
+      "the call has been retried since, or its idempotency key is not held for a retry",
+    );
   putEffect(app, { ...listed, effect: markKeyFreed(listed.effect) });
   updateOpenApprovals(app, task, listed.effect);
   return { ...ok, task: task.id };

@@ -161,9 +161,9 @@ function checkVerdict(
   at: number,
 ): CommandResult | undefined {
   if (questionId !== undefined && questionId !== formatQuestionId(effect))
-    return refuseNotWaiting("the step now asks another question at this place");
+    return refuseNotWaiting("the step now asks a different question; read it before you answer");
   if (verdict.kind !== "late" && isSleep(effect))
-    return refuseNotWaiting(`task ${task} sleeps, and asks nobody`);
+    return refuseNotWaiting(`task ${task} is sleeping, and has no question to answer`);
   if (isFailedVerdict(verdict)) {
     if (effect.question === null) return undefined;
     const message = `effect ${n} is a question; only a call whose outcome is unknown can have failed`;
@@ -209,7 +209,7 @@ function explainNotWaiting(
 ): string {
   const effect = tx.effect(task, step.n, member, n);
   if (effect?.question == null || effect.outcome === null)
-    return `task ${task} waits for no word on effect ${n}`;
+    return `task ${task} is not waiting for an answer to effect ${n}`;
   if (effect.outcome.kind === "threw") return `nobody answered the question of effect ${n} in time`;
   return `the question of effect ${n} has been answered${effect.by === undefined ? "" : ` by ${effect.by}`}`;
 }
