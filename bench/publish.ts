@@ -2,7 +2,7 @@
  * bench publish [RUN…] --package DIR --previous DIR
  *
  * Measures the figures of docs/reference/performance.md. It writes the page's tables, and the
- * results and two charts into docs/results. It needs Linux, about an hour, and a quiet machine.
+ * results and two charts into docs/results. It needs Linux, about 90 minutes, and a quiet machine.
  * A RUN is the NAME in docs/results/bench-NAME.json. Default: all of them.
  *
  *   --package DIR    a project in which npm has installed this checkout's package

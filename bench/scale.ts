@@ -2,7 +2,7 @@
  * bench scale [PART…] [options]
  *
  * Measures how many chats more workers and more cells carry, and what overload costs. The model is
- * simulated. It needs Linux. Without a PART, it runs the first three, in about 12 minutes.
+ * simulated. It needs Linux. Without a PART, it runs the first three, in about 35 minutes.
  *
  *   curves                  answers a second by the number of throttled workers
  *   overload                answers a second of a throttled leader with 32 and with 200 users,
@@ -15,6 +15,7 @@
  *   --coordinator-share N   the same for each coordinator, in the second curve. Default: 0.12
  *   --leader-share N        the same for each leader, in `overload` and `cells`. Default: 0.07
  *   --seconds N             for each point of a curve. Others take two to four times that. Default: 15
+ *   --repeats N             runs of `curves` and `overload`, each on a new cluster. Default: 3
  *   --warm N                answers for each worker before it is measured. Default: 400
  *   --package DIR           a project with an installed release. `messages` compares several
  *   --json FILE             writes the results
@@ -40,6 +41,7 @@ import { MISSED } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { describeMachine } from "./shared/machine.ts";
+import { progressLine } from "./shared/progress-line.ts";
 
 type Part = (options: ScaleOptions, modelUrl: string) => Promise<object>;
 
@@ -49,25 +51,36 @@ function checkLimit(isReached: boolean): void {
   process.exitCode = MISSED;
 }
 
+async function repeat<Run>({ repeats }: ScaleOptions, run: () => Promise<Run>): Promise<Run[]> {
+  const runs: Run[] = [];
+  for (let n = 1; n <= repeats; n++) {
+    progressLine(`run ${n} of ${repeats}`);
+    runs.push(await run());
+  }
+  return runs;
+}
+
 const PARTS: Readonly<Record<ScaleOptions["parts"][number], Part>> = {
   async curves(options, modelUrl) {
-    const points = await measureCurves(options, modelUrl);
-    console.log(`\n${renderCurves(points, options)}`);
+    const curves = await repeat(options, () => measureCurves(options, modelUrl));
+    console.log(`\n${renderCurves(curves, options)}`);
     if (options.svg !== undefined) {
-      writeFileSync(options.svg, drawCurves(points, options));
+      writeFileSync(options.svg, drawCurves(curves, options));
     }
-    checkLimit(points.every(({ limit }) => limit !== "none"));
-    return { points };
+    checkLimit(curves.flat().every(({ limit }) => limit !== "none"));
+    return { curves };
   },
   async overload(options, modelUrl) {
-    const { overload, ceiling } = await measureOverload(options, modelUrl);
+    const runs = await repeat(options, () => measureOverload(options, modelUrl));
+    const overload = runs.map((run) => run.overload);
+    const ceiling = runs.map((run) => run.ceiling);
     console.log(`\n${renderLeaders(overload)}\n\n${renderCeiling(ceiling)}`);
-    checkLimit([...overload, ...ceiling].every(({ isSaturated }) => isSaturated));
+    checkLimit([...overload, ...ceiling].flat().every(({ isSaturated }) => isSaturated));
     return { overload, ceiling };
   },
   async cells(options, modelUrl) {
     const cells = await measureCells(options, modelUrl);
-    console.log(`\n${renderLeaders(cells)}`);
+    console.log(`\n${renderLeaders([cells])}`);
     checkLimit(cells.every(({ isSaturated }) => isSaturated));
     return { cells };
   },

@@ -25,7 +25,7 @@ const MEMORY = "peak MiB";
 
 /** The text of each file. */
 export function renderFiles(): ReadonlyMap<string, string> {
-  const { points, options } = readResult("scale");
+  const { curves, options } = readResult("scale");
   const tables: Record<RunName, string> = {
     answers: renderSystems(
       "answers",
@@ -40,8 +40,8 @@ export function renderFiles(): ReadonlyMap<string, string> {
       .join("\n\n"),
     releases: renderReleases(),
     overload: renderLeaders(readResult("overload").overload),
-    cells: renderLeaders(readResult("cells").cells),
-    scale: renderCurves(points, options),
+    cells: renderLeaders([readResult("cells").cells]),
+    scale: renderCurves(curves, options),
     messages: renderMessages(readResult("messages").costs),
     path: renderCluster(readResult("path")),
     start: renderStarts(),
@@ -57,7 +57,7 @@ export function renderFiles(): ReadonlyMap<string, string> {
   return new Map([
     [PAGE, filled(readFileSync(PAGE, "utf8"), blocks)],
     [join(DOCS, "results/cost.svg"), drawCosts()],
-    [join(DOCS, "results/scale.svg"), drawCurves(points, options)],
+    [join(DOCS, "results/scale.svg"), drawCurves(curves, options)],
   ]);
 }
 

@@ -4,9 +4,10 @@ import { join, resolve } from "node:path";
 import type { AgentsResults } from "../agents/run.ts";
 import type { PathResults } from "../path/run.ts";
 import type { CurvePoint } from "../scale/curves.ts";
-import type { LeaderPoint, OverloadResults } from "../scale/leaders.ts";
+import type { LeaderPoint } from "../scale/leaders.ts";
 import type { MessageCosts } from "../scale/messages.ts";
 import type { ScaleOptions } from "../scale/options.ts";
+import type { Runs } from "../scale/report.ts";
 import type { Machine } from "../shared/machine.ts";
 
 export const DOCS: string = resolve(import.meta.dirname, "../../docs");
@@ -15,8 +16,8 @@ export type AgentsRun = "answers" | "rounds" | "chat" | "waits" | "releases" | "
 
 interface Results extends Record<AgentsRun, AgentsResults> {
   readonly path: PathResults;
-  readonly scale: { readonly options: ScaleOptions; readonly points: readonly CurvePoint[] };
-  readonly overload: OverloadResults;
+  readonly scale: { readonly options: ScaleOptions; readonly curves: Runs<CurvePoint> };
+  readonly overload: Readonly<Record<"overload" | "ceiling", Runs<LeaderPoint>>>;
   readonly cells: { readonly cells: readonly LeaderPoint[] };
   readonly messages: { readonly costs: readonly MessageCosts[] };
   readonly start: {

@@ -29,7 +29,7 @@ export interface LeaderPoint extends Setup, LoadResult {
   readonly isSaturated: boolean;
 }
 
-export interface OverloadResults {
+interface OverloadResults {
   /** With few users, and with many. */
   readonly overload: readonly LeaderPoint[];
   /** For plain answers, and for answers with a tool call. */

@@ -19,6 +19,7 @@ const schema = z.object({
   "coordinator-share": positive.max(1).default(0.12),
   "leader-share": positive.max(1).default(0.07),
   seconds: positive.default(15),
+  repeats: positive.int().default(3),
   warm: positive.int().default(400),
   package: z.array(z.string().transform(checkProject)).default([]),
   json: z.string().optional(),

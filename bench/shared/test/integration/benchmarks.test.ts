@@ -35,7 +35,7 @@ const RUNS: Readonly<Record<string, readonly [args: string, printed: RegExp]>> =
   recovery: ["--mb 1 --behind 10", /totalMs +\d/],
   "run-tree": ["--calls 2 --repeats 1", /fan-out: opens in \d/],
   scale: [
-    "--workers 1 --share 0.5 --coordinator-share 0.5 --leader-share 0.3 --seconds 0.5 --warm 1",
+    "--workers 1 --share 0.5 --coordinator-share 0.5 --leader-share 0.3 --seconds 0.5 --warm 1 --repeats 1",
     /coordinators \| 1 \| \d.*\(two rounds\) \| \d.*\| 2 \| 4 \| \d/s,
   ],
   soak: ["--minutes 0.02", /\| disk total/],
