@@ -116,7 +116,7 @@ async function runExample(
   const client = await TriadClient.connect({ url: triad.url });
   const world: World = { slack, triad, bot, client, payments };
   await checks.check("answers come once and in order", () => checkOrder(world));
-  await checks.check("only the staff approves, and the refund is paid once", () =>
+  await checks.check("only a reviewer approves, and the refund is paid once", () =>
     checkRefund(world),
   );
   // The example of 0.6.0 changed them.
@@ -181,7 +181,11 @@ async function checkRefund(world: World): Promise<void> {
   const approve = (user: string) =>
     eventually("the click is confirmed", () => slack.click(card, "yes", user));
   await approve("UCUSTOMER");
-  assert.deepEqual(slack.ephemerals, ["UCUSTOMER Only a reviewer can answer this."]);
+  // The example words this itself, and those of earlier releases say "the staff".
+  assert.match(
+    slack.ephemerals.join(),
+    /^UCUSTOMER Only (a reviewer|the staff) can answer this\.$/,
+  );
 
   await crashBoth(world);
   assert.equal((await client.questions()).questions.length, 1);
