@@ -1,9 +1,9 @@
 /** The errors for a hand-off or a call to an agent that the team does not have. */
-import type { Turn } from "triad";
+import type { StepResult, Turn } from "triad";
 import { describe, expect, it } from "vitest";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
-type Use = (turn: Turn, to: string) => Promise<ReturnType<Turn["finish"]>>;
+type Use = (turn: Turn, to: string) => Promise<StepResult>;
 
 const USES: Readonly<Record<string, Use>> = {
   "turn.handoff": async (turn, to) => turn.handoff({ to }),

@@ -122,7 +122,7 @@ test.each([
 test("a try takes no second message, whose tools would not ask", async () => {
   const cluster = new SmallCluster(teamOf(["clerk"], (turn) => turn.finish()));
   await runTry(cluster, () => "yes");
-  expect(() => cluster.say(cluster.task("try").conversation, "Pay.")).toThrow("start another try");
+  expect(() => cluster.say(cluster.task("try").conversation, "Pay.")).toThrow("start a new trial");
 });
 
 test("no webhook hears of a try", async () => {

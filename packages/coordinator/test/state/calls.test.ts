@@ -296,7 +296,7 @@ describe("a retry of the caller", () => {
     state.one(finished(state, "t"), 1_003);
     expect(state.one(retries("t-1"), 1_004)).toMatchObject({
       code: "TRIAD_TASK_NOT_RETRYABLE",
-      message: expect.stringContaining("gone on"),
+      message: expect.stringContaining("continued without it"),
     });
   });
 });

@@ -18,6 +18,7 @@ export type ReleasedDefaults = Omit<
   | "retriesInPlace"
   | "stopsAtNewWrites"
   | "stopsAtReplacedCalls"
+  | "suggestsAgentNames"
   | "tightensDeployments"
   | "unifiesCallRules"
   | "convertsZod3"
