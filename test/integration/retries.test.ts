@@ -44,7 +44,7 @@ it("a pause stands in the tree and the metrics, and a cancellation ends it", PAT
     .poll(async () => (await client.tree(id)).rows.slice(2, 4), PATIENCE)
     .toMatchObject([
       { name: "read", state: "running" },
-      { name: "try 1", text: "503 /down", note: expect.stringContaining("next retry at") },
+      { name: "try 1", text: "503 /down", note: expect.stringContaining("next try at") },
     ]);
   const readMetrics = async (): Promise<string> =>
     (await fetch(`${cluster.info.http[0]}/metrics`)).text();

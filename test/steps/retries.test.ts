@@ -95,7 +95,7 @@ describe("default tries", () => {
     expect(sumBackoffs(tries)).toSatisfy((ms: number) => ms >= 61_750 && ms < 77_200);
     expect(rows.slice(2, 4)).toMatchObject([
       { depth: 2, name: "pay", failures: 9 },
-      { depth: 3, name: "try 1", text: "busy", note: expect.stringMatching(/^next retry at \d/) },
+      { depth: 3, name: "try 1", text: "busy", note: expect.stringMatching(/^next try at \d/) },
     ]);
   });
 

@@ -71,7 +71,7 @@ export function createCallNode(
       failures: 1,
       ...((nextAt !== retryAt || isActive) && {
         isRetried: true,
-        note: `next retry at ${iso(nextAt)}`,
+        note: `next try at ${iso(nextAt)}`,
       }),
     }),
   );
