@@ -197,7 +197,10 @@ describe.each([6, 7] as const)("with `ai` %i, a saved history continues", (versi
   it("under another chat id", async () => {
     const page = await stopInTool();
     page.reload();
-    expect(await continueChat(page)).toContain("may have happened");
+    const request = await continueChat(page);
+    expect(request).toContain("may have happened");
+    // An equal call in this chat gets a new key.
+    expect(request).not.toContain("same idempotency key");
   });
 
   it("without a new message", async () => {
@@ -205,7 +208,7 @@ describe.each([6, 7] as const)("with `ai` %i, a saved history continues", (versi
     await page.chat.sendMessage();
     expect([page.chat.error, page.world.bodies.at(-1)]).toEqual([
       undefined,
-      expect.stringContaining("may have happened"),
+      expect.stringMatching(/may have happened.*same idempotency key/),
     ]);
   });
 

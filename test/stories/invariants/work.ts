@@ -6,7 +6,13 @@ import type { Play } from "../play.ts";
 import { findDisruption, hasChatAgent } from "../script/story.ts";
 import type { Try } from "../world/bank.ts";
 import type { ModelRequest, SimulatedModel, ToolCall } from "../world/model.ts";
-import { listResults, tellsOfReusedResult, tellsOfSharedKey, tellsOfTimeout } from "./reading.ts";
+import {
+  listResults,
+  tellsOfInterruption,
+  tellsOfReusedResult,
+  tellsOfSharedKey,
+  tellsOfTimeout,
+} from "./reading.ts";
 
 export function checkWork(play: Play): void {
   const results = readOwnResults(play);
@@ -46,16 +52,34 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
         isEdited(play, first, call);
       if (hasChatAgent(story) && isWantedOnce) continue;
       const result = results.get(call) ?? "";
-      // A chat agent gets each result as it is, so the error of an earlier call must say it. The
-      // model may never read the first error, if an approval in the same round has ended its loop.
-      const earlier = tries.filter((one) => one.at < at).map((one) => results.get(one.call) ?? "");
-      const texts = hasChatAgent(story) ? earlier : [result];
-      const isTold = texts.some(tellsOfSharedKey) || (traits.once && tellsOfReusedResult(result));
-      if (result.includes(receipt) && !isTold) {
+      const earlier = tries.filter((one) => one.at < at).map((one) => one.call);
+      const isTold = hasChatAgent(story)
+        ? wasWarned(play, call, earlier, results)
+        : tellsOfSharedKey(result);
+      if (result.includes(receipt) && !isTold && !(traits.once && tellsOfReusedResult(result))) {
         trace.fail("work/second-order-swallowed", `${call.id} reads ${result.slice(0, 200)}`);
       }
     }
   }
+}
+
+/**
+ * A chat agent gets each result as it is, so the error of an earlier call must say that the key is
+ * shared. Only a later task reads the error of an interrupted call.
+ */
+function wasWarned(
+  { world: { model }, defaults }: Play,
+  call: ToolCall,
+  earlier: readonly ToolCall[],
+  ownResults: ReadonlyMap<ToolCall, string>,
+): boolean {
+  const request = findRequest(model, call);
+  const history = (request === undefined ? [] : listResults(model, request))
+    .filter((result) => earlier.includes(result.call))
+    .map(({ text }) => text);
+  // Before "1.1", the error of an interrupted call says only that its outcome is unknown.
+  if (!defaults.finishesStoppedChats && history.some(tellsOfInterruption)) return true;
+  return [...history, ...earlier.map((one) => ownResults.get(one) ?? "")].some(tellsOfSharedKey);
 }
 
 const findRequest = ({ requests }: SimulatedModel, call: ToolCall): ModelRequest | undefined =>

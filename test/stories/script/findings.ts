@@ -409,4 +409,11 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isNested: true, edit: "renamed" } },
     actions: [say(job(["pay1"])), { do: "deploy", at: 2 }],
   },
+  "a chat agent's model learns that an interrupted call shares its key": {
+    channel: "ownRoute",
+    place: "chatTool",
+    interrupts: true,
+    tools: { pay1: {}, pay2: {} },
+    actions: [say(job(["pay1"])), say(job(["pay2"], ["pay1"]), { at: 2 })],
+  },
 };

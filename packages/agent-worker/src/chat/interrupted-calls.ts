@@ -12,7 +12,7 @@ import { textToValue } from "../authoring/results/stored-value.ts";
 import { shortenToolName } from "../effects/tool-names.ts";
 import { asJson } from "../tools/json-value.ts";
 import type { ChatStepPorts } from "./chat-ports.ts";
-import { readResult } from "./tool-run.ts";
+import { readResult, SHARED_KEY_NOTE } from "./tool-run.ts";
 
 interface ToolPart {
   readonly type: string;
@@ -94,7 +94,7 @@ const lacksResult = ({ toolCallId, state, preliminary, providerExecuted }: ToolP
 
 async function completeCall(
   part: ToolPart,
-  { isInterrupted, outcome }: OpenCallState,
+  { isInterrupted, outcome, sharesKey }: OpenCallState,
   { readBody, defaults }: ChatStepPorts,
 ): Promise<ToolPart & { readonly errorText?: string }> {
   // The request with this decision has not reached this chat, and no later request acts on it.
@@ -112,6 +112,8 @@ async function completeCall(
   if (approval?.approved === false) {
     return { ...call, approval, state: "output-denied" };
   }
-  const errorText = part.state === "approval-requested" ? NOT_APPROVED : OUTCOME_UNKNOWN;
+  const reason = part.state === "approval-requested" ? NOT_APPROVED : OUTCOME_UNKNOWN;
+  const tellsOfKey = sharesKey === true && defaults.finishesStoppedChats;
+  const errorText = tellsOfKey ? `${reason}\n${SHARED_KEY_NOTE}` : reason;
   return { ...call, ...approvalField, state: "output-error", errorText };
 }

@@ -24,5 +24,7 @@ export const openCallStateSchema = z.object({
   isInterrupted: z.boolean(),
   /** Set if the tool has returned, although the message lacks its result. */
   outcome: optional(outcomeSchema),
+  /** Set if the call has begun, and its tool gives an equal call the same idempotency key. */
+  sharesKey: optional(z.literal(true)),
 });
 export interface OpenCallState extends Shape<typeof openCallStateSchema> {}

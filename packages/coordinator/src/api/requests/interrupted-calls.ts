@@ -42,6 +42,10 @@ export async function readOpenCalls(
   return states;
 }
 
+/** Only the tool's options count, because the key itself moves on to the next equal call. */
+const sharesKey = ({ equality, onDoubt, readOnly }: EffectRecord): boolean =>
+  equality?.rule !== undefined && onDoubt === "sameKey" && readOnly !== true;
+
 class EarlierAnswers {
   private readonly ports: Ports;
   private readonly closesUnknownCalls: boolean;
@@ -83,7 +87,8 @@ class EarlierAnswers {
       const record = this.findRecord(task, call);
       if (record !== undefined) {
         const { outcome } = record;
-        return { isInterrupted: true, ...(outcome?.kind === "returned" && { outcome }) };
+        if (outcome?.kind === "returned") return { isInterrupted: true, outcome };
+        return { isInterrupted: true, ...(sharesKey(record) && { sharesKey: true }) };
       }
       hasIncompleteAnswer ||= task.status !== "completed";
       if (!hasIncompleteAnswer && (await this.showsCall(task, call))) {
