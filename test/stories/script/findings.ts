@@ -416,4 +416,18 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: {}, pay2: {} },
     actions: [say(job(["pay1"])), say(job(["pay2"], ["pay1"]), { at: 2 })],
   },
+  "a payment that a retry makes again after an undo by hand is undone again": {
+    channel: "tasks",
+    place: "wrapped",
+    tools: {
+      pay1: { kind: "workflow", undo: "fails", awaitsSignal: true },
+      pay2: { approval: "user", failsStep: true, bank: "refuses" },
+    },
+    actions: [
+      say(job([job(["pay1"]), "pay2"])),
+      { do: "answer" },
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };
