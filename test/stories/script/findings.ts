@@ -430,4 +430,12 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "the outdated answers to one question don't count against the next": {
+    channel: "tasks",
+    tools: {
+      pay1: { kind: "workflow", priceRises: 2 },
+      pay2: { kind: "workflow", priceRises: 2, failsStep: true },
+    },
+    actions: [say(job(["pay1"], ["pay2"]), { ensemble: "first" })],
+  },
 };

@@ -5,6 +5,14 @@
  */
 import type { Defaults, KindName } from "@triad/protocol";
 import { NonRetryableError } from "../../authoring/non-retryable-error.ts";
+import type {
+  EffectMatcher,
+  Found,
+  RecordedEffect,
+  SoughtEffect,
+} from "../../core/effects/effect-matcher.ts";
+import { hasSameVersion, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
+import type { ResultPositions } from "./result-positions.ts";
 
 /** How often a changed question is asked again within one version of the team. */
 export const QUESTION_REPEATS_MAX = 2;
@@ -24,3 +32,42 @@ export const createChangingQuestionError = (): Error =>
   new NonRetryableError(
     `The question has changed after each of ${QUESTION_REPEATS_MAX + 1} answers, so none of them counts. ${REMEDY}`,
   );
+
+/** Counts how often each question of a step was asked again. A recorded tool counts its own. */
+export class ChangedQuestions {
+  /** The records of questions that are over. Those with an outdated text stay unclaimed. */
+  private readonly closed = new Set<RecordedEffect>();
+  private readonly matcher: EffectMatcher;
+  private readonly positions: ResultPositions;
+
+  constructor(matcher: EffectMatcher, positions: ResultPositions) {
+    this.matcher = matcher;
+    this.positions = positions;
+  }
+
+  /**
+   * Looks for the record of a question whose text differs from all recorded ones.
+   * @throws NonRetryableError if the question keeps changing
+   */
+  decide(sought: SoughtEffect): Found {
+    const { matcher, positions, closed } = this;
+    const match = matcher.decide(sought, (one) => !isPossibleRepeat(one.like) && !closed.has(one));
+    if (typeof match !== "string") return match;
+
+    const repeats = matcher
+      .listUnclaimed(sought.name)
+      .filter((one) => isPossibleRepeat(one.like) && hasSameVersion(one.like, sought.like))
+      .filter((one) => one.outcome !== undefined && !closed.has(one))
+      .filter((one) => positions.isAtPosition(one, positions.position));
+    if (repeats.length < QUESTION_REPEATS_MAX) return match;
+    for (const repeat of repeats) this.close(repeat);
+    throw createChangingQuestionError();
+  }
+
+  /** A question has ended with this record, so its earlier texts don't count for later questions. */
+  close(last: RecordedEffect): void {
+    if (!isPossibleRepeat(last.like)) return;
+    for (const one of this.matcher.listUnclaimed(last.name))
+      if (one.n <= last.n && one.after === last.after) this.closed.add(one);
+  }
+}

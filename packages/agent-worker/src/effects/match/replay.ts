@@ -16,24 +16,14 @@ import {
   type RecordedEffect,
   type SoughtEffect,
 } from "../../core/effects/effect-matcher.ts";
-import {
-  compareVersion,
-  hasSameInput,
-  hasSameVersion,
-  isPossibleRepeat,
-} from "../../core/effects/fingerprint.ts";
+import { compareVersion, hasSameInput, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
 import { LenientWriteGuard } from "../compat/lenient-write-guard.ts";
 import type { ReadInput } from "../input/call-input.ts";
 import type { DrawSource } from "../input/new-draws.ts";
 import type { StepBegin } from "../input/volatile-values.ts";
 import type { CallTraits } from "./call-traits.ts";
 import { ChangedCalls } from "./changed-calls.ts";
-import {
-  createChangingQuestionError,
-  mayReuseAnswer,
-  QUESTION_REPEATS_MAX,
-  REUSED_ANSWER_WARNING,
-} from "./changed-questions.ts";
+import { ChangedQuestions, mayReuseAnswer, REUSED_ANSWER_WARNING } from "./changed-questions.ts";
 import { type ChatScope, ChatWriteGuard } from "./chat-write-guard.ts";
 import type { Match } from "./decide-call.ts";
 import { ModelChoices } from "./model-choices.ts";
@@ -100,6 +90,7 @@ export class Replay {
   private readonly isUndoing: boolean;
   private readonly ports: ReplayPorts;
   private recordsByNumber: ReadonlyMap<number, RecordedEffect> | undefined;
+  private readonly changedQuestions: ChangedQuestions;
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
   /**
@@ -157,6 +148,7 @@ export class Replay {
       defaults,
     });
     this.changedCalls = changedCalls;
+    this.changedQuestions = new ChangedQuestions(matcher, positions);
     this.progress = progress;
     const guardParts = { ...parts, changedCalls, progress };
     const hasOldWrites = progress.writes.some(
@@ -187,6 +179,7 @@ export class Replay {
   /** Call this once the call's final match is known. */
   noteCall(call: CallTraits, match: Match): void {
     if (typeof match !== "string") this.progress.noteClaim(match);
+    if (typeof match !== "string" && isQuestion(call)) this.changedQuestions.close(match);
     if (call.kind === "model") this.choices?.noteModelCall(match);
     this.chatGuard?.noteCall(call);
   }
@@ -209,7 +202,7 @@ export class Replay {
    * @throws NonRetryableError for a question that keeps changing (changed-questions.ts)
    */
   matchChangedInput(call: CallTraits, sought: SoughtEffect): Match {
-    const { matcher, positions, ports } = this;
+    const { matcher, ports } = this;
     // A step that checks all its calls stops at such a question. An undo needs the old answer to
     // reach the calls that followed it.
     if (!isQuestion(call) || this.checksAllCalls || this.isUndoing)
@@ -222,18 +215,7 @@ export class Replay {
       return match;
     }
 
-    const match = matcher.decide(sought, ({ like }) => !isPossibleRepeat(like));
-    if (typeof match !== "string") return match;
-    // The repeats of an earlier question stay unclaimed once it has failed or has settled, so only
-    // those at this position count.
-    const repeats = matcher
-      .listUnclaimed(call.name)
-      .filter((one) => isPossibleRepeat(one.like) && hasSameVersion(one.like, sought.like))
-      .filter(
-        (one) => one.outcome !== undefined && positions.isAtPosition(one, positions.position),
-      );
-    if (repeats.length >= QUESTION_REPEATS_MAX) throw createChangingQuestionError();
-    return match;
+    return this.changedQuestions.decide(sought);
   }
 
   /** Whether the matcher may give this record to a call only because their words are similar. */
