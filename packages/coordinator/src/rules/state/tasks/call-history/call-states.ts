@@ -31,7 +31,7 @@ export interface Call {
   readonly hasBegun: boolean;
   /** Its last record, with the outcome of the whole call. */
   readonly effect: EffectRecord;
-  /** All its records, the oldest first. */
+  /** All its records, in the order in which its code makes them. */
   readonly effects: readonly EffectRecord[];
 }
 
@@ -104,17 +104,31 @@ function groupRecordsByCall(effects: readonly EffectRecord[]): readonly EffectRe
   const calls: EffectRecord[][] = [];
   // Some models reuse the ids of tool calls, so a record joins a call only if that is still open.
   const openCalls = new Map<string, EffectRecord[]>();
-  for (const effect of effects.filter(isPartOfCall)) {
+  // The tools with `effect: false` that have returned since the last model call.
+  const endedTools = new Map<string, EffectRecord[]>();
+  for (const effect of effects) {
+    if (kindOf(effect) === "model") endedTools.clear();
+    if (!isPartOfCall(effect)) continue;
     const { toolCall } = effect.inTool ?? effect;
     const id = `${getName(effect)} ${toolCall}`;
+    const ended = endedTools.get(id);
+    if (ended !== undefined && wasAddedByEdit(effect, ended.at(-1))) {
+      ended.splice(-1, 0, effect);
+      continue;
+    }
     const records = openCalls.get(id) ?? [];
     if (records.length === 0) calls.push(records);
     records.push(effect);
     if (toolCall !== undefined && leavesCallOpen(effect)) openCalls.set(id, records);
     else openCalls.delete(id);
+    if (effect.toolEnd?.kind === "returned") endedTools.set(id, records);
   }
   return calls;
 }
+
+/** A replay runs a finished tool again. Its edited code may stop, or make a call, before its end. */
+const wasAddedByEdit = ({ inTool, after }: EffectRecord, end: EffectRecord | undefined): boolean =>
+  inTool !== undefined && after !== undefined && after < (end?.seq ?? 0);
 
 const isApproval = (effect: EffectRecord): boolean =>
   effect.toolCall !== undefined && approvedCall(effect) !== undefined;
