@@ -9,16 +9,36 @@ import { isAtPosition, type Payment, readPosition, stands, type Try } from "../w
 export function checkConsent(play: Play): void {
   checkTerms(play);
   const unused = new Set(play.consents);
-  for (const { call, at } of listTriesThatNeedConsent(play)) {
+  const replaced = new Set<Payment>();
+  for (const attempt of listTriesThatNeedConsent(play)) {
+    const { call, at } = attempt;
     const given = [...unused].filter((consent) => consent.at < at);
     const mayBeTyped = play.story.tools[call.tool]?.approval !== "staff";
     const consent =
       given.find(({ tool }) => tool === call.tool) ??
       given.find(({ tool }) => tool === undefined && mayBeTyped);
-    if (consent === undefined)
-      play.trace.fail("consent/paid-without-yes", `${call.tool} in line ${at}`);
-    else unused.delete(consent);
+    const undone = listUndoneEquals(play, attempt).find((payment) => !replaced.has(payment));
+    if (consent !== undefined) unused.delete(consent);
+    else if (undone !== undefined) replaced.add(undone);
+    else play.trace.fail("consent/paid-without-yes", `${call.tool} in line ${at}`);
   }
+}
+
+/**
+ * In a retried step, a new response may ask for an undone call under another id. Its yes still counts
+ * (docs/reference/effect-limits.md), unless the call was also made again under its old id.
+ */
+function listUndoneEquals(play: Play, { call, at }: Try): readonly Payment[] {
+  if (!play.wasRetried(call.task)) return [];
+  const payments = play.world.bank.listPayments(call.tool);
+  return payments.filter(
+    (payment) =>
+      payment.call.task === call.task &&
+      payment.call.step === call.step &&
+      payment.call !== call &&
+      payment.undos.some((undo) => undo.at < at) &&
+      payments.findLast((other) => other.call === payment.call) === payment,
+  );
 }
 
 /** Each call pays a price, or with arguments, to which somebody has said yes. */

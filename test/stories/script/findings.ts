@@ -438,4 +438,28 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1"], ["pay2"]), { ensemble: "first" })],
   },
+  "a tool that an edit has stopped after its end stays one call": {
+    channel: "tasks",
+    tools: {
+      pay1: { kind: "workflow", edit: "addedWrite", undo: "works" },
+      pay2: { approval: "user" },
+      pay3: {},
+    },
+    actions: [
+      say(failing(job(["pay1", "pay2"]))),
+      { do: "deploy" },
+      { do: "finish" },
+      say(failing(job(["pay3"]))),
+    ],
+  },
+  "a second retry does not reuse a response of the first in another round": {
+    channel: "tasks",
+    place: "generate",
+    tools: { pay1: { undo: "works" }, pay2: {}, pay3: { bank: "refuses", failsStep: true } },
+    actions: [
+      say(job(["pay1", "pay2"], ["pay3"])),
+      { do: "retry", startsOver: true },
+      { do: "retry", startsOver: true },
+    ],
+  },
 };

@@ -88,6 +88,7 @@ export class Replay {
    */
   private readonly checksAllCalls: boolean;
   private readonly isUndoing: boolean;
+  private readonly hasRepeatedCalls: boolean;
   private readonly ports: ReplayPorts;
   private recordsByNumber: ReadonlyMap<number, RecordedEffect> | undefined;
   private readonly changedQuestions: ChangedQuestions;
@@ -133,6 +134,7 @@ export class Replay {
       records.every(({ attempt }) => attempt < dispatch.attempt);
     const isUndoing = dispatch.undoes === true;
     this.isUndoing = isUndoing;
+    this.hasRepeatedCalls = records.some(({ again, round }) => again || round !== undefined);
     const isStrict = ports.stops === "strict" && !isRetry && !isUndoing;
     const history = new RecordedHistory(this.checksAllCalls ? records : [], matcher, version);
     const { positions } = this;
@@ -220,11 +222,21 @@ export class Replay {
 
   /** Whether the matcher may give this record to a call only because their words are similar. */
   private mayMatchByWords(record: RecordedEffect): boolean {
+    if (this.isOutdatedResponse(record)) return false;
     if (!this.checksAllCalls || this.guard?.isInDryRun === true) return true;
     // After "redo", a question that differs in each replay is asked once more.
     const isRepeatedQuestion = isPossibleRepeat(record.like) && record.question !== undefined;
     if (isRepeatedQuestion && this.answers.listRedos().some((n) => n > record.n)) return false;
     return this.changedCalls.mayMatchByWords(record);
+  }
+
+  /**
+   * A retry has made an earlier call again, so this response rests on a result that no longer holds.
+   * Rule 5 of the matcher would give it to any later round, whose tools would then run twice.
+   */
+  private isOutdatedResponse(record: RecordedEffect): boolean {
+    const isRepeat = record.kind === "model" && isPossibleRepeat(record.like);
+    return isRepeat && this.hasRepeatedCalls && this.positions.hasNewerResultBefore(record);
   }
 
   /**

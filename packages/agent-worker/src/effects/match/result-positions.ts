@@ -53,6 +53,11 @@ export class ResultPositions {
     return this.results[position - 1]?.n;
   }
 
+  /** Whether the code has got a result of an earlier call that is newer than the record's own. */
+  hasNewerResultBefore({ n, seq }: { readonly n: number; readonly seq?: number }): boolean {
+    return seq !== undefined && this.hasResultBetween(n, seq, this.position);
+  }
+
   /**
    * Whether a call at this position follows the same result as the record did. The results of calls
    * that are newer than the record are ignored.
@@ -60,13 +65,16 @@ export class ResultPositions {
   isAtPosition({ n, after }: Positioned, position: number): boolean {
     if (after === undefined) return false;
     const isReached = after === 0 || (this.indexBySeq.get(after) ?? position) < position;
-    if (!isReached) return false;
+    return isReached && !this.hasResultBetween(n, after, position);
+  }
 
+  /** Whether a call below number `n` has a result after `seq` and before this position. */
+  private hasResultBetween(n: number, seq: number, position: number): boolean {
     for (let i = position - 1; i >= 0; i--) {
       const result = this.results[i]!;
-      if (result.seqMax <= after) break;
-      if (result.n < n && result.seq > after) return false;
+      if (result.seqMax <= seq) break;
+      if (result.n < n && result.seq > seq) return true;
     }
-    return true;
+    return false;
   }
 }
