@@ -462,4 +462,13 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry", startsOver: true },
     ],
   },
+  "a repeat in a new task keeps the key of a payment on a patch's old path": {
+    channel: "tasks",
+    repeats: "later",
+    tools: {
+      pay1: { approval: "user" },
+      pay2: { kind: "workflow", edit: "patched", bank: "dropsTwice" },
+    },
+    actions: [say(job(["pay1"], ["pay2"])), { do: "deploy" }, { do: "finish" }, say(job())],
+  },
 };

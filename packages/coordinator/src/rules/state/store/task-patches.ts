@@ -67,6 +67,12 @@ export function storeStepVersions(tx: Transaction, task: TaskRecord, step: StepR
   if (versions.length > stored.versions.length) tx.put(keys.patches(root), { ...stored, versions });
 }
 
+/** Whether `turn.patched` has given one of the tasks the old code, and the other one the new. */
+export function haveTakenOtherPaths(tx: StateReader, a: TaskRecord, b: TaskRecord): boolean {
+  const [first, second] = [a, b].map((task) => readStored(tx, findRootTask(tx, task).id).results);
+  return Object.entries(first ?? {}).some(([patch, result]) => second?.[patch] === !result);
+}
+
 export function removePatches(tx: Transaction, task: string): void {
   if (tx.get(keys.patches(task)) !== undefined) tx.remove(keys.patches(task));
 }

@@ -9,6 +9,7 @@ import type { EffectRecord } from "../../records/effect-records.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { haveTakenOtherPaths } from "../../store/task-patches.ts";
 import {
   isSameEffect,
   isSameStep,
@@ -60,7 +61,7 @@ export function findEarlierForm(
   const isUnchanged = earlier.some(({ effect }) => effect.equality?.digest === digest);
   if (isUnchanged) return undefined;
   const holders = earlier
-    .filter((other) => mayBeEdited(other.effect, write.effect))
+    .filter((other) => mayBeEdited(other.effect, write.effect) && ranOtherCode(tx, other, write))
     .flatMap((other) => readListedCall(tx, other, "effect") ?? [])
     // Without the edit, the write would have got this key again, even if it has not failed.
     .filter(
@@ -71,9 +72,13 @@ export function findEarlierForm(
   return holder !== undefined && holders.length === 1 ? { ...holder, holdsKey: true } : undefined;
 }
 
-/** Another version has made the write, with the same name or else the same `id` or input. */
+/** Another version has made the write, or the other path of a patch in the same version. */
+const ranOtherCode = (tx: StateReader, earlier: PlacedEffect, now: PlacedEffect): boolean =>
+  readShortVersion(earlier.effect.like ?? "") !== readShortVersion(now.effect.like ?? "") ||
+  haveTakenOtherPaths(tx, earlier.task, now.task);
+
+/** The writes have the same name, or else the same `id` or input. */
 function mayBeEdited(earlier: EffectRecord, now: EffectRecord): boolean {
-  if (readShortVersion(earlier.like ?? "") === readShortVersion(now.like ?? "")) return false;
   const [before, after] = [earlier.equality?.inner, now.equality?.inner];
   if (before?.content === after?.content) return true;
   return earlier.name === now.name && !(before?.isIdentified && after?.isIdentified);
