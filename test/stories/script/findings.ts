@@ -471,4 +471,12 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1"], ["pay2"])), { do: "deploy" }, { do: "finish" }, say(job())],
   },
+  "a round's text is streamed once although edited code runs it twice": {
+    channel: "storedChat",
+    tools: {
+      pay1: { kind: "workflow", sleeps: true },
+      pay2: { kind: "workflow", edit: "addedWrite", asks: "user" },
+    },
+    actions: [say(job(["pay1", "pay2"])), { do: "deploy" }],
+  },
 };

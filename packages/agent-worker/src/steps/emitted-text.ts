@@ -1,12 +1,41 @@
 /**
- * Limits the size of what a step streams live. A runaway step could otherwise fill the worker's
- * memory, and the worker's heartbeats would queue behind its output.
+ * Decides what is sent of a step's live output. Its size is limited: a runaway step could otherwise
+ * fill the worker's memory, and the worker's heartbeats would queue behind its output.
  */
 
-import { limits } from "@triad/protocol";
+import { type Dispatch, limits } from "@triad/protocol";
 import type { Logger } from "pino";
 import { CLOCK } from "../clock.ts";
 import { PieceJoiner } from "../core/index.ts";
+import type { LiveChannel } from "../ports.ts";
+
+type Lengths = Partial<Record<LiveChannel, number>>;
+
+/** How much text the runs of the code have sent for a dispatch. */
+const sentLengths = new WeakMap<Dispatch, Lengths>();
+
+/**
+ * After an edit, the code may run several times for one dispatch (replay.ts). Its readers join all
+ * of that into one text, so each run skips what an earlier one has sent.
+ */
+export class UnsentText {
+  private readonly own: Lengths = {};
+  private readonly sent: Lengths;
+
+  constructor(dispatch: Dispatch) {
+    this.sent = sentLengths.get(dispatch) ?? {};
+    sentLengths.set(dispatch, this.sent);
+  }
+
+  take(text: string, channel: LiveChannel): string {
+    // Parts are transient, and may come in another order.
+    if (channel === "parts") return text;
+    const [start, sent] = [this.own[channel] ?? 0, this.sent[channel] ?? 0];
+    this.own[channel] = start + text.length;
+    this.sent[channel] = Math.max(sent, start + text.length);
+    return text.slice(sent - start);
+  }
+}
 
 export class EmittedText {
   /** In UTF-16 units. */

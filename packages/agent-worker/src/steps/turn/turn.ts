@@ -63,7 +63,7 @@ import { runOfTool } from "../../tools/waits/wait-checks.ts";
 import type { StepWorkspace } from "../../workspace/step-workspace.ts";
 import { factsOfHead, recordedHead } from "../../workspace/workspace-head.ts";
 import { withWorkspaceTools } from "../../workspace/workspace-tools.ts";
-import { EmittedParts } from "../emitted-text.ts";
+import { EmittedParts, UnsentText } from "../emitted-text.ts";
 import { orderFileFields } from "../event-order.ts";
 import { fetchFeedback } from "../fetch-feedback.ts";
 import { loadMemberAnswers } from "../joined-answers.ts";
@@ -351,14 +351,19 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   private get live(): LiveOutput {
     const { dispatch, definition, dependencies } = this;
-    this.lazyLiveOutput ??= new LiveOutput({
+    if (this.lazyLiveOutput !== undefined) return this.lazyLiveOutput;
+    const unsent = new UnsentText(dispatch);
+    this.lazyLiveOutput = new LiveOutput({
       dispatch,
       definition,
       isOver: () => this.abortReason !== undefined,
       effects: () => this.effects,
       log: () => this.workerLog,
-      send: (...piece) => {
-        const emit = (): void => dependencies.emit(dispatch.fence, ...piece);
+      send: (piece, channel, mayJoin) => {
+        const emit = (): void => {
+          const text = unsent.take(piece, channel);
+          if (text !== "") dependencies.emit(dispatch.fence, text, channel, mayJoin);
+        };
         const journal = this.effectsOfPast;
         if (journal === undefined) emit();
         else journal.whenConfirmed(emit);
