@@ -42,8 +42,10 @@ function listUndoneEquals(play: Play, { call, at }: Try): readonly Payment[] {
 }
 
 /** Each call pays a price, or with arguments, to which somebody has said yes. */
-function checkTerms({ world, agreedTerms, trace }: Play): void {
+function checkTerms(play: Play): void {
+  const { world, agreedTerms, trace } = play;
   const unused = new Set(agreedTerms);
+  const replaced = new Set<Payment>();
   const checked = new Set<string>();
   for (const { call, terms, at, receipt } of world.bank.ledger) {
     // A repeat of the call with a new key needs no new yes.
@@ -53,8 +55,12 @@ function checkTerms({ world, agreedTerms, trace }: Play): void {
     const agreed =
       given.find((one) => one.tool === call.tool && one.terms === terms) ??
       given.find((one) => one.tool === undefined);
-    if (agreed === undefined) trace.fail("consent/paid-other-than-seen", `${terms}, ${receipt}`);
-    else unused.delete(agreed);
+    const undone = listUndoneEquals(play, { call, at }).find(
+      (payment) => payment.terms === terms && !replaced.has(payment),
+    );
+    if (agreed !== undefined) unused.delete(agreed);
+    else if (undone !== undefined) replaced.add(undone);
+    else trace.fail("consent/paid-other-than-seen", `${terms}, ${receipt}`);
   }
 }
 
