@@ -479,4 +479,13 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2"])), { do: "deploy" }],
   },
+  "an answer about an added write does not let a renamed one pay again": {
+    channel: "tasks",
+    place: "step",
+    tools: {
+      pay1: { kind: "workflow", edit: "addedWrite" },
+      pay2: { kind: "workflow", edit: "renamed" },
+    },
+    actions: [say(job(["pay1", "pay2"])), { do: "deploy", at: 2 }, { do: "answer", which: 1 }],
+  },
 };

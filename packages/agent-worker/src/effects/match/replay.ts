@@ -335,6 +335,7 @@ function createFindings(): Findings {
   return {
     owned: new Set(),
     addedEffects: new Set(),
+    repeatedWrites: new Map(),
     hasTentativeMatchFailed: false,
     drawsEarly: false,
     dryRun: "none",

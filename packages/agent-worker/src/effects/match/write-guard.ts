@@ -70,6 +70,7 @@ export class WriteGuard {
 
   /** Whether the call must wait until the replay is idle, and then needs `decide`. */
   mustHold(current: NewCall): boolean {
+    this.noteRepeat(current, "open");
     return isWrite(current.call) && this.findObjection(current) !== undefined;
   }
 
@@ -84,6 +85,7 @@ export class WriteGuard {
     const maySkip = isInPast && current.call.kind === "effect";
     if (maySkip && answers.covers("skip", current)) {
       this.hasUsedAnswer = true;
+      this.noteRepeat(current, "answered");
       changedCalls.removeReplacement(current.call);
       return "skip";
     }
@@ -116,6 +118,7 @@ export class WriteGuard {
     if (typeof match === "string") {
       const calls = (this.dryRunCalls ?? 0) + 1;
       this.dryRunCalls = calls;
+      this.noteRepeat(current, "open");
       // A loop may poll until it gets a result.
       const hasNoEnd = calls > limits.EFFECTS_MAX;
       const { call } = current;
@@ -155,10 +158,10 @@ export class WriteGuard {
    * up. Otherwise a renamed write would stop each later write too.
    */
   dismissAnsweredWrites(): void {
-    const { progress, answers } = this.parts;
+    const { progress } = this.parts;
     if (!this.hasUsedAnswer || progress.isInPast) return;
     this.hasUsedAnswer = false;
-    answers.dismiss(progress.listUnclaimed().filter(isWrite));
+    this.dismiss(progress.listUnclaimed().filter(isWrite));
   }
 
   /** Returns a record because of which the code must not throw here. */
@@ -227,13 +230,28 @@ export class WriteGuard {
     return this.findUnclaimed((one) => !this.parts.findings.owned.has(one.n) && predicate(one));
   }
 
+  /** Notes the recorded write that this new one may repeat. It need not have a result. */
+  private noteRepeat(current: CurrentCall, state: "open" | "answered"): void {
+    const { repeatedWrites } = this.parts.findings;
+    const isOpen = ({ n }: RecordedEffect): boolean => repeatedWrites.get(n) !== "answered";
+    const recorded = isWrite(current.call) ? this.findSameWrite(current, isOpen) : undefined;
+    if (recorded !== undefined) repeatedWrites.set(recorded.n, state);
+  }
+
+  /** A write that may be repeated needs an answer of its own. One about another write is not enough. */
+  private dismiss(records: readonly RecordedEffect[]): void {
+    const { answers, findings } = this.parts;
+    answers.dismiss(records.filter(({ n }) => findings.repeatedWrites.get(n) !== "open"));
+  }
+
   /** The recorded write that has the call's name, or else its `id` or input. */
-  private findSameWrite({ call, input, position }: NewCall): RecordedEffect | undefined {
+  private findSameWrite(
+    { call, input, position }: CurrentCall,
+    counts: RecordFilter = isUsable,
+  ): RecordedEffect | undefined {
     const { progress, findings, positions } = this.parts;
     const find = (fits: (record: RecordedEffect) => boolean): RecordedEffect | undefined =>
-      progress.findUnclaimedWrite(
-        (one) => fits(one) && !findings.owned.has(one.n) && isUsable(one),
-      );
+      progress.findUnclaimedWrite((one) => fits(one) && !findings.owned.has(one.n) && counts(one));
     const { inputDigest, plainDigest } = input.sought;
     return (
       find((one) => one.name === call.name && positions.isAtPosition(one, position)) ??
@@ -249,12 +267,14 @@ export class WriteGuard {
     return changedCalls.review(current, matcher.claim(record));
   }
 
-  private redo({ call, input, found }: NewCall): Match {
-    const { progress, answers, findings } = this.parts;
+  private redo(current: NewCall): Match {
+    const { call, input, found } = current;
+    const { progress, findings } = this.parts;
     this.hasUsedAnswer = true;
+    this.noteRepeat(current, "answered");
     // The code never reaches the wait. One answer accepts that, also for its later writes.
     if (findings.dryRun === "returned")
-      answers.dismiss(progress.listUnclaimed().filter(({ n }) => !findings.owned.has(n)));
+      this.dismiss(progress.listUnclaimed().filter(({ n }) => !findings.owned.has(n)));
 
     // If the outcome of the recorded call is unknown, a person must still say what has happened.
     const isUnknown = (one: RecordedEffect): boolean => one.name === call.name && !isUsable(one);
