@@ -488,4 +488,18 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2"])), { do: "deploy", at: 2 }, { do: "answer", which: 1 }],
   },
+  "an undo does not restore a user's fact that another task has undone": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: {
+      pay1: { undo: "works", isPrivate: true },
+      pay2: { approval: "user" },
+    },
+    actions: [
+      say(job(["pay1"], ["pay2"])),
+      say(job(["pay1"], ["pay2"]), { isElsewhere: true }),
+      { do: "cancel" },
+      { do: "cancel" },
+    ],
+  },
 };

@@ -327,11 +327,49 @@ export function walkNotes(
   };
 }
 
+type StepFilter = (place: { readonly task: string; readonly step: number }) => boolean;
+
+/** If the search for a value reads more notes than this, it stops at the value that it has reached. */
+const SEARCHED_NOTES_MAX = 64;
+
+/**
+ * The task that set a replaced value may have been undone since. Its undo left the newer value alone,
+ * so this finds the value that it would have restored.
+ */
+function skipUndoneValues(
+  tx: StateReader,
+  name: string,
+  replaced: UserFact | null,
+  wasUndone: StepFilter,
+): UserFact | null {
+  let fact = replaced;
+  // The number of each task's next note. Two tasks may have set the fact in turns.
+  const nextNotes = new Map<string, number>();
+  for (let reads = 0; fact !== null && reads < SEARCHED_NOTES_MAX; reads++) {
+    const { task } = fact;
+    const noteNumber = nextNotes.get(task) ?? tx.task(task)?.known?.count ?? 0;
+    nextNotes.set(task, noteNumber - 1);
+    const note = noteNumber > 0 ? tx.get(keys.userFactNote(task, noteNumber)) : undefined;
+    if (note === undefined) break;
+    const change = "before" in note ? note.before.find(([one]) => one === name) : undefined;
+    if (change === undefined) continue;
+    if (!wasUndone({ task, step: note.step })) break;
+    fact = change[1];
+  }
+  return fact;
+}
+
 /**
  * Restores the earlier values (U3). A fact that somebody else has set or removed since stays as it
  * is.
+ * @param wasUndone whether another task has undone this step
  */
-export function undoUserFacts(app: Application, task: TaskRecord, walk: NotesWalk): void {
+export function undoUserFacts(
+  app: Application,
+  task: TaskRecord,
+  walk: NotesWalk,
+  wasUndone: StepFilter,
+): void {
   if (task.user === undefined) return;
   // The key is built directly, because the version that runs the undo may have no memory. The notes
   // still tell what was set.
@@ -347,7 +385,8 @@ export function undoUserFacts(app: Application, task: TaskRecord, walk: NotesWal
     const note = app.tx.get(keys.userFactNote(task.id, noteNumber));
     if (note === undefined || !("before" in note)) continue;
     const [, oldFact = null] = note.before.find(([one]) => one === name) ?? [];
-    changes.push([name, oldFact]);
+    const isOwn = oldFact?.task === task.id;
+    changes.push([name, isOwn ? oldFact : skipUndoneValues(app.tx, name, oldFact, wasUndone)]);
   }
 
   if (changes.length === 0) return;

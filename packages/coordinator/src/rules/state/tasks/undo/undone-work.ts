@@ -77,7 +77,7 @@ export function revertUndoneWork(
   };
   const unreadCount = walks.notes.left + walks.facts.left;
   if (unreadCount > 0) return { walks };
-  undoUserFacts(app, task, walks.notes);
+  undoUserFacts(app, task, walks.notes, (place) => wasUndone(app.tx, place));
   const origin = { task: task.id, step: NO_STEP, agent: "" };
   const earlierFacts = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
   let facts: FactsDelta = Object.fromEntries(
@@ -238,7 +238,7 @@ function collectEarlierFacts(
 }
 
 /** Whether the task that set this value has since undone it, by the rule of `readUndoneStep`. */
-function wasUndone(tx: StateReader, { task: id, step }: Fact): boolean {
+function wasUndone(tx: StateReader, { task: id, step }: Pick<Fact, "task" | "step">): boolean {
   const task = tx.task(id);
   if (task === undefined || task.status === "completed") return false;
   const isUndone = (effect: EffectRecord): boolean =>
