@@ -24,7 +24,8 @@ function checkPayment(play: Play, payment: Payment): void {
   // An undo that was cut off runs again, and so does the repeat that gets it a missing result.
   const isInRepeatedUndo = (at: Moment): boolean =>
     findDisruption(play.story) !== undefined && undos.some((undo) => undo.at > at);
-  if (tries.some(({ at }) => !stands(payment, at + 1) && !isInRepeatedUndo(at)))
+  const lateTries = tries.filter((one) => !stands(payment, one.at + 1) && !one.wasOvertaken);
+  if (lateTries.some(({ at }) => !isInRepeatedUndo(at)))
     trace.fail("undo/key-used-afterwards", receipt);
   // A repeat with a new key leaves the first payment behind, as its author has chosen.
   if (traits.onDoubt === "repeat") return;

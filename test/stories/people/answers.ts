@@ -134,7 +134,7 @@ async function undoByHand(play: Play, question: Question, n: number): Promise<vo
     return;
   }
   const at = play.trace.note(`staff: undoes ${payment?.receipt ?? "nothing"} by hand`);
-  payment?.undos.push({ key: `${question.row.task} ${question.questionId}`, at });
+  payment?.undos.push({ key: `${question.row.task} ${question.questionId}`, at, atMs: Date.now() });
   await send(play, question, { done: null });
 }
 

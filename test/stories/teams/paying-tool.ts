@@ -137,7 +137,7 @@ export function createPayingTool(
       const terms = price ?? (traits.isEdited && input.order.slice(0, 20));
       const order = { call, tool: name, sender: { ...sender, user }, terms };
       const pay = (key: string) =>
-        post<PaymentOrder>(space, "pay", { ...order, key }, signal).then(
+        post<PaymentOrder>(space, "pay", { ...order, key, sentAtMs: Date.now() }, signal).then(
           (paid) => breakOnce(`${space} ${name}`, traits, paid),
           (error: unknown) => reportError(space, traits, error),
         );

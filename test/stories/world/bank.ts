@@ -17,6 +17,8 @@ export interface Try {
   readonly at: Moment;
   /** The bank has sent the receipt. It may still have been lost. */
   isAnswered?: true;
+  /** It was sent before its payment's undo, and the network has delayed it until afterwards. */
+  readonly wasOvertaken?: true | undefined;
 }
 
 export interface Payment extends Try {
@@ -29,7 +31,7 @@ export interface Payment extends Try {
   readonly traits: Traits;
   /** All requests with its key. */
   readonly tries: Try[];
-  readonly undos: { readonly key: string; readonly at: Moment }[];
+  readonly undos: { readonly key: string; readonly at: Moment; readonly atMs: number }[];
   /** The staff has told Triad the receipt, so the tool's code has not ended. */
   isConfirmedByHand?: true;
   /** An operator has fixed the cause of its failed undo, and has that run again. */
@@ -47,7 +49,7 @@ export const readPosition = (input: string): string | undefined =>
 export const isAtPosition = ({ call }: Payment, position: string | undefined): boolean =>
   position === undefined || call.id.includes(`-${position}-t-`);
 
-type Order = Pick<PaymentOrder, "sender" | "key" | "terms">;
+type Order = Pick<PaymentOrder, "sender" | "key" | "sentAtMs" | "terms">;
 
 export class Bank {
   readonly ledger: Payment[] = [];
@@ -113,14 +115,14 @@ export class Bank {
     const fails = payment?.traits.undo === "fails" && !payment.isUndoFixed;
     const at = this.trace.note(`bank: undo of ${payment?.receipt}${fails ? " fails" : ""}`);
     if (payment === undefined) this.trace.fail("undo/of-nothing", JSON.stringify(result));
-    else if (!fails) payment.undos.push({ key, at });
+    else if (!fails) payment.undos.push({ key, at, atMs: Date.now() });
     const isLost = payment?.traits.undo === "drops" && payment.undos.length === 1;
     await this.gate.pass();
     if (isLost) response.destroy();
     else response.writeHead(fails ? 409 : 200).end(fails ? "The bank takes nothing back." : "");
   }
 
-  private book(call: ToolCall, { sender: { task, user }, key, terms }: Order): Payment {
+  private book(call: ToolCall, { sender: { task, user }, key, sentAtMs, terms }: Order): Payment {
     const known = this.ledger.find((payment) => payment.key === key);
     const receipt = known?.receipt ?? `receipt${100 + this.ledger.length}`;
     const at = this.trace.note(
@@ -140,7 +142,8 @@ export class Bank {
       undos: [],
     };
     if (known === undefined) this.ledger.push(payment);
-    payment.tries.push({ call, at });
+    const [undo] = payment.undos;
+    payment.tries.push({ call, at, wasOvertaken: (undo && sentAtMs < undo.atMs) || undefined });
     return payment;
   }
 }

@@ -32,6 +32,7 @@ export interface PaymentOrder {
   /** Who runs the call. After a chat agent's approval, that is not the task that asked. */
   readonly sender: Sender;
   readonly key: string;
+  readonly sentAtMs: number;
   /** What the tool takes as approved: its price, or its edited arguments. */
   readonly terms?: string | undefined;
 }

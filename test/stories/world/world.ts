@@ -81,7 +81,11 @@ export class World {
   private async payOverMcp({ id, params }: McpRequest, response: ServerResponse): Promise<void> {
     const { order } = (params as { readonly arguments: { readonly order: string } }).arguments;
     const call = this.model.calls.get(order)!;
-    const text = await this.bank.pay(call, { sender: call, key: randomUUID() }, response);
+    const text = await this.bank.pay(
+      call,
+      { sender: call, key: randomUUID(), sentAtMs: Date.now() },
+      response,
+    );
     if (text === undefined) return;
     const result = { content: [{ type: "text", text }], isError: text === REFUSAL };
     response.writeHead(200, { "content-type": "application/json" });
