@@ -32,8 +32,6 @@ export interface Findings {
   misdrawn?: number;
   /** See write-guard.ts. `returned`: the step's code has come to its end in the dry run. */
   dryRun: "none" | "begun" | "returned";
-  /** The recorded writes that a new one may repeat, and whether an answer has covered that one. */
-  readonly repeatedWrites: Map<number, "open" | "answered">;
 }
 
 export interface CandidateParts {

@@ -152,7 +152,7 @@ export class Replay {
     this.changedCalls = changedCalls;
     this.changedQuestions = new ChangedQuestions(matcher, positions);
     this.progress = progress;
-    const guardParts = { ...parts, changedCalls, progress };
+    const guardParts = { ...parts, changedCalls, progress, records };
     const hasOldWrites = progress.writes.some(
       ({ like }) => compareVersion(like, version) === "other",
     );
@@ -335,7 +335,6 @@ function createFindings(): Findings {
   return {
     owned: new Set(),
     addedEffects: new Set(),
-    repeatedWrites: new Map(),
     hasTentativeMatchFailed: false,
     drawsEarly: false,
     dryRun: "none",

@@ -11,6 +11,7 @@
  */
 import { limits } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import { hasSameVersion } from "../../core/effects/fingerprint.ts";
 import type { CallTraits } from "./call-traits.ts";
 import type { ChangedCalls } from "./changed-calls.ts";
 import type { Match } from "./decide-call.ts";
@@ -22,6 +23,7 @@ import type { ResultPositions } from "./result-positions.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
 export interface GuardParts {
+  readonly records: readonly RecordedEffect[];
   readonly progress: ReplayProgress;
   readonly answers: OperatorAnswers;
   readonly changedCalls: ChangedCalls;
@@ -53,6 +55,8 @@ export class WriteGuard {
   private dryRunCalls: number | undefined;
   /** A write was skipped or made on an operator's answer, and the code has not caught up since. */
   private hasUsedAnswer = false;
+  /** The digests of the writes that this run has skipped or made on an operator's answer. */
+  private readonly answeredDigests = new Set<string>();
   protected readonly parts: GuardParts;
 
   constructor(parts: GuardParts) {
@@ -70,7 +74,6 @@ export class WriteGuard {
 
   /** Whether the call must wait until the replay is idle, and then needs `decide`. */
   mustHold(current: NewCall): boolean {
-    this.noteRepeat(current, "open");
     return isWrite(current.call) && this.findObjection(current) !== undefined;
   }
 
@@ -84,8 +87,7 @@ export class WriteGuard {
     const isInPast = this.isInPast(current);
     const maySkip = isInPast && current.call.kind === "effect";
     if (maySkip && answers.covers("skip", current)) {
-      this.hasUsedAnswer = true;
-      this.noteRepeat(current, "answered");
+      this.noteAnswer(current);
       changedCalls.removeReplacement(current.call);
       return "skip";
     }
@@ -118,7 +120,6 @@ export class WriteGuard {
     if (typeof match === "string") {
       const calls = (this.dryRunCalls ?? 0) + 1;
       this.dryRunCalls = calls;
-      this.noteRepeat(current, "open");
       // A loop may poll until it gets a result.
       const hasNoEnd = calls > limits.EFFECTS_MAX;
       const { call } = current;
@@ -158,10 +159,10 @@ export class WriteGuard {
    * up. Otherwise a renamed write would stop each later write too.
    */
   dismissAnsweredWrites(): void {
-    const { progress } = this.parts;
+    const { progress, answers } = this.parts;
     if (!this.hasUsedAnswer || progress.isInPast) return;
     this.hasUsedAnswer = false;
-    this.dismiss(progress.listUnclaimed().filter(isWrite));
+    answers.dismiss(progress.listUnclaimed().filter(isWrite));
   }
 
   /** Returns a record because of which the code must not throw here. */
@@ -201,7 +202,39 @@ export class WriteGuard {
     }
 
     this.dismissAnsweredWrites();
-    return this.findObjectionToNewWrite(current);
+    const objection = this.findObjectionToNewWrite(current);
+    const renamed = objection === undefined ? this.findDismissedForm(current) : undefined;
+    return renamed === undefined ? objection : describeOmittedWrite(call, renamed);
+  }
+
+  /**
+   * An answer about another write may have dismissed the record of this one, which an edit has
+   * renamed. It needs an answer of its own, unless a new write has already taken the record's place.
+   */
+  private findDismissedForm({ call, input }: NewCall): RecordedEffect | undefined {
+    const { progress, answers, records } = this.parts;
+    const { inputDigest, plainDigest } = input.sought;
+    if (this.answeredDigests.has(inputDigest)) return undefined;
+    const isReplaced = (old: RecordedEffect): boolean =>
+      records.some(
+        (one) =>
+          one.n > old.n &&
+          one.inputDigest === old.inputDigest &&
+          !hasSameVersion(one.like, old.like),
+      );
+    return progress.findUnclaimedWrite(
+      (one) =>
+        one.kind === call.kind &&
+        [inputDigest, plainDigest].includes(one.inputDigest) &&
+        answers.isDismissed(one) &&
+        this.counts(one) &&
+        !isReplaced(one),
+    );
+  }
+
+  private noteAnswer({ input }: NewCall): void {
+    this.hasUsedAnswer = true;
+    this.answeredDigests.add(input.sought.inputDigest);
   }
 
   /** The same for a write that is not just a recorded one with another input. */
@@ -230,28 +263,13 @@ export class WriteGuard {
     return this.findUnclaimed((one) => !this.parts.findings.owned.has(one.n) && predicate(one));
   }
 
-  /** Notes the recorded write that this new one may repeat. It need not have a result. */
-  private noteRepeat(current: CurrentCall, state: "open" | "answered"): void {
-    const { repeatedWrites } = this.parts.findings;
-    const isOpen = ({ n }: RecordedEffect): boolean => repeatedWrites.get(n) !== "answered";
-    const recorded = isWrite(current.call) ? this.findSameWrite(current, isOpen) : undefined;
-    if (recorded !== undefined) repeatedWrites.set(recorded.n, state);
-  }
-
-  /** A write that may be repeated needs an answer of its own. One about another write is not enough. */
-  private dismiss(records: readonly RecordedEffect[]): void {
-    const { answers, findings } = this.parts;
-    answers.dismiss(records.filter(({ n }) => findings.repeatedWrites.get(n) !== "open"));
-  }
-
   /** The recorded write that has the call's name, or else its `id` or input. */
-  private findSameWrite(
-    { call, input, position }: CurrentCall,
-    counts: RecordFilter = isUsable,
-  ): RecordedEffect | undefined {
+  private findSameWrite({ call, input, position }: NewCall): RecordedEffect | undefined {
     const { progress, findings, positions } = this.parts;
     const find = (fits: (record: RecordedEffect) => boolean): RecordedEffect | undefined =>
-      progress.findUnclaimedWrite((one) => fits(one) && !findings.owned.has(one.n) && counts(one));
+      progress.findUnclaimedWrite(
+        (one) => fits(one) && !findings.owned.has(one.n) && isUsable(one),
+      );
     const { inputDigest, plainDigest } = input.sought;
     return (
       find((one) => one.name === call.name && positions.isAtPosition(one, position)) ??
@@ -269,12 +287,11 @@ export class WriteGuard {
 
   private redo(current: NewCall): Match {
     const { call, input, found } = current;
-    const { progress, findings } = this.parts;
-    this.hasUsedAnswer = true;
-    this.noteRepeat(current, "answered");
+    const { progress, answers, findings } = this.parts;
+    this.noteAnswer(current);
     // The code never reaches the wait. One answer accepts that, also for its later writes.
     if (findings.dryRun === "returned")
-      this.dismiss(progress.listUnclaimed().filter(({ n }) => !findings.owned.has(n)));
+      answers.dismiss(progress.listUnclaimed().filter(({ n }) => !findings.owned.has(n)));
 
     // If the outcome of the recorded call is unknown, a person must still say what has happened.
     const isUnknown = (one: RecordedEffect): boolean => one.name === call.name && !isUsable(one);
