@@ -16,7 +16,7 @@ export function checkUndo(play: Play): void {
 }
 
 function checkPayment(play: Play, payment: Payment): void {
-  const { tasks, trace } = play;
+  const { trace } = play;
   const { receipt, undos, tries, traits, call } = payment;
   if (new Set(undos.map(({ key }) => key)).size > 1) trace.fail("undo/twice", receipt);
   if (traits.onDoubt === "ask" && undos.length > 1)
@@ -30,7 +30,7 @@ function checkPayment(play: Play, payment: Payment): void {
   // A repeat with a new key leaves the first payment behind, as its author has chosen.
   if (traits.onDoubt === "repeat") return;
 
-  const chains = listHolders(play, payment).map((task) => tasks.listChain(task));
+  const chains = listHolders(play, payment).map((task) => listOwners(play, task));
   // A completed ensemble stops the agents that its slower members have called, but undoes nothing.
   const isOnlyStopped = (row: TaskRow): boolean =>
     play.isInEnsemble(row.task) && /step that called it/.test(row.error?.message ?? "");
@@ -51,6 +51,16 @@ function checkPayment(play: Play, payment: Payment): void {
     trace.fail("undo/missing", receipt);
   if (chains.every((chain) => wasHeldBack(play, payment, chain)))
     trace.fail("undo/held-back", receipt);
+}
+
+/**
+ * A task and the callers whose end decides about its work. If an operator has retried only a subagent,
+ * its work stays for a later retry of its caller (docs/reference/task-limits.md).
+ */
+function listOwners({ tasks, retried }: Play, task: string): readonly TaskRow[] {
+  const chain = tasks.listChain(task);
+  const outermostRetried = chain.findLastIndex((row) => retried.has(row.task));
+  return outermostRetried < 0 ? chain : chain.slice(0, outermostRetried + 1);
 }
 
 /** Whether its tool undid it only after the staff had undone another call of one of these tasks. */
