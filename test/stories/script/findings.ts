@@ -502,4 +502,13 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "cancel" },
     ],
   },
+  "keep gives a changed write its own record, and not that of a parallel one": {
+    channel: "tasks",
+    place: "step",
+    tools: {
+      pay1: { kind: "workflow", awaitsSignal: true, sleeps: true, edit: "otherInput" },
+      pay2: { kind: "workflow", edit: "addedWrite" },
+    },
+    actions: [say(job(["pay1", "pay2"])), { do: "deploy" }, { do: "deploy" }],
+  },
 };

@@ -64,6 +64,8 @@ const ALL = Number.POSITIVE_INFINITY;
 /** Stands for the number of a call without a record, so that it sorts after all records. */
 const NEW = Number.POSITIVE_INFINITY;
 
+const isWritingEffect = ({ kind, readOnly }: CallTraits): boolean => kind === "effect" && !readOnly;
+
 const describeReplaced = ({ name }: RecordedEffect): string =>
   `it makes another call in place of the recorded "${name}"`;
 const describeSkipped = ({ name }: RecordedEffect): string =>
@@ -234,8 +236,11 @@ export class ChangedCalls {
     const { history, matcher, findings, answers } = this.parts;
     const { call, input } = current;
     const isQuestion = call.kind === "question";
-    // A "keep" for another call must not give a question the answer to another text.
-    const isKept = answers.covers("keep", current) || (!isQuestion && answers.has("keep"));
+    const isOwnWrite = isWritingEffect(call);
+    // A "keep" for another call must not give a question the answer to another text, or a write the
+    // result of another write.
+    const isKept =
+      answers.covers("keep", current) || (!isQuestion && !isOwnWrite && answers.has("keep"));
     if (
       findings.hasTentativeMatchFailed ||
       call.waitsFor === "exactQuestion" ||
@@ -249,7 +254,9 @@ export class ChangedCalls {
     const fromOtherVersions = candidates.filter((record) => history.isOfOtherCode(record));
     const reworded =
       call.waitsFor !== "signal" ? findReworded(fromOtherVersions, input.sought) : undefined;
-    const recorded = reworded ?? candidates[0];
+    const recorded = isOwnWrite
+      ? this.candidates.chooseForWrite(current, candidates[0])
+      : (reworded ?? candidates[0]);
     if (recorded === undefined) return undefined;
 
     // Another question is simply asked, unless the step has used the old answer.
@@ -321,8 +328,7 @@ export class ChangedCalls {
     const unreachedRecord = history.findAhead();
     if (unreachedRecord === undefined) return false;
 
-    const isAction = call.kind === "effect" && !call.readOnly;
-    const candidates = isAction
+    const candidates = isWritingEffect(call)
       ? this.candidates.listAtPosition(current, ALL)
       : this.candidates.list(call);
     const usedRecords = candidates.filter((record) => record.n < n && history.isFollowed(record));

@@ -90,6 +90,28 @@ export class RecordCandidates {
     return candidates;
   }
 
+  /**
+   * Among parallel writes, the first record need not be this write's. One with its name is left to
+   * write-guard.ts, so the result is undefined. One with its `id` or input is preferred.
+   */
+  chooseForWrite(
+    { call, input, position }: CurrentCall,
+    first: RecordedEffect | undefined,
+  ): RecordedEffect | undefined {
+    const { history, positions } = this.parts;
+    if (first === undefined) return undefined;
+    const { inputDigest, plainDigest } = input.sought;
+    for (const record of history.listFree(call.kind)) {
+      if ((record.after ?? 0) > positions.replayedSeqMax) break;
+      const hasName = record.name === call.name && !hasOtherId(record, call);
+      const hasContent = [inputDigest, plainDigest].includes(record.inputDigest);
+      if (!(hasName || hasContent) || !positions.isAtPosition(record, position)) continue;
+      if (hasName) return undefined;
+      if (this.mayBeSameCall(record, call)) return record;
+    }
+    return first;
+  }
+
   /** Whether the call may be a changed form of this unclaimed record. */
   private mayBeSameCall(record: RecordedEffect, call: CallTraits): boolean {
     const { history, findings } = this.parts;
