@@ -511,4 +511,17 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2"])), { do: "deploy" }, { do: "deploy" }],
   },
+  "the second pass of an undo does not hand on a call that the first has undone": {
+    channel: "tasks",
+    tools: {
+      pay1: { once: true, undo: "works" },
+      pay2: { undo: "works", onDoubt: "repeat", bank: "gatewayFails" },
+      pay3: {},
+    },
+    actions: [
+      say(
+        job([failing(job(["pay2", "pay1"])), failing(job(["pay3"], ["pay3"], ["pay3"], ["pay1"]))]),
+      ),
+    ],
+  },
 };

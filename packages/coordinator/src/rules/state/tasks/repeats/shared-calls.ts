@@ -86,7 +86,10 @@ export function passOnSharedUndos(app: Application, task: TaskRecord, step: Open
   if (task.parent === undefined) return;
   // A step that is opened for an undo has the member to undo as its last.
   const place = { task: task.id, step: step.n, member: step.members.length - 1 };
-  for (const effect of tx.effects(place.task, place.step, place.member)) {
+  const effects = tx.effects(place.task, place.step, place.member);
+  // The step is opened again for its questions, and its calls may be undone already.
+  if (effects.some(({ undoes }) => undoes === "call")) return;
+  for (const effect of effects) {
     const owner = { task, place, effect };
     const sharers = effect.undone ? [] : listSharers(tx, owner);
     const successor = sharers.find((one) => needsItsWork(tx, one.task));
