@@ -4,7 +4,7 @@
  */
 import type { Play } from "../play.ts";
 import { findDisruption, hasChatAgent } from "../script/story.ts";
-import type { Try } from "../world/bank.ts";
+import { stands, type Try } from "../world/bank.ts";
 import type { ModelRequest, SimulatedModel, ToolCall } from "../world/model.ts";
 import {
   listResults,
@@ -45,6 +45,9 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
   for (const { call: first, tries, receipt, traits, isConfirmedByHand } of world.bank.ledger) {
     if (isConfirmedByHand) continue;
     for (const { call, at } of tries.filter((one) => one.call.order !== first.order)) {
+      // The repeats of equal orders may swap their keys. Each order then has its payment.
+      if (world.bank.ledger.some((own) => own.call.order === call.order && stands(own, at)))
+        continue;
       const firstOfTask = tries.find((one) => one.call.task === call.task)?.call;
       const isWantedOnce =
         isRegenerated(world.model, first, call) ||

@@ -524,4 +524,11 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       ),
     ],
   },
+  "the repeats of two equal calls keep both keys of a renamed inner tool": {
+    channel: "ownRoute",
+    place: "chatTool",
+    repeats: "atOnce",
+    tools: { pay1: { isNested: true, edit: "renamed" } },
+    actions: [say(job(["pay1", "pay1"])), { do: "deploy", at: 3 }],
+  },
 };

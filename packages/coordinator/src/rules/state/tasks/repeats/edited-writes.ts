@@ -49,27 +49,31 @@ export function readWritesOfTool(tx: StateReader, write: PlacedEffect): readonly
   );
 }
 
-/** Finds the one write of an earlier call that holds its key, and that an edit has changed into this one. */
+/** Finds the write of an earlier call that holds its key, and that an edit has changed into this one. */
 export function findEarlierForm(
   tx: StateReader,
   write: PlacedEffect,
   writesOfTool: readonly PlacedEffect[],
   hasSameOuterKey: (other: PlacedEffect) => boolean,
 ): ListedCall | undefined {
-  const earlier = writesOfTool.filter((other) => !areSiblings(other, write));
+  const earlier = writesOfTool.filter(
+    (other) => !areSiblings(other, write) && ranOtherCode(tx, other, write),
+  );
   const { digest } = write.effect.equality ?? {};
   const isUnchanged = earlier.some(({ effect }) => effect.equality?.digest === digest);
   if (isUnchanged) return undefined;
   const holders = earlier
-    .filter((other) => mayBeEdited(other.effect, write.effect) && ranOtherCode(tx, other, write))
+    .filter((other) => mayBeEdited(other.effect, write.effect))
     .flatMap((other) => readListedCall(tx, other, "effect") ?? [])
     // Without the edit, the write would have got this key again, even if it has not failed.
     .filter(
       (other) =>
         other.holdsKey || (["running", "done"].includes(other.state) && hasSameOuterKey(other)),
     );
-  const [holder] = holders;
-  return holder !== undefined && holders.length === 1 ? { ...holder, holdsKey: true } : undefined;
+  // Several equal calls may have left their keys, and each repeat takes one of them.
+  const forms = new Set(holders.map(({ effect }) => effect.equality?.digest));
+  const holder = holders.find(hasSameOuterKey) ?? holders[0];
+  return holder !== undefined && forms.size === 1 ? { ...holder, holdsKey: true } : undefined;
 }
 
 /** Another version has made the write, or the other path of a patch in the same version. */
