@@ -16,6 +16,9 @@ import { defaults, GUARDED, get, post, VERSION } from "./settings.ts";
 
 export const inputSchema = z.object({ order: z.string() });
 
+/** The result after a no. Triad undoes such a call too, because it can't know that nothing was paid. */
+const LEFT_OUT = "Left out.";
+
 /** Triad waits two seconds for a report. On a stalled machine, the story must know of a later one. */
 async function sendReport(space: string): Promise<void> {
   const sentAtMs = performance.now();
@@ -110,7 +113,8 @@ export function createPayingTool(
 ): Tool {
   const { space } = sender;
   const isWorkflow = traits.kind === "workflow";
-  const undo = (result: string, key: string) => post<UndoOrder>(space, "undo", { result, key });
+  const undo = (result: string, key: string) =>
+    result !== LEFT_OUT && post<UndoOrder>(space, "undo", { result, key });
   const effectOptions = {
     ...(traits.undo && { undo }),
     ...(traits.onDoubt && { onDoubt: traits.onDoubt }),
@@ -131,7 +135,7 @@ export function createPayingTool(
       const price = traits.priceRises && (await get(space, "price", { call, tool: name }));
       if (price) {
         const answer = await turn.ask(`Pay ${price} for ${name}?`, { choices: ["yes", "no"] });
-        if (answer === "no") return "Left out.";
+        if (answer === "no") return LEFT_OUT;
       }
       const signal = traits.ignoresSignal ? null : abortSignal;
       const terms = price ?? (traits.isEdited && input.order.slice(0, 20));
