@@ -531,4 +531,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isNested: true, edit: "renamed" } },
     actions: [say(job(["pay1", "pay1"])), { do: "deploy", at: 3 }],
   },
+  "a tool's timeout says that its inner tool keeps its key": {
+    channel: "ownRoute",
+    place: "chatTool",
+    tools: { pay1: { isNested: true, onDoubt: "repeat", bank: "hangs" } },
+    actions: [say(job(["pay1"], ["pay1"]))],
+  },
 };

@@ -17,6 +17,8 @@ export interface RunningTool {
   readonly outer: RunningTool | undefined;
   /** Undefined for a tool with `effect: false`, whose calls are those of the step itself. */
   readonly inner: InnerCalls | undefined;
+  /** A tool inside it has begun whose repeat gets the same key, whatever this one's `onDoubt` is. */
+  sharesInnerKey?: true;
 }
 
 /** The tool whose code runs here. */
