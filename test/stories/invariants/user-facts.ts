@@ -41,9 +41,20 @@ function hasSetFact(play: Play, payment: Payment): boolean {
     !isConfirmedByHand &&
     stands(payment) &&
     isKept &&
+    !hasUndoneSibling(play, payment) &&
     !hasOthersAnswer(play, call.task)
   );
 }
+
+/** By docs/reference/agent-limits.md, a fact that an undone parallel call has changed too is reverted. */
+const hasUndoneSibling = ({ world }: Play, { call }: Payment): boolean =>
+  world.bank.ledger.some(
+    (other) =>
+      other.traits.isPrivate &&
+      other.call.task === call.task &&
+      other.call.step === call.step &&
+      !stands(other),
+  );
 
 /**
  * By docs/reference/chat-limits.md, a task changes no user fact after an answer of another member of
