@@ -537,4 +537,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isNested: true, onDoubt: "repeat", bank: "hangs" } },
     actions: [say(job(["pay1"], ["pay1"]))],
   },
+  "the error of an edited tool says that an equal call shares its key": {
+    channel: "ownRoute",
+    place: "chatTool",
+    tools: { pay1: { isNested: true, edit: "renamed" } },
+    actions: [say(job(["pay1"])), { do: "deploy", at: 2 }, say(job(["pay1"]))],
+  },
 };
