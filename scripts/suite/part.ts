@@ -4,8 +4,8 @@
  * Invariant: a part that did not run, or whose counts can't be read, counts as failed.
  */
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { constants, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** Marks the processes of one run, so that Ctrl+C ends them all. */
@@ -32,10 +32,10 @@ export interface Part {
   /** Runs the part; `root` is the checkout. */
   run(root: string): Promise<Counts>;
   /**
-   * The part runs beside the others, and uses the processor time that they leave. Only one such
-   * part runs at a time.
+   * The part runs beside the others. Only one such part runs at a time. With `whenIdle`, it gets only
+   * the processor time that they leave, which suits a part that has no real timeouts.
    */
-  readonly inBackground?: true;
+  readonly inBackground?: "always" | "whenIdle";
   /** The part belongs to `scripts/test slow`. */
   readonly isSlow?: true;
   /** The part runs only if it is named. */
@@ -103,13 +103,31 @@ export function reconcile(counted: Counts, exitCode: number | null): Counts {
 const TOTALS = /(\d+) passed, (\d+) failed\n$/;
 const TOTALS_LENGTH_MAX = 100;
 
+/** The process must lead a session of its own, and have started no other process yet. */
+function lowerPriority(pid: number): void {
+  const lowest = constants.priority.PRIORITY_LOW;
+  setPriority(pid, lowest);
+  // Linux may divide the time among sessions first, and each test cluster has its own. See sched(7).
+  const session = `/proc/${pid}/autogroup`;
+  try {
+    if (existsSync(session)) writeFileSync(session, String(lowest));
+  } catch (error) {
+    process.stderr.write(`The part in the background may slow down the others: ${error}\n`);
+  }
+}
+
 /** Runs a script that ends with the same line as main.ts, and passes its output to `write` as it arrives. */
 export function runCountingScript(
   args: readonly string[],
   write: (text: string) => void,
-  env: NodeJS.ProcessEnv = process.env,
+  { env = process.env, whenIdle = false }: { env?: NodeJS.ProcessEnv; whenIdle?: boolean } = {},
 ): Promise<Counts> {
-  const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, args, {
+    env,
+    detached: whenIdle,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  if (whenIdle && child.pid !== undefined) lowerPriority(child.pid);
   let outputEnd = "";
   child.stderr.setEncoding("utf8").on("data", write);
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
@@ -127,11 +145,13 @@ export function runCountingScript(
 
 /** Runs a part in its own process. */
 export async function runInOwnProcess(
-  { name }: Part,
+  { name, inBackground }: Part,
   write: (text: string) => void,
 ): Promise<PartResult> {
   const start = performance.now();
-  const counts = await runCountingScript([join(import.meta.dirname, "main.ts"), name], write);
+  const counts = await runCountingScript([join(import.meta.dirname, "main.ts"), name], write, {
+    whenIdle: inBackground === "whenIdle",
+  });
   return { name, ...counts, seconds: (performance.now() - start) / 1000 };
 }
 

@@ -39,7 +39,7 @@ const lint: Part = {
 const types: Part = {
   name: "types",
   does: "tsc -b: every package, the tests and the teams",
-  inBackground: true,
+  inBackground: "always",
   // Each further checker repeats much of the work. With one, and fewer garbage collections, it
   // takes as long on two cores, but leaves one of them free.
   run: (root) => passOrFail("tsc", ["-b", "--checkers", "1"], root, { GOGC: "400" }),
@@ -180,14 +180,14 @@ const stories: Part = {
 
 const simulate = (root: string, env: NodeJS.ProcessEnv = {}): Promise<Counts> =>
   runCountingScript([join(root, "test/simulation/main.ts")], (text) => process.stdout.write(text), {
-    ...process.env,
-    ...env,
+    env: { ...process.env, ...env },
   });
 
 const seeds: Part = {
   name: "seeds",
   does: "plays the stories of the seeds 1 to 1,000 in the simulation",
   isSlow: true,
+  inBackground: "whenIdle",
   run: (root) => simulate(root, { SEED: "1", COUNT: "1000", SHRINK: "0" }),
 };
 
@@ -283,9 +283,9 @@ export const PARTS: readonly Part[] = [
   unused,
   tests,
   previous,
-  seeds,
   processes,
   tarballs,
+  seeds,
   adoption,
   existingApp,
   image,

@@ -539,7 +539,7 @@ export const tarballs: Part = {
   name: "tarballs",
   does: "packs the packages, makes and installs a project outside the checkout, and runs its team there",
   isSlow: true,
-  inBackground: true,
+  inBackground: "always",
   run: (root) => withProject(root, useProject),
 };
 
