@@ -543,4 +543,9 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isNested: true, edit: "renamed" } },
     actions: [say(job(["pay1"])), { do: "deploy", at: 2 }, say(job(["pay1"]))],
   },
+  "an edited chat learns of an undone payment beside a write that stays": {
+    channel: "storedChat",
+    tools: { pay1: { kind: "workflow", edit: "addedWrite", undo: "works" } },
+    actions: [{ do: "deploy" }, say(failing(job(["pay1"]))), { do: "edit", job: job() }],
+  },
 };

@@ -12,6 +12,7 @@ import type { WatchedTask } from "../records/effect-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { hasDetachedQuestions } from "../store/detached-questions.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { getTaskDefaults } from "../store/task-defaults.ts";
 import {
   type CallSearch,
   type FoundCall,
@@ -51,7 +52,11 @@ export function compareCalls(
       getOutermostCall(call).step !== startingStep &&
       toReportedState(call) !== storedEntry.told[call.id],
   );
-  const toReport = changed.filter((call) => needsReport(tx, storedEntry, call));
+  const needed = new Set(changed.filter((call) => needsReport(tx, storedEntry, call)));
+  // A tool that is named as done would otherwise hide that a part of it is undone.
+  const isPartOfNeeded = ({ partOf }: FoundCall): boolean =>
+    partOf !== undefined && needed.has(partOf) && getTaskDefaults(tx, task).unifiesCallRules;
+  const toReport = changed.filter((call) => needed.has(call) || isPartOfNeeded(call));
   // A call that was never reported is not remembered. It is compared again next time, because its
   // caller may be undone later.
   const toRemember = changed.filter(

@@ -36,8 +36,8 @@ export interface FoundCall extends Call {
   readonly member: number;
   /** The calls of agents that have led to it, the outermost first. */
   readonly callers: readonly FoundCall[];
-  /** An effect inside a tool that is undone, while the tool's other effects stay. */
-  readonly isUndonePart: boolean;
+  /** For an effect that is undone inside a tool whose other effects stay: the call of that tool. */
+  readonly partOf: FoundCall | undefined;
 }
 
 /** The maximum number of steps and effects that one search reads. */
@@ -93,10 +93,10 @@ export class CallSearch {
   ): readonly FoundCall[] {
     const stepState = readStepState(this.tx, task, step, member, workState);
     const idPrefix = task.parent === undefined ? "" : `${task.id} `;
-    const locate = (call: Call, isUndonePart = false): FoundCall => {
-      const suffix = isUndonePart ? " inside" : "";
+    const locate = (call: Call, partOf?: FoundCall): FoundCall => {
+      const suffix = partOf === undefined ? "" : " inside";
       const id = `${idPrefix}${step}.${member}.${call.effects[0]?.n}${suffix}`;
-      return { ...call, id, task, step, member, callers, isUndonePart };
+      return { ...call, id, task, step, member, callers, partOf };
     };
     // The newest subagents are searched first, so that the limit cuts off the oldest.
     const newestFirst = listCalls(stepState)
@@ -104,7 +104,7 @@ export class CallSearch {
       .map((call) => {
         this.reads += call.effects.length;
         const locatedCall = locate(call);
-        const parts = listUndoneParts(stepState, call).map((part) => locate(part, true));
+        const parts = listUndoneParts(stepState, call).map((part) => locate(part, locatedCall));
         return [locatedCall, ...parts, ...this.findSubagentCalls(locatedCall, workState)];
       });
     return newestFirst.reverse().flat();
@@ -223,7 +223,7 @@ export function reportToCaller(tx: StateReader, called: TaskRecord): string {
   if (summary === "") return "";
 
   const report = `Called agents have made these calls, which are not undone: ${summary}.`;
-  const parts = calls.filter(({ isUndonePart, state }) => isUndonePart && state === "undone");
+  const parts = calls.filter(({ partOf, state }) => partOf !== undefined && state === "undone");
   return parts.length > 0 && getTaskDefaults(tx, called).unifiesCallRules
     ? `${report} Only these parts of them are undone: ${summarizeCalls(parts, true)}.`
     : report;
