@@ -31,6 +31,12 @@ describe("the comparison", () => {
     ["a reworded question of Triad", "reply", { question: "May it?" }, { question: "Allow it?" }],
     ["a reworded row", "tree", { kind: "attempt", text: "old" }, { kind: "attempt", text: "new" }],
     ["another timestamp", "task", { endedAt: "10:00" }, { endedAt: "10:01" }],
+    [
+      "another time in a note",
+      "tree",
+      { note: "next try at 2030-01-01T00:00:06.008Z" },
+      { note: "next try at 2030-01-01T00:00:05.997Z" },
+    ],
     ["other positions in the log", "step", { fences: [256] }, { fences: [512] }],
   ])("accepts %s", (_what, ...values) => {
     expect(compareRuns(runsOf(...values), []).difference).toBeUndefined();
@@ -45,6 +51,7 @@ describe("the comparison", () => {
     ["error.message", "error", { message: "Shop: closed" }, { message: "failed" }],
     ["reply.question", "reply", { question: "Confirm 200." }, { question: "Confirm 250." }],
     ["reply.chunks[1]", "reply", { chunks: [1] }, { chunks: [1, 2] }],
+    ["tree.note", "tree", { note: "next try" }, { note: "last try" }],
     ["task.error", "task", { error: "old" }, {}],
     ["tree.text", "tree", { kind: "model", text: "old" }, { kind: "model", text: "new" }],
   ])("finds a change of %s", (path, ...values) => {

@@ -50,6 +50,9 @@ const OPAQUE: ReadonlySet<string> = new Set([
 
 /** Timestamps and durations, which differ from run to run on a real cluster too. */
 const TIME = /^(?:at|until|startMs|endMs|nowMs)$|At$/;
+/** The note of a tree's row may have one too, as in "next try at …". */
+const omitTimes = (note: Json | undefined): string =>
+  JSON.stringify(note).replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, "");
 
 /** Fields with a message for people. */
 const MESSAGES: ReadonlySet<string> = new Set(["message", "error", "question", "stack"]);
@@ -105,6 +108,7 @@ function mayDiffer(field: string, before: JsonObject, after: JsonObject): boolea
   const value = before[field];
   if (typeof value !== typeof after[field]) return false;
   if (OPAQUE.has(field) || TIME.test(field)) return true;
+  if (field === "note") return omitTimes(value) === omitTimes(after[field]);
   const isMessage = MESSAGES.has(field) || (field === "text" && MESSAGE_ROWS.has(before["kind"]));
   return isMessage && typeof value === "string" && !PROGRAM_TEXT.test(value);
 }
