@@ -46,7 +46,7 @@ export function checkLostReceipts({ story, world, doubts, defaults, trace }: Pla
   }
 }
 
-function checkPayment({ world, tasks, trace }: Play, payment: Payment): void {
+function checkPayment({ story, world, tasks, trace }: Play, payment: Payment): void {
   const { call, traits, tries, receipt } = payment;
   if (tries.some((other) => other.call.tool !== call.tool || other.call.user !== call.user))
     trace.fail("once/key-of-another-call", receipt);
@@ -68,6 +68,8 @@ function checkPayment({ world, tasks, trace }: Play, payment: Payment): void {
       trace.fail("once/repeated-without-asking", receipt);
     return;
   }
+  // The code of a job puts each call's position into its input, so these calls are not equal.
+  if (isDoneByCode(story) && traits.kind === "workflow") return;
   // The key stays until one of the equal calls has a result.
   const hasResult = earlier.some((other) => other.tries.some(({ isAnswered }) => isAnswered));
   // Of several parallel repeats, only one takes the key.
