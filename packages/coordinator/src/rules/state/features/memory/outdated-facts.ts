@@ -40,7 +40,12 @@ export function reviewUserFacts(
   if (person === undefined) return { times, outdated };
 
   const effects = tx.effects(task.id, task.step.n, member.member);
-  const calls = effects.map((effect) => ({ effect, facts: readSetFacts(effect) }));
+  // An ensemble commits the facts of other members too.
+  const calls = task.step.members
+    .flatMap((one) =>
+      one.member === member.member ? effects : tx.effects(task.id, task.step.n, one.member),
+    )
+    .map((effect) => ({ effect, facts: readSetFacts(effect) }));
   // A hand-written step sets its own facts when it returns.
   const roundTime = isInRounds(tx, task, member.agent ?? "")
     ? findLastEnd(effects.filter(mayPrecedeUnrecordedChange))
