@@ -88,27 +88,41 @@ export function findQuestion(
   task: TaskRecord,
   message?: PlainChatMessage,
 ): AskedQuestion | undefined {
-  const messageText = message === undefined ? undefined : normalizeText(message.text);
   let latestClosed: AskedQuestion | undefined;
-  for (const [question, effect] of listQuestions(state, task)) {
-    // Skips a question that the message does not show. Ids (`asks`) decide if the protocol has
-    // them, and otherwise the text. Without a message the test is undefined, so nothing is skipped.
-    if (
-      (message?.asks?.includes(question.id) ??
-        messageText?.includes(
-          normalizeText(
-            effect.question === null && question.answeredBy !== "staff"
-              ? effect.name
-              : question.text.slice(0, effect.questionBody && COMPARED_LENGTH),
-          ),
-        )) === false
-    )
-      continue;
+  for (const question of listShownQuestions(state, task, message)) {
     if (question.isOpen) return question;
     if (message === undefined && question.answeredBy === "staff") continue;
     latestClosed ??= question;
   }
   return latestClosed;
+}
+
+/** The latest of the message's questions that a user has answered, or that has ended otherwise. */
+export function findClosedQuestion(
+  state: StateReader,
+  task: TaskRecord,
+  message: PlainChatMessage | undefined,
+): AskedQuestion | undefined {
+  for (const question of listShownQuestions(state, task, message))
+    if (!question.isOpen && question.answeredBy !== "staff") return question;
+  return undefined;
+}
+
+/** The latest first. Ids (`asks`) decide if the protocol has them, and otherwise the text. */
+function* listShownQuestions(
+  state: StateReader,
+  task: TaskRecord,
+  message: PlainChatMessage | undefined,
+): Generator<AskedQuestion> {
+  const messageText = message === undefined ? undefined : normalizeText(message.text);
+  for (const [question, effect] of listQuestions(state, task)) {
+    const text =
+      effect.question === null && question.answeredBy !== "staff"
+        ? effect.name
+        : question.text.slice(0, effect.questionBody && COMPARED_LENGTH);
+    if (message?.asks?.includes(question.id) ?? messageText?.includes(normalizeText(text)) ?? true)
+      yield question;
+  }
 }
 
 /** The task's open questions, the latest first. */

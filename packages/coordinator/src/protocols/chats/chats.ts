@@ -31,6 +31,7 @@ import { Session } from "../session/session.ts";
 import {
   type AskedQuestion,
   findAnswered,
+  findClosedQuestion,
   findQuestion,
   gotAnswer,
   listOpenAsked,
@@ -222,7 +223,11 @@ export class ChatMessage {
     if (earlier?.question === undefined) return this.open(earlier?.task);
     const { state } = this.ports;
     const { task, question } = earlier;
-    if (this.isAnswer(earlier)) return this.answer(task, question);
+    // If this message is sent again, another question of the same assistant message may be open.
+    const answered = this.hasAnswered(task)
+      ? findClosedQuestion(state, task, this.request.said[this.lastAnswerIndex])
+      : undefined;
+    if (this.isAnswer(earlier)) return this.answer(task, answered ?? question);
     if (question.answeredBy === "staff") return this.open(task);
     // Rule C3: the question is closed, so the message opens a task. If the chat had given another
     // answer, this message edits that answer, and must begin a new conversation.

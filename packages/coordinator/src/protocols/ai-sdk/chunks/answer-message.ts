@@ -158,11 +158,7 @@ class MessageWriter {
 
   /** Replays the parts that the UI already has, and sends only decisions and missing results. */
   private *catchUp(parts: readonly UiPart[]): Generator<UIMessageChunk> {
-    const laidOut = [
-      ...parts.flatMap((part) => [...this.layout.next(part)]),
-      ...this.layout.showQuestions(),
-    ];
-    for (const chunk of [...this.translate(laidOut), ...this.chunks.endText()]) {
+    for (const chunk of [...this.translate(this.layout.replay(parts)), ...this.chunks.endText()]) {
       if (chunk.type === "tool-approval-response") yield chunk;
       if (!chunk.type.startsWith("tool-output") || !("toolCallId" in chunk)) continue;
       const call = this.existingCalls.get(chunk.toolCallId);

@@ -104,8 +104,15 @@ export class StepLayout {
     }
   }
 
+  /** Lays out parts that the UI already has. None is held back, or it would be sent again later. */
+  *replay(parts: readonly UiPart[]): Generator<LaidOutPart> {
+    for (const part of parts) yield* this.next(part);
+    yield* this.showQuestions();
+    yield* this.flush(this.buffered);
+  }
+
   /** Sends the questions that were held back, after all other open calls (rule L1). */
-  *showQuestions(): Generator<LaidOutPart> {
+  private *showQuestions(): Generator<LaidOutPart> {
     yield* this.flushOtherCalls();
     const userParts = this.listUserQuestions();
     if (userParts.length > 0 && this.running.size > 0) this.endsBefore = "anything";
