@@ -548,4 +548,38 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { kind: "workflow", edit: "addedWrite", undo: "works" } },
     actions: [{ do: "deploy" }, say(failing(job(["pay1"]))), { do: "edit", job: job() }],
   },
+  "regenerating a typed answer brings the next question, beside an open browser tool": {
+    channel: "keptChat",
+    tools: { pay1: { kind: "browser" }, pay2: { kind: "workflow", priceRises: 1 } },
+    actions: [say(job(["pay1", job(["pay2"])])), { do: "type" }, { do: "regenerate" }],
+  },
+  "an ensemble's old user fact does not overwrite a newer one": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { isPrivate: true }, pay2: { approval: "user" } },
+    actions: [
+      { do: "say", job: job(["pay1"], ["pay2"]), ensemble: "majority" },
+      say(job(["pay1"])),
+    ],
+  },
+  "a call stays one part of the page after a subagent has withdrawn a question": {
+    channel: "storedChat",
+    place: "wrapped",
+    tools: {
+      pay1: { kind: "workflow", priceRises: 2 },
+      pay2: { onDoubt: "ask", breaksAfterPaying: true },
+      pay3: { priceRises: 1 },
+      pay4: { approval: "anybody", priceRises: 2 },
+    },
+    actions: [say(job([job(["pay1", "pay2", "pay4"])], ["pay3"]))],
+  },
+  "a call that an operator has repeated fails alike in each replay": {
+    channel: "tasks",
+    place: "generate",
+    tools: {
+      pay1: { kind: "workflow", retries: true, priceRises: 1, bank: "refuses" },
+      pay2: { kind: "workflow", approval: "staff", awaitsSignal: true },
+    },
+    actions: [say(job(["pay1"], ["pay1"], ["pay2"]))],
+  },
 };

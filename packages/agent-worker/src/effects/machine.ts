@@ -183,8 +183,9 @@ function begin(
   record: RecordedEffect | undefined,
   attempt: number,
 ): Transition {
-  const mayHaveHappened =
-    record !== undefined && (hasUnknownTry(record) || record.outcome === undefined);
+  // If there was a question, a person has said that the call has not happened.
+  const isInterrupted = record?.outcome === undefined && record?.question === undefined;
+  const mayHaveHappened = record !== undefined && (hasUnknownTry(record) || isInterrupted);
   // A retry of the task removes `retryUntil`, so the call begins anew.
   const outcome = record?.retryUntil === undefined ? undefined : record.outcome;
   const opening = record === undefined ? "run" : chooseOpening(policy, record);

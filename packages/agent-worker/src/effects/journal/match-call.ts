@@ -35,7 +35,7 @@ export async function matchCall(
     // Other branches of the code first claim the records that match exactly.
     await activity.untilIdle("match");
     if (phase.isOver) return never();
-    found = replay.matchChangedInput(call, sought);
+    found = replay.matchChangedInput(call, sought, origin);
   }
   const { match, input } =
     caller === "undo"

@@ -91,6 +91,8 @@ export class Replay {
   private readonly hasRepeatedCalls: boolean;
   private readonly ports: ReplayPorts;
   private recordsByNumber: ReadonlyMap<number, RecordedEffect> | undefined;
+  /** The `seq` of each claimed model response, by the `after` of its call. */
+  private readonly responseSeqs = new Map<number | undefined, number | undefined>();
   private readonly changedQuestions: ChangedQuestions;
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
@@ -182,6 +184,8 @@ export class Replay {
   noteCall(call: CallTraits, match: Match): void {
     if (typeof match !== "string") this.progress.noteClaim(match);
     if (typeof match !== "string" && isQuestion(call)) this.changedQuestions.close(match);
+    if (typeof match !== "string" && call.kind === "model" && match.after !== undefined)
+      this.responseSeqs.set(match.after, match.seq);
     if (call.kind === "model") this.choices?.noteModelCall(match);
     this.chatGuard?.noteCall(call);
   }
@@ -203,12 +207,12 @@ export class Replay {
    * Finds the record of a call whose input differs from all recorded ones of its name.
    * @throws NonRetryableError for a question that keeps changing (changed-questions.ts)
    */
-  matchChangedInput(call: CallTraits, sought: SoughtEffect): Match {
+  matchChangedInput(call: CallTraits, sought: SoughtEffect, { position }: CallOrigin): Match {
     const { matcher, ports } = this;
     // A step that checks all its calls stops at such a question. An undo needs the old answer to
     // reach the calls that followed it.
     if (!isQuestion(call) || this.checksAllCalls || this.isUndoing)
-      return matcher.decide(sought, (record) => this.mayMatchByWords(record));
+      return matcher.decide(sought, (record) => this.mayMatchByWords(record, position));
 
     if (mayReuseAnswer(call, ports.defaults)) {
       const match = matcher.decide(sought);
@@ -221,8 +225,8 @@ export class Replay {
   }
 
   /** Whether the matcher may give this record to a call only because their words are similar. */
-  private mayMatchByWords(record: RecordedEffect): boolean {
-    if (this.isOutdatedResponse(record)) return false;
+  private mayMatchByWords(record: RecordedEffect, position: number): boolean {
+    if (this.isOutdatedResponse(record, position)) return false;
     if (!this.checksAllCalls || this.guard?.isInDryRun === true) return true;
     // After "redo", a question that differs in each replay is asked once more.
     const isRepeatedQuestion = isPossibleRepeat(record.like) && record.question !== undefined;
@@ -231,12 +235,15 @@ export class Replay {
   }
 
   /**
-   * A retry has made an earlier call again, so this response rests on a result that no longer holds.
-   * Rule 5 of the matcher would give it to any later round, whose tools would then run twice.
+   * The code has already got another response to the same round, or a retry has replaced a result on
+   * which this response rests. Rule 5 of the matcher would give it to any later round, whose tools
+   * would then run twice.
    */
-  private isOutdatedResponse(record: RecordedEffect): boolean {
-    const isRepeat = record.kind === "model" && isPossibleRepeat(record.like);
-    return isRepeat && this.hasRepeatedCalls && this.positions.hasNewerResultBefore(record);
+  private isOutdatedResponse(record: RecordedEffect, position: number): boolean {
+    if (record.kind !== "model" || !isPossibleRepeat(record.like)) return false;
+    const { positions } = this;
+    if (positions.hasResultBefore(this.responseSeqs.get(record.after), position)) return true;
+    return this.hasRepeatedCalls && positions.hasNewerResultBefore(record);
   }
 
   /**

@@ -53,6 +53,11 @@ export class ResultPositions {
     return this.results[position - 1]?.n;
   }
 
+  /** Whether the code had got the result with this `seq` when it was at this position. */
+  hasResultBefore(seq: number | undefined, position: number): boolean {
+    return seq !== undefined && (this.indexBySeq.get(seq) ?? position) < position;
+  }
+
   /** Whether the code has got a result of an earlier call that is newer than the record's own. */
   hasNewerResultBefore({ n, seq }: { readonly n: number; readonly seq?: number }): boolean {
     return seq !== undefined && this.hasResultBetween(n, seq, this.position);
@@ -64,7 +69,7 @@ export class ResultPositions {
    */
   isAtPosition({ n, after }: Positioned, position: number): boolean {
     if (after === undefined) return false;
-    const isReached = after === 0 || (this.indexBySeq.get(after) ?? position) < position;
+    const isReached = after === 0 || this.hasResultBefore(after, position);
     return isReached && !this.hasResultBetween(n, after, position);
   }
 

@@ -1,0 +1,62 @@
+/**
+ * A tool loop pays once, although its prompt has a value that differs from one replay to the next.
+ * The team has old `defaults`, because newer ones stop the step at such a prompt.
+ */
+import { generateText, isStepCount, tool } from "ai";
+import { defineAgent, defineTool, type Turn } from "triad";
+import { testConversation } from "triad/testing";
+import { describe, expect, it, vi } from "vitest";
+import { z } from "zod";
+import { defineTestTeam } from "../test-team.ts";
+
+const inputSchema = z.object({});
+
+type Loop = (turn: Turn, instructions: string, pay: () => string) => Promise<{ text: string }>;
+
+const LOOPS: Record<string, Loop> = {
+  "turn.generate": (turn, instructions, execute) =>
+    turn.generate({
+      system: instructions,
+      prompt: "Pay the bill.",
+      tools: { pay: defineTool({ inputSchema, execute, needsApproval: true }) },
+    }),
+  "turn.model": (turn, instructions, execute) =>
+    generateText({
+      model: turn.model(),
+      instructions,
+      prompt: "Pay the bill.",
+      tools: turn.tools({ pay: tool({ inputSchema, execute, needsApproval: true }) }),
+      stopWhen: isStepCount(5),
+    }),
+};
+
+describe.each(Object.entries(LOOPS))("%s", (_, loop) => {
+  it.each(["low high low low", "low high idle low", "low high idle high", "low high high idle"])(
+    "pays once if the runs read the loads %s",
+    async (text) => {
+      const loads = text.split(" ");
+      const pay = vi.fn(() => "paid");
+      let runs = 0;
+      const clerk = defineAgent({
+        name: "clerk",
+        model: "openai:gpt-4.1-mini",
+        async step(turn) {
+          const { text } = await loop(turn, `The load of the bank is ${loads[runs++]} now.`, pay);
+          for (const question of ["Send a receipt?", "Close the case?"]) await turn.ask(question);
+          return turn.finish({ output: text });
+        },
+      });
+      const chat = testConversation(
+        defineTestTeam({ name: "bank", agents: [clerk], defaults: "0.7" }),
+        {
+          secondRun: false,
+          model: (request) =>
+            JSON.stringify(request).includes("paid") ? "Done." : { calls: [{ name: "pay" }] },
+        },
+      );
+      let reply = await chat.say("Pay.");
+      while (reply.status === "waiting") reply = await chat.answer("yes");
+      expect([reply.output, pay.mock.calls.length]).toEqual(["Done.", 1]);
+    },
+  );
+});
