@@ -4,7 +4,7 @@
  */
 import type { Play } from "../play.ts";
 import { isDoneByCode } from "../script/story.ts";
-import { type Payment, stands } from "../world/bank.ts";
+import { type Payment, stands, type Try } from "../world/bank.ts";
 
 export function checkOnce(play: Play): void {
   for (const payment of play.world.bank.ledger) checkPayment(play, payment);
@@ -54,12 +54,15 @@ function checkPayment({ story, world, tasks, trace }: Play, payment: Payment): v
 
   const earlier = world.bank.listPayments(call.tool).filter(({ at }) => at < payment.at);
   const standing = earlier.filter((other) => stands(other, payment.at));
-  if (standing.some((other) => other.call === call)) trace.fail("once/call-paid-twice", receipt);
-  const root = tasks.findRoot(call.task);
   // A payment whose response was lost belongs to the last call that has taken over its key.
-  const holders = standing.flatMap(
-    (other) => other.tries.findLast(({ at }) => at < payment.at) ?? [],
-  );
+  const findHolder = (other: Payment): Try => other.tries.findLast(({ at }) => at < payment.at)!;
+  // The undo of that call may have begun, and then the first call needs a new key.
+  const isUndoneByHolder = (other: Payment): boolean =>
+    !stands(other) && findHolder(other).call.task !== call.task;
+  if (standing.some((other) => other.call === call && !isUndoneByHolder(other)))
+    trace.fail("once/call-paid-twice", receipt);
+  const root = tasks.findRoot(call.task);
+  const holders = standing.map(findHolder);
   if (traits.once && holders.some((holder) => tasks.findRoot(holder.call.task) === root))
     trace.fail("once/equal-call-paid", receipt);
 

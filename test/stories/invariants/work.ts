@@ -42,7 +42,8 @@ function readOwnResults({ world: { model } }: Play): ReadonlyMap<ToolCall, strin
 
 function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): void {
   const { story, world, trace } = play;
-  for (const { call: first, tries, receipt, traits, isConfirmedByHand } of world.bank.ledger) {
+  for (const { call: first, task, tries, receipt, traits, isConfirmedByHand } of world.bank
+    .ledger) {
     if (isConfirmedByHand) continue;
     for (const { call, at } of tries.filter((one) => one.call.order !== first.order)) {
       // The repeats of equal orders may swap their keys. Each order then has its payment.
@@ -52,7 +53,8 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
       const isWantedOnce =
         isRegenerated(world.model, first, call) ||
         (call.order === firstOfTask?.order && isEarlierInRegenerated(world.model, first, call)) ||
-        isEdited(play, first, call);
+        isEdited(play, first, call) ||
+        isCutOffUnseen(play, task, first, call);
       if (hasChatAgent(story) && isWantedOnce) continue;
       const result = results.get(call) ?? "";
       const earlier = tries.filter((one) => one.at < at).map((one) => one.call);
@@ -92,6 +94,23 @@ const findRequest = ({ requests }: SimulatedModel, call: ToolCall): ModelRequest
 function isEdited({ story, world }: Play, first: ToolCall, later: ToolCall): boolean {
   const isEdit = story.actions.some((one) => one.do === "edit" && later.input.includes(one.job.id));
   return isEdit && findRequest(world.model, later)?.text.includes(first.input) === false;
+}
+
+/**
+ * The user's next message has interrupted the first call, which the page never got. Only with its key
+ * does the chat show every payment that is made.
+ */
+function isCutOffUnseen(
+  { story, world, tasks }: Play,
+  firstTask: string,
+  first: ToolCall,
+  later: ToolCall,
+): boolean {
+  const row = tasks.rows.find(({ task }) => task === firstTask);
+  const request = findRequest(world.model, later);
+  const isUnseen =
+    request !== undefined && !listResults(world.model, request).some(({ call }) => call === first);
+  return story.interrupts === true && row?.error?.code === "TRIAD_INTERRUPTED" && isUnseen;
 }
 
 /** Another task has played the same round of the same message, which the user has sent once. */
