@@ -106,7 +106,7 @@ function isCutOffUnseen(
   first: ToolCall,
   later: ToolCall,
 ): boolean {
-  const row = tasks.rows.find(({ task }) => task === firstTask);
+  const row = tasks.known.get(firstTask);
   const request = findRequest(world.model, later);
   const isUnseen =
     request !== undefined && !listResults(world.model, request).some(({ call }) => call === first);
