@@ -1,6 +1,6 @@
 /** Finds the unclaimed records of which a new call may be a changed form. changed-calls.ts decides. */
 import type { KindName } from "@triad/protocol";
-import type { RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import { hasSameIdOrInput, type RecordedEffect } from "../../core/effects/effect-matcher.ts";
 import { isIdentified } from "../../core/effects/fingerprint.ts";
 import type { CallTraits } from "./call-traits.ts";
 import { isUsable, type RecordedHistory } from "./recorded-history.ts";
@@ -100,11 +100,10 @@ export class RecordCandidates {
   ): RecordedEffect | undefined {
     const { history, positions } = this.parts;
     if (first === undefined) return undefined;
-    const { inputDigest, plainDigest } = input.sought;
     for (const record of history.listFree(call.kind)) {
       if ((record.after ?? 0) > positions.replayedSeqMax) break;
       const hasName = record.name === call.name && !hasOtherId(record, call);
-      const hasContent = [inputDigest, plainDigest].includes(record.inputDigest);
+      const hasContent = hasSameIdOrInput(record, input.sought);
       if (!(hasName || hasContent) || !positions.isAtPosition(record, position)) continue;
       if (hasName) return undefined;
       if (this.mayBeSameCall(record, call)) return record;

@@ -10,7 +10,11 @@
  * Teams before `defaults: "1.0"` have a weaker rule: see compat/lenient-write-guard.ts.
  */
 import { limits } from "@triad/protocol";
-import type { EffectMatcher, RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import {
+  type EffectMatcher,
+  hasSameIdOrInput,
+  type RecordedEffect,
+} from "../../core/effects/effect-matcher.ts";
 import { hasSameVersion } from "../../core/effects/fingerprint.ts";
 import type { CallTraits } from "./call-traits.ts";
 import type { ChangedCalls } from "./changed-calls.ts";
@@ -213,8 +217,7 @@ export class WriteGuard {
    */
   private findDismissedForm({ call, input }: NewCall): RecordedEffect | undefined {
     const { progress, answers, records } = this.parts;
-    const { inputDigest, plainDigest } = input.sought;
-    if (this.answeredDigests.has(inputDigest)) return undefined;
+    if (this.answeredDigests.has(input.sought.inputDigest)) return undefined;
     const isReplaced = (old: RecordedEffect): boolean =>
       records.some(
         (one) =>
@@ -225,7 +228,7 @@ export class WriteGuard {
     return progress.findUnclaimedWrite(
       (one) =>
         one.kind === call.kind &&
-        [inputDigest, plainDigest].includes(one.inputDigest) &&
+        hasSameIdOrInput(one, input.sought) &&
         answers.isDismissed(one) &&
         this.counts(one) &&
         !isReplaced(one),
@@ -270,11 +273,10 @@ export class WriteGuard {
       progress.findUnclaimedWrite(
         (one) => fits(one) && !findings.owned.has(one.n) && isUsable(one),
       );
-    const { inputDigest, plainDigest } = input.sought;
     return (
       find((one) => one.name === call.name && positions.isAtPosition(one, position)) ??
       find((one) => one.name === call.name) ??
-      find((one) => one.kind === call.kind && [inputDigest, plainDigest].includes(one.inputDigest))
+      find((one) => one.kind === call.kind && hasSameIdOrInput(one, input.sought))
     );
   }
 
