@@ -18,7 +18,9 @@ const LOOPS: Record<string, Loop> = {
     turn.generate({
       system: instructions,
       prompt: "Pay the bill.",
-      tools: { pay: defineTool({ inputSchema, execute, needsApproval: true }) },
+      tools: {
+        pay: defineTool({ description: "Pays.", inputSchema, execute, needsApproval: true }),
+      },
     }),
   "turn.model": (turn, instructions, execute) =>
     generateText({
@@ -49,7 +51,6 @@ describe.each(Object.entries(LOOPS))("%s", (_, loop) => {
       const chat = testConversation(
         defineTestTeam({ name: "bank", agents: [clerk], defaults: "0.7" }),
         {
-          secondRun: false,
           model: (request) =>
             JSON.stringify(request).includes("paid") ? "Done." : { calls: [{ name: "pay" }] },
         },
