@@ -582,4 +582,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1"], ["pay1"], ["pay2"]))],
   },
+  "the next message knows the payment of a member's subagent whose answer is large": {
+    channel: "tasks",
+    hasLargeValues: true,
+    tools: { pay1: { setsFacts: true } },
+    actions: [say(job([job(["pay1"])]), { ensemble: "majority" })],
+  },
 };

@@ -24,7 +24,7 @@ import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { getTaskDefaults } from "../store/task-defaults.ts";
 import { formatResult } from "../tasks/call-history/call-results.ts";
-import { type FoundCall, isAgentCall } from "../tasks/call-history/call-search.ts";
+import { type FoundCall, isAgentCall, readCallReport } from "../tasks/call-history/call-search.ts";
 import { type Call, isInUndo } from "../tasks/call-history/call-states.ts";
 import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
 
@@ -172,11 +172,18 @@ function describeOutcome(agent: string, call: Call, lengthMax: number): Describe
   if (state === "unknown") return describe(NO_RESULT);
   if (state === "running" || state === "waiting") return describe("It has begun, and waits.");
   if (outcome === null) return describe("It has run. Its result is not recorded.");
+  // A subagent's report of its calls must not be cut off, because no other note names these calls.
+  const shorten = (text: string): string => {
+    const isWhole =
+      text.length <= lengthMax && (outcome.kind === "threw" || outcome.body === undefined);
+    const report = isWhole ? "" : readCallReport(call);
+    return truncateText(report === "" ? text : `${report}\n${text}`, lengthMax);
+  };
   if (outcome.kind === "threw") {
-    const message = truncateText(outcome.error.message, lengthMax);
+    const message = shorten(outcome.error.message);
     return describe(`It failed: ${JSON.stringify(message)}`, message);
   }
-  const result = truncateText(formatResult(outcome), lengthMax);
+  const result = shorten(formatResult(outcome));
   return describe(`Result: ${result}`, parsedJson(result) ?? result);
 }
 

@@ -7,7 +7,7 @@
  * the cluster, so a search has a limit, and leaves out the oldest calls.
  */
 
-import { CHECK_STEP, isAgentsDeed, kindOf } from "@triad/protocol";
+import { CHECK_STEP, isAgentsDeed, kindOf, parsedJson } from "@triad/protocol";
 import { readKey } from "../../records/effects/stored.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -213,6 +213,8 @@ export function summarizeCalls(
   return [...entries, ...(listsAllCalls ? [] : ["perhaps others that are not listed"])].join(", ");
 }
 
+const REPORT_START = "Called agents have made these calls, which are not undone:";
+
 /**
  * What a caller learns with a subagent's answer. Empty if none of its calls has a lasting effect.
  */
@@ -222,9 +224,21 @@ export function reportToCaller(tx: StateReader, called: TaskRecord): string {
   const summary = summarizeCalls(calls.filter(hasLastingEffect), search.isComplete);
   if (summary === "") return "";
 
-  const report = `Called agents have made these calls, which are not undone: ${summary}.`;
+  const report = `${REPORT_START} ${summary}.`;
   const parts = calls.filter(({ partOf, state }) => partOf !== undefined && state === "undone");
   return parts.length > 0 && getTaskDefaults(tx, called).unifiesCallRules
     ? `${report} Only these parts of them are undone: ${summarizeCalls(parts, true)}.`
     : report;
+}
+
+/** Finds the text of `reportToCaller` in the result or the error of a call. Empty if it has none. */
+export function readCallReport(call: Call): string {
+  const { outcome } = call.effect;
+  if (!isAgentCall(call) || outcome === null) return "";
+  if (outcome.kind === "threw") {
+    const lastLine = outcome.error.message.split("\n").at(-1) ?? "";
+    return lastLine.startsWith(REPORT_START) ? lastLine : "";
+  }
+  const result = parsedJson(outcome.value) as { readonly callReport?: string } | undefined;
+  return result?.callReport ?? "";
 }
