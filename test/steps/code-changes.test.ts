@@ -244,3 +244,41 @@ it.each(Array.from({ length: 40 }, (_, seed) => seed + 1))(
     expect(JSON.parse(job.approved)).toMatchObject(kept);
   },
 );
+
+describe("equal calls in a loop, of which an edit has changed the first", () => {
+  const repeat =
+    (work: Work): Work =>
+    async (turn) => {
+      const results: unknown[] = [];
+      for (const round of [1, 2, 3]) {
+        results.push(await work(turn));
+        await turn.ask(`Is round ${round} right?`);
+      }
+      return results.join();
+    };
+
+  async function finish(job: Job, work: Work): Promise<string> {
+    for (let runs = 0; runs < 8; runs++) {
+      const text = await job.run(work);
+      if (!STOPPED.test(text) && !text.endsWith("?")) return text;
+      job.answer(STOPPED.test(text) ? "keep" : "yes");
+    }
+    return "no end";
+  }
+
+  it("keep their own results after `keep`", async () => {
+    let receipts = 0;
+    const pay = (currency: string): Work =>
+      repeat((turn) => turn.effect("pay", { currency }, () => ++receipts));
+    const job = await Job.approve(pay("eur"));
+    expect([await finish(job, pay("EUR")), receipts]).toEqual(['"1,2,3"', 3]);
+  });
+
+  it.each([
+    ["kept", BRITISH],
+    ["only reworded", SUMMARY.replace("short", "brief")],
+  ])("keep their own responses if the prompt is %s", async (_, prompt) => {
+    const job = await Job.approve(repeat(write(SUMMARY)));
+    expect(await finish(job, repeat(write(prompt)))).toBe('"answer 1,answer 2,answer 3"');
+  });
+});

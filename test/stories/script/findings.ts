@@ -588,4 +588,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { setsFacts: true } },
     actions: [say(job([job(["pay1"])]), { ensemble: "majority" })],
   },
+  "a kept payment does not swap its receipt with a later equal one": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: { pay1: { kind: "workflow", edit: "otherInput", awaitsSignal: true, bank: "declines" } },
+    actions: [say(job(["pay1"], ["pay1"]), { ensemble: "first" }), { do: "deploy" }],
+  },
 };

@@ -30,7 +30,7 @@ export async function matchCall(
 
   const call = describeCall(unmatched);
   const { sought } = unmatched.input;
-  let found = replay.matcher.find(sought);
+  let found = replay.find({ call, input: unmatched.input, position: origin.position });
   if (found === "unsure") {
     // Other branches of the code first claim the records that match exactly.
     await activity.untilIdle("match");
@@ -70,7 +70,7 @@ function runMatched(matched: MatchedCall, match: Match): Promise<unknown> {
   const { results, pending, call, origin } = matched;
   const replay = results.stepRun.requireReplay();
   const { progress, guard, choices } = replay;
-  replay.noteCall(call, match);
+  replay.noteCall({ call, input: pending.input, position: origin.position }, match);
   // An operator has skipped this effect, but a crash may have come before its outcome was recorded.
   const isSkipped = typeof match !== "string" && match.kind === "note" && call.kind === "effect";
   const result =

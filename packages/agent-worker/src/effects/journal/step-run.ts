@@ -257,8 +257,8 @@ export class StepRunState {
   /** Records the parsed input and the decisions of operators, so that both survive a deployment. */
   recordDecisions(): void {
     this.root.inputNotesSoFar?.flush();
-    if (this.replay?.guard === undefined) return;
-    this.replay.guard.dismissAnsweredWrites();
+    if (this.replay === undefined) return;
+    this.replay.guard?.dismissAnsweredWrites();
 
     // At the limit of effects, the decisions stay unrecorded. It is better to stop again than to fail.
     while (this.lastNumber + 1 < limits.EFFECTS_MAX) {

@@ -34,6 +34,7 @@ import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
 import { isUsable, RecordedHistory } from "./recorded-history.ts";
 import { isWrite, ReplayProgress } from "./replay-progress.ts";
 import { ResultPositions } from "./result-positions.ts";
+import { RewordedCalls } from "./reworded-calls.ts";
 import type { CurrentCall } from "./stop-question.ts";
 import { WriteGuard } from "./write-guard.ts";
 
@@ -94,6 +95,7 @@ export class Replay {
   /** The `seq` of each claimed model response, by the `after` of its call. */
   private readonly responseSeqs = new Map<number | undefined, number | undefined>();
   private readonly changedQuestions: ChangedQuestions;
+  private readonly rewordedCalls: RewordedCalls;
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
   /**
@@ -153,6 +155,7 @@ export class Replay {
     });
     this.changedCalls = changedCalls;
     this.changedQuestions = new ChangedQuestions(matcher, positions);
+    this.rewordedCalls = new RewordedCalls(answers, version);
     this.progress = progress;
     const guardParts = { ...parts, changedCalls, progress, records };
     const hasOldWrites = progress.writes.some(
@@ -181,7 +184,10 @@ export class Replay {
   }
 
   /** Call this once the call's final match is known. */
-  noteCall(call: CallTraits, match: Match): void {
+  noteCall(current: CurrentCall, match: Match): void {
+    const { call } = current;
+    if (this.guard?.isInDryRun !== true && this.changedCalls.mismatch === undefined)
+      this.rewordedCalls.note(current, match);
     if (typeof match !== "string") this.progress.noteClaim(match);
     if (typeof match !== "string" && isQuestion(call)) this.changedQuestions.close(match);
     if (typeof match !== "string" && call.kind === "model" && match.after !== undefined)
@@ -201,6 +207,11 @@ export class Replay {
   readOrigin(): CallOrigin {
     const { isBeforeSuspension } = this.progress;
     return { position: this.positions.position, drawn: this.draws.takeDrawn(), isBeforeSuspension };
+  }
+
+  /** Finds the call's own record, or one that a "keep" has given to it. */
+  find(current: CurrentCall): Match {
+    return this.matcher.find(current.input.sought, this.listKept(current));
   }
 
   /**
@@ -257,14 +268,13 @@ export class Replay {
     { position, drawn }: CallOrigin,
   ): { match: Match; input: ReadInput } {
     const current: CurrentCall = { call, input, position };
-    const candidate = typeof matched === "string" ? (this.claimKept(current) ?? matched) : matched;
-    if (this.guard?.isInDryRun === true) return { match: candidate, input };
+    if (this.guard?.isInDryRun === true) return { match: matched, input };
     if (typeof matched !== "string") this.checkQuestion(current, matched);
 
-    const match = this.changedCalls.review(current, candidate);
+    const match = this.changedCalls.review(current, matched);
     const wrongMatch =
-      typeof candidate === "string" &&
-      match === candidate &&
+      typeof matched === "string" &&
+      match === matched &&
       this.changedCalls.findTentativeMatch(current);
     if (wrongMatch) this.draws.noteReclaimed(wrongMatch.recorded, drawn);
     const draws = this.draws.noteCall(match, position, drawn);
@@ -310,14 +320,11 @@ export class Replay {
     else this.deferredOutput.push(show);
   }
 
-  /** The record that an operator's "keep" has given to this call. */
-  private claimKept(current: CurrentCall): RecordedEffect | undefined {
-    const kept = this.answers.listKept(current).flatMap((n) => {
+  private listKept(current: CurrentCall): readonly RecordedEffect[] {
+    return this.answers.listKept(current).flatMap((n) => {
       this.recordsByNumber ??= new Map(this.records.map((record) => [record.n, record]));
       return this.recordsByNumber.get(n) ?? [];
     });
-    const record = kept.find((one) => this.matcher.isFree(one));
-    return record && this.matcher.claim(record);
   }
 
   /**
@@ -328,7 +335,7 @@ export class Replay {
     const { call, input } = current;
     const isRepeat = isQuestion(call) && call.id === "none" && isPossibleRepeat(recorded.like);
     if (!this.checksAllCalls || !isRepeat || hasSameInput(recorded, input.sought)) return;
-    if (this.answers.covers("keep", current)) return;
+    if (this.answers.covers("keep", current) || this.listKept(current).includes(recorded)) return;
 
     const reason = "its question differs in each replay, so the answer was given to another text";
     this.changedCalls.stopDespiteRedo({ reason, recorded, current, mayKeep: true });
