@@ -3,6 +3,7 @@
  * no 5xx, which people/requests.ts checks.
  */
 import type { Play } from "../play.ts";
+import { findDisruption } from "../script/story.ts";
 import { keepsWork } from "../task-list.ts";
 import { TOKENS_PER_RESPONSE } from "../world/contract.ts";
 import type { ModelRequest } from "../world/model.ts";
@@ -29,8 +30,20 @@ export async function checkAccounts(play: Play): Promise<void> {
       !play.isInEnsemble(task) &&
       tasks.listChain(task).every((row) => keepsWork(row) || row.status === "failed"),
   );
+  // A crash may have cut off a response, and the model may answer the same request differently.
+  const wasSentAgain = ({ task, step, agent, text, at }: ModelRequest): boolean =>
+    findDisruption(play.story) !== undefined &&
+    world.model.requests.some(
+      (one) =>
+        one.at > at &&
+        one.task === task &&
+        one.step === step &&
+        one.agent === agent &&
+        one.text === text,
+    );
+  const countedMin = countDistinct(received.filter((request) => !wasSentAgain(request)));
   const counted = Math.floor((await client.usage()).total.tokensOut / TOKENS_PER_RESPONSE);
-  if (counted > answered.length || counted < countDistinct(received))
+  if (counted > answered.length || counted < countedMin)
     trace.fail(
       "accounts/usage-differs",
       `Triad counts ${counted} responses, the provider ${answered.length}`,

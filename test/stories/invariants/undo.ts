@@ -83,13 +83,16 @@ function wasHeldBack(play: Play, payment: Payment, chain: readonly TaskRow[]): b
  * The task that has made a payment, and those that have got its result for an equal call. An earlier
  * try got no result, and has passed on its key and its undo.
  */
-function listHolders({ world }: Play, { receipt, tries, call, undos }: Payment): readonly string[] {
+function listHolders(
+  { world }: Play,
+  { receipt, tries, call, undos, traits }: Payment,
+): readonly string[] {
   // A repeat that has only asked a person has the key too. The bank sees that only at its undo by hand.
   const askingRepeat = [...world.model.calls.values()].find(
     ({ order, task }) =>
       order === call.order &&
       undos.some(({ key }) => key.startsWith(`${task} `)) &&
-      tries.every((one) => !one.isAnswered && one.call.task !== task),
+      tries.every((one) => (!one.isAnswered || traits.isSlow) && one.call.task !== task),
   );
   if (askingRepeat !== undefined) return [askingRepeat.task];
   const borrowers = world.model.requests

@@ -119,6 +119,8 @@ async function decideApproval(
 
 async function undoByHand(play: Play, question: Question, n: number): Promise<void> {
   noteReading(play, question);
+  if (question.question?.includes("triad:asked"))
+    play.trace.fail("undo/internal-value-shown", question.question);
   const effects = await listEffects(play, question);
   const effect = effects.find((one) => one.n === n);
   if (effect === undefined) throw new Error(`the step lacks the effect of: ${question.question}`);
@@ -180,7 +182,11 @@ function findUnrecorded(
   );
   // A repeat may have taken over an unanswered payment, and then have sent no request.
   const unanswered = unrecorded.filter(({ tries }) => tries.every((one) => !one.isAnswered));
-  if (question?.includes("an earlier try may have happened")) return unanswered[0];
+  // A tool that has outlasted its limit got its receipt, but did not return it in time.
+  const isOverdue = ({ traits, receipt }: Payment): boolean =>
+    traits.isSlow === true && !play.world.model.requests.some(({ text }) => text.includes(receipt));
+  if (question?.includes("an earlier try may have happened"))
+    return unanswered[0] ?? unrecorded.find(isOverdue);
   const isOfStep = ({ call }: Try): boolean =>
     call.task === row.task && call.step === step && call.agent === findJob(agent);
   const ofStep = unrecorded.find(({ tries }) => tries.some(isOfStep));

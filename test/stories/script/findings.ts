@@ -594,4 +594,9 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { kind: "workflow", edit: "otherInput", awaitsSignal: true, bank: "declines" } },
     actions: [say(job(["pay1"], ["pay1"]), { ensemble: "first" }), { do: "deploy" }],
   },
+  "an operator undoes an overdue payment whose repeat has only asked a person": {
+    channel: "storedChat",
+    tools: { pay1: { isSlow: true, asks: "inChat", undo: "works" } },
+    actions: [say(job(["pay1"], ["pay1"])), { do: "answer" }, { do: "delete" }],
+  },
 };

@@ -4,7 +4,7 @@
  * question's `input` is the number of that call.
  */
 import { cutWithMark, type EffectIntended } from "@triad/protocol";
-import { UNDO_BY_HAND } from "@triad/protocol/internal";
+import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { clearFailure } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
@@ -27,7 +27,8 @@ export function describeFailedUndo(
   record: EffectRecord,
 ): EffectRecord {
   const { name, input, outcome } = tx.effect(task, step, member, Number(record.input)) ?? {};
-  const showsResult = outcome?.kind === "returned" && record.answer?.answeredBy === "staff";
+  const hasResult = outcome?.kind === "returned" && !isQuestionOutcome(outcome);
+  const showsResult = hasResult && record.answer?.answeredBy === "staff";
   const lines = [
     question,
     input && `Call: ${name} ${cutWithMark(input, SHOWN_LENGTH)}`,
