@@ -125,7 +125,9 @@ export class SimulatedModel {
       const calls = wanted.flatMap((call) => this.createCall(sender, call, offered) ?? []);
       if (calls.length > 0) return this.addFault({ content: mark, calls }, round.fault);
     }
-    return this.addFault({ content: `Finished ${job.id}.` }, job.fault);
+    // A model that must answer is not asked again, so its silence would be a fatal fault.
+    const mustAnswer = body.tool_choice === "none" && job.fault === "empty";
+    return this.addFault({ content: `Finished ${job.id}.` }, mustAnswer ? undefined : job.fault);
   }
 
   /** The user's calls whose last try has an error in this request. */
