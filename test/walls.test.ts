@@ -252,6 +252,14 @@ const lintCases: readonly LintCase[] = [
     "plugin",
     "export const square = (of: number): number => of ** 2;",
   ),
+  ...["keys", "entries", "values"].map((list) =>
+    inPure(
+      `apply does not depend on the order of an object's ${list}`,
+      `state/${list}`,
+      "plugin",
+      `export const first = (facts: object): unknown => Object.${list}(facts)[0];`,
+    ),
+  ),
   {
     wall: "a service imports no adapter",
     file: `${STEPS}/service-adapter.ts`,

@@ -159,4 +159,24 @@ export const PAST_FAULTS: readonly ShownMutant[] = [
       actions: [say(job(["pay1", "pay2"])), say(job(["pay1"]), { isElsewhere: true })],
     },
   },
+  {
+    name: "a subagent's result lists its facts in the order in which they were read",
+    file: "packages/coordinator/src/rules/state/store/called-facts.ts",
+    find: "Object.fromEntries(sortedEntries(facts))",
+    replace: "facts",
+    rule: "progress/crash",
+    story: {
+      channel: "tasks",
+      tools: {
+        pay1: { setsFacts: true, approval: "user" },
+        pay2: { setsFacts: true },
+        pay3: { approval: "user" },
+      },
+      actions: [
+        say(job([job(["pay1", "pay2"])], ["pay3"])),
+        { do: "answer" },
+        { do: "killWorker" },
+      ],
+    },
+  },
 ];

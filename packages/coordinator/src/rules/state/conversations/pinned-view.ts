@@ -9,9 +9,11 @@
  * answers, are added. A step that recorded its first call (effect) before pinning existed sees the
  * newest state.
  */
+
 import { effectKind, type Facts } from "@triad/protocol";
 import type { EffectRecord } from "../records/effect-records.ts";
 import type { ConversationRecord, Member, TaskRecord } from "../records/records.ts";
+import { sortedEntries } from "../sorted-fields.ts";
 import type { Application } from "../store/application.ts";
 import { isInGuardrailStep } from "../store/guardrail-state.ts";
 import { type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
@@ -64,12 +66,12 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
         setterTask === task.id && step < n ? [name] : [],
       ),
     );
-    const pinnedFacts = Object.entries(readFactsAt(tx, conversation, firstRunSeq)).filter(
+    const pinnedFacts = sortedEntries(readFactsAt(tx, conversation, firstRunSeq)).filter(
       ([name]) => !namesSetByTask.has(name),
     );
     return Object.fromEntries([
       ...pinnedFacts,
-      ...Object.entries(readFactsAt(tx, conversation, sees)).filter(([name]) =>
+      ...sortedEntries(readFactsAt(tx, conversation, sees)).filter(([name]) =>
         namesSetByTask.has(name),
       ),
     ]);

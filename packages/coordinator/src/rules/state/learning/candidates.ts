@@ -7,6 +7,7 @@ import type { Defaults, Requirements, TaskError } from "@triad/protocol";
 import { suggestAgent } from "@triad/protocol/internal";
 import { checkChatAgent } from "../features/chats/chat-agents.ts";
 import type { TaskRecord } from "../records/records.ts";
+import { sortedKeys } from "../sorted-fields.ts";
 import { getSkillIndex } from "../store/skill-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
@@ -90,7 +91,7 @@ export function isOnlyForInternal(
 
 /** The skills that an agent must have. A weight of 0 requires nothing. */
 export function listRequiredSkills(requires: Requirements): readonly string[] {
-  return Object.keys(requires).filter((skill) => (requires[skill] ?? 0) > 0);
+  return sortedKeys(requires).filter((skill) => (requires[skill] ?? 0) > 0);
 }
 
 /**

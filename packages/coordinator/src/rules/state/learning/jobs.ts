@@ -2,8 +2,10 @@
  * A job is a declared skill, in teams with `jobsAreSkills`. This finds the agents that can take each
  * other's steps. The leader then chooses among them, by the capability matrix and the load.
  */
+
 import { type AgentManifest, ROUTING_AGENT } from "@triad/protocol";
 import type { Member, OpenStep, TaskRecord } from "../records/records.ts";
+import { sortedKeys } from "../sorted-fields.ts";
 import { getSkillIndex } from "../store/skill-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { chooseVersion } from "../store/version-choice.ts";
@@ -40,7 +42,7 @@ export function listHandoffAlternatives(
   const isTransfer = instructed === "rounds" && !handoffs.includes(to);
   if (from !== ROUTING_AGENT && !isTransfer) return undefined;
   const agents = listSameJob(tx, to, ALTERNATIVES_MAX).filter((name) => name !== from);
-  const skills = Object.keys(tx.agent(to)?.manifest.capabilities ?? {}).sort();
+  const skills = sortedKeys(tx.agent(to)?.manifest.capabilities ?? {});
   return agents.length > 1 ? { agents, skills } : undefined;
 }
 

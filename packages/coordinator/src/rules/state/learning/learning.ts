@@ -19,6 +19,7 @@ import { type StepMeasure, toSkillShares } from "../../routing/statistics.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord, TaskRecord, TeamRecord } from "../records/records.ts";
 import type { VersionFigures } from "../records/version-records.ts";
+import { sortedKeys } from "../sorted-fields.ts";
 import type { Application } from "../store/application.ts";
 import { hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
 import { hashCustomer } from "./customer-hash.ts";
@@ -186,7 +187,7 @@ function addVersionFigures(
 
 /** The mean quality over the agent's skills, used for trust weights. */
 export function computeTrust(agent: AgentRecord | undefined): number {
-  const names = Object.keys(agent?.skills ?? {}).sort();
+  const names = sortedKeys(agent?.skills ?? {});
   let quality = 0;
   for (const skill of names) quality += agent?.skills[skill]?.quality ?? 0;
   return names.length === 0 ? 1 : Math.min(1, quality / names.length);

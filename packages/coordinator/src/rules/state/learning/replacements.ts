@@ -1,6 +1,8 @@
 /** Finds the agents that can take over the step of an agent that has failed (failover.ts). */
+
 import { type AgentManifest, type RoutingDecision, withoutTexts } from "@triad/protocol";
 import type { Member, OpenStep } from "../records/records.ts";
+import { sortedKeys } from "../sorted-fields.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { listCapableAgents, listRequiredSkills } from "./candidates.ts";
 
@@ -27,8 +29,8 @@ export function findAgentsWithSameSkills(
   tx: StateReader,
   { step, agent: failed, tried }: FailedStep,
 ): Replacement | undefined {
-  const required = listRequiredSkills(step.requires ?? {}).toSorted();
-  const skills = required.length > 0 ? required : Object.keys(failed.capabilities).sort();
+  const required = listRequiredSkills(step.requires ?? {});
+  const skills = required.length > 0 ? required : sortedKeys(failed.capabilities);
   if (skills.length === 0) return undefined;
   // A failure must not give a user an agent that their message could not have reached.
   const asker = failed.internal === true || step.askedBy !== undefined ? "agent" : "user";

@@ -8,6 +8,7 @@
  * which get the messages of all tenants, and those about stopped variants. Subagent tasks send
  * none: their questions are reported by their outermost caller.
  */
+
 import {
   type CommandResult,
   limits,
@@ -24,6 +25,7 @@ import {
   OWN_ADDRESS,
 } from "../records/outbox-records.ts";
 import type { TaskEventRecord } from "../records/task-event-records.ts";
+import { sortedEntries, sortedKeys } from "../sorted-fields.ts";
 import { type Application, ok } from "./application.ts";
 import { listStepQuestions } from "./journal.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -71,7 +73,7 @@ export function fillOutbox({ tx, events, at }: Application): void {
 }
 
 function listAddresses(tx: StateReader, space: string): readonly string[] {
-  const all = Object.keys(tx.outbox()?.addresses ?? {});
+  const all = sortedKeys(tx.outbox()?.addresses ?? {});
   return space === "" || tx.webhook(space) === undefined ? all : [...all, OWN_ADDRESS];
 }
 
@@ -154,7 +156,10 @@ export function applyNoticesSent(
 
 /** Removes the messages that no address needs any more, and the oldest ones above the limit. */
 function putOutbox(tx: Transaction, space: string, outbox: OutboxRecord): void {
-  const lowestCursor = Math.min(outbox.next, ...Object.values(outbox.addresses));
+  const lowestCursor = Math.min(
+    outbox.next,
+    ...sortedEntries(outbox.addresses).map(([, cursor]) => cursor),
+  );
   const first = Math.max(outbox.first, lowestCursor, outbox.next - limits.NOTICES_KEPT);
   for (let n = outbox.first; n < first; n++) {
     const message = tx.outboxMessage(n, space);

@@ -5,6 +5,7 @@
 
 import type { Described } from "@triad/protocol/internal";
 import { describeDeclaredJob } from "@triad/protocol/internal";
+import { sortedEntries } from "../sorted-fields.ts";
 import type { Transaction } from "./transaction.ts";
 
 type AgentDeclarations = readonly Described[];
@@ -40,7 +41,7 @@ export class SkillIndex {
     const publicAgents = agents.filter(({ internal }) => internal !== true);
     this.forUsers = publicAgents.length === agents.length ? this : new SkillIndex(publicAgents);
     for (const { name, capabilities } of agents) {
-      for (const [skill, quality] of Object.entries(capabilities)) {
+      for (const [skill, quality] of sortedEntries(capabilities)) {
         const qualityByAgent = this.bySkill.get(skill);
         if (qualityByAgent === undefined) this.bySkill.set(skill, new Map([[name, quality]]));
         else qualityByAgent.set(name, quality);

@@ -4,6 +4,7 @@
  * subagents share them, and a dispatch need not read earlier steps. A task that calls no patch and
  * runs on one version needs no record.
  */
+
 import { CHECK_STEP } from "@triad/protocol";
 import {
   PATCHED_NOTE,
@@ -15,6 +16,7 @@ import type { EffectRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { StepRecord } from "../records/step-records.ts";
+import { sortedEntries } from "../sorted-fields.ts";
 import { findRootTask, listCallChain } from "./callers.ts";
 import type { JournalAddress } from "./journal.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -70,7 +72,7 @@ export function storeStepVersions(tx: Transaction, task: TaskRecord, step: StepR
 /** Whether `turn.patched` has given one of the tasks the old code, and the other one the new. */
 export function haveTakenOtherPaths(tx: StateReader, a: TaskRecord, b: TaskRecord): boolean {
   const [first, second] = [a, b].map((task) => readStored(tx, findRootTask(tx, task).id).results);
-  return Object.entries(first ?? {}).some(([patch, result]) => second?.[patch] === !result);
+  return sortedEntries(first ?? {}).some(([patch, result]) => second?.[patch] === !result);
 }
 
 export function removePatches(tx: Transaction, task: string): void {

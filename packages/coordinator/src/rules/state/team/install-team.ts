@@ -17,6 +17,7 @@ import { forgetVariants } from "../features/scores/arms.ts";
 import { forgetFeedback } from "../learning/feedback-store.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord } from "../records/records.ts";
+import { sortedEntries, sortedKeys } from "../sorted-fields.ts";
 import type { Application } from "../store/application.ts";
 import { beginGoneAgentScan } from "./gone-agents.ts";
 
@@ -129,8 +130,11 @@ function buildAgentRecord(
   before: AgentRecord | undefined,
 ): AgentRecord {
   const skills: Record<string, SkillStatistics> = {};
-  const learned = new Map(Object.entries({ ...before?.formerSkills, ...before?.skills }));
-  for (const skill of Object.keys(manifest.capabilities).sort()) {
+  const learned = new Map([
+    ...sortedEntries(before?.formerSkills ?? {}),
+    ...sortedEntries(before?.skills ?? {}),
+  ]);
+  for (const skill of sortedKeys(manifest.capabilities)) {
     skills[skill] = learned.get(skill) ?? createStatistics(manifest.capabilities[skill] ?? 0);
     learned.delete(skill);
   }

@@ -28,6 +28,7 @@ import type { ChatRecord } from "../../records/chat-records.ts";
 import { isBeingDeleted } from "../../records/deletion.ts";
 import { keys } from "../../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
+import { sortedEntries } from "../../sorted-fields.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { sumBodyBytes } from "../../store/bodies.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -174,7 +175,7 @@ function createBranch(
     throw new Error(`task ${after.task} was not looked at before its branch began`);
   const events = Math.min(after.events, source.events);
   inheritWatchedTasks(app, source, { ...empty, events, opened: task.place });
-  const facts = Object.entries(readFactsAt(tx, source, events));
+  const facts = sortedEntries(readFactsAt(tx, source, events));
   for (const [name, fact] of facts) tx.put(keys.fact(empty.id, name), fact);
   return {
     ...empty,

@@ -6,11 +6,13 @@
  *   removes them from the requests of all conversations at once.
  * - F2: A conversation stores only when its steps have read the memory (`memoryReads`).
  */
+
 import type { FactsDelta, Json } from "@triad/protocol";
 import { isSameJson, type UserFactHistory } from "@triad/protocol/internal";
 import { countFactBytes } from "../../conversations/facts.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
 import type { FactChange, MemoryRead, UserFact, UserRecord } from "../../records/user-records.ts";
+import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 
@@ -98,11 +100,11 @@ export function readFactHistory(
         return fact === undefined ? [] : [[name, fact.value]];
       }),
     );
-  const first = selectFacts(Object.keys(facts), firstRead);
+  const first = selectFacts(sortedKeys(facts), firstRead);
   const changedNames = [...new Set(changes.map(({ name }) => name))];
-  const known = new Map(Object.entries(first));
+  const known = new Map(sortedEntries(first));
   const later = laterReads.flatMap((read) => {
-    const changed = Object.entries(selectFacts(changedNames, read)).filter(
+    const changed = sortedEntries(selectFacts(changedNames, read)).filter(
       ([name, value]) => !isSameJson(known.get(name) ?? null, value),
     );
     for (const [name, value] of changed) known.set(name, value);

@@ -13,6 +13,7 @@ import { forgetReplaced, hasHolders } from "../../conversations/replaced-facts.t
 import { markRemovalPending } from "../../records/deletion.ts";
 import { keys } from "../../records/keys.ts";
 import type { WorkBudget } from "../../records/long-task-records.ts";
+import { sortedKeys } from "../../sorted-fields.ts";
 import { type Application, ok } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { forgetItems, readUser } from "./user-memory.ts";
@@ -58,7 +59,7 @@ function forgetBatch(app: Application, person: string, budget: WorkBudget): bool
       { length: Math.min(ITEMS_AT_ONCE, next - first) },
       (_, i) => first + i,
     );
-    const items = [...Object.keys(facts).slice(0, ITEMS_AT_ONCE), ...exchangeNumbers];
+    const items = [...sortedKeys(facts).slice(0, ITEMS_AT_ONCE), ...exchangeNumbers];
     forgetItems(app, person, items);
     // An estimate of the writes: a fixed cost for the user, and each item with its back reference.
     budget.records -= 4 + 2 * items.length;

@@ -11,6 +11,7 @@
  * - U4: Once another user has answered a question of a task, that task changes no fact of its user.
  *   Nobody knows which facts follow from the answer.
  */
+
 import {
   type EffectResolved,
   type FactsDelta,
@@ -35,6 +36,7 @@ import {
 } from "../../records/long-task-records.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
 import type { ChangeTime, FactNoteRecord, UserFact } from "../../records/user-records.ts";
+import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import { listCallChain } from "../../store/callers.ts";
 import { isInGuardrailStep } from "../../store/guardrail-state.ts";
@@ -108,7 +110,7 @@ export function pinUserFacts(app: Application, task: TaskRecord, worker: string)
     noteMemoryRead(app, task, user);
   const { facts = {}, version = 0 } = user ?? {};
   if (version === (task.known?.version ?? 0)) return task;
-  const seen = Object.fromEntries(Object.entries(facts).map(([name, { value }]) => [name, value]));
+  const seen = Object.fromEntries(sortedEntries(facts).map(([name, { value }]) => [name, value]));
   return addNote(app, task, { step: task.step.n, seen }, version);
 }
 
@@ -152,7 +154,7 @@ export function listUserFactNames(
   task: TaskRecord | undefined,
   delta: FactsDelta,
 ): readonly string[] {
-  const names = Object.keys(delta).filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
+  const names = sortedKeys(delta).filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
   if (names.length === 0) return [];
   const retentions =
     task === undefined
@@ -213,7 +215,7 @@ export function selectRequestFacts(
 }
 
 const omitFacts = (facts: FactsDelta, names: readonly string[]): FactsDelta =>
-  Object.fromEntries(Object.entries(facts).filter(([name]) => !names.includes(name)));
+  Object.fromEntries(sortedEntries(facts).filter(([name]) => !names.includes(name)));
 
 export type FactsSet =
   | {
@@ -266,7 +268,7 @@ export function setFacts(
     !userFactNames.includes(name) ||
     (delta[name] === null && tx.get(keys.fact(storedConversation.id, name)) !== undefined);
   const facts = Object.fromEntries(
-    Object.entries(delta).filter(([name]) => isForConversation(name)),
+    sortedEntries(delta).filter(([name]) => isForConversation(name)),
   );
   const conversation = mergeFacts(app, storedConversation, facts, origin);
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };

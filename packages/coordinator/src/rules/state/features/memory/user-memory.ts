@@ -7,6 +7,7 @@
  * a fact or an exchange that came from it. By these, deleting a conversation on request also
  * deletes what is remembered of it.
  */
+
 import {
   type Body,
   type CommandResult,
@@ -29,6 +30,7 @@ import { getAgentInput, getAgentInputBody } from "../../records/input-records.ts
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { TraceRecord, UserFact, UserRecord } from "../../records/user-records.ts";
+import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -181,7 +183,7 @@ export type FactChanges = readonly (readonly [name: string, fact: UserFact | nul
 /** A removed fact loses its earlier values too. */
 function applyFactChanges(app: Application, user: UserRecord, newFacts: FactChanges): UserRecord {
   const { changes: allChanges = [], ...rest } = user;
-  const facts = new Map(Object.entries(user.facts));
+  const facts = new Map(sortedEntries(user.facts));
   for (const [name, fact] of newFacts) {
     if (fact === null) facts.delete(name);
     else facts.set(name, fact);
@@ -200,7 +202,7 @@ function putFacts(app: Application, person: string, user: UserRecord): void {
   const listTraces = ({ facts, changes = [] }: UserRecord) =>
     new Map(
       [
-        ...Object.entries(facts),
+        ...sortedEntries(facts),
         ...changes.map(({ name, replaced }) => [name, replaced] as const),
       ].map(([name, { conversation } = { conversation: "" }]) => [
         `${conversation} ${name}`,
@@ -215,7 +217,7 @@ function putFacts(app: Application, person: string, user: UserRecord): void {
 }
 
 export function fitsUser(tx: StateReader, person: string, changes: FactChanges): boolean {
-  const after = new Map([...Object.entries(readUser(tx, person)?.facts ?? {}), ...changes]);
+  const after = new Map([...sortedEntries(readUser(tx, person)?.facts ?? {}), ...changes]);
   const sizes = [...after].flatMap(([name, fact]) =>
     fact === null ? [] : [countFactBytes(name, fact.value)],
   );
@@ -371,7 +373,7 @@ export function expireUser(app: Application, person: string): void {
   // The team may have got a longer retention since the user last wrote.
   const keepMs = Math.max(user.keepMs, readStableRetention(app.tx) ?? 0);
   app.tx.put(keys.user(person), { ...user, keepMs });
-  forgetItems(app, person, user.lastAt + keepMs > app.at ? [] : Object.keys(user.facts));
+  forgetItems(app, person, user.lastAt + keepMs > app.at ? [] : sortedKeys(user.facts));
 }
 
 export function setUserFacts(
@@ -387,14 +389,14 @@ export function setUserFacts(
       "TRIAD_BAD_REQUEST",
       "the team remembers nothing about users; give it `memory: true`",
     );
-  const invalidName = Object.keys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
+  const invalidName = sortedKeys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
   if (invalidName !== undefined)
     return refuseCommand(
       "TRIAD_BAD_REQUEST",
       `the name of a user's fact begins with "user:", and "${invalidName}" does not`,
     );
   const origin = { at: app.at, changed: getCommandTime(app), by: who, task: "", conversation: "" };
-  const changes = Object.entries(facts).map(
+  const changes = sortedEntries(facts).map(
     ([name, value]) => [name, value === null ? null : { value, ...origin }] as const,
   );
   if (!fitsUser(app.tx, person, changes))
@@ -403,7 +405,7 @@ export function setUserFacts(
   noteFactsDeleted(
     app,
     person,
-    Object.keys(facts).filter((name) => facts[name] === null),
+    sortedKeys(facts).filter((name) => facts[name] === null),
   );
   return ok;
 }

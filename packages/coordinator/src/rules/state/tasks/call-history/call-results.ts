@@ -3,6 +3,7 @@
  * Most results are JSON already. A large one is cut to its beginning, and one in the format of the
  * library devalue is converted: `[{"id":1},7]` becomes `{"id":7}`.
  */
+
 import { type EffectOutcome, type Json, parsedJson } from "@triad/protocol";
 import type { Call } from "./call-states.ts";
 
@@ -38,6 +39,7 @@ function resolveParts(parts: readonly Json[]): Json {
     const part = parts[position] ?? null;
     if (typeof part !== "object" || part === null) return part;
     if (!Array.isArray(part)) {
+      // biome-ignore lint/plugin: these fields are parsed from a text, which fixes their order.
       const fields = Object.entries(part).slice(0, remainingParts + 1);
       return Object.fromEntries(fields.map(([name, field]) => [name, resolve(field)]));
     }

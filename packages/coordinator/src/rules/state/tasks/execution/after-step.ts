@@ -31,6 +31,7 @@ import type {
   TaskRecord,
 } from "../../records/records.ts";
 import type { StepMember } from "../../records/step-records.ts";
+import { sortedKeys } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
@@ -178,7 +179,7 @@ function checkHandoff(
   ) {
     return {
       code: "TRIAD_HANDOFF_NO_CANDIDATE",
-      message: `no agent has all of: ${formatNames(Object.keys(next.requires ?? {}))}`,
+      message: `no agent has all of: ${formatNames(sortedKeys(next.requires ?? {}))}`,
     };
   }
   return undefined;

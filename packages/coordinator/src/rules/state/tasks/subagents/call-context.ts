@@ -16,6 +16,7 @@ import { inheritHistory, pickMessage } from "../../conversations/shared-history.
 import { listUserFactNames } from "../../features/memory/user-facts.ts";
 import type { SharedFactsRecord } from "../../records/inherited-records.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
+import { sortedEntries } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import type { JournalAddress } from "../../store/journal.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -48,9 +49,10 @@ export function collectCallContext(
   // With older `defaults`, the subagent gets truncated copies. Otherwise it shares the caller's
   // records.
   if (!getTaskDefaults(tx, caller).sharesCallerContext) {
+    const recalledFacts = omitCallerFacts(tx, caller, view, recallFacts(tx, earlierCalls));
     const { facts, notes } = fitFacts(
       order.facts,
-      readCallerFacts(tx, caller, view, recallFacts(tx, earlierCalls)),
+      [readCallerFacts(tx, caller, view), recalledFacts],
       limits.CALL_FACT_BYTES_MAX,
     );
     const remainingBytes =
@@ -74,12 +76,12 @@ export function shareCallerContext(
   earlierCalls: readonly TaskRecord[],
 ): CallContext {
   const { tx } = app;
-  const factsOfEarlierCalls = recallFacts(tx, earlierCalls);
+  const recalledFacts = omitCallerFacts(tx, caller, view, recallFacts(tx, earlierCalls));
   const { factBytes, factChanges = 0 } = view.conversation;
   const sharesFacts = factBytes > COPIED_FACT_BYTES_MAX;
   const copiedFacts = sharesFacts
-    ? omitCallerFacts(tx, caller, view, factsOfEarlierCalls)
-    : readCallerFacts(tx, caller, view, factsOfEarlierCalls);
+    ? [recalledFacts]
+    : [readCallerFacts(tx, caller, view), recalledFacts];
   const remainingFactBytes =
     limits.FACTS_BYTES_MAX - countDeltaBytes(order.facts) - (sharesFacts ? factBytes : 0);
   const { facts, notes } = fitFacts(order.facts, copiedFacts, remainingFactBytes);
@@ -113,22 +115,15 @@ export function shareCallerContext(
   return { facts, observations: notes, inherit };
 }
 
-/** The facts that the caller sees, plus those that the subagent has set in earlier calls. */
-function readCallerFacts(
-  tx: StateReader,
-  caller: TaskRecord,
-  view: PinnedView,
-  recalled: FactsDelta = {},
-): FactsDelta {
+/** The facts that the caller sees. */
+function readCallerFacts(tx: StateReader, caller: TaskRecord, view: PinnedView): FactsDelta {
   const callerFacts = Object.fromEntries(
-    Object.entries(view.facts()).map(([name, { value }]) => [name, value]),
+    sortedEntries(view.facts()).map(([name, { value }]) => [name, value]),
   );
-  return {
-    ...omitUserFacts(tx, caller, callerFacts),
-    ...omitCallerFacts(tx, caller, view, recalled),
-  };
+  return omitUserFacts(tx, caller, callerFacts);
 }
 
+/** The facts that the subagent has set in earlier calls, unless the caller has them too. */
 function omitCallerFacts(
   tx: StateReader,
   caller: TaskRecord,
@@ -141,7 +136,7 @@ function omitCallerFacts(
     tx,
     caller,
     Object.fromEntries(
-      Object.entries(recalled).filter(([name]) => !Object.hasOwn(callerFacts, name)),
+      sortedEntries(recalled).filter(([name]) => !Object.hasOwn(callerFacts, name)),
     ),
   );
 }
@@ -152,13 +147,11 @@ function omitCallerFacts(
  */
 function omitUserFacts(tx: StateReader, caller: TaskRecord, facts: FactsDelta): FactsDelta {
   const userFactNames = listUserFactNames(tx, caller, facts);
-  return Object.fromEntries(
-    Object.entries(facts).filter(([name]) => !userFactNames.includes(name)),
-  );
+  return Object.fromEntries(sortedEntries(facts).filter(([name]) => !userFactNames.includes(name)));
 }
 
 function toSharedFacts(values: FactsDelta): SharedFactsRecord {
-  const facts = Object.entries(values).map(([name, value]) => [
+  const facts = sortedEntries(values).map(([name, value]) => [
     name,
     { value, version: 1, task: "", step: 0, agent: "" },
   ]);
@@ -168,13 +161,13 @@ function toSharedFacts(values: FactsDelta): SharedFactsRecord {
 /** The given facts, the others as far as they fit, and a note that names the rest. */
 function fitFacts(
   explicitFacts: FactsDelta,
-  inheritedFacts: FactsDelta,
+  inheritedFacts: readonly FactsDelta[],
   bytesMax: number,
 ): { readonly facts: FactsDelta; readonly notes: readonly Heard[] } {
   const facts = { ...explicitFacts };
   const leftOut: string[] = [];
   let bytesLeft = bytesMax;
-  for (const [name, value] of Object.entries(inheritedFacts)) {
+  for (const [name, value] of inheritedFacts.flatMap(sortedEntries)) {
     if (Object.hasOwn(explicitFacts, name)) continue;
     bytesLeft -= countFactBytes(name, value);
     if (bytesLeft >= 0) facts[name] = value;

@@ -28,6 +28,7 @@ import {
 import type { PinnedView } from "../../conversations/pinned-view.ts";
 import { listJobAgents, nameCallee } from "../../learning/jobs.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
+import { sortedEntries } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import { readCalledTaskFacts } from "../../store/called-facts.ts";
 import type { JournalAddress } from "../../store/journal.ts";
@@ -113,7 +114,7 @@ export function recallFacts(tx: StateReader, calls: readonly TaskRecord[]): Fact
     {},
     ...completed.toReversed().map((call) => readCalledTaskFacts(tx, call)),
   );
-  return Object.fromEntries(Object.entries(facts).filter(([, value]) => value !== null));
+  return Object.fromEntries(sortedEntries(facts).filter(([, value]) => value !== null));
 }
 
 /** Returns the conversation with the events of these calls. */

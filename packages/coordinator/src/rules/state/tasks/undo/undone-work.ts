@@ -8,6 +8,7 @@
  * It walks backwards through the log of fact changes, and through the task's notes about its user's
  * facts. A long walk is spread over several commands.
  */
+
 import { CHECK_STEP, type Fact, type FactsDelta } from "@triad/protocol";
 import { mergeFacts, readFactChange, readFacts } from "../../conversations/facts.ts";
 import { appendNote } from "../../conversations/notes.ts";
@@ -16,6 +17,7 @@ import { formatNames } from "../../format-names.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { FactsWalk, UndoWalks, WorkBudget } from "../../records/long-task-records.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
+import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import { createWorkBudget } from "../../store/postponed.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -86,7 +88,7 @@ export function revertUndoneWork(
   let updatedConversation = mergeFacts(app, conversation, facts, origin, earlierFacts);
   if (updatedConversation === undefined) {
     // There is no room for the earlier values any more, so the facts are deleted (null).
-    facts = Object.fromEntries(Object.keys(facts).map((name) => [name, null]));
+    facts = Object.fromEntries(sortedKeys(facts).map((name) => [name, null]));
     updatedConversation = mergeFacts(app, conversation, facts, origin) ?? conversation;
   }
   if (earlierFacts.size === 0) return updatedConversation;
@@ -154,7 +156,7 @@ function listFactChanges(effects: readonly EffectRecord[]): readonly FactChange[
   const externalCalls = new Map(effects.filter(isExternalCall).map((one) => [one.n, one]));
   return effects.flatMap((effect) => {
     const { outcome, changedFacts = { names: [], effects: [] } } = effect;
-    const names = outcome?.kind === "returned" ? Object.keys(outcome.facts ?? {}) : [];
+    const names = outcome?.kind === "returned" ? sortedKeys(outcome.facts ?? {}) : [];
     const innerCalls = changedFacts.effects.flatMap((n) => externalCalls.get(n) ?? []);
     return [
       { names, calls: [effect] },
@@ -185,7 +187,7 @@ function walkFacts(
   budget: WorkBudget,
   progress: FactsWalk = { from: factChanges, left: factChanges, earlier: [], touched: [] },
 ): FactsWalk {
-  const currentFacts = new Map(Object.entries(readFacts(tx, id)));
+  const currentFacts = new Map(sortedEntries(readFacts(tx, id)));
   const valuesToRestore = new Map(progress.earlier);
   const changedLater = new Set(progress.touched);
   let { left: changeNumber } = progress;
