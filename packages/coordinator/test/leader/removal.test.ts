@@ -54,6 +54,19 @@ it("an idle cluster removes all tasks whose retention time has passed within 90 
   expect(one.state.applied.index - index).toBeLessThanOrEqual(1);
 });
 
+it("a late repetition of a request does not open its deleted task again", async () => {
+  const { one, done, left } = await withEnded(1, { conversation: "c" });
+  await done({ type: "ForgetConversation", conversation: "c" });
+  await done({ type: "Tick" });
+  expect(left()).toBe(0);
+  const repeated = one.replica.propose(openTask("t0", { conversation: "c" }));
+  one.release();
+  expect(await repeated).toMatchObject({ code: "TRIAD_TASK_NOT_FOUND" });
+  await done(openTask("next", { conversation: "c" }));
+  expect(one.state.tx.task("next")).toBeDefined();
+  expect(left()).toBe(0);
+});
+
 it("a long deletion pauses after each tick, for twice the time that the tick took", async () => {
   const { one, done } = await withEnded(1_000, { conversation: "c" });
   await done({ type: "ForgetConversation", conversation: "c" });
