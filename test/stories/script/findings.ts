@@ -599,4 +599,13 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isSlow: true, asks: "inChat", undo: "works" } },
     actions: [say(job(["pay1"], ["pay1"])), { do: "answer" }, { do: "delete" }],
   },
+  "the page gets the new receipt of a payment that a retry makes after a question": {
+    channel: "storedChat",
+    place: "wrapped",
+    tools: { pay1: { approval: "anybody" }, pay2: { undo: "works" } },
+    actions: [
+      say(failing(job([{ ...job(), rounds: [{ calls: ["pay1"], fault: "fatal" }] }], ["pay2"]))),
+      { do: "retry" },
+    ],
+  },
 };
