@@ -608,4 +608,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "Regenerate of the answer to a report does not continue the message before it": {
+    channel: "storedChat",
+    tools: { pay1: { kind: "browser" } },
+    actions: [
+      say(job(["pay1"], [{ ...job(), isBackground: true }])),
+      { do: "finish" },
+      { do: "kill" },
+      { do: "regenerate" },
+    ],
+  },
 };
