@@ -98,5 +98,7 @@ function listHolders(
   const borrowers = world.model.requests
     .flatMap((request) => listResults(world.model, request))
     .filter((result) => result.call.tool === call.tool && result.text.includes(receipt));
-  return [...new Set([...tries.slice(-1), ...borrowers].map((holder) => holder.call.task))];
+  const callers = [...tries.slice(-1), ...borrowers].map((holder) => holder.call);
+  const receivers = world.receivedByCode.filter((one) => one.receipt === receipt);
+  return [...new Set([...callers, ...receivers].map(({ task }) => task))];
 }

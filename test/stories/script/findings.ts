@@ -618,4 +618,33 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "regenerate" },
     ],
   },
+  "a payment stays if the task that took over its key is cancelled, but the first one completes": {
+    channel: "tasks",
+    tools: {
+      pay1: { kind: "workflow", asks: "staff" },
+      pay2: { isSlow: true, undo: "works" },
+      pay3: { kind: "workflow", approval: "user" },
+    },
+    actions: [
+      say(job(["pay1", "pay2"], ["pay2"])),
+      say(job(["pay2"], ["pay3"])),
+      { do: "answer" },
+      { do: "cancel" },
+    ],
+  },
+  "a payment stays if the first task is cancelled, but the one that took over its key completes": {
+    channel: "tasks",
+    place: "wrapped",
+    tools: {
+      pay1: { kind: "workflow", asks: "staff" },
+      pay2: { isSlow: true, undo: "works" },
+      pay3: { kind: "workflow", approval: "user" },
+    },
+    actions: [
+      say(job(["pay1", "pay2"], ["pay2"], ["pay3"])),
+      say(job(["pay2"], ["pay3"])),
+      { do: "answer" },
+      { do: "cancel" },
+    ],
+  },
 };

@@ -43,14 +43,14 @@ class JobRun {
       const first = callsBefore;
       callsBefore += calls.length;
       if (n < firstRound) continue;
-      await this.inquire(`[${id} round ${n}]`, fault);
+      await this.inquire(`[${id} round ${n}]`, fault, results);
       const making = calls.map((call, i) => !this.hasMoved(call) && this.make(call, first + i));
       results.push(...(await Promise.all(making)));
       if (handsOff) return { to: this.view.agent, input: `Do ${id} from round ${n + 1}.` };
     }
     for (const [position, call] of listCalls(job).entries())
       if (this.hasMoved(call)) results.push(await this.make(call, position));
-    await this.inquire(`[${id} end]`, job.fault);
+    await this.inquire(`[${id} end]`, job.fault, results);
     return { output: `Finished ${id}: ${results.filter(Boolean).join(", ").slice(0, 500)}` };
   }
 
@@ -60,10 +60,11 @@ class JobRun {
     return findPatchedVersion(this.turn, call) % 2 === 0;
   }
 
-  private inquire(mark: string, fault: ModelFault | undefined): Promise<void> {
+  private inquire(mark: string, fault: ModelFault | undefined, results: unknown[]): Promise<void> {
     const sender = toSender(this.view);
+    const receipts = results.flatMap((result) => /^receipt\d+/.exec(String(result)) ?? []);
     const read = async (): Promise<void> => {
-      const answer = await get<Inquiry>(sender.space, "inquire", { sender, mark, fault });
+      const answer = await get<Inquiry>(sender.space, "inquire", { sender, mark, fault, receipts });
       if (answer === "fatal") throw new NonRetryableError("The bank has closed the account.");
       if (answer !== "") throw new Error("The bank is busy.");
     };

@@ -22,6 +22,8 @@ export class World {
   private readonly story: Story;
   private readonly trace: Trace;
   /** The inquiries that have met their transient fault. */
+  /** The receipts that the code of a job has got, with its task. */
+  readonly receivedByCode: { readonly task: string; readonly receipt: string }[] = [];
   private readonly failedMarks = new Set<string>();
   private mcp: McpHttpServer | undefined;
 
@@ -67,11 +69,15 @@ export class World {
   }
 
   /** Responds with the fault that the code must meet, or with nothing. */
-  async inquire({ sender, mark, fault }: Inquiry, response: ServerResponse): Promise<void> {
+  async inquire(
+    { sender, mark, fault, receipts }: Inquiry,
+    response: ServerResponse,
+  ): Promise<void> {
     const isOver = fault === "fatal" ? this.model.isMended : this.failedMarks.has(mark);
     const answer = isOver ? "" : (fault ?? "");
     this.failedMarks.add(mark);
     const { task, step, agent } = sender;
+    this.receivedByCode.push(...receipts.map((receipt) => ({ task, receipt })));
     this.trace.note(`code: ${this.trace.name(task)} step ${step} ${agent}: ${mark} ${answer}`);
     await this.gate.pass();
     response.end(answer);

@@ -253,7 +253,7 @@ function shareKey(app: Application, newCall: PlacedEffect, repeat: ListedCall): 
   const { effect } = newCall;
   if (hasSameRoot(app.tx, repeat, newCall)) return passKey(effect);
   // `once` shares no result between outermost tasks. So this call is made, the provider replays the
-  // result for the shared key, and the repeat keeps the duty to undo.
+  // result for the shared key, and the repeat keeps the duty to undo (shared-calls.ts).
   return handOverUndo(effect, getAddress(repeat));
 }
 

@@ -1,11 +1,12 @@
 /**
- * Decides who undoes a call that several subagents share. With a tool's `once` option, agent A
+ * Decides who undoes a call that several tasks share. With a tool's `once` option, agent A
  * books a room, and agent B's equal call reuses the result. If A then fails, the booking must stay,
  * because B relies on it. So the duty to undo moves from A's record (the owner) to B's (the heir).
  * The call is undone once, and only when nobody needs it.
  *
  * B's record is its lookup: the journal entry (effect) with which a worker asks for an earlier
- * result before each such call.
+ * result before each such call. Or B is the task of another message, and has sent its own call with
+ * A's idempotency key (K4 and K5 in idempotency-keys.ts).
  */
 
 import { kindOf } from "@triad/protocol";
@@ -19,6 +20,7 @@ import { markUndoable } from "../../store/undo-index.ts";
 import {
   getAddress,
   isSameEffect,
+  listRelatedConversations,
   type PlacedEffect,
   putEffect,
   readList,
@@ -26,6 +28,8 @@ import {
 } from "../call-history/call-lists.ts";
 import { hasAsked } from "../call-history/call-states.ts";
 import { findWorkState } from "../call-history/work-states.ts";
+import { canUndo } from "../undo/undoable.ts";
+import { getKey, hasSameRoot } from "./idempotency-keys.ts";
 import { listDigests } from "./listed-calls.ts";
 
 /**
@@ -56,7 +60,29 @@ export function indexResultLookup(app: Application, lookup: PlacedEffect, digest
 }
 
 /** The other records that rely on the owner's call. */
-function listSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffect[] {
+function listSharers(app: Application, owner: PlacedEffect): readonly PlacedEffect[] {
+  return [...listResultSharers(app.tx, owner), ...listKeySharers(app, owner)];
+}
+
+/** The calls of other outermost tasks that have the owner's key, and have left the undo to it. */
+function listKeySharers(app: Application, owner: PlacedEffect): readonly PlacedEffect[] {
+  const { tx } = app;
+  const { equality, undo: hasUndoDuty } = owner.effect;
+  if (equality === undefined || hasUndoDuty !== true) return [];
+  const root = findRootTask(tx, owner.task);
+  return listRelatedConversations(tx, root)
+    .flatMap((conversation) => readList(tx, root, equality.digest, conversation))
+    .filter(
+      (one) =>
+        readUndo(one.effect).is === "handedOver" &&
+        canUndo(tx, takeOverUndo(one.effect)) &&
+        !hasSameRoot(tx, one, owner) &&
+        getKey(app, one) === getKey(app, owner),
+    );
+}
+
+/** The records under the owner's outermost task that have its result, because of `once`. */
+function listResultSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffect[] {
   const { equality, undo: hasUndoDuty, state } = owner.effect;
   const isShared = isLookup(owner.effect) || (equality?.rule === "once" && state === "done");
   if (equality === undefined || hasUndoDuty !== true || !isShared) return [];
@@ -82,8 +108,6 @@ function needsItsWork(tx: StateReader, task: TaskRecord): boolean {
 /** Call this before the step starts its undo. The task's record must say that it undoes its work. */
 export function passOnSharedUndos(app: Application, task: TaskRecord, step: OpenStep): void {
   const { tx } = app;
-  // If the outermost task is undone, so are all its subagents, and no heir is left.
-  if (task.parent === undefined) return;
   // A step that is opened for an undo has the member to undo as its last.
   const place = { task: task.id, step: step.n, member: step.members.length - 1 };
   const effects = tx.effects(place.task, place.step, place.member);
@@ -91,7 +115,7 @@ export function passOnSharedUndos(app: Application, task: TaskRecord, step: Open
   if (effects.some(({ undoes }) => undoes === "call")) return;
   for (const effect of effects) {
     const owner = { task, place, effect };
-    const sharers = effect.undone ? [] : listSharers(tx, owner);
+    const sharers = effect.undone ? [] : listSharers(app, owner);
     const successor = sharers.find((one) => needsItsWork(tx, one.task));
     if (successor === undefined) continue;
     for (const one of [owner, ...sharers]) {
@@ -107,7 +131,7 @@ export function passOnSharedUndos(app: Application, task: TaskRecord, step: Open
 
 /** The call was undone. A retry of the other tasks must not use its result again. */
 export function markSharersUndone(app: Application, owner: PlacedEffect): void {
-  for (const one of listSharers(app.tx, owner))
+  for (const one of listSharers(app, owner))
     if (one.effect.outcome !== null)
       putEffect(app, { ...one, effect: { ...one.effect, undone: true, again: true } });
 }
