@@ -35,7 +35,8 @@ function nestTool(turn: ChatTurn, sender: Sender, outer: Tool, { edit }: Traits)
     async execute(input, options) {
       const result = await inner.execute(input, options);
       // A deployment can then come between the payment and the end of the tool.
-      if (edit) await get<Inquiry>(sender.space, "inquire", { sender, mark: "[tool's end]" });
+      if (edit)
+        await get<Inquiry>(sender.space, "inquire", { sender, mark: "[tool's end]", receipts: [] });
       return result;
     },
   };
