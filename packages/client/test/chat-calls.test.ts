@@ -22,3 +22,15 @@ it.each(["finish", "abort"])(
     );
   },
 );
+
+it.each([
+  { waitsFor: "an operator", calls: [], steps: 2 },
+  { waitsFor: "the user", calls: [{ type: "tool-input-available", toolCallId: "b" }], steps: 1 },
+])("has $steps steps after an unmade call if the task waits for $waitsFor", async (wait) => {
+  async function* receive(): AsyncGenerator<Chunk> {
+    yield* [{ type: "start-step" }, createPiece(0, "{"), ...wait.calls];
+    yield* [{ type: "finish-step" }, { type: "finish", finishReason: "tool-calls" }];
+  }
+  const sent = await Array.fromAsync(streamInputs(receive()));
+  expect(sent.filter(({ type }) => type === "start-step")).toHaveLength(wait.steps);
+});

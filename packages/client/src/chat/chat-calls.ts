@@ -34,6 +34,8 @@ export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerato
   const streamingCalls = new Map<unknown, StreamedCall>();
   let start: Chunk = { type: "start" };
   let hasUnmadeCall = false;
+  /** The calls of the current step that have no result. Unknown if an earlier stream began it. */
+  let openCallIds: Set<unknown> | undefined;
   const completeCallIds = new Set<unknown>();
   for await (const chunk of chunks) {
     if (chunk.type === "data-triad-input") {
@@ -54,6 +56,10 @@ export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerato
     streamingCalls.delete(chunk["toolCallId"]);
     completeCallIds.add(chunk["toolCallId"]);
     if (chunk.type === "start") start = chunk;
+    if (chunk.type === "start-step") openCallIds = new Set();
+    if (chunk.type.startsWith("tool-output")) openCallIds?.delete(chunk["toolCallId"]);
+    if (chunk.type === "tool-input-available" || chunk.type === "tool-approval-request")
+      openCallIds?.add(chunk["toolCallId"]);
     // The chat UI finds a call only within its step, so open calls must end before the step.
     if (chunk.type === "finish-step") {
       hasUnmadeCall = streamingCalls.size > 0;
@@ -67,9 +73,10 @@ export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerato
       streamingCalls.clear();
     }
     // If the last step has only calls that have ended, the chat UI may send the chat again by
-    // itself. An empty last step prevents that.
+    // itself. An empty last step prevents that. But an open question must stay in the last step.
     const isEnd = chunk.type === "finish" || chunk.type === "abort";
-    if (hasUnmadeCall && isEnd && chunk["finishReason"] !== "tool-calls")
+    const mayAsk = chunk["finishReason"] === "tool-calls" && openCallIds?.size !== 0;
+    if (hasUnmadeCall && isEnd && !mayAsk)
       yield* [{ type: "start-step" }, start, { type: "finish-step" }];
     yield chunk;
   }
