@@ -67,7 +67,10 @@ function chooseForStop(
   const [, kind, tool = ""] = /\nNow: (audit of |transfer-)(pay\d+)/.exec(question) ?? [];
   if (kind === undefined) return "redo";
   if (kind === "audit of ") return which % 2 === 0 ? findOffered("skip", "redo") : "redo";
-  const hasPaid = world.bank.listPayments(tool).some((one) => one.task === row.task && stands(one));
+  // The task may have repeated the call of an earlier one, with its key.
+  const isOfTask = ({ task, tries }: Payment): boolean =>
+    task === row.task || tries.some(({ call }) => call.task === row.task);
+  const hasPaid = world.bank.listPayments(tool).some((one) => isOfTask(one) && stands(one));
   return hasPaid ? findOffered("keep", "skip") : "redo";
 }
 
