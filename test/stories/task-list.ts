@@ -30,6 +30,8 @@ export class TaskList {
   rows: readonly TaskRow[] = [];
   /** For each task, the latest moment at which it is known not to have begun. */
   readonly notBegunAt = new Map<string, Moment>();
+  /** When a task was last listed as cancelled. A retry of its owner or caller may continue it. */
+  readonly seenCancelledAt = new Map<string, Moment>();
   /** Also has the deleted tasks. */
   readonly known = new Map<string, TaskRow>();
   private listedAt: Moment = 0;
@@ -83,6 +85,7 @@ export class TaskList {
       const description = this.describe(row);
       if (before === undefined || description !== this.describe(before))
         this.trace.note(`  ${description}`);
+      if (row.status === "cancelled") this.seenCancelledAt.set(row.task, this.trace.now);
       this.known.set(row.task, row);
     }
     this.listedAt = askedAt;

@@ -25,10 +25,14 @@ export async function checkAccounts(play: Play): Promise<void> {
   const { world, tasks, trace, client } = play;
   const answered = world.model.requests.filter(({ answeredAt }) => answeredAt !== undefined);
   // A cancellation, or the end of an ensemble, may cut off a response on its way.
+  const lastBeforeCancellation = [...tasks.seenCancelledAt].map(([task, at]) =>
+    answered.findLast((request) => request.task === task && request.at <= at),
+  );
   const received = answered.filter(
-    ({ task }) =>
-      !play.isInEnsemble(task) &&
-      tasks.listChain(task).every((row) => keepsWork(row) || row.status === "failed"),
+    (request) =>
+      !lastBeforeCancellation.includes(request) &&
+      !play.isInEnsemble(request.task) &&
+      tasks.listChain(request.task).every((row) => keepsWork(row) || row.status === "failed"),
   );
   // A crash may have cut off a response, and the model may answer the same request differently.
   const wasSentAgain = ({ task, step, agent, text, at }: ModelRequest): boolean =>
