@@ -647,4 +647,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "cancel" },
     ],
   },
+  "a reloaded page has no buttons for a question that was withdrawn before another's answer": {
+    channel: "storedChat",
+    place: "generate",
+    tools: { pay1: { kind: "workflow", priceRises: 2 }, pay2: { isSlow: true, failsStep: true } },
+    actions: [say(job(["pay1", "pay2"], ["pay1"]))],
+  },
 };

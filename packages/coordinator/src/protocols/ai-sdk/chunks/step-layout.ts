@@ -112,9 +112,8 @@ export class StepLayout {
   }
 
   /** Sends the questions that were held back, after all other open calls (rule L1). */
-  private *showQuestions(): Generator<LaidOutPart> {
+  private *showQuestions(userParts = this.listUserQuestions()): Generator<LaidOutPart> {
     yield* this.flushOtherCalls();
-    const userParts = this.listUserQuestions();
     if (userParts.length > 0 && this.running.size > 0) this.endsBefore = "anything";
     const getPosition = (part: BufferedPart): number =>
       part.place ?? (part.type === "call" ? 0 : Number.MAX_SAFE_INTEGER);
@@ -141,7 +140,11 @@ export class StepLayout {
    * saw the task wait.
    */
   private *handleAnswer(answer: Extract<AnyPart, { type: "answer" }>): Generator<LaidOutPart> {
-    if (this.buffered.some(({ id }) => id === answer.id)) yield* this.showQuestions();
+    // A withdrawn question stays held, because a later call may ask it again.
+    const isAsked = (question: QuestionPart): boolean =>
+      question.id === answer.id || !this.rules.isWithdrawn(question);
+    if (this.buffered.some(({ id }) => id === answer.id))
+      yield* this.showQuestions(this.listUserQuestions(isAsked));
     this.buffered = this.buffered.filter(({ id }) => id !== answer.id);
     this.asked.delete(answer.id);
     this.endsBefore = "anything";
@@ -150,10 +153,14 @@ export class StepLayout {
   }
 
   /** The held questions for this user, and the calls that they approve. */
-  private listUserQuestions(): readonly BufferedPart[] {
+  private listUserQuestions(
+    isWanted: (question: QuestionPart) => boolean = () => true,
+  ): readonly BufferedPart[] {
     const ids = new Set(
       this.buffered.flatMap((part) =>
-        part.type === "question" && this.rules.mayAnswer(part) ? [part.id, part.call] : [],
+        part.type === "question" && this.rules.mayAnswer(part) && isWanted(part)
+          ? [part.id, part.call]
+          : [],
       ),
     );
     return this.buffered.filter(({ id }) => ids.has(id));
