@@ -24,12 +24,20 @@ test("in retries and further attempts together, in their order", async () => {
   const { rows } = await runEffect(() => {
     if (errors.length > 0) throw errors.shift();
   });
-  expect(listCalls(rows)).toEqual([
+  const expected = [
     "pay: done {}",
     "try 1: failed busy",
     "try 2: failed a bug",
     "try 3: failed busy",
-  ]);
+  ];
+  expect(listCalls(rows)).toEqual(expected);
+
+  // A test skips the backoff, so the first two tries may end in the same millisecond.
+  const endMs = rows.find(({ text }) => text === "busy")!.endMs!;
+  const tiedRows = rows.map(({ earlierTries, ...row }) =>
+    earlierTries ? { ...row, earlierTries: earlierTries.map((one) => ({ ...one, endMs })) } : row,
+  );
+  expect(listCalls(tiedRows)).toEqual(expected);
 });
 
 test("after a person has allowed a repeat", async () => {

@@ -36,7 +36,8 @@ function expandCall(call: TreeRow, retries: readonly TreeRow[]): readonly TreeRo
       ...(one.state === "failed" && { isRetried: true }),
     }),
   );
-  const tries = [...earlier, ...retries]
+  // If two tries end in the same millisecond, they belong to one run, whose retries come first.
+  const tries = [...retries, ...earlier]
     .sort((a, b) => (a.endMs ?? 0) - (b.endMs ?? 0))
     .map((row, i) => ({ ...row, name: `try ${i + 1}` }));
   const startMs = Math.min(call.startMs, ...tries.map((row) => row.startMs));
