@@ -409,6 +409,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isNested: true, edit: "renamed" } },
     actions: [say(job(["pay1"])), { do: "deploy", at: 2 }],
   },
+  "and its second repeat, after a message has interrupted the first": {
+    channel: "ownRoute",
+    place: "chatTool",
+    repeats: "atOnce",
+    interrupts: true,
+    tools: { pay1: { isNested: true, edit: "renamed" } },
+    actions: [say(job(["pay1"])), { do: "deploy", at: 3 }, { ...say(job()), at: 4 }],
+  },
   "a chat agent's model learns that an interrupted call shares its key": {
     channel: "ownRoute",
     place: "chatTool",

@@ -66,15 +66,33 @@ export function findEarlierForm(
     .filter((other) => mayBeEdited(other.effect, write.effect))
     .flatMap((other) => readListedCall(tx, other, "effect") ?? [])
     // Without the edit, the write would have got this key again, even if it has not failed.
-    .filter(
-      (other) =>
-        other.holdsKey || (["running", "done"].includes(other.state) && hasSameOuterKey(other)),
-    );
+    .filter((other) => other.holdsKey || (isRunningOrDone(other) && hasSameOuterKey(other)));
   // Several equal calls may have left their keys, and each repeat takes one of them.
   const forms = new Set(holders.map(({ effect }) => effect.equality?.digest));
   const holder = holders.find(hasSameOuterKey) ?? holders[0];
   return holder !== undefined && forms.size === 1 ? { ...holder, holdsKey: true } : undefined;
 }
+
+/**
+ * Finds this same write in an earlier repeat of the tool, where it got the key of its earlier form.
+ * A key that is derived from the tool's key would differ from that one.
+ */
+export function findEditedRepeat(
+  tx: StateReader,
+  write: PlacedEffect,
+  writesOfTool: readonly PlacedEffect[],
+  hasSameOuterKey: (other: PlacedEffect) => boolean,
+): ListedCall | undefined {
+  const { digest } = write.effect.equality ?? {};
+  const repeat = writesOfTool
+    .filter(({ effect }) => effect.editedFrom !== undefined && effect.equality?.digest === digest)
+    .filter((other) => !areSiblings(other, write) && hasSameOuterKey(other))
+    .flatMap((other) => readListedCall(tx, other, "effect") ?? [])
+    .find(isRunningOrDone);
+  return repeat && { ...repeat, holdsKey: true };
+}
+
+const isRunningOrDone = ({ state }: ListedCall): boolean => state === "running" || state === "done";
 
 /** Another version has made the write, or the other path of a patch in the same version. */
 const ranOtherCode = (tx: StateReader, earlier: PlacedEffect, now: PlacedEffect): boolean =>

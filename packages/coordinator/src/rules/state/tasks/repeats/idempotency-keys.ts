@@ -38,7 +38,12 @@ import {
   putEffect,
 } from "../call-history/call-lists.ts";
 import { hasAsked, isInUndo, isStanding } from "../call-history/call-states.ts";
-import { areSiblings, findEarlierForm, readWritesOfTool } from "./edited-writes.ts";
+import {
+  areSiblings,
+  findEarlierForm,
+  findEditedRepeat,
+  readWritesOfTool,
+} from "./edited-writes.ts";
 import type { ListedCall } from "./listed-calls.ts";
 
 const INHERITANCE_MS = 24 * 3_600_000;
@@ -120,8 +125,9 @@ function keepKeyAfterEdit(app: Application, write: PlacedEffect): EffectRecord {
   const outerKey = findOuterKey(app, write);
   const hasSameOuterKey = (other: PlacedEffect): boolean =>
     outerKey !== undefined && findOuterKey(app, other) === outerKey;
-  const earlier = findEarlierForm(app.tx, write, writes, hasSameOuterKey);
-  const editedFrom = earlier?.effect.equality?.digest;
+  const repeat = findEditedRepeat(app.tx, write, writes, hasSameOuterKey);
+  const earlier = repeat ?? findEarlierForm(app.tx, write, writes, hasSameOuterKey);
+  const editedFrom = repeat?.effect.editedFrom ?? earlier?.effect.equality?.digest;
   const holder = earlier && findKeyHolder(app.tx, write, [earlier]);
   if (holder === undefined || editedFrom === undefined) return effect;
   return { ...takeOverKey(app, write, holder), editedFrom };
