@@ -6,6 +6,8 @@
  * - Once a running call has read the facts, the calls that have not started wait until it ends.
  * - A call that waits for a person, a time or a subagent blocks no other call. Before
  *   `defaults: "0.9"`, this is true only for a person or a signal.
+ * - After such a wait, a call queues behind the others. A replay gives equal calls their records in
+ *   the order in which they are made, so they must start in that order too.
  * - A `readOnly` call neither waits nor blocks, unless it has changed a fact.
  * - A call waits before its intent is recorded, so a crash during the wait leaves no unknown
  *   outcome.
@@ -43,9 +45,13 @@ export class CallOrder {
 
   /** Call this in the order of the calls, before anything is awaited. */
   add(tool: OrderedCall["tool"]): OrderedCall {
-    const call = new OrderedCall(this, this.count++, tool);
+    const call = new OrderedCall(this, tool);
     this.calls.add(call);
     return call;
+  }
+
+  takeLastPosition(): number {
+    return this.count++;
   }
 
   addWait(call: OrderedCall, wait: Wait): void {
@@ -76,7 +82,7 @@ export class CallOrder {
 
 export class OrderedCall {
   stage: Stage;
-  readonly position: number;
+  position: number;
   readonly tool: { readonly isReadOnly: boolean; readonly isRecorded: boolean };
   /**
    * The order of the tools that this tool runs. It is separate, because they must not wait for this
@@ -86,9 +92,9 @@ export class OrderedCall {
   private readonly order: CallOrder;
   private readonly outer: OrderedCall | undefined = orderedCall.getStore();
 
-  constructor(order: CallOrder, position: number, tool: OrderedCall["tool"]) {
+  constructor(order: CallOrder, tool: OrderedCall["tool"]) {
     this.order = order;
-    this.position = position;
+    this.position = order.takeLastPosition();
     this.tool = tool;
     this.stage = tool.isReadOnly ? "nonBlocking" : "queued";
   }
@@ -96,6 +102,7 @@ export class OrderedCall {
   /** Waits until the earlier calls have started, and no running call has read the facts. */
   async awaitStart(): Promise<void> {
     if (this.tool.isReadOnly) return;
+    if (this.stage === "nonBlocking") this.position = this.order.takeLastPosition();
     this.stage = "queued";
     await this.enterAfter("starting", ({ stage, position }) =>
       stage === "queued" ? position < this.position : stage === "starting" || stage === "reading",
