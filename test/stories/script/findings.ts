@@ -661,4 +661,20 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { kind: "workflow", priceRises: 2 }, pay2: { isSlow: true, failsStep: true } },
     actions: [say(job(["pay1", "pay2"], ["pay1"]))],
   },
+  "equal calls that one signal wakes keep their results in a replay": {
+    channel: "tasks",
+    place: "generate",
+    tools: { pay1: { approval: "anybody", awaitsSignal: true } },
+    actions: [say(job(["pay1", "pay1", "pay1"], ["pay1"]))],
+  },
+  "a shortened request names a payment whose repeat it does not show": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: {
+      pay1: { kind: "workflow", awaitsSignal: true },
+      pay2: { bank: "dropsTwice" },
+      pay3: { kind: "workflow", awaitsSignal: true },
+    },
+    actions: [say(job(["pay1", "pay2"])), say(failing(job(["pay3"])), { ensemble: "majority" })],
+  },
 };

@@ -18,12 +18,15 @@ import {
   CallSearch,
   describeCallState,
   type FoundCall,
+  hasPassedKey,
   mayChangeSomething,
   summarizeCalls,
 } from "../../rules/state/tasks/call-history/call-search.ts";
 import { isStanding } from "../../rules/state/tasks/call-history/call-states.ts";
 import { findWorkState } from "../../rules/state/tasks/call-history/work-states.ts";
 import { countMembers } from "../../rules/state/tasks/execution/members.ts";
+import { getKey } from "../../rules/state/tasks/repeats/idempotency-keys.ts";
+import { sha256 } from "../../sha256.ts";
 import { Pace } from "../views/pace.ts";
 
 /**
@@ -147,13 +150,31 @@ class CallCollector {
 
   summarize(hasReadAllEvents: boolean): string {
     const all = [...this.steps.values()].reverse().flat().filter(mayChangeSomething);
-    const calls = [...new Map(all.map((call) => [`${call.task.id} ${call.id}`, call])).values()];
+    const calls = countKeysOnce([
+      ...new Map(all.map((call) => [`${call.task.id} ${call.id}`, call])).values(),
+    ]);
     if (calls.length === 0) return "";
     // A long summary is cut at its beginning, so the calls that are still in effect come last.
     calls.sort((a, b) => Number(isStanding(a.state)) - Number(isStanding(b.state)));
     return summarizeCalls(calls, this.isComplete && hasReadAllEvents, NOTE_LIMITS);
   }
 }
+
+/**
+ * A call that has passed on its key counts as one with its repeat. But the reader may know nothing
+ * of that repeat, so the call is left out only if the list has another one with its key.
+ */
+function countKeysOnce(calls: readonly FoundCall[]): FoundCall[] {
+  const passed = calls.filter((call) => hasPassedKey(call) && isStanding(call.state));
+  const byKey = new Map(passed.map((call) => [getCallKey(call), call]));
+  if (byKey.size > 0)
+    for (const call of calls) if (!hasPassedKey(call)) byKey.delete(getCallKey(call));
+  const withoutRepeat = new Set(byKey.values());
+  return calls.filter((call) => !hasPassedKey(call) || withoutRepeat.has(call));
+}
+
+const getCallKey = ({ task, step, member, effect }: FoundCall): string =>
+  getKey({ sha256 }, { place: { task: task.id, step, member }, effect });
 
 /**
  * The texts that replace omitted results and describe each call's state. A call without an entry

@@ -167,11 +167,11 @@ export const hasPassedKey = ({ effect }: Call): boolean => readKey(effect).is ==
 
 /** Whether the call may have changed something outside, or still may. */
 export const hasLastingEffect = (call: Call): boolean =>
-  isStanding(call.state) && mayChangeSomething(call);
+  isStanding(call.state) && !hasPassedKey(call) && mayChangeSomething(call);
 
 /** Whether the call is of a kind that may change something outside, regardless of its state. */
 export const mayChangeSomething = (call: Call): boolean =>
-  !isAgentCall(call) && !hasPassedKey(call) && (!call.hasBegun || call.effects.some(mayAct));
+  !isAgentCall(call) && (!call.hasBegun || call.effects.some(mayAct));
 
 /**
  * Whether the effect may change something outside: a call of a tool or a service, or an open

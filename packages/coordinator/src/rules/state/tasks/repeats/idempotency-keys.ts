@@ -286,5 +286,7 @@ function takeOverKey(app: Application, repeat: PlacedEffect, holder: ListedCall)
   return state === "failed" ? inherited : markUnknown(inherited);
 }
 
-export const getKey = (app: Application, { place, effect }: Omit<PlacedEffect, "task">): string =>
-  getInheritedKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
+export const getKey = (
+  app: Pick<Application, "sha256">,
+  { place, effect }: Omit<PlacedEffect, "task">,
+): string => getInheritedKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
