@@ -12,6 +12,7 @@
  * - K5: While a task waits, another message may take over the key of its failed call. Its model
  *   does not know that, so its own repeat still gets that key.
  * - K6: A write inside a repeated tool keeps its key if a deployment has edited it meanwhile.
+ * - K7: A call inside a tool passes its key to a call outside only after that tool has ended.
  */
 
 import { encodeEffectKey, kindOf } from "@triad/protocol";
@@ -37,7 +38,13 @@ import {
   type PlacedEffect,
   putEffect,
 } from "../call-history/call-lists.ts";
-import { hasAsked, isInUndo, isStanding } from "../call-history/call-states.ts";
+import {
+  getEffectState,
+  hasAsked,
+  isInUndo,
+  isStanding,
+  readStepState,
+} from "../call-history/call-states.ts";
 import {
   areSiblings,
   findEarlierForm,
@@ -134,10 +141,9 @@ function keepKeyAfterEdit(app: Application, write: PlacedEffect): EffectRecord {
 }
 
 /** The key of the recorded tool inside which the write is made. */
-function findOuterKey(app: Application, { place, effect }: PlacedEffect): string | undefined {
-  if (effect.parent === undefined) return undefined;
-  const outer = app.tx.effect(place.task, place.step, place.member, effect.parent);
-  return outer && getKey(app, { place, effect: outer });
+function findOuterKey(app: Application, write: PlacedEffect): string | undefined {
+  const [outer] = listOuterTools(app.tx, write);
+  return outer && getKey(app, { ...write, effect: outer });
 }
 
 /** Finds the earlier call whose key this call's approval has promised to use (K4). */
@@ -195,11 +201,30 @@ export function findKeyHolder(
   equalCalls: readonly ListedCall[],
 ): ListedCall | undefined {
   return equalCalls.findLast((other) => {
-    if (!other.holdsKey) return false;
+    if (!other.holdsKey || isInOtherOpenTool(tx, other, repeat)) return false;
     if (hasSameRoot(tx, other, repeat)) return true;
     const { startedAt = 0, endedAt = startedAt, onDoubt } = other.effect;
     return onDoubt !== "repeat" && findCallTime(tx, repeat) - endedAt <= INHERITANCE_MS;
   });
+}
+
+/** A tool that has not ended may retry its inner call, which then needs its key (K7). */
+function isInOtherOpenTool(tx: StateReader, inner: PlacedEffect, repeat: PlacedEffect): boolean {
+  const { task, place } = inner;
+  const around = isSameStep(place, repeat.place) ? listOuterTools(tx, repeat) : [];
+  return listOuterTools(tx, inner).some((tool) => {
+    if (hasAsked(tool) || around.some(({ n }) => n === tool.n)) return false;
+    const state = getEffectState(readStepState(tx, task, place.step, place.member), tool);
+    return state === "running" || state === "waiting";
+  });
+}
+
+/** The recorded tools inside which the call is made, the innermost first. */
+function listOuterTools(tx: StateReader, call: PlacedEffect): readonly EffectRecord[] {
+  const { place, effect } = call;
+  if (effect.parent === undefined) return [];
+  const outer = tx.effect(place.task, place.step, place.member, effect.parent);
+  return outer === undefined ? [] : [outer, ...listOuterTools(tx, { ...call, effect: outer })];
 }
 
 export const hasSameRoot = (tx: StateReader, a: PlacedEffect, b: PlacedEffect): boolean =>
