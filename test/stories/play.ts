@@ -45,6 +45,8 @@ export class Play {
   /** The price or the arguments that each yes was for. A typed one may be for any. */
   readonly agreedTerms: { readonly tool?: string; readonly terms?: string; readonly at: Moment }[] =
     [];
+  /** The questions of the code that the staff has answered, in the order of the answers. */
+  readonly staffAnswers: Question[] = [];
   /** By task, for those that were submitted through the API. */
   readonly messages = new Map<string, Message>();
   readonly retried = new Set<string>();

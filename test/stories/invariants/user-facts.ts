@@ -60,16 +60,14 @@ const hasUndoneSibling = ({ world }: Play, { call }: Payment): boolean =>
  * By docs/reference/chat-limits.md, a task changes no user fact after an answer of another member of
  * its conversation. The staff becomes a member with its first answer in the chat.
  */
-function hasOthersAnswer({ world, story, tasks }: Play, task: string): boolean {
+function hasOthersAnswer({ staffAnswers, tasks }: Play, task: string): boolean {
   const findRoot = (id: string): TaskRow | undefined => tasks.listChain(id).at(-1);
   const root = findRoot(task);
-  const questions = [...world.model.calls.values()]
-    .map((call) => ({ asker: findRoot(call.task), asks: story.tools[call.tool]?.asks }))
-    .filter(({ asker }) => asker?.conversation === root?.conversation);
-  return (
-    questions.some(({ asks }) => asks === "inChat") &&
-    questions.some(({ asker, asks }) => asker === root && asks !== undefined && asks !== "user")
+  const answers = staffAnswers.filter(
+    ({ row }) => findRoot(row.task)?.conversation === root?.conversation,
   );
+  const joined = answers.findIndex(({ question }) => question?.includes("question-for-inChat"));
+  return joined >= 0 && answers.slice(joined).some(({ row }) => findRoot(row.task) === root);
 }
 
 /** All was quiet between the two, so the first tool had ended. A workflow may end after a wait. */

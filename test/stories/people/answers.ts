@@ -39,7 +39,9 @@ export async function answerDetachedQuestions(play: Play): Promise<void> {
 
 async function agree(play: Play, question: Question): Promise<void> {
   const at = play.trace.now;
-  if (await send(play, question, { answer: "yes" })) play.notePrice(question.question ?? "", at);
+  if (!(await send(play, question, { answer: "yes" }))) return;
+  play.notePrice(question.question ?? "", at);
+  if (question.answeredBy !== "user") play.staffAnswers.push(question);
 }
 
 function noteReading({ trace }: Play, { question = "", agent, step }: Question): void {

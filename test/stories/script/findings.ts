@@ -677,4 +677,16 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2"])), say(failing(job(["pay3"])), { ensemble: "majority" })],
   },
+  "an equal order does not take the key of an inner call whose tool will be retried": {
+    channel: "ownRoute",
+    place: "chatTool",
+    tools: { pay1: { bank: "gatewayFails", retries: true, isLimited: true, isNested: true } },
+    actions: [say(job(["pay1", "pay1"]))],
+  },
+  "a user's fact stays as it is after another member has agreed to a price": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { asks: "inChat" }, pay2: { kind: "workflow", priceRises: 1, isPrivate: true } },
+    actions: [say(job(["pay1"])), say(job(["pay2"]))],
+  },
 };
