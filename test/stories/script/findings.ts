@@ -689,4 +689,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { asks: "inChat" }, pay2: { kind: "workflow", priceRises: 1, isPrivate: true } },
     actions: [say(job(["pay1"])), say(job(["pay2"]))],
   },
+  "a tool with large facts sets a user's fact that another message has set while it waited": {
+    channel: "tasks",
+    isGuarded: true,
+    hasLargeValues: true,
+    tools: {
+      pay1: { awaitsSignal: true, isPrivate: true },
+      pay2: { awaitsSignal: true, isPrivate: true, setsFacts: true },
+    },
+    actions: [say(job(["pay1"])), say(job(["pay2"]))],
+  },
 };

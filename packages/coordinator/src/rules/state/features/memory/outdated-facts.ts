@@ -55,7 +55,8 @@ export function reviewUserFacts(
   for (const name of names) {
     const value = delta[name] ?? null;
     const setters = calls.filter(
-      ({ facts }) => name in facts && isSameJson(facts[name] ?? null, value),
+      ({ effect, facts }) =>
+        name in facts && (hasOnlyNames(effect) || isSameJson(facts[name] ?? null, value)),
     );
     const time =
       findLastEnd(setters.map(({ effect }) => effect)) ?? roundTime ?? getCommandTime(app);
@@ -77,6 +78,10 @@ function readSetFacts({ call, outcome }: EffectRecord): Readonly<Record<string, 
   if (outcome?.kind !== "returned") return {};
   return (call === undefined ? outcome.facts : Object(parsedJson(outcome.value)).facts) ?? {};
 }
+
+/** Large facts are stored outside the record. */
+const hasOnlyNames = ({ outcome }: EffectRecord): boolean =>
+  outcome?.kind === "returned" && outcome.factsBody !== undefined;
 
 /**
  * The changes of a tool with `effect: false` are not recorded. They follow the model's response, or
