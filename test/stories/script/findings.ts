@@ -699,4 +699,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1"])), say(job(["pay2"]))],
   },
+  "a yes to a price that has risen since does not count for the next order": {
+    channel: "tasks",
+    place: "generate",
+    tools: { pay1: { kind: "workflow", priceRises: 1 } },
+    actions: [say(job(["pay1"], ["pay1"]))],
+  },
 };

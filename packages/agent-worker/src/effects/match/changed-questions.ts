@@ -5,11 +5,12 @@
  */
 import type { Defaults, KindName } from "@triad/protocol";
 import { NonRetryableError } from "../../authoring/non-retryable-error.ts";
-import type {
-  EffectMatcher,
-  Found,
-  RecordedEffect,
-  SoughtEffect,
+import {
+  type EffectMatcher,
+  type Found,
+  type RecordedEffect,
+  rankBySimilarity,
+  type SoughtEffect,
 } from "../../core/effects/effect-matcher.ts";
 import { hasSameVersion, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
 import type { ResultPositions } from "./result-positions.ts";
@@ -37,6 +38,8 @@ export const createChangingQuestionError = (): Error =>
 export class ChangedQuestions {
   /** The records of questions that are over. Those with an outdated text stay unclaimed. */
   private readonly closed = new Set<RecordedEffect>();
+  /** The earlier texts of each question that has changed, with the record of its last text. */
+  private readonly replaced = new Map<RecordedEffect, RecordedEffect>();
   private readonly matcher: EffectMatcher;
   private readonly positions: ResultPositions;
 
@@ -67,7 +70,38 @@ export class ChangedQuestions {
   /** A question has ended with this record, so its earlier texts don't count for later questions. */
   close(last: RecordedEffect): void {
     if (!isPossibleRepeat(last.like)) return;
-    for (const one of this.matcher.listUnclaimed(last.name))
-      if (one.n <= last.n && one.after === last.after) this.closed.add(one);
+    const earlier = this.matcher
+      .listUnclaimed(last.name)
+      .filter((one) => one.n <= last.n && one.after === last.after);
+    for (const one of earlier) this.closed.add(one);
+
+    // The others may belong to parallel questions, which the code has not asked yet in this run.
+    for (const one of listEarlierTexts(
+      last,
+      earlier.filter((one) => !this.replaced.has(one)),
+    ))
+      this.replaced.set(one, last);
   }
+
+  /**
+   * Call this before a question looks for its record. It may have the text that an earlier question
+   * had at first, but the answer to that text was not given for it.
+   */
+  dropReplacedTexts(position: number): void {
+    for (const [record, last] of this.replaced) {
+      if (!this.positions.hasResultBefore(last.seq, position)) continue;
+      this.replaced.delete(record);
+      if (this.matcher.isFree(record)) this.matcher.claim(record);
+    }
+  }
+}
+
+/** Each repeat of a question has replaced one record, which has the most similar text. */
+function listEarlierTexts(
+  { n, like = "" }: RecordedEffect,
+  records: readonly RecordedEffect[],
+): readonly RecordedEffect[] {
+  if (!isPossibleRepeat(like)) return [];
+  const [previous] = rankBySimilarity(records.filter((one) => one.n < n).reverse(), like);
+  return previous === undefined ? [] : [previous, ...listEarlierTexts(previous, records)];
 }

@@ -211,6 +211,7 @@ export class Replay {
 
   /** Finds the call's own record, or one that a "keep" has given to it. */
   find(current: CurrentCall): Match {
+    if (isQuestion(current.call)) this.changedQuestions.dropReplacedTexts(current.position);
     return this.matcher.find(current.input.sought, this.listKept(current));
   }
 
