@@ -4,7 +4,9 @@
  * `apply` must not depend on it.
  */
 
-export const sortedKeys = (object: object): string[] => Object.keys(object).sort();
+import { compareKeys } from "./records/keys.ts";
+
+export const sortedKeys = (object: object): string[] => Object.keys(object).sort(compareKeys);
 
 export const sortedEntries = <Value>(object: Readonly<Record<string, Value>>): [string, Value][] =>
-  Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1));
+  Object.entries(object).sort(([a], [b]) => compareKeys(a, b));
