@@ -705,4 +705,15 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { kind: "workflow", priceRises: 1 } },
     actions: [say(job(["pay1"], ["pay1"]))],
   },
+  "an undo gives a user's fact the value that a waiting step had set before": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: {
+      pay1: { approval: "staff" },
+      pay2: { isPrivate: true },
+      pay3: { isPrivate: true, undo: "works" },
+      pay4: { awaitsSignal: true },
+    },
+    actions: [say(job(["pay1", "pay2"])), say(failing(job(["pay3"], ["pay4"])))],
+  },
 };

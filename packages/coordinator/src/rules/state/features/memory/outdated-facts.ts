@@ -10,13 +10,17 @@ import {
   getCommandTime,
   isFactDeletedAfter,
 } from "../../accounts/memory-deletions.ts";
+import type { FactProvenance } from "../../conversations/facts.ts";
 import { isInRounds } from "../../conversations/pinned-view.ts";
+import { setHolder } from "../../conversations/replaced-facts.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { keys } from "../../records/keys.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
-import type { ChangeTime } from "../../records/user-records.ts";
+import type { ChangeTime, ReplacedFacts, UserFact } from "../../records/user-records.ts";
 import type { Application } from "../../store/application.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
-import { listUserFactNames } from "./user-facts.ts";
+import { readChanges } from "./earlier-values.ts";
+import { addNote, createUserFact, listUserFactNames } from "./user-facts.ts";
 import { findTaskPerson, readUser } from "./user-memory.ts";
 
 export interface UserFactChanges {
@@ -67,10 +71,47 @@ export function reviewUserFacts(
     const deletionsCountFrom: ChangeTime = unifiesCallRules ? [startedAt, fence] : time;
     if (value !== null && isFactDeletedAfter(app, person, name, deletionsCountFrom))
       outdated.set(name, "deleted");
-    else if (current && compareTimes(current.changed ?? [current.at, 0], time) > 0)
-      outdated.set(name, "set");
+    else if (current && isChangedAfter(current, time)) outdated.set(name, "set");
   }
   return { times, outdated };
+}
+
+const isChangedAfter = ({ changed, at }: UserFact, time: ChangeTime): boolean =>
+  compareTimes(changed ?? [at, 0], time) > 0;
+
+/**
+ * Records the changes that a newer one has overtaken, as if they had been stored in time. If the
+ * newer change is undone, the fact then gets their value.
+ * @param delta all that the step has changed
+ * @param committed the part that it sets
+ */
+export function noteOvertakenFacts(
+  app: Application,
+  task: TaskRecord,
+  origin: FactProvenance,
+  { delta, committed }: { readonly delta: FactsDelta; readonly committed: FactsDelta },
+  { times, outdated }: UserFactChanges,
+): TaskRecord {
+  const { tx } = app;
+  const person = outdated.size === 0 ? undefined : findTaskPerson(tx, task);
+  if (person === undefined) return task;
+  const before = [...times].flatMap(([name, time]): ReplacedFacts["before"] => {
+    if (outdated.get(name) !== "set" || Object.hasOwn(committed, name)) return [];
+    const next = [...readChanges(tx, name, readUser(tx, person)?.facts[name] ?? null)].find(
+      ({ oldFact }) => oldFact === null || !isChangedAfter(oldFact, time),
+    );
+    if (next === undefined) return [];
+    const fact = createUserFact(app, task, origin, delta[name], time);
+    // The old entry stays, because the index of holders is removed by these entries.
+    const note = { ...next.note, before: [[name, fact, false] as const, ...next.note.before] };
+    tx.put(keys.userFactNote(next.task, next.noteNumber), note);
+    setHolder(app, next.task, person, note, true);
+    return [[name, next.oldFact, fact === null]];
+  });
+  if (before.length === 0) return task;
+  const note = { step: origin.step, before };
+  setHolder(app, task.id, person, note, true);
+  return addNote(app, task, note);
 }
 
 /** The facts that a tool has set, or that a subagent has returned. */

@@ -44,6 +44,7 @@ import type { StateReader } from "../../store/state-reader.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { chooseVersion } from "../../store/version-choice.ts";
 import { findVersionByWorkerId } from "../../store/version-lookup.ts";
+import { type StepFilter, skipUndoneValues } from "./earlier-values.ts";
 import { noteMemoryRead, readFactHistory } from "./fact-history.ts";
 import { readStableRetention } from "./memory-retention.ts";
 import {
@@ -61,7 +62,7 @@ import {
  * A note has either `seen`, a snapshot of the facts, or `before`, the values that a step replaced.
  * `task.known` has the number of notes, and the version of the facts in the last snapshot.
  */
-function addNote(
+export function addNote(
   { tx }: Application,
   task: TaskRecord,
   record: FactNoteRecord,
@@ -217,6 +218,18 @@ export function selectRequestFacts(
 const omitFacts = (facts: FactsDelta, names: readonly string[]): FactsDelta =>
   Object.fromEntries(sortedEntries(facts).filter(([name]) => !names.includes(name)));
 
+/** Null if the value removes the fact. */
+export function createUserFact(
+  { tx, at }: Application,
+  task: TaskRecord,
+  { agent }: FactProvenance,
+  value: FactsDelta[string] | undefined,
+  changed: ChangeTime,
+): UserFact | null {
+  const conversation = listCallChain(tx, task).at(-1)?.conversation ?? "";
+  return value == null ? null : { value, changed, at, by: agent, task: task.id, conversation };
+}
+
 export type FactsSet =
   | {
       readonly task: TaskRecord;
@@ -249,17 +262,9 @@ export function setFacts(
   }
   const person = findTaskPerson(tx, task);
   if (person === undefined) return { error: USER_MISSING };
-  const provenance = {
-    at: app.at,
-    by: origin.agent,
-    task: task.id,
-    conversation: listCallChain(tx, task).at(-1)?.conversation ?? "",
-  };
   const changes: FactChanges = userFactNames.map((name) => [
     name,
-    delta[name] == null
-      ? null
-      : { value: delta[name], changed: times?.get(name) ?? getCommandTime(app), ...provenance },
+    createUserFact(app, task, origin, delta[name], times?.get(name) ?? getCommandTime(app)),
   ]);
   if (!fitsUser(tx, person, changes)) return { error: USER_FACTS_TOO_LARGE };
   // The conversation may have a fact with a `user:` name from before the team had memory. Removing
@@ -327,38 +332,6 @@ export function walkNotes(
     earlier: encodeFactsToRestore(factsToRestore),
     lasting: [...keptNames],
   };
-}
-
-type StepFilter = (place: { readonly task: string; readonly step: number }) => boolean;
-
-/** If the search for a value reads more notes than this, it stops at the value that it has reached. */
-const SEARCHED_NOTES_MAX = 64;
-
-/**
- * The task that set a replaced value may have been undone since. Its undo left the newer value alone,
- * so this finds the value that it would have restored.
- */
-function skipUndoneValues(
-  tx: StateReader,
-  name: string,
-  replaced: UserFact | null,
-  wasUndone: StepFilter,
-): UserFact | null {
-  let fact = replaced;
-  // The number of each task's next note. Two tasks may have set the fact in turns.
-  const nextNotes = new Map<string, number>();
-  for (let reads = 0; fact !== null && reads < SEARCHED_NOTES_MAX; reads++) {
-    const { task } = fact;
-    const noteNumber = nextNotes.get(task) ?? tx.task(task)?.known?.count ?? 0;
-    nextNotes.set(task, noteNumber - 1);
-    const note = noteNumber > 0 ? tx.get(keys.userFactNote(task, noteNumber)) : undefined;
-    if (note === undefined) break;
-    const change = "before" in note ? note.before.find(([one]) => one === name) : undefined;
-    if (change === undefined) continue;
-    if (!wasUndone({ task, step: note.step })) break;
-    fact = change[1];
-  }
-  return fact;
 }
 
 /**

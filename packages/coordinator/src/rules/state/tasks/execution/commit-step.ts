@@ -19,7 +19,7 @@ import { mergeConcurrentFacts } from "../../conversations/concurrent-facts.ts";
 import { reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
-import { reviewUserFacts } from "../../features/memory/outdated-facts.ts";
+import { noteOvertakenFacts, reviewUserFacts } from "../../features/memory/outdated-facts.ts";
 import { selectAllowedFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { buildNegotiationTerms, learnCommitted } from "../../learning/learning.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
@@ -114,6 +114,8 @@ export function commitStep(
     endTask(app, task, before, "failed", { error: factsResult.error, picks: options.picks });
     return;
   }
+  const changes = { delta: allowedFacts, committed: facts };
+  const withFacts = noteOvertakenFacts(app, factsResult.task, origin, changes, userFacts);
 
   detachStepQuestions(app, task, task.step, "committed");
 
@@ -146,7 +148,7 @@ export function commitStep(
   storeStep(app, task, conversation, record, eventText.text);
 
   // 5. Tell clients, and update the task.
-  const committed = advanceTask(app, factsResult.task, finished, record, measure);
+  const committed = advanceTask(app, withFacts, finished, record, measure);
 
   // 6. Go on with the next round, hand off, or finish.
   if (goesOn !== undefined) {
