@@ -140,8 +140,14 @@ async function undoByHand(play: Play, question: Question, n: number): Promise<vo
     await send(play, question, { answer: "retry" });
     return;
   }
-  const at = play.trace.note(`staff: undoes ${payment?.receipt ?? "nothing"} by hand`);
-  payment?.undos.push({ key: `${question.row.task} ${question.questionId}`, at, atMs: Date.now() });
+  const isAboutAllTries = question.question?.includes("Each earlier try had another key");
+  const payments = play.world.bank.ledger.filter(
+    (one) => one === payment || (isAboutAllTries && one.call === payment?.call && stands(one)),
+  );
+  const receipts = payments.map(({ receipt }) => receipt).join(", ") || "nothing";
+  const at = play.trace.note(`staff: undoes ${receipts} by hand`);
+  for (const { undos } of payments)
+    undos.push({ key: `${question.row.task} ${question.questionId}`, at, atMs: Date.now() });
   await send(play, question, { done: null });
 }
 

@@ -716,4 +716,15 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2"])), say(failing(job(["pay3"], ["pay4"])))],
   },
+  "an operator who undoes a call by hand learns of its tries with other keys": {
+    channel: "ownRoute",
+    tools: { pay1: { undo: "works", onDoubt: "repeat" } },
+    actions: [
+      say(job(["pay1"])),
+      { do: "kill", at: 1 },
+      { do: "cancel", at: 1 },
+      { do: "finish" },
+      { do: "edit", job: job() },
+    ],
+  },
 };

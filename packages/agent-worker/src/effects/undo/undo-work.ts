@@ -226,8 +226,11 @@ export class UndoWork {
     const { withoutResult, hasOneTry } = undo;
     const mayRepeat =
       withoutResult === "repeat" || (withoutResult === "repeatAfterCrash" && !record.outcome);
+    const hasLostTry = hasUnknownTry(record) && policy.onUnknown.onDoubt === "repeat";
     if (delivered === undefined && (!mayRepeat || needsDecision(record)))
-      return "it may have happened, and has no result";
+      return hasLostTry && (record.round ?? 0) > 0
+        ? "it may have happened, and has no result. Each earlier try had another key, and may have happened too"
+        : "it may have happened, and has no result";
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, undo.timeoutMs);
     // The question about an interrupted undo suspends the step, so all other undos come first.
@@ -255,7 +258,6 @@ export class UndoWork {
     if (hasOneTry) return problem && `${problem}. The undo may have happened, so check that first`;
     if (delivered === undefined)
       return problem && `it may have happened, and its undo failed: ${problem}`;
-    const hasLostTry = hasUnknownTry(record) && policy.onUnknown.onDoubt === "repeat";
     return (
       problem ??
       (hasLostTry
