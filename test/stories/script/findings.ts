@@ -702,8 +702,8 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
   "a yes to a price that has risen since does not count for the next order": {
     channel: "tasks",
     place: "generate",
-    tools: { pay1: { kind: "workflow", priceRises: 1 } },
-    actions: [say(job(["pay1"], ["pay1"]))],
+    tools: { pay101: { kind: "workflow", priceRises: 2 } },
+    actions: [say(job(["pay101"], ["pay101"]))],
   },
   "an undo gives a user's fact the value that a waiting step had set before": {
     channel: "tasks",

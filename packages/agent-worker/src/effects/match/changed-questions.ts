@@ -75,12 +75,12 @@ export class ChangedQuestions {
       .filter((one) => one.n <= last.n && one.after === last.after);
     for (const one of earlier) this.closed.add(one);
 
-    // The others may belong to parallel questions, which the code has not asked yet in this run.
-    for (const one of listEarlierTexts(
-      last,
-      earlier.filter((one) => !this.replaced.has(one)),
-    ))
-      this.replaced.set(one, last);
+    // A question has one first text. The others belong to parallel questions, which may come later.
+    const free = earlier.filter((one) => !this.replaced.has(one));
+    const repeats = free.filter((one) => isPossibleRepeat(one.like));
+    const firstTexts = free.filter((one) => !isPossibleRepeat(one.like));
+    const ownFirstText = rankBySimilarity(firstTexts, last.like ?? "").slice(0, 1);
+    for (const one of [...ownFirstText, ...repeats]) this.replaced.set(one, last);
   }
 
   /**
@@ -94,14 +94,4 @@ export class ChangedQuestions {
       if (this.matcher.isFree(record)) this.matcher.claim(record);
     }
   }
-}
-
-/** Each repeat of a question has replaced one record, which has the most similar text. */
-function listEarlierTexts(
-  { n, like = "" }: RecordedEffect,
-  records: readonly RecordedEffect[],
-): readonly RecordedEffect[] {
-  if (!isPossibleRepeat(like)) return [];
-  const [previous] = rankBySimilarity(records.filter((one) => one.n < n).reverse(), like);
-  return previous === undefined ? [] : [previous, ...listEarlierTexts(previous, records)];
 }
