@@ -727,4 +727,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "edit", job: job() },
     ],
   },
+  "a yes to a price from before a deployment does not count for the next order": {
+    channel: "tasks",
+    place: "generate",
+    tools: { pay101: { kind: "workflow", priceRises: 1 } },
+    actions: [say(job(["pay101"], ["pay101"])), { do: "deploy" }],
+  },
 };

@@ -40,6 +40,7 @@ export class ChangedQuestions {
   private readonly closed = new Set<RecordedEffect>();
   /** The earlier texts of each question that has changed, with the record of its last text. */
   private readonly replaced = new Map<RecordedEffect, RecordedEffect>();
+  private byPosition: ReadonlyMap<number | undefined, readonly RecordedEffect[]> | undefined;
   private readonly matcher: EffectMatcher;
   private readonly positions: ResultPositions;
 
@@ -69,18 +70,18 @@ export class ChangedQuestions {
 
   /** A question has ended with this record, so its earlier texts don't count for later questions. */
   close(last: RecordedEffect): void {
-    if (!isPossibleRepeat(last.like)) return;
-    const earlier = this.matcher
-      .listUnclaimed(last.name)
-      .filter((one) => one.n <= last.n && one.after === last.after);
-    for (const one of earlier) this.closed.add(one);
+    this.byPosition ??= Map.groupBy(this.matcher.listUnclaimed(), ({ after }) => after);
+    const earlier = (this.byPosition.get(last.after) ?? []).filter(
+      (one) => one.name === last.name && one.n <= last.n && this.matcher.isFree(one),
+    );
+    const isMarked = isPossibleRepeat(last.like);
+    if (isMarked) for (const one of earlier) this.closed.add(one);
 
-    // A question has one first text. The others belong to parallel questions, which may come later.
-    const free = earlier.filter((one) => !this.replaced.has(one));
-    const repeats = free.filter((one) => isPossibleRepeat(one.like));
-    const firstTexts = free.filter((one) => !isPossibleRepeat(one.like));
-    const ownFirstText = rankBySimilarity(firstTexts, last.like ?? "").slice(0, 1);
-    for (const one of [...ownFirstText, ...repeats]) this.replaced.set(one, last);
+    // A question that is asked again after a deployment has no mark.
+    const texts = earlier.filter(
+      (one) => !this.replaced.has(one) && (isMarked || !hasSameVersion(one.like, last.like)),
+    );
+    for (const one of selectOwnTexts(texts, last)) this.replaced.set(one, last);
   }
 
   /**
@@ -94,4 +95,24 @@ export class ChangedQuestions {
       if (this.matcher.isFree(record)) this.matcher.claim(record);
     }
   }
+}
+
+/**
+ * A question has one text without a mark in each version. The others belong to parallel questions,
+ * which the code may still ask.
+ */
+function selectOwnTexts(
+  texts: readonly RecordedEffect[],
+  { like = "" }: RecordedEffect,
+): readonly RecordedEffect[] {
+  const unmarked = rankBySimilarity(
+    texts.filter((one) => !isPossibleRepeat(one.like)),
+    like,
+  );
+  return [
+    ...unmarked.filter(
+      (one) => one === unmarked.find((best) => hasSameVersion(best.like, one.like)),
+    ),
+    ...texts.filter((one) => isPossibleRepeat(one.like)),
+  ];
 }
