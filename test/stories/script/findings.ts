@@ -733,4 +733,13 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay101: { kind: "workflow", priceRises: 1 } },
     actions: [say(job(["pay101"], ["pay101"])), { do: "deploy" }],
   },
+  "a yes to a price that rose beside another question does not count for the next order": {
+    channel: "tasks",
+    place: "step",
+    tools: {
+      pay101: { kind: "workflow", asks: "inChat" },
+      pay103: { kind: "workflow", priceRises: 2 },
+    },
+    actions: [say(job(["pay101", "pay103"], ["pay103"]))],
+  },
 };

@@ -12,7 +12,7 @@ import {
   rankBySimilarity,
   type SoughtEffect,
 } from "../../core/effects/effect-matcher.ts";
-import { hasSameVersion, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
+import { hasSameVersion, isIdentified, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
 import type { ResultPositions } from "./result-positions.ts";
 
 /** How often a changed question is asked again within one version of the team. */
@@ -40,7 +40,6 @@ export class ChangedQuestions {
   private readonly closed = new Set<RecordedEffect>();
   /** The earlier texts of each question that has changed, with the record of its last text. */
   private readonly replaced = new Map<RecordedEffect, RecordedEffect>();
-  private byPosition: ReadonlyMap<number | undefined, readonly RecordedEffect[]> | undefined;
   private readonly matcher: EffectMatcher;
   private readonly positions: ResultPositions;
 
@@ -70,16 +69,14 @@ export class ChangedQuestions {
 
   /** A question has ended with this record, so its earlier texts don't count for later questions. */
   close(last: RecordedEffect): void {
-    this.byPosition ??= Map.groupBy(this.matcher.listUnclaimed(), ({ after }) => after);
-    const earlier = (this.byPosition.get(last.after) ?? []).filter(
-      (one) => one.name === last.name && one.n <= last.n && this.matcher.isFree(one),
-    );
-    const isMarked = isPossibleRepeat(last.like);
-    if (isMarked) for (const one of earlier) this.closed.add(one);
+    const earlier = this.matcher.listUnclaimedUpTo(last);
+    const atPosition = earlier.filter(({ after }) => after === last.after);
+    if (isPossibleRepeat(last.like)) for (const one of atPosition) this.closed.add(one);
 
-    // A question that is asked again after a deployment has no mark.
+    // A repeat has no mark if a deployment came before it, or if an earlier repeat was still open.
+    const hasMark = [last, ...atPosition].some(({ like }) => isPossibleRepeat(like));
     const texts = earlier.filter(
-      (one) => !this.replaced.has(one) && (isMarked || !hasSameVersion(one.like, last.like)),
+      (one) => !this.replaced.has(one) && (hasMark || !hasSameVersion(one.like, last.like)),
     );
     for (const one of selectOwnTexts(texts, last)) this.replaced.set(one, last);
   }
@@ -105,14 +102,9 @@ function selectOwnTexts(
   texts: readonly RecordedEffect[],
   { like = "" }: RecordedEffect,
 ): readonly RecordedEffect[] {
-  const unmarked = rankBySimilarity(
-    texts.filter((one) => !isPossibleRepeat(one.like)),
-    like,
-  );
-  return [
-    ...unmarked.filter(
-      (one) => one === unmarked.find((best) => hasSameVersion(best.like, one.like)),
-    ),
-    ...texts.filter((one) => isPossibleRepeat(one.like)),
-  ];
+  const unmarked = texts.filter((one) => !isPossibleRepeat(one.like) && !isIdentified(one.like));
+  const likeliestFirst = rankBySimilarity(unmarked, like);
+  const isLikeliest = (one: RecordedEffect): boolean =>
+    one === likeliestFirst.find((other) => hasSameVersion(other.like, one.like));
+  return texts.filter((one) => isPossibleRepeat(one.like) || isLikeliest(one));
 }
