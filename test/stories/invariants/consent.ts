@@ -51,8 +51,8 @@ function checkTerms(play: Play): void {
     // A repeat of the call with a new key needs no new yes.
     if (terms === undefined || checked.has(`${call.id} ${terms}`)) continue;
     checked.add(`${call.id} ${terms}`);
-    // A yes from before the order's first lookup was for another order.
-    const from = world.bank.firstLookups.get(call.order) ?? 0;
+    // A yes from before the order's round was for another order.
+    const from = world.orderedAt.get(call.order) ?? 0;
     const given = [...unused].filter((one) => from <= one.at && one.at < at);
     const agreed =
       given.find((one) => one.tool === call.tool && one.terms === terms) ??

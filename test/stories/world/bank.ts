@@ -58,8 +58,6 @@ export class Bank {
   private readonly declinedKeys = new Map<string, string>();
   /** How often the price of each order was looked up. */
   private readonly lookups = new Map<string, number>();
-  /** When the price of each order was first looked up. */
-  readonly firstLookups = new Map<string, Moment>();
   private readonly tools: Story["tools"];
   private readonly trace: Trace;
   private readonly gate: Gate;
@@ -78,7 +76,6 @@ export class Bank {
   quote(order: string, tool: string): string {
     const rises = Math.min(this.lookups.get(order) ?? 0, this.tools[tool]?.priceRises ?? 0);
     this.lookups.set(order, rises + 1);
-    if (!this.firstLookups.has(order)) this.firstLookups.set(order, this.trace.now);
     const paid = this.ledger.find(({ tries }) => tries.some(({ call }) => call.order === order));
     return paid?.terms ?? `${200 + 50 * rises} euros`;
   }

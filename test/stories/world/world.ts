@@ -6,7 +6,7 @@ import {
   type McpRequest,
 } from "../../../packages/agent-worker/test/support/mcp-http-server.ts";
 import { listJobs, type Story } from "../script/story.ts";
-import type { Trace } from "../trace.ts";
+import type { Moment, Trace } from "../trace.ts";
 import { Bank, REFUSAL } from "./bank.ts";
 import type { Inquiry, PaymentOrder, Setup } from "./contract.ts";
 import { Gate } from "./gate.ts";
@@ -21,9 +21,13 @@ export class World {
   hasLateReport = false;
   private readonly story: Story;
   private readonly trace: Trace;
-  /** The inquiries that have met their transient fault. */
   /** The receipts that the code of a job has got, with its task. */
   readonly receivedByCode: { readonly task: string; readonly receipt: string }[] = [];
+  /** When the round of each order with a price began. */
+  readonly orderedAt = new Map<string, Moment>();
+  /** When the code of each task last began a round. */
+  private readonly roundStarts = new Map<string, Moment>();
+  /** The inquiries that have met their transient fault. */
   private readonly failedMarks = new Set<string>();
   private mcp: McpHttpServer | undefined;
 
@@ -65,7 +69,17 @@ export class World {
   }
 
   quote({ call, tool }: Pick<PaymentOrder, "call" | "tool">): string {
-    return this.bank.quote(this.model.calls.get(call)?.order ?? call, tool);
+    const order = this.model.calls.get(call)?.order ?? call;
+    if (!this.orderedAt.has(order)) this.orderedAt.set(order, this.findRoundStart(order));
+    return this.bank.quote(order, tool);
+  }
+
+  /** The id of a call that code has made ends with its task. */
+  private findRoundStart(order: string): Moment {
+    const request = this.model.requests.find(({ move }) =>
+      move.calls?.some(({ id }) => id === order),
+    );
+    return request?.at ?? [...this.roundStarts].find(([task]) => order.endsWith(task))?.[1] ?? 0;
   }
 
   /** Responds with the fault that the code must meet, or with nothing. */
@@ -78,7 +92,8 @@ export class World {
     this.failedMarks.add(mark);
     const { task, step, agent } = sender;
     this.receivedByCode.push(...receipts.map((receipt) => ({ task, receipt })));
-    this.trace.note(`code: ${this.trace.name(task)} step ${step} ${agent}: ${mark} ${answer}`);
+    const line = `code: ${this.trace.name(task)} step ${step} ${agent}: ${mark} ${answer}`;
+    this.roundStarts.set(task, this.trace.note(line));
     await this.gate.pass();
     response.end(answer);
   }
