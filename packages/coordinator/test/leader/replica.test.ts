@@ -104,6 +104,26 @@ describe("the leader", () => {
     expect([result?.code, one.state.applied.index]).toEqual(["TRIAD_EFFECT_MISMATCH", index + 1]);
   });
 
+  it("lets the log decide about a rejection while the followers are ahead of it", async () => {
+    const one = await led();
+    await propose(one, openTask("t"));
+    const { conversation } = one.state.tx.task("t")!;
+    const forget: Command = { type: "ForgetConversation", conversation };
+    expect((await propose(one, forget))[0]?.code).toBe("TRIAD_CONVERSATION_BUSY");
+
+    const error = { code: "TRIAD_CANCELLED", message: "cancelled" };
+    void one.replica.propose({
+      type: "EndTask",
+      task: "t",
+      status: "cancelled",
+      error,
+      assign: [],
+    });
+    one.clock.turn();
+    one.isBehind = true;
+    expect((await propose(one, forget))[0]?.outcome).toBe("ok");
+  });
+
   it("puts the commands of one turn into one entry, and balances the load between workers", async () => {
     const one = await led();
     const before = one.state.applied.index;

@@ -114,9 +114,10 @@ export class SingleCoordinator {
   readonly replica: Replica;
   /** The statuses of ended tasks, as counted by the metrics. */
   readonly ended: string[] = [];
-  /** How it came to each checkpoint. */
   connected = true;
   hearsQuorum = true;
+  /** If true, the followers have committed the appended entries, but the leader's disk lags. */
+  isBehind = false;
   /** What the nats-server says of a silent worker. */
   areWorkersConnected = false;
   /** If true, the log refuses the next entry. */
@@ -167,6 +168,9 @@ export class SingleCoordinator {
       queueWaitMs,
     });
     this.replica.attach({
+      get committedIndex() {
+        return owner.isBehind ? owner.lastIndex : 0;
+      },
       hasHeardQuorum: () => this.hearsQuorum,
       propose: (data) => {
         if (this.refuseNext) {

@@ -89,6 +89,8 @@ export class Planner {
   /** The rules of the cluster's feature level. */
   private readonly rules: () => Rules;
   private readonly isDiskFull: () => boolean;
+  /** Whether the leader has yet to apply an entry that is committed. */
+  private readonly isBehind: () => boolean;
 
   constructor(
     state: StateReader,
@@ -97,6 +99,7 @@ export class Planner {
     rng: () => number,
     rules: () => Rules = () => newestRules,
     isDiskFull: () => boolean = () => false,
+    isBehind: () => boolean = () => false,
   ) {
     this.state = state;
     this.router = router;
@@ -104,6 +107,7 @@ export class Planner {
     this.rng = rng;
     this.rules = rules;
     this.isDiskFull = isDiskFull;
+    this.isBehind = isBehind;
   }
 
   plan(proposed: Command, nowMs: number): Plan {
@@ -113,7 +117,7 @@ export class Planner {
 
     const command = attachChatAnswer(this.state, this.resolveTimes(proposed, nowMs));
     const { result, events, tx } = this.dryRun(command, nowMs);
-    if (result.outcome !== "ok") return planWithoutChange(tx, command, result);
+    if (result.outcome !== "ok") return planWithoutChange(tx, command, result, this.isBehind());
 
     const refusal = this.checkAdmission(tx, command, result, nowMs);
     if (refusal !== undefined) return { kind: "answer", result: refusal };
@@ -354,11 +358,20 @@ export class Planner {
   }
 }
 
-/** Plans a command that would change nothing: a rejection, a duplicate or a stale result. */
-function planWithoutChange(tx: StateReader, command: Command, result: CommandResult): Plan {
+/**
+ * Plans a command that would change nothing: a rejection, a duplicate or a stale result.
+ * @param isBehind if so, the sender may have seen a newer state at a follower, such as the end of the
+ * task that is the reason for the rejection
+ */
+function planWithoutChange(
+  tx: StateReader,
+  command: Command,
+  result: CommandResult,
+  isBehind: boolean,
+): Plan {
   const needsLogEntry =
     result.outcome === "refused"
-      ? NEEDS_LOG.has(result.code ?? "")
+      ? isBehind || NEEDS_LOG.has(result.code ?? "")
       : hasFenceFromLaterEntry(tx, command);
   if (needsLogEntry) return { kind: "append", command: attachPicks(command, []), picks: [] };
 
