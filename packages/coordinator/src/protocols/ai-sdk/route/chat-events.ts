@@ -3,10 +3,10 @@
  * messages that a route has passed: by task, by import key, summaries, and Triad's own notes.
  */
 
-import { CLUSTER_VOICE, type ConversationMessage, decodeEvent, REFUSED } from "@triad/protocol";
+import { type ConversationMessage, decodeEvent, REFUSED } from "@triad/protocol";
 import { HiddenEvents, readMarker } from "@triad/protocol/internal";
 import { Pace } from "../../../api/views/pace.ts";
-import { isSummaryEvent } from "../../../rules/state/features/chats/shaped-history.ts";
+import { isNoteEvent, isSummaryEvent } from "../../../rules/state/features/chats/shaped-history.ts";
 import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
@@ -70,11 +70,9 @@ export class ChatEvents {
   }
 
   private add(event: EventRecord, isReportTask: (task: string) => boolean): void {
-    const { importKey, type, by, step, task, text, messages = "" } = event;
-    // `CLUSTER_VOICE` is the author of the events that Triad writes itself.
+    const { importKey, type, step, task, text } = event;
     if (importKey !== undefined) this.byKey.set(importKey, event);
-    else if (by === CLUSTER_VOICE && !messages.startsWith('[{"role":"assistant"'))
-      this.notes.push(event);
+    else if (isNoteEvent(event)) this.notes.push(event);
     // A long result comes before the note of its report.
     else if (type === "observed" && step === 0 && isReportTask(task)) this.notes.push(event);
     // Skips the history that was imported under older `defaults`. It has no import key, so it is

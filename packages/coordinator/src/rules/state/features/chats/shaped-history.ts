@@ -34,6 +34,10 @@ export const isSummaryEvent = ({ type, text }: EventRecord): boolean =>
   text.startsWith('{"messages":[{"role":"triad"') &&
   findParts(decodeEvent({ type, by: "", text }), "summary").length > 0;
 
+/** Whether Triad has written the event to tell the model something, and not to show a call. */
+export const isNoteEvent = ({ by, messages = "" }: EventRecord): boolean =>
+  by === CLUSTER_VOICE && !messages.startsWith('[{"role":"assistant"');
+
 /**
  * Applies the plan, and then empties it. The plan covers the events up to `upTo`. `hidden` has the
  * ranges of events to hide. Each item of `appended` is the number of an event to copy, or
@@ -89,8 +93,12 @@ function addLateEvents(
     { length: last - upTo },
     (_, n) => tx.eventRecord(id, upTo + n + 1) ?? [],
   ).flat();
-  const isRemoved = ({ task, type }: EventRecord): boolean =>
-    readChatMessage(tx, task).removed?.includes(type === "opened" ? "message" : "answer") === true;
+  // A note stays, because the route may pass the calls that it corrects in another form.
+  const isRemoved = (event: EventRecord): boolean =>
+    !isNoteEvent(event) &&
+    readChatMessage(tx, event.task).removed?.includes(
+      event.type === "opened" ? "message" : "answer",
+    ) === true;
   const changesHistory = hidden.length + appended.length > 0 || lateEvents.some(isRemoved);
   if (lateEvents.length === 0 || !changesHistory) return shape;
 
