@@ -742,4 +742,25 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay101", "pay103"], ["pay103"]))],
   },
+  "an undo keeps a user's fact that another task has set between two of its changes": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: {
+      pay1: { isPrivate: true, undo: "works" },
+      pay2: { awaitsSignal: true },
+      pay3: { isPrivate: true },
+    },
+    actions: [say(failing(job(["pay1"], ["pay2"], ["pay1"]))), say(job(["pay3"]))],
+  },
+  "a message that waits behind an undo learns of it although the route rewrites the answer": {
+    channel: "ownRoute",
+    shape: "withNotes",
+    tools: { pay1: { undo: "drops" } },
+    actions: [
+      say(job()),
+      { do: "edit", job: failing(job(["pay1"])) },
+      { do: "retry", at: 2 },
+      say(job(), { at: 3 }),
+    ],
+  },
 };

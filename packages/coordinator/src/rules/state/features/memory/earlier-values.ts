@@ -17,15 +17,17 @@ export interface NotedChange {
 /** If the search for a value reads more notes than this, it stops at the value that it has reached. */
 const SEARCHED_NOTES_MAX = 64;
 
-/** The change that has set `latest`, and then the ones before it. */
+/**
+ * The change that has set `latest`, and then the ones before it.
+ * @param nextNotes the number of each task's next note. Two tasks may have set the fact in turns
+ */
 export function* readChanges(
   tx: StateReader,
   name: string,
   latest: UserFact | null,
+  nextNotes: Map<string, number> = new Map(),
 ): Generator<NotedChange> {
   let fact = latest;
-  // The number of each task's next note. Two tasks may have set the fact in turns.
-  const nextNotes = new Map<string, number>();
   for (let reads = 0; fact !== null && reads < SEARCHED_NOTES_MAX; reads++) {
     const { task } = fact;
     const noteNumber = nextNotes.get(task) ?? tx.task(task)?.known?.count ?? 0;
@@ -47,11 +49,12 @@ export function* readChanges(
 export function skipUndoneValues(
   tx: StateReader,
   name: string,
-  replaced: UserFact | null,
+  undone: Omit<NotedChange, "note">,
   wasUndone: StepFilter,
 ): UserFact | null {
-  let fact = replaced;
-  for (const { task, note, oldFact } of readChanges(tx, name, replaced)) {
+  let fact = undone.oldFact;
+  const nextNotes = new Map([[undone.task, undone.noteNumber - 1]]);
+  for (const { task, note, oldFact } of readChanges(tx, name, fact, nextNotes)) {
     if (!wasUndone({ task, step: note.step })) break;
     fact = oldFact;
   }

@@ -302,7 +302,7 @@ export function setFacts(
 /**
  * Finds the values that an undo must restore. Reads the task's notes, newest first, until the
  * command's budget ends. The next command passes the result as `progress`: `left` counts the unread
- * notes, `earlier` has the facts to restore, and `lasting` names those whose change stays.
+ * notes, `earlier` has the facts to restore, and `lasting` names those whose older notes don't count.
  * @param isUndone whether the step's change of this name is taken back
  */
 export function walkNotes(
@@ -317,7 +317,7 @@ export function walkNotes(
   let { left: noteNumber } = progress;
   for (; noteNumber > 0 && budget.records > 0; noteNumber--, budget.records--) {
     const record = tx.get(keys.userFactNote(task.id, noteNumber))!;
-    for (const [name, , isRemoved] of "before" in record ? record.before : []) {
+    for (const [name, oldFact, isRemoved] of "before" in record ? record.before : []) {
       if (!isUndone(record.step, name)) keptNames.add(name);
       // The oldest undone note has the value to restore. The newest tells if the fact was removed.
       if (!keptNames.has(name))
@@ -325,6 +325,8 @@ export function walkNotes(
           noteNumber,
           isRemoved: factsToRestore.get(name)?.isRemoved ?? isRemoved === true,
         });
+      // Somebody else has set the fact in between, so the task's earlier changes were replaced.
+      if (oldFact !== null && oldFact.task !== task.id) keptNames.add(name);
     }
   }
   return {
@@ -361,7 +363,12 @@ export function undoUserFacts(
     if (note === undefined || !("before" in note)) continue;
     const [, oldFact = null] = note.before.find(([one]) => one === name) ?? [];
     const isOwn = oldFact?.task === task.id;
-    changes.push([name, isOwn ? oldFact : skipUndoneValues(app.tx, name, oldFact, wasUndone)]);
+    changes.push([
+      name,
+      isOwn
+        ? oldFact
+        : skipUndoneValues(app.tx, name, { task: task.id, noteNumber, oldFact }, wasUndone),
+    ]);
   }
 
   if (changes.length === 0) return;
