@@ -63,6 +63,8 @@ export class ChatPage implements Channel {
   /** The user has clicked, and the page has not sent that yet. */
   private hasUnsentClick = false;
   private hasSwitchedVersion = false;
+  /** The messages that an edit has taken out of a chat that only the browser keeps. */
+  private readonly editedAway: string[] = [];
 
   constructor(play: Play) {
     const { urls, token } = play.access;
@@ -88,7 +90,11 @@ export class ChatPage implements Channel {
     const isOrder = (message: UIMessage): boolean =>
       message.role === "user" && describeMessage(message).includes("job");
     const message = choose(this.chat.messages.filter(isOrder), which);
-    if (message) await this.send(() => this.chat.sendMessage({ text, messageId: message.id }));
+    if (message === undefined) return;
+    const replaced = this.chat.messages.slice(this.chat.messages.indexOf(message)).filter(isOrder);
+    if (this.play.story.channel === "keptChat")
+      this.editedAway.push(...replaced.map(describeMessage));
+    await this.send(() => this.chat.sendMessage({ text, messageId: message.id }));
   }
 
   async regenerate(): Promise<void> {
@@ -125,6 +131,8 @@ export class ChatPage implements Channel {
     const { tasks, world } = this.play;
     const newest = tasks.rows.findLast((row) => !row.calledBy && !row.startedBy);
     if (this.hasSwitchedVersion || tasks.findRoot(question.row.task) !== newest?.task) return false;
+    // An edit that answers an older question opens no newer task.
+    if (this.editedAway.includes(newest.input)) return false;
     world.gate.open();
     await this.waitUntilIdle();
     // An idle page does not learn what was answered or retried elsewhere.
