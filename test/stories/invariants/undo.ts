@@ -89,8 +89,8 @@ function listHolders(
 ): readonly string[] {
   // A repeat that has only asked a person has the key too. The bank sees that only at its undo by hand.
   const askingRepeat = [...world.model.calls.values()].find(
-    ({ order, task }) =>
-      order === call.order &&
+    ({ tool, task }) =>
+      tool === call.tool &&
       undos.some(({ key }) => key.startsWith(`${task} `)) &&
       tries.every((one) => (!one.isAnswered || traits.isSlow) && one.call.task !== task),
   );
