@@ -763,4 +763,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       say(job(), { at: 3 }),
     ],
   },
+  "a payment stays if a subagent fails, but its caller has used the same key": {
+    channel: "storedChat",
+    place: "generate",
+    tools: { pay1: { approval: "user", undo: "works", bank: "drops", wrapsErrors: true } },
+    actions: [say(job(["pay1"], [failing(job(["pay1"])), "pay1"]))],
+  },
 };

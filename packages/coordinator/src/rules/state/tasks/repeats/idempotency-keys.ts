@@ -282,9 +282,14 @@ function keepOwnKey(
  */
 function shareKey(app: Application, newCall: PlacedEffect, repeat: ListedCall): EffectRecord {
   const { effect } = newCall;
-  if (hasSameRoot(app.tx, repeat, newCall)) return passKey(effect);
-  // `once` shares no result between outermost tasks. So this call is made, the provider replays the
-  // result for the shared key, and the repeat keeps the duty to undo (shared-calls.ts).
+  // `once` shares a result under one outermost task. Without it, only one task's calls end together.
+  const countsAsOne =
+    effect.equality?.rule === "once"
+      ? hasSameRoot(app.tx, repeat, newCall)
+      : repeat.task.id === newCall.task.id;
+  if (countsAsOne) return passKey(effect);
+  // This call is made, the provider replays the result for the shared key, and the repeat keeps the
+  // duty to undo (shared-calls.ts).
   return handOverUndo(effect, getAddress(repeat));
 }
 

@@ -5,8 +5,8 @@
  * The call is undone once, and only when nobody needs it.
  *
  * B's record is its lookup: the journal entry (effect) with which a worker asks for an earlier
- * result before each such call. Or B is the task of another message, and has sent its own call with
- * A's idempotency key (K4 and K5 in idempotency-keys.ts).
+ * result before each such call. Or B has sent its own call with A's
+ * idempotency key (K4 and K5 in idempotency-keys.ts).
  */
 
 import { kindOf } from "@triad/protocol";
@@ -29,7 +29,7 @@ import {
 import { hasAsked } from "../call-history/call-states.ts";
 import { findWorkState } from "../call-history/work-states.ts";
 import { canUndo } from "../undo/undoable.ts";
-import { getKey, hasSameRoot } from "./idempotency-keys.ts";
+import { getKey } from "./idempotency-keys.ts";
 import { listDigests } from "./listed-calls.ts";
 
 /**
@@ -61,10 +61,15 @@ export function indexResultLookup(app: Application, lookup: PlacedEffect, digest
 
 /** The other records that rely on the owner's call. */
 function listSharers(app: Application, owner: PlacedEffect): readonly PlacedEffect[] {
-  return [...listResultSharers(app.tx, owner), ...listKeySharers(app, owner)];
+  const withResult = listResultSharers(app.tx, owner);
+  const withKey = listKeySharers(app, owner);
+  return [
+    ...withResult,
+    ...withKey.filter((one) => !withResult.some((other) => isSameEffect(one, other))),
+  ];
 }
 
-/** The calls of other outermost tasks that have the owner's key, and have left the undo to it. */
+/** The calls of other tasks that have the owner's key, and have left the undo to it. */
 function listKeySharers(app: Application, owner: PlacedEffect): readonly PlacedEffect[] {
   const { tx } = app;
   const { equality, undo: hasUndoDuty } = owner.effect;
@@ -76,7 +81,7 @@ function listKeySharers(app: Application, owner: PlacedEffect): readonly PlacedE
       (one) =>
         readUndo(one.effect).is === "handedOver" &&
         canUndo(tx, takeOverUndo(one.effect)) &&
-        !hasSameRoot(tx, one, owner) &&
+        one.task.id !== owner.task.id &&
         getKey(app, one) === getKey(app, owner),
     );
 }
