@@ -769,4 +769,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { approval: "user", undo: "works", bank: "drops", wrapsErrors: true } },
     actions: [say(job(["pay1"], [failing(job(["pay1"])), "pay1"]))],
   },
+  "a call is private even if the user's fact that it sets has that value already": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { bank: "drops", failsStep: true, isPrivate: true } },
+    actions: [say(job(["pay1", "pay1"]), { user: "bob" })],
+  },
 };

@@ -69,6 +69,7 @@ export class FactCopy {
 
   private defineLazyFact(name: string, newest: Json): void {
     const { facts, base, unused } = this;
+    const isUserFact = name.startsWith(limits.USER_FACT_PREFIX);
     let value = newest;
     unused.add(name);
     if (name in base) base[name] = newest;
@@ -76,7 +77,7 @@ export class FactCopy {
       enumerable: true,
       configurable: true,
       get(): Json {
-        if (name.startsWith(limits.USER_FACT_PREFIX)) markPrivate();
+        if (isUserFact) markPrivate();
         if (unused.delete(name)) {
           base[name] = newest;
           value = structuredClone(newest);
@@ -84,6 +85,8 @@ export class FactCopy {
         return value;
       },
       set(newValue: Json): void {
+        // The same value is no change, but the call's arguments and result may still show it.
+        if (isUserFact) markPrivate();
         unused.delete(name);
         value = newValue;
       },
