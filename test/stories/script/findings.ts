@@ -775,4 +775,16 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { bank: "drops", failsStep: true, isPrivate: true } },
     actions: [say(job(["pay1", "pay1"]), { user: "bob" })],
   },
+  "an undo finds the right earlier value of a user's fact that two subagents have set in turns": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { isPrivate: true }, pay2: { isPrivate: true, undo: "works" } },
+    actions: [say(failing(job([job(["pay2"]), job(["pay1"], ["pay2"])])))],
+  },
+  "an undo removes a user's fact if all changes of two subagents are undone": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { isPrivate: true, undo: "works" }, pay2: { isPrivate: true, undo: "works" } },
+    actions: [say(failing(job([failing(job(["pay2"])), job(["pay1"], ["pay2"])])))],
+  },
 };

@@ -19,7 +19,7 @@ import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { ChangeTime, ReplacedFacts, UserFact } from "../../records/user-records.ts";
 import type { Application } from "../../store/application.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
-import { readChanges } from "./earlier-values.ts";
+import { getChangeTime, readChanges } from "./earlier-values.ts";
 import { addNote, createUserFact, listUserFactNames } from "./user-facts.ts";
 import { findTaskPerson, readUser } from "./user-memory.ts";
 
@@ -76,8 +76,8 @@ export function reviewUserFacts(
   return { times, outdated };
 }
 
-const isChangedAfter = ({ changed, at }: UserFact, time: ChangeTime): boolean =>
-  compareTimes(changed ?? [at, 0], time) > 0;
+const isChangedAfter = (fact: UserFact, time: ChangeTime): boolean =>
+  compareTimes(getChangeTime(fact), time) > 0;
 
 /**
  * Records the changes that a newer one has overtaken, as if they had been stored in time. If the

@@ -339,7 +339,7 @@ export function walkNotes(
 /**
  * Restores the earlier values (U3). A fact that somebody else has set or removed since stays as it
  * is.
- * @param wasUndone whether another task has undone this step
+ * @param wasUndone whether a step's change of this name is undone, by this task or another
  */
 export function undoUserFacts(
   app: Application,
@@ -363,12 +363,7 @@ export function undoUserFacts(
     if (note === undefined || !("before" in note)) continue;
     const [, oldFact = null] = note.before.find(([one]) => one === name) ?? [];
     const isOwn = oldFact?.task === task.id;
-    changes.push([
-      name,
-      isOwn
-        ? oldFact
-        : skipUndoneValues(app.tx, name, { task: task.id, noteNumber, oldFact }, wasUndone),
-    ]);
+    changes.push([name, isOwn ? oldFact : skipUndoneValues(app.tx, name, oldFact, wasUndone)]);
   }
 
   if (changes.length === 0) return;

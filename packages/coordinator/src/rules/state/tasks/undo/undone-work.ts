@@ -79,7 +79,9 @@ export function revertUndoneWork(
   };
   const unreadCount = walks.notes.left + walks.facts.left;
   if (unreadCount > 0) return { walks };
-  undoUserFacts(app, task, walks.notes, (place) => wasUndone(app.tx, place));
+  undoUserFacts(app, task, walks.notes, (place, name) =>
+    place.task === task.id ? isUndone(place.step, name) : wasUndone(app.tx, place),
+  );
   const origin = { task: task.id, step: NO_STEP, agent: "" };
   const earlierFacts = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
   let facts: FactsDelta = Object.fromEntries(
