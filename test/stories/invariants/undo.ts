@@ -8,6 +8,7 @@ import { findDisruption } from "../script/story.ts";
 import { keepsWork, waitsForPerson } from "../task-list.ts";
 import type { Moment } from "../trace.ts";
 import { type Payment, stands } from "../world/bank.ts";
+import type { SimulatedModel, ToolCall } from "../world/model.ts";
 import { listResults } from "./reading.ts";
 
 export function checkUndo(play: Play): void {
@@ -98,7 +99,18 @@ function listHolders(
   const borrowers = world.model.requests
     .flatMap((request) => listResults(world.model, request))
     .filter((result) => result.call.tool === call.tool && result.text.includes(receipt));
-  const callers = [...tries.slice(-1), ...borrowers].map((holder) => holder.call);
+  // The agent that takes over reads the results of that round under other ids.
+  const beforeHandoff = tries.filter(
+    (one) => one.isAnswered && !traits.isSlow && handsOff(world.model, one.call),
+  );
+  const callers = [...tries.slice(-1), ...borrowers, ...beforeHandoff].map((holder) => holder.call);
   const receivers = world.receivedByCode.filter((one) => one.receipt === receipt);
   return [...new Set([...callers, ...receivers].map(({ task }) => task))];
 }
+
+const handsOff = ({ requests }: SimulatedModel, { id }: ToolCall): boolean =>
+  requests.some(
+    ({ move: { calls = [] } }) =>
+      calls.some((one) => one.id === id) &&
+      calls.some((one) => one.function.name.startsWith("transfer_to_")),
+  );
