@@ -787,4 +787,11 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isPrivate: true, undo: "works" }, pay2: { isPrivate: true, undo: "works" } },
     actions: [say(failing(job([failing(job(["pay2"])), job(["pay1"], ["pay2"])])))],
   },
+  "a tool that asks does not undo the payment of a completed task whose key it shares": {
+    channel: "tasks",
+    tools: {
+      pay1: { approval: "staff", asks: "staff", undo: "works", bank: "drops", failsStep: true },
+    },
+    actions: [say(job(["pay1"])), say(failing(job(["pay1"])))],
+  },
 };

@@ -27,6 +27,7 @@ import {
   passKey,
   readKey,
   readKeyHistory,
+  readUndo,
   unmarkUnknown,
 } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
@@ -89,7 +90,10 @@ export function chooseKey(
   );
   if (runThatAsked !== undefined) {
     const asked = runThatAsked.effect;
-    const continued = { ...effect, ...readKeyHistory(asked), key: getKey(app, runThatAsked) };
+    const withKey = { ...effect, ...readKeyHistory(asked), key: getKey(app, runThatAsked) };
+    // If the key is shared, the other call keeps the duty to undo.
+    const undo = readUndo(asked);
+    const continued = undo.is === "handedOver" ? handOverUndo(withKey, undo.to) : withKey;
     if (!hasUnknownTry(asked)) return continued;
     putEffect(app, { ...runThatAsked, effect: unmarkUnknown(asked) });
     return markUnknown(continued);
