@@ -794,4 +794,22 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1"])), say(failing(job(["pay1"])))],
   },
+  "two calls that share a key and are both retried don't leave the undo to each other": {
+    channel: "tasks",
+    tools: {
+      pay1: { kind: "workflow", approval: "anybody" },
+      pay2: {
+        isSlow: true,
+        approval: "anybody",
+        asks: "anybody",
+        bank: "dropsTwice",
+        failsStep: true,
+      },
+    },
+    actions: [
+      say(job([job(["pay1", job(["pay1", "pay2"])]), "pay2"])),
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };

@@ -17,7 +17,8 @@
 
 import { encodeEffectKey, kindOf } from "@triad/protocol";
 import type { KeyUse } from "@triad/protocol/internal";
-import type { EffectRecord } from "../../records/effect-records.ts";
+import type { EffectAddress, EffectRecord } from "../../records/effect-records.ts";
+import type { UndoState } from "../../records/effects/effect.ts";
 import {
   forgetTries,
   getInheritedKey,
@@ -93,7 +94,10 @@ export function chooseKey(
     const withKey = { ...effect, ...readKeyHistory(asked), key: getKey(app, runThatAsked) };
     // If the key is shared, the other call keeps the duty to undo.
     const undo = readUndo(asked);
-    const continued = undo.is === "handedOver" ? handOverUndo(withKey, undo.to) : withKey;
+    const continued =
+      undo.is === "handedOver"
+        ? leaveUndoTo(app.tx, { ...newCall, effect: withKey }, undo.to)
+        : withKey;
     if (!hasUnknownTry(asked)) return continued;
     putEffect(app, { ...runThatAsked, effect: unmarkUnknown(asked) });
     return markUnknown(continued);
@@ -294,7 +298,27 @@ function shareKey(app: Application, newCall: PlacedEffect, repeat: ListedCall): 
   if (countsAsOne) return passKey(effect);
   // This call is made, the provider replays the result for the shared key, and the repeat keeps the
   // duty to undo (shared-calls.ts).
-  return handOverUndo(effect, getAddress(repeat));
+  return leaveUndoTo(app.tx, newCall, getAddress(repeat));
+}
+
+/**
+ * Leaves a call's undo to another record. That one may have left its own to an earlier try or run of
+ * this call, which then keeps the duty. So these links never form a cycle.
+ */
+function leaveUndoTo(
+  tx: StateReader,
+  { place, effect }: PlacedEffect,
+  to: EffectAddress,
+): EffectRecord {
+  for (let undo: UndoState = { is: "handedOver", to }; undo.is === "handedOver"; ) {
+    const [task, step, member, n]: EffectAddress = undo.to;
+    const other = tx.effect(task, step, member, n);
+    if (other === undefined) break;
+    const isOwn = n === effect.n || (hasAsked(other) && other.toolCall === effect.toolCall);
+    if (isOwn && isSameStep(place, { task, step, member })) return effect;
+    undo = readUndo(other);
+  }
+  return handOverUndo(effect, to);
 }
 
 /**
