@@ -153,12 +153,23 @@ async function undoByHand(play: Play, question: Question, n: number): Promise<vo
 
 async function resolveDoubt(play: Play, question: Question): Promise<void> {
   play.doubts.push(question);
-  const payment = findUnrecorded(play, question, question, await listEffects(play, question));
+  const payment =
+    findBeforeEdit(play, question) ??
+    findUnrecorded(play, question, question, await listEffects(play, question));
   // The question about a call with another input offers only two answers: it is done, or must be made.
   const mayFail = question.step % 2 === 0 && !question.question?.startsWith("Was the call");
   const withoutPayment: EffectWord = mayFail ? { failed: true } : { repeat: true };
   const isTaken = await send(play, question, payment ? { done: payment.receipt } : withoutPayment);
   if (payment && isTaken) payment.isConfirmedByHand = true;
+}
+
+/** The operator knows the edit, and finds the call's position among the results that are listed. */
+function findBeforeEdit({ world }: Play, { question = "" }: Question): Payment | undefined {
+  const position = question.startsWith("Was the call") ? readPosition(question) : undefined;
+  if (position === undefined) return undefined;
+  return world.bank.ledger.find(
+    (one) => stands(one) && isAtPosition(one, position) && question.includes(one.receipt),
+  );
 }
 
 async function listEffects(

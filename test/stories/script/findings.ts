@@ -807,7 +807,7 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       },
     },
     actions: [
-      say(job([job(["pay1", job(["pay1", "pay2"])]), "pay2"])),
+      say(job([job(), job(["pay1", job(["pay1", "pay2"])]), "pay2"])),
       { do: "finish" },
       { do: "retry" },
     ],
