@@ -812,4 +812,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "an operator undoes an overdue payment whose repeat is cut off before its first question": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: {
+      pay1: { isSlow: true, awaitsSignal: true, undo: "works" },
+      pay2: { kind: "workflow", sleeps: true },
+    },
+    // The sleeps move the deadline into the repeat's wait for the overdue call.
+    actions: [say(job(["pay2"], ["pay2"], ["pay2"], ["pay1"]), { hasDeadline: true })],
+  },
 };

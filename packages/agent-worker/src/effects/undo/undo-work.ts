@@ -17,8 +17,16 @@
  *   next run repeats it with the same key (failed-undos.ts of the coordinator).
  */
 
-import { cutWithMark, type Defaults, type Dispatch, limits, TriadError } from "@triad/protocol";
+import {
+  ASKED,
+  cutWithMark,
+  type Defaults,
+  type Dispatch,
+  limits,
+  TriadError,
+} from "@triad/protocol";
 import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
+import { NonRetryableError } from "../../authoring/non-retryable-error.ts";
 import { CLOCK } from "../../clock.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectCall, Invoke, QuestionCall } from "../call.ts";
@@ -245,6 +253,10 @@ export class UndoWork {
       // Without a result, the call is first repeated with its idempotency key to get one.
       original ??= { result: await runTry(() => invoke(callKey)) };
       const { result } = original;
+      if (hasUnknownTry(record) && ASKED in Object(result))
+        throw new NonRetryableError(
+          "the repeat has only asked a question, but an earlier try may have happened",
+        );
       await runTry(() => undo.run(result as never, key));
       return null;
     };
