@@ -238,22 +238,30 @@ describe("a repeated call", () => {
     expect(starts.requests).toHaveLength(2);
   });
 
-  test("of turn.ask keeps its answer when an edit adds a new question before it, which is asked", async () => {
-    let bosses = ["Ada", "Ben"];
-    const starts = new StepStarts(async (turn) => {
-      const said: unknown[] = [];
-      for (const boss of bosses) said.push(await turn.ask(`${boss}, may this be paid?`));
-      return turn.finish({ output: said });
-    });
-    for (const next of [bosses, ["Cem", "Ada", "Ben"], ["Cem", "Ada", "Ben"]]) {
-      await starts.start();
-      starts.journal.resolve({
-        value: JSON.stringify(`yes, ${starts.journal.question?.slice(0, 3)}`),
+  test.each([
+    ["Ada", "Ben", "Cem"],
+    ["101", "102", "100"],
+  ])(
+    "of turn.ask keeps its answer when an edit adds a new question before it, which is asked: %s",
+    async (first, second, added) => {
+      let bosses = [first, second];
+      const starts = new StepStarts(async (turn) => {
+        const said: unknown[] = [];
+        for (const boss of bosses) said.push(await turn.ask(`${boss}, may this be paid?`));
+        return turn.finish({ output: said });
       });
-      bosses = next;
-    }
-    expect(await starts.start()).toMatchObject({ output: '["yes, Cem","yes, Ada","yes, Ben"]' });
-  });
+      for (const next of [bosses, [added, first, second], [added, first, second]]) {
+        await starts.start();
+        starts.journal.resolve({
+          value: JSON.stringify(`yes, ${starts.journal.question?.slice(0, 3)}`),
+        });
+        bosses = next;
+      }
+      expect(await starts.start()).toMatchObject({
+        output: JSON.stringify(bosses.map((boss) => `yes, ${boss}`)),
+      });
+    },
+  );
 
   test.each([
     ["Shal I send it?", "Shall I send it?"],

@@ -5,14 +5,13 @@
  */
 import type { Defaults, KindName } from "@triad/protocol";
 import { NonRetryableError } from "../../authoring/non-retryable-error.ts";
-import {
-  type EffectMatcher,
-  type Found,
-  type RecordedEffect,
-  rankBySimilarity,
-  type SoughtEffect,
+import type {
+  EffectMatcher,
+  Found,
+  RecordedEffect,
+  SoughtEffect,
 } from "../../core/effects/effect-matcher.ts";
-import { hasSameVersion, isIdentified, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
+import { hasSameVersion, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
 import type { ResultPositions } from "./result-positions.ts";
 
 /** How often a changed question is asked again within one version of the team. */
@@ -38,12 +37,19 @@ export const createChangingQuestionError = (): Error =>
 export class ChangedQuestions {
   /** The records of questions that are over. Those with an outdated text stay unclaimed. */
   private readonly closed = new Set<RecordedEffect>();
-  /** The earlier texts of each question that has changed, with the record of its last text. */
+  /** The earlier texts of each question whose numbers have changed, with the record of its last text. */
   private readonly replaced = new Map<RecordedEffect, RecordedEffect>();
+  private usedSeqs: ReadonlySet<number> | undefined;
+  private readonly records: readonly RecordedEffect[];
   private readonly matcher: EffectMatcher;
   private readonly positions: ResultPositions;
 
-  constructor(matcher: EffectMatcher, positions: ResultPositions) {
+  constructor(
+    records: readonly RecordedEffect[],
+    matcher: EffectMatcher,
+    positions: ResultPositions,
+  ) {
+    this.records = records;
     this.matcher = matcher;
     this.positions = positions;
   }
@@ -69,16 +75,25 @@ export class ChangedQuestions {
 
   /** A question has ended with this record, so its earlier texts don't count for later questions. */
   close(last: RecordedEffect): void {
-    const earlier = this.matcher.listUnclaimedUpTo(last);
-    const atPosition = earlier.filter(({ after }) => after === last.after);
-    if (isPossibleRepeat(last.like)) for (const one of atPosition) this.closed.add(one);
+    const earlier = this.matcher
+      .listUnclaimedUpTo(last)
+      .filter(({ after }) => after === last.after);
+    if (isPossibleRepeat(last.like)) for (const one of earlier) this.closed.add(one);
 
     // A repeat has no mark if a deployment came before it, or if an earlier repeat was still open.
-    const hasMark = [last, ...atPosition].some(({ like }) => isPossibleRepeat(like));
-    const texts = earlier.filter(
-      (one) => !this.replaced.has(one) && (hasMark || !hasSameVersion(one.like, last.like)),
-    );
-    for (const one of selectOwnTexts(texts, last)) this.replaced.set(one, last);
+    const hasMark = [last, ...earlier].some(({ like }) => isPossibleRepeat(like));
+    for (const one of earlier) {
+      const isAskedAgain = hasMark || !hasSameVersion(one.like, last.like);
+      // With other words, or after a used answer, `last` may as well be a question that was added.
+      if (isAskedAgain && differsOnlyInNumbers(one, last) && !this.wasUsed(one))
+        this.replaced.set(one, last);
+    }
+  }
+
+  /** Whether the code has ever made a call right after this answer. */
+  private wasUsed({ seq }: RecordedEffect): boolean {
+    this.usedSeqs ??= new Set(this.records.flatMap(({ after }) => after ?? []));
+    return seq !== undefined && this.usedSeqs.has(seq);
   }
 
   /**
@@ -94,17 +109,10 @@ export class ChangedQuestions {
   }
 }
 
-/**
- * A question has one text without a mark in each version. The others belong to parallel questions,
- * which the code may still ask.
- */
-function selectOwnTexts(
-  texts: readonly RecordedEffect[],
-  { like = "" }: RecordedEffect,
-): readonly RecordedEffect[] {
-  const unmarked = texts.filter((one) => !isPossibleRepeat(one.like) && !isIdentified(one.like));
-  const likeliestFirst = rankBySimilarity(unmarked, like);
-  const isLikeliest = (one: RecordedEffect): boolean =>
-    one === likeliestFirst.find((other) => hasSameVersion(other.like, one.like));
-  return texts.filter((one) => isPossibleRepeat(one.like) || isLikeliest(one));
+function differsOnlyInNumbers(
+  { question: a }: RecordedEffect,
+  { question: b }: RecordedEffect,
+): boolean {
+  const dropNumbers = (text: string): string => text.replaceAll(/\d[\d.,]*/g, "");
+  return a !== undefined && b !== undefined && a !== b && dropNumbers(a) === dropNumbers(b);
 }

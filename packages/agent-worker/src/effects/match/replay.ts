@@ -154,7 +154,7 @@ export class Replay {
       defaults,
     });
     this.changedCalls = changedCalls;
-    this.changedQuestions = new ChangedQuestions(matcher, positions);
+    this.changedQuestions = new ChangedQuestions(records, matcher, positions);
     this.rewordedCalls = new RewordedCalls(answers, version);
     this.progress = progress;
     const guardParts = { ...parts, changedCalls, progress, records };
