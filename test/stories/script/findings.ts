@@ -822,4 +822,13 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     // The sleeps move the deadline into the repeat's wait for the overdue call.
     actions: [say(job(["pay2"], ["pay2"], ["pay2"], ["pay1"]), { hasDeadline: true })],
   },
+  "a yes to a price that rose while other calls ended does not count for the next order": {
+    channel: "tasks",
+    place: "wrapped",
+    tools: {
+      pay101: { kind: "workflow", priceRises: 1 },
+      pay102: { kind: "workflow", approval: "user", priceRises: 1 },
+    },
+    actions: [say(job(["pay101", "pay102"], ["pay102"]))],
+  },
 };

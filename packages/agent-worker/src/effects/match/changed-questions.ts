@@ -75,10 +75,12 @@ export class ChangedQuestions {
 
   /** A question has ended with this record, so its earlier texts don't count for later questions. */
   close(last: RecordedEffect): void {
+    // Other branches may have got further results before the question was asked again.
     const earlier = this.matcher
       .listUnclaimedUpTo(last)
-      .filter(({ after }) => after === last.after);
-    if (isPossibleRepeat(last.like)) for (const one of earlier) this.closed.add(one);
+      .filter(({ after = 0 }) => after <= (last.after ?? 0));
+    if (isPossibleRepeat(last.like))
+      for (const one of earlier) if (one.after === last.after) this.closed.add(one);
 
     // A repeat has no mark if a deployment came before it, or if an earlier repeat was still open.
     const hasMark = [last, ...earlier].some(({ like }) => isPossibleRepeat(like));
