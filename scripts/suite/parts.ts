@@ -185,10 +185,10 @@ const simulate = (root: string, env: NodeJS.ProcessEnv = {}): Promise<Counts> =>
 
 const seeds: Part = {
   name: "seeds",
-  does: "plays the stories of the seeds 1 to 1,000 in the simulation",
+  does: "plays the stories of the seeds 1 to 2,000 in the simulation",
   isSlow: true,
   inBackground: "whenIdle",
-  run: (root) => simulate(root, { SEED: "1", COUNT: "1000", SHRINK: "0" }),
+  run: (root) => simulate(root, { SEED: "1", COUNT: "2000", SHRINK: "0" }),
 };
 
 const simulation: Part = {
