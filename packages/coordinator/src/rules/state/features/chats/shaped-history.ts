@@ -93,7 +93,7 @@ function addLateEvents(
     { length: last - upTo },
     (_, n) => tx.eventRecord(id, upTo + n + 1) ?? [],
   ).flat();
-  // A note stays, because the route may pass the calls that it corrects in another form.
+  // Notes are kept. The route's rewritten answer can still show a call that a note says is undone.
   const isRemoved = (event: EventRecord): boolean =>
     !isNoteEvent(event) &&
     readChatMessage(tx, event.task).removed?.includes(

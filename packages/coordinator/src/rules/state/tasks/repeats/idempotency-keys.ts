@@ -290,7 +290,7 @@ function keepOwnKey(
  */
 function shareKey(app: Application, newCall: PlacedEffect, repeat: ListedCall): EffectRecord {
   const { effect } = newCall;
-  // `once` shares a result under one outermost task. Without it, only one task's calls end together.
+  // Two calls count as one if they are in the same task, or with `once` under one outermost task.
   const countsAsOne =
     effect.equality?.rule === "once"
       ? hasSameRoot(app.tx, repeat, newCall)

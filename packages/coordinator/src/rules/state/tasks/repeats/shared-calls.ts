@@ -5,8 +5,8 @@
  * The call is undone once, and only when nobody needs it.
  *
  * B's record is its lookup: the journal entry (effect) with which a worker asks for an earlier
- * result before each such call. Or B has sent its own call with A's
- * idempotency key (K4 and K5 in idempotency-keys.ts).
+ * result before each such call. Or B has sent its own call with A's idempotency key (K4 and K5 in
+ * idempotency-keys.ts).
  */
 
 import { kindOf } from "@triad/protocol";
