@@ -831,4 +831,16 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay101", "pay102"], ["pay102"]))],
   },
+  "a caller that has left the undo of its payment to a subagent loses the payment's facts": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { undo: "works", bank: "drops", failsStep: true, isPrivate: true }, pay2: {} },
+    actions: [say(failing(job(["pay1", job(["pay2"], ["pay1"])])))],
+  },
+  "a subagent with nothing to undo loses the user facts of a shared payment that is undone": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { undo: "works", bank: "drops", failsStep: true, isPrivate: true }, pay2: {} },
+    actions: [say(failing(job([job(["pay1"]), job(["pay2"], ["pay1"])])))],
+  },
 };

@@ -366,6 +366,32 @@ export function undoUserFacts(
     changes.push([name, isOwn ? oldFact : skipUndoneValues(app.tx, name, oldFact, wasUndone)]);
   }
 
+  restoreUserFacts(app, task, person, changes);
+}
+
+/** Restores the earlier values of the facts that this task has set last, if that change is undone. */
+export function dropUndoneUserFacts(
+  app: Application,
+  task: TaskRecord,
+  wasUndone: StepFilter,
+): void {
+  if (task.user === undefined) return;
+  const person = toPersonKey(spaceOf(task.id), task.user);
+  const changes: FactChanges = sortedEntries(readUser(app.tx, person)?.facts ?? {})
+    .filter(([, fact]) => fact.task === task.id)
+    .flatMap(([name, fact]) => {
+      const restored = skipUndoneValues(app.tx, name, fact, wasUndone);
+      return restored === fact ? [] : [[name, restored] as const];
+    });
+  restoreUserFacts(app, task, person, changes);
+}
+
+function restoreUserFacts(
+  app: Application,
+  task: TaskRecord,
+  person: string,
+  changes: FactChanges,
+): void {
   if (changes.length === 0) return;
   // If the previous values no longer fit the user's size limit, the facts are deleted instead.
   changeUserFacts(

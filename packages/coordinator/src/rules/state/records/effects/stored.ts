@@ -68,6 +68,10 @@ export function readUndo(record: EffectRecord): UndoState {
   return { is: undo ? "owed" : "none" };
 }
 
+/** The call had left its undo to another record, which has undone it. */
+export const wasUndoneByOther = ({ undone, undoneBy }: StoredEffect): boolean =>
+  undone === true && undoneBy !== undefined;
+
 export const hasUnknownTry = (record: Partial<EffectRecord>): boolean =>
   (record as StoredEffect).doubt === true;
 

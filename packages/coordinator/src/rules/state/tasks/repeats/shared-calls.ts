@@ -28,7 +28,8 @@ import {
 } from "../call-history/call-lists.ts";
 import { hasAsked } from "../call-history/call-states.ts";
 import { findWorkState } from "../call-history/work-states.ts";
-import { canUndo } from "../undo/undoable.ts";
+import { hasUndo } from "../undo/undoable.ts";
+import { revertSharedUserFacts } from "../undo/undone-work.ts";
 import { getKey } from "./idempotency-keys.ts";
 import { listDigests } from "./listed-calls.ts";
 
@@ -80,7 +81,7 @@ function listKeySharers(app: Application, owner: PlacedEffect): readonly PlacedE
     .filter(
       (one) =>
         readUndo(one.effect).is === "handedOver" &&
-        canUndo(tx, takeOverUndo(one.effect)) &&
+        hasUndo(tx, one.effect) &&
         one.task.id !== owner.task.id &&
         getKey(app, one) === getKey(app, owner),
     );
@@ -134,9 +135,13 @@ export function passOnSharedUndos(app: Application, task: TaskRecord, step: Open
   }
 }
 
-/** The call was undone. A retry of the other tasks must not use its result again. */
+/**
+ * The call was undone. The other tasks lose the user facts that they have set with it, and their
+ * retries must not use its result again.
+ */
 export function markSharersUndone(app: Application, owner: PlacedEffect): void {
-  for (const one of listSharers(app, owner))
-    if (one.effect.outcome !== null)
-      putEffect(app, { ...one, effect: { ...one.effect, undone: true, again: true } });
+  const sharers = listSharers(app, owner).filter(({ effect }) => effect.outcome !== null);
+  for (const one of sharers)
+    putEffect(app, { ...one, effect: { ...one.effect, undone: true, again: true } });
+  for (const { task } of sharers) revertSharedUserFacts(app, task);
 }

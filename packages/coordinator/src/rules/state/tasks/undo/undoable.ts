@@ -6,7 +6,7 @@
 
 import { CHECK_STEP, effectKind, SEQS_APART } from "@triad/protocol";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { readEffect } from "../../records/effects/stored.ts";
+import { readEffect, readUndo, takeOverUndo } from "../../records/effects/stored.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import type { Transaction } from "../../store/transaction.ts";
@@ -140,6 +140,10 @@ export function canUndo(tx: StateReader, record: EffectRecord): boolean {
     (called.undoing !== undefined || findStepToUndo(tx, called) !== undefined)
   );
 }
+
+/** Like `canUndo`, but also true if the call has left its undo to another task (shared-calls.ts). */
+export const hasUndo = (tx: StateReader, record: EffectRecord): boolean =>
+  canUndo(tx, readUndo(record).is === "handedOver" ? takeOverUndo(record) : record);
 
 export const isExternalCall = (effect: EffectRecord): boolean =>
   effectKind(effect).work === "deed" || effect.call !== undefined;

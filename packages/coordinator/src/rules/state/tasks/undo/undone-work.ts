@@ -12,9 +12,10 @@
 import { CHECK_STEP, type Fact, type FactsDelta } from "@triad/protocol";
 import { mergeFacts, readFactChange, readFacts } from "../../conversations/facts.ts";
 import { appendNote } from "../../conversations/notes.ts";
-import { undoUserFacts, walkNotes } from "../../features/memory/user-facts.ts";
+import { dropUndoneUserFacts, undoUserFacts, walkNotes } from "../../features/memory/user-facts.ts";
 import { formatNames } from "../../format-names.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { wasUndoneByOther } from "../../records/effects/stored.ts";
 import type { FactsWalk, UndoWalks, WorkBudget } from "../../records/long-task-records.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
 import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
@@ -23,7 +24,7 @@ import { createWorkBudget } from "../../store/postponed.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { listUndoableSteps } from "../../store/undo-index.ts";
 import { countMembers } from "../execution/members.ts";
-import { canUndo, isExternalCall } from "./undoable.ts";
+import { hasUndo, isExternalCall } from "./undoable.ts";
 
 /** The step number of a change that no step has made, such as that of an undo. */
 const NO_STEP = 0;
@@ -80,7 +81,7 @@ export function revertUndoneWork(
   const unreadCount = walks.notes.left + walks.facts.left;
   if (unreadCount > 0) return { walks };
   undoUserFacts(app, task, walks.notes, (place, name) =>
-    place.task === task.id ? isUndone(place.step, name) : wasUndone(app.tx, place),
+    place.task === task.id ? isUndone(place.step, name) : wasUndone(app.tx, place, name),
   );
   const origin = { task: task.id, step: NO_STEP, agent: "" };
   const earlierFacts = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
@@ -105,6 +106,14 @@ export function revertUndoneWork(
   });
 }
 
+/**
+ * Reverts the user facts that a task has set with a shared call, after another task has undone that
+ * call. The task may have nothing to undo itself, and then `revertUndoneWork` never runs for it.
+ */
+export function revertSharedUserFacts(app: Application, sharer: TaskRecord): void {
+  dropUndoneUserFacts(app, sharer, (place, name) => wasUndone(app.tx, place, name));
+}
+
 function describeUndo(lostNames: readonly string[]): string {
   if (lostNames.length === 0) return FACTS_RESTORED;
   return `${FACTS_RESTORED} Calls that still stand had changed some of them too. Their changes could not be joined with the earlier values, and are lost: ${formatNames(lostNames)}.`;
@@ -127,7 +136,7 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
   const members = Array.from({ length: countMembers(task) }, (_, member) => {
     const effects = tx.effects(task.id, n, member);
     const sees = tx.journal(task.id, n, member)?.sees;
-    const toUndo = sees === undefined ? [] : effects.filter((effect) => canUndo(tx, effect));
+    const toUndo = sees === undefined ? [] : effects.filter((effect) => hasUndo(tx, effect));
     return { effects, sees, toUndo };
   });
   const allEffects = members.flatMap(({ effects }) => effects);
@@ -138,7 +147,7 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
   const listNames = (fits: (calls: readonly EffectRecord[]) => boolean): readonly string[] =>
     changes.filter(({ calls }) => fits(calls)).flatMap(({ names }) => names);
   const revertedNames = new Set(listNames((calls) => calls.some((call) => toUndo.has(call))));
-  const stays = (call: EffectRecord): boolean => !canUndo(tx, call) && call.undone !== true;
+  const stays = (call: EffectRecord): boolean => !hasUndo(tx, call) && call.undone !== true;
   return {
     n,
     sees: members.find((member) => member.toUndo.length > 0)?.sees,
@@ -236,24 +245,33 @@ function collectEarlierFacts(
   return new Map(
     [...valuesToRestore].map(([name, fact]) => [
       name,
-      fact !== null && fact.task !== task && wasUndone(tx, fact) ? null : fact,
+      fact !== null && fact.task !== task && wasUndone(tx, fact, name) ? null : fact,
     ]),
   );
 }
 
-/** Whether the task that set this value has since undone it, by the rule of `readUndoneStep`. */
-function wasUndone(tx: StateReader, { task: id, step }: Pick<Fact, "task" | "step">): boolean {
+/** Whether the change that set this value has since been undone, by the rule of `readUndoneStep`. */
+function wasUndone(
+  tx: StateReader,
+  { task: id, step }: Pick<Fact, "task" | "step">,
+  name: string,
+): boolean {
   const task = tx.task(id);
-  if (task === undefined || task.status === "completed") return false;
+  if (task === undefined) return false;
+  const effects = tx.effects(id, step, 0);
+  const setters = listFactChanges(effects).flatMap(({ names, calls }) =>
+    names.includes(name) ? calls : [],
+  );
+  if (task.status === "completed") return setters.some(wasUndoneByOther);
   const isUndone = (effect: EffectRecord): boolean =>
-    (task.undoing !== undefined && canUndo(tx, effect)) ||
+    (task.undoing !== undefined && hasUndo(tx, effect)) ||
     (effect.undone === true && effect.state !== "failed");
-  // The task's index lists the steps that were undone, and under `steps` those that can be.
+  if (effects.some(isExternalCall)) return (setters.length > 0 ? setters : effects).some(isUndone);
+
+  // A step without an external call loses its facts with any undone step before it. The task's
+  // index lists the steps that were undone, and under `steps` those that can be.
   const lists = task.undoing === undefined ? (["undone"] as const) : (["undone", "steps"] as const);
-  // A step without an external call loses its facts with any undone step before it.
-  const steps = tx.effects(id, step, 0).some(isExternalCall)
-    ? [step]
-    : listUndoableSteps(tx, task, step, "newestFirst", lists);
-  for (const n of steps) if (tx.effects(id, n, 0).some(isUndone)) return true;
+  for (const n of listUndoableSteps(tx, task, step, "newestFirst", lists))
+    if (tx.effects(id, n, 0).some(isUndone)) return true;
   return false;
 }
