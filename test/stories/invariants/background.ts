@@ -5,7 +5,7 @@
 import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 import { isDoneByCode } from "../script/story.ts";
-import { keepsWork } from "../task-list.ts";
+import { isLeftByPage, keepsWork } from "../task-list.ts";
 
 const findJobId = ({ input }: TaskRow): string => /job\d+/.exec(input)?.[0] ?? "";
 
@@ -31,9 +31,10 @@ function checkTask(play: Play, row: TaskRow, owner: TaskRow): void {
   const reports = tasks.rows.filter(({ reportOf }) => reportOf?.includes(row.task));
   if (reports.length > (row.status === "cancelled" ? 0 : 1))
     trace.fail("once/report-too-many", name);
-  if (reports.length === 0 && row.status !== "cancelled" && keepsWork(owner))
+  const isKept = keepsWork(owner) || isLeftByPage(owner);
+  if (reports.length === 0 && row.status !== "cancelled" && isKept)
     trace.fail("progress/report-missing", name);
-  if (row.status === "completed" && !keepsWork(owner) && row.endedAt! > owner.endedAt!)
+  if (row.status === "completed" && !isKept && row.endedAt! > owner.endedAt!)
     trace.fail("undo/task-outlives-owner", name);
 }
 

@@ -5,7 +5,7 @@
 import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 import { findDisruption } from "../script/story.ts";
-import { keepsWork, waitsForPerson } from "../task-list.ts";
+import { isLeftByPage, keepsWork, waitsForPerson } from "../task-list.ts";
 import type { Moment } from "../trace.ts";
 import { type Payment, stands } from "../world/bank.ts";
 import type { SimulatedModel, ToolCall } from "../world/model.ts";
@@ -35,9 +35,6 @@ function checkPayment(play: Play, payment: Payment): void {
   // A completed ensemble stops the agents that its slower members have called, but undoes nothing.
   const isOnlyStopped = (row: TaskRow): boolean =>
     play.isInEnsemble(row.task) && /step that called it/.test(row.error?.message ?? "");
-  // By docs/reference/chat-limits.md, a history without a browser's open call ends its task without an undo.
-  const isLeftByPage = (row: TaskRow): boolean =>
-    /no longer has the call/.test(row.error?.message ?? "");
   const isKept = (row: TaskRow): boolean =>
     keepsWork(row) || isOnlyStopped(row) || isLeftByPage(row);
   const isReliedOn = chains.some((chain) => chain.length > 0 && chain.every(isKept));

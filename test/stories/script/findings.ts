@@ -843,4 +843,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { undo: "works", bank: "drops", failsStep: true, isPrivate: true }, pay2: {} },
     actions: [say(failing(job([job(["pay1"]), job(["pay2"], ["pay1"])])))],
   },
+  "a background task reports although the page has dropped a call of its owner": {
+    channel: "ownRoute",
+    shape: "onlyTexts",
+    tools: { pay1: { approval: "user" }, pay2: { kind: "browser" } },
+    actions: [say(job([{ ...job(["pay1"]), isBackground: true }, "pay2"])), say(job())],
+  },
 };
