@@ -849,4 +849,22 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { approval: "user" }, pay2: { kind: "browser" } },
     actions: [say(job([{ ...job(["pay1"]), isBackground: true }, "pay2"])), say(job())],
   },
+  "a stream ends if a subagent's undo asks whether a payment has happened": {
+    channel: "ownRoute",
+    tools: {
+      pay1: { undo: "works", onDoubt: "ask", breaksAfterPaying: true },
+      pay2: { bank: "refuses", failsStep: true },
+      pay3: { asks: "anybody" },
+    },
+    actions: [say(job([job(["pay1", "pay2", "pay3"])]))],
+  },
+  "a stream ends if its task's undo asks whether a payment has happened": {
+    channel: "ownRoute",
+    tools: {
+      pay1: { undo: "works", onDoubt: "ask", breaksAfterPaying: true },
+      pay2: { bank: "refuses", failsStep: true },
+      pay3: { asks: "anybody" },
+    },
+    actions: [say(job(["pay1", "pay2", "pay3"]))],
+  },
 };

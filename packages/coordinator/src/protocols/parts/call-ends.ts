@@ -14,15 +14,18 @@ export type CallEnd = Pick<ResultPart, "output" | "error" | "refused">;
 /**
  * Whether this effect can no longer change, because its step is committed or its task has stopped.
  */
-export function isOver(
-  task: TaskRecord | undefined,
-  step: number,
-  { undoes }: Pick<EffectRecord, "undoes"> = {},
-): boolean {
+export function isOver(task: TaskRecord | undefined, step: number, effect?: EffectRecord): boolean {
   if (task === undefined || task.phase === "ended") return true;
-  // An effect that undoes another (`undoes`) may still run in a committed step. Other effects are
-  // over once the task is being undone. `task.steps` counts the committed steps.
-  return undoes === undefined && (task.undoing !== undefined || (step > 0 && step <= task.steps));
+  // A part of an undo may still run in a committed step. Other effects are over once the task is
+  // being undone. `task.steps` counts the committed steps.
+  if (isPartOfUndo(task, effect)) return false;
+  return task.undoing !== undefined || (step > 0 && step <= task.steps);
+}
+
+/** The effect undoes another, or it is a call of which the undo must know whether it has happened. */
+export function isPartOfUndo(task: TaskRecord | undefined, effect?: EffectRecord): boolean {
+  if (effect?.undoes !== undefined) return true;
+  return task?.undoing !== undefined && effect?.undo === true && effect.state === "asked";
 }
 
 /**
