@@ -867,4 +867,9 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2", "pay3"]))],
   },
+  "a retry pays the price of a refused call, to which a person has said yes": {
+    channel: "tasks",
+    tools: { pay1: { priceRises: 1, undo: "works", bank: "declines", failsStep: true } },
+    actions: [say(job(["pay1"])), { do: "finish" }, { do: "retry" }],
+  },
 };

@@ -74,10 +74,17 @@ export class World {
     return this.bank.quote(order, tool);
   }
 
-  /** The id of a call that code has made ends with its task. */
+  /**
+   * A retried step asks its model again, but keeps its answers, so its first response counts. The id
+   * of a call that code has made ends with its task.
+   */
   private findRoundStart(order: string): Moment {
-    const request = this.model.requests.find(({ move }) =>
-      move.calls?.some(({ id }) => id === order),
+    const call = this.model.calls.get(order);
+    const request = this.model.requests.find(
+      ({ task, step, move }) =>
+        task === call?.task &&
+        step === call.step &&
+        move.calls?.some(({ tool }) => tool === call.tool),
     );
     return request?.at ?? [...this.roundStarts].find(([task]) => order.endsWith(task))?.[1] ?? 0;
   }
