@@ -45,7 +45,9 @@ function checkPayment(play: Play, payment: Payment): void {
   // A task that was open at the deletion may have ended either way, unless it waited.
   const hasFailed = (row: TaskRow): boolean =>
     row.endedAt ? !keepsWork(row) : waitsForPerson(row);
-  if (!isReliedOn && stands(payment) && chains.every((chain) => chain.some(hasFailed)))
+  const mayBeReliedOn =
+    isReliedOn || listSilentBorrowers(play, payment).some((chain) => chain.every(isKept));
+  if (!mayBeReliedOn && stands(payment) && chains.every((chain) => chain.some(hasFailed)))
     trace.fail("undo/missing", receipt);
   if (chains.every((chain) => wasHeldBack(play, payment, chain)))
     trace.fail("undo/held-back", receipt);
@@ -103,6 +105,24 @@ function listHolders(
   const callers = [...tries.slice(-1), ...borrowers, ...beforeHandoff].map((holder) => holder.call);
   const receivers = world.receivedByCode.filter((one) => one.receipt === receipt);
   return [...new Set([...callers, ...receivers].map(({ task }) => task))];
+}
+
+/**
+ * The chains of the tasks that were stopped in the round of an equal call with `once`. They may have
+ * the payment's result, although no model has read it.
+ */
+function listSilentBorrowers(
+  { world, tasks }: Play,
+  { call, traits }: Payment,
+): readonly (readonly TaskRow[])[] {
+  if (!traits.once) return [];
+  const isInLastRound = ({ task, step }: ToolCall): boolean =>
+    !world.model.requests.some((request) => request.task === task && request.step > step);
+  return [...world.model.calls.values()]
+    .filter(({ tool, task }) => tool === call.tool && task !== call.task)
+    .filter((one) => tasks.findRoot(one.task) === tasks.findRoot(call.task) && isInLastRound(one))
+    .map(({ task }) => tasks.listChain(task))
+    .filter(([row]) => row?.status === "cancelled");
 }
 
 const handsOff = ({ requests }: SimulatedModel, { id }: ToolCall): boolean =>

@@ -872,4 +872,9 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { priceRises: 1, undo: "works", bank: "declines", failsStep: true } },
     actions: [say(job(["pay1"])), { do: "finish" }, { do: "retry" }],
   },
+  "a failed subagent's payment stays for one that an ensemble stops before it reads the result": {
+    channel: "tasks",
+    tools: { pay1: { approval: "user" }, pay2: { once: true, undo: "works" } },
+    actions: [say(job([failing(job(["pay1", "pay2"]))]), { ensemble: "first" })],
+  },
 };
