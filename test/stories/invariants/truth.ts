@@ -144,7 +144,10 @@ export async function checkFacts(play: Play, conversation: string): Promise<void
   if (play.defaults.ordersCalls) checkOrderOfChanges(play, facts, isTold);
   const results = world.model.requests.flatMap((request) => listResults(world.model, request));
   for (const payment of world.bank.ledger.filter(({ traits }) => traits.setsFacts)) {
-    const { call, receipt } = payment;
+    const { receipt, traits, tries } = payment;
+    // With `once`, the tool sets its facts only in the task whose try has ended. The others get its result.
+    const call =
+      (traits.once && tries.findLast(({ isAnswered }) => isAnswered)?.call) || payment.call;
     if (!stands(payment) && facts[call.tool] === receipt)
       trace.fail("truth/fact-of-undone-call", receipt);
     const row = tasks.known.get(call.task);

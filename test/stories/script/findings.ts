@@ -877,4 +877,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { approval: "user" }, pay2: { once: true, undo: "works" } },
     actions: [say(job([failing(job(["pay1", "pay2"]))]), { ensemble: "first" })],
   },
+  "a caller gets the result of a subagent that has repeated its payment with once": {
+    channel: "tasks",
+    place: "generate",
+    tools: { pay1: { once: true, setsFacts: true, bank: "dropsTwice", failsStep: true } },
+    actions: [say(job(["pay1", job(["pay1"])]))],
+  },
 };
