@@ -883,4 +883,15 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { once: true, setsFacts: true, bank: "dropsTwice", failsStep: true } },
     actions: [say(job(["pay1", job(["pay1"])]))],
   },
+  "a model learns of the payment of a subagent that an operator has retried alone": {
+    channel: "tasks",
+    tools: { pay1: {}, pay2: { undo: "works" } },
+    actions: [
+      say(failing(job([{ ...job(), rounds: [{ calls: ["pay1"], fault: "fatal" }] }, "pay2"])), {
+        ensemble: "merge",
+      }),
+      { do: "finish" },
+      { do: "retry", which: 1 },
+    ],
+  },
 };

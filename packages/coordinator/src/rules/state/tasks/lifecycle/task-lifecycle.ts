@@ -30,7 +30,7 @@ import {
 import { readSeenEvents } from "../../conversations/copied-events.ts";
 import { appendHistory, appendMessage } from "../../conversations/opening-events.ts";
 import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
-import { watchTasks } from "../../conversations/watched-tasks.ts";
+import { watchFailedCaller, watchTasks } from "../../conversations/watched-tasks.ts";
 import { cancelFollowers } from "../../features/background/followers.ts";
 import { planReplayAfterStop } from "../../features/chats/replay-after-stop.ts";
 import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
@@ -251,6 +251,7 @@ export function endTask(
   );
   countTask(app, ended, -1);
   if (status !== "completed") addUnansweredTask(app, task.id, ended.failedStep?.members ?? []);
+  watchFailedCaller(app, ended);
   tx.remove(keys.open(task.id));
   if (task.background?.kind === "started")
     app.endedStarts.push({ task: task.id, context: readRuntimeContext(tx, task) });
