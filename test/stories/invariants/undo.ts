@@ -84,17 +84,16 @@ function wasHeldBack(play: Play, payment: Payment, chain: readonly TaskRow[]): b
  * try got no result, and has passed on its key and its undo.
  */
 function listHolders(
-  { world }: Play,
+  { world, tasks }: Play,
   { receipt, tries, call, undos, traits }: Payment,
 ): readonly string[] {
   // A repeat that has only asked a person has the key too. The bank sees that only at its undo by hand.
-  const askingRepeat = [...world.model.calls.values()].find(
-    ({ tool, task }) =>
-      tool === call.tool &&
+  const askingRepeat = [...tasks.known.keys()].find(
+    (task) =>
       undos.some(({ key }) => key.startsWith(`${task} `)) &&
       tries.every((one) => (!one.isAnswered || traits.isSlow) && one.call.task !== task),
   );
-  if (askingRepeat !== undefined) return [askingRepeat.task];
+  if (askingRepeat !== undefined) return [askingRepeat];
   const borrowers = world.model.requests
     .flatMap((request) => listResults(world.model, request))
     .filter((result) => result.call.tool === call.tool && result.text.includes(receipt));

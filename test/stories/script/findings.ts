@@ -894,4 +894,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry", which: 1 },
     ],
   },
+  "an operator undoes an overdue payment whose repeat in a later step's code has only asked": {
+    channel: "storedChat",
+    place: "wrapped",
+    tools: { pay1: { isSlow: true, priceRises: 2, undo: "works" } },
+    actions: [say(job(["pay1"])), { do: "finish" }, say(job(["pay1"])), { do: "delete" }],
+  },
 };
