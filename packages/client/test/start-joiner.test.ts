@@ -113,6 +113,8 @@ it.each([
   ["start start-step tool-output-available text-start", false, true],
   ["start start-step tool-output-error finish-step start-step", false, true],
   ["start start-step tool-output-error finish-step start-step text-start", false, false],
+  ["start start-step tool-approval-request tool-output-available", false, false],
+  ["start start-step tool-approval-request tool-approval-response tool-output-denied", false, true],
 ])("after %s, and a click (%s), a stop adds an empty step: %s", (types, hasClicked, addsStep) => {
   const sent: string[] = [];
   const joiner = new StartJoiner(({ type }) => sent.push(type));

@@ -89,6 +89,8 @@ export class StartJoiner {
    * the previous step.
    */
   private isStepEmpty = false;
+  /** The ids of the last step's approval requests that have no response. */
+  private readonly openApprovals = new Set<unknown>();
 
   constructor(send: (chunk: UiChunk) => void) {
     this.send = (chunk) => {
@@ -128,17 +130,27 @@ export class StartJoiner {
   /**
    * Ends a cancelled answer. If its last step has the result of a call or an answered approval, the
    * chat UI would send the chat again by itself. That would undo Stop, and bring a deleted chat
-   * back. So such an answer first gets an empty step.
+   * back. So such an answer first gets an empty step. An open approval needs none, because the UI
+   * waits for the user's click, and would not send that click after an empty step.
    * @param continuesMessage whether the request has followed an approval or a tool of the browser
    */
   abort(continuesMessage: boolean): void {
-    if (this.endsWithResult ?? continuesMessage) {
+    if ((this.endsWithResult ?? continuesMessage) && this.openApprovals.size === 0) {
       this.sendEmptyStep();
     }
     this.send({ type: "abort" });
   }
 
-  private trackSentChunk({ type, toolCallId, preliminary, providerExecuted }: UiChunk): void {
+  private trackSentChunk(chunk: UiChunk): void {
+    const { type, toolCallId, approvalId, preliminary, providerExecuted } = chunk;
+    if (type === "tool-approval-request") {
+      this.openApprovals.add(approvalId);
+    } else if (type === "tool-approval-response") {
+      this.openApprovals.delete(approvalId);
+    } else if (type === "start-step") {
+      this.openApprovals.clear();
+    }
+
     if (type === "tool-input-available" && providerExecuted !== true) {
       this.runningCalls.add(toolCallId);
     } else if (CALL_ENDS.test(type) && preliminary !== true) {
