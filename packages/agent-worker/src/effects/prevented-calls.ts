@@ -12,9 +12,12 @@ export const BLOCKED_CALL =
   "This call was not made. An equal call in this conversation may have happened, and an operator is deciding whether it did. Do not try again until then.";
 const OPERATOR_NOTE = "An operator has been asked to check it. Do not repeat the call.";
 
-/** For a call that `once` forbids. With `mayRetry`, it is tried again when the equal call has ended. */
-export const createDuplicateError = (): Error =>
-  Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true });
+/**
+ * For a call that `once` forbids. With `mayRetry`, it is tried again when the equal call has ended.
+ * `attempt` is the attempt of the step in which it was forbidden.
+ */
+export const createDuplicateError = (attempt: number): Error =>
+  Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true, attempt });
 
 export function createBlockedFailure(): CallFailure {
   const error = new NonRetryableError(BLOCKED_CALL);

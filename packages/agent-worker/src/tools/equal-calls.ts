@@ -51,6 +51,13 @@ export interface EarlierResult {
   readonly isPrivate: boolean;
 }
 
+interface BlockedCall {
+  readonly name: string;
+  readonly digest: string;
+  /** Release 1.0.0 did not record it. */
+  readonly attempt: number | undefined;
+}
+
 export class EqualCalls {
   private readonly dispatch: Dispatch;
   private readonly reader: TranscriptReader;
@@ -126,17 +133,19 @@ export class EqualCalls {
     return earlier;
   }
 
-  /** Whether the equal call that was blocking this one has ended. The reply is recorded too. */
+  /**
+   * Whether the equal call that was blocking this one has ended. The reply is recorded too, for the
+   * attempt in which the call was blocked. So an attempt that repeats the call asks again.
+   */
   async isFree(
-    name: string,
-    digest: string,
+    { name, digest, attempt = 1 }: BlockedCall,
     effects: StepJournal,
     signal: AbortSignal,
   ): Promise<boolean> {
     const check = {
       kind: "note",
       name: "once again",
-      id: digest,
+      id: attempt === 1 ? digest : `${digest} ${attempt}`,
       input: { tool: name },
     } as const;
     const isFree = await effects.run(check, async () => {

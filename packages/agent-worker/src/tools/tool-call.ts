@@ -157,9 +157,12 @@ function callOnce(request: ToolUse, facts: CallFacts, ports: ToolPorts): Promise
       if (messageOf(error) !== ALREADY_BEGUN) throw error;
       // A step that began at feature level 5 did not retry after this error, so its replay must not
       // retry either. Only an error with `mayRetry` allows it.
-      const { mayRetry } = error as { readonly mayRetry?: boolean };
-      if (mayRetry && (await equalCalls.isFree(use.name, digestUse(use), effects, ports.signal())))
-        return call(use);
+      const { mayRetry, attempt } = error as {
+        readonly mayRetry?: boolean;
+        readonly attempt?: number;
+      };
+      const blocked = { name: use.name, digest: digestUse(use), attempt };
+      if (mayRetry && (await equalCalls.isFree(blocked, effects, ports.signal()))) return call(use);
       return reuseResultOrRun("call", use, () => Promise.reject(error));
     });
   const mayAsk = request.tool.needsApproval || needsOperatorApproval(request, ports);

@@ -326,7 +326,7 @@ class CallRunner {
   private invoke({ code, tries }: RunCode, key: string, repeats: number): unknown {
     const { stepRun, n } = this;
     const { call, invoke } = this.pending;
-    if (code === "duplicate") throw createDuplicateError();
+    if (code === "duplicate") throw createDuplicateError(stepRun.dispatch.attempt);
     // The call timed out while it blocked its thread, so no outcome was recorded.
     if (code === "timedOut")
       throw new OutcomeUnknown(new CallTimeout("the tool did not end within its time limit"));
