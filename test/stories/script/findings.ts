@@ -900,4 +900,20 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isSlow: true, priceRises: 2, undo: "works" } },
     actions: [say(job(["pay1"])), { do: "finish" }, say(job(["pay1"])), { do: "delete" }],
   },
+  "a message that is typed while a browser tool is open does not reach a model in a note": {
+    channel: "storedChat",
+    isGuarded: true,
+    tools: { pay1: { kind: "browser" } },
+    actions: [
+      say(job(["pay1", "pay1"])),
+      say(job(), { isForbidden: true }),
+      { do: "edit", job: job() },
+    ],
+  },
+  "code that once has blocked gets the equal call's result in its next attempt": {
+    channel: "tasks",
+    place: "wrapped",
+    tools: { pay1: {}, pay2: { once: true, asks: "anybody", failsStep: true } },
+    actions: [say(job(["pay1"], ["pay2"]), { ensemble: "majority" })],
+  },
 };

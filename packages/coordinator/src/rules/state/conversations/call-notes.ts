@@ -21,11 +21,12 @@ import { nameCallee } from "../learning/jobs.ts";
 import type { EffectRecord } from "../records/effect-records.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
+import { hasInputGuardrails } from "../store/guardrail-state.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { getTaskDefaults } from "../store/task-defaults.ts";
 import { formatResult } from "../tasks/call-history/call-results.ts";
 import { type FoundCall, isAgentCall, readCallReport } from "../tasks/call-history/call-search.ts";
-import { type Call, isInUndo } from "../tasks/call-history/call-states.ts";
+import { type Call, isDenied, isInUndo } from "../tasks/call-history/call-states.ts";
 import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
 
 export const CALLS_SHOWN = 32;
@@ -103,7 +104,7 @@ export function appendCalls(
   const shown = calls.slice(-CALLS_SHOWN).map((call, i) => ({
     toolCallId: String(i),
     ...toToolCall(app.tx, call),
-    ...describeOutcome(agent, call, lengthMax),
+    ...describeOutcome(app.tx, agent, call, lengthMax),
     isPrivate: isPrivateCall(app.tx, call),
   }));
   const omitted = calls.slice(0, -CALLS_SHOWN).map((call) => toToolCall(app.tx, call).toolName);
@@ -155,11 +156,16 @@ interface DescribedOutcome {
   readonly line: string;
 }
 
-function describeOutcome(agent: string, call: Call, lengthMax: number): DescribedOutcome {
+function describeOutcome(
+  tx: StateReader,
+  agent: string,
+  call: Call,
+  lengthMax: number,
+): DescribedOutcome {
   const { state, effect } = call;
   const { outcome } = effect;
   if (!call.hasBegun) {
-    const answer = describeApproval(effect, state === "waiting");
+    const answer = describeApproval(tx, effect, state === "waiting");
     return {
       output: createToolOutput(`A person was asked. ${answer}`, false),
       line: `${agent} asked a person: ${truncateText(effect.question ?? "", INPUT_LENGTH_MAX)} ${answer}`,
@@ -188,12 +194,15 @@ function describeOutcome(agent: string, call: Call, lengthMax: number): Describe
 }
 
 /** The answer is JSON text. A denial is `"no"`, or `{"no": …}` with a reason. */
-function describeApproval({ outcome }: EffectRecord, isWaiting: boolean): string {
+function describeApproval(tx: StateReader, effect: EffectRecord, isWaiting: boolean): string {
+  const { outcome, answer } = effect;
   const yet = isWaiting ? " yet" : "";
   if (outcome?.kind !== "returned") return `There is no answer${yet}, so the tool was not called.`;
-  if (outcome.value.startsWith('{"no":'))
+  // The record has a user's reason as it was typed, also if an input guardrail refuses it.
+  const mayShowReason = answer?.answeredBy === "staff" || !hasInputGuardrails(tx);
+  if (outcome.value.startsWith('{"no":') && mayShowReason)
     return `The answer was ${truncateText(outcome.value, INPUT_LENGTH_MAX)}.`;
-  return outcome.value === '"no"'
+  return isDenied(effect)
     ? "The answer was no."
     : `The person allowed it, but the tool was not called${yet}.`;
 }

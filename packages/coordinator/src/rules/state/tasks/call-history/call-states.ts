@@ -15,6 +15,7 @@ import type { EffectRecord } from "../../records/effect-records.ts";
 import { hasUnknownTry, readEffect, readUndo } from "../../records/effects/stored.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { formatResult } from "./call-results.ts";
 import { findWorkState, type WorkState } from "./work-states.ts";
 
 export interface Call {
@@ -227,11 +228,17 @@ export function getEffectState(step: StepState, record: EffectRecord): CallState
   if (hasThrown && (!effect.hasUnknownTry || record.readOnly)) return "failed";
   const undoState = getUndoState(step, record);
   if (undoState !== undefined) return undoState;
-  if (hasThrown) return "unknown";
+  if (hasThrown || isAnsweredByMessage(record)) return "unknown";
   if (record.outcome !== null) return hasAsked(record) ? step.unfinished : "done";
   // A person is asked whether it has happened.
   return progress === "asked" && isAgentsDeed(record) ? "unknown" : step.unfinished;
 }
+
+/** The user has typed a message while a browser tool was open. That text is not the tool's result. */
+const isAnsweredByMessage = (record: EffectRecord): boolean =>
+  kindOf(record) === "browser" &&
+  record.outcome?.kind === "returned" &&
+  formatResult(record.outcome).startsWith('"');
 
 function getUndoState(step: StepState, record: EffectRecord): "undoing" | "undone" | undefined {
   const { tx } = step;
