@@ -169,3 +169,16 @@ test("the conversation goes on while the last member of an ensemble waits", asyn
   expect(shop.cluster.task(await shop.order([])).status).toBe("completed");
   expect(shop.cluster.questions()).toHaveLength(1);
 });
+
+test.each([
+  ["has", []],
+  ["lacks", [() => undefined]],
+])("a note %s the reason for a denial, with the guardrails %j", async (verb, guardrails) => {
+  const shop = new Shop({ pay: APPROVED, send: APPROVED }, { guardrails });
+  const task = await shop.order([["pay", "send"]]);
+  await shop.answer("pay", { no: "my own words" });
+  await shop.cancel(task);
+  await shop.order([]);
+  expect(shop.lastRequest).toContain("The answer was");
+  expect(shop.lastRequest.includes("my own words")).toBe(verb === "has");
+});

@@ -110,7 +110,7 @@ export class Shop {
     return task;
   }
 
-  async answer(about: string, value: string = "yes"): Promise<void> {
+  async answer(about: string, value: string | object = "yes"): Promise<void> {
     const question = this.cluster.questions().find(({ text }) => text.includes(about));
     if (question === undefined) throw new Error(`nobody is asked about ${about}`);
     this.cluster.answer(question, JSON.stringify(value));
