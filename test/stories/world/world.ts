@@ -84,7 +84,7 @@ export class World {
       ({ task, step, move }) =>
         task === call?.task &&
         step === call.step &&
-        move.calls?.some(({ tool }) => tool === call.tool),
+        move.calls?.some((one) => one.function.name === call.tool),
     );
     return request?.at ?? [...this.roundStarts].find(([task]) => order.endsWith(task))?.[1] ?? 0;
   }
