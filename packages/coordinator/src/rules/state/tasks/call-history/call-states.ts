@@ -15,7 +15,6 @@ import type { EffectRecord } from "../../records/effect-records.ts";
 import { hasUnknownTry, readEffect, readUndo } from "../../records/effects/stored.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { formatResult } from "./call-results.ts";
 import { findWorkState, type WorkState } from "./work-states.ts";
 
 export interface Call {
@@ -238,7 +237,7 @@ export function getEffectState(step: StepState, record: EffectRecord): CallState
 const isAnsweredByMessage = (record: EffectRecord): boolean =>
   kindOf(record) === "browser" &&
   record.outcome?.kind === "returned" &&
-  formatResult(record.outcome).startsWith('"');
+  (record.outcome.body?.head ?? record.outcome.value).startsWith('"');
 
 function getUndoState(step: StepState, record: EffectRecord): "undoing" | "undone" | undefined {
   const { tx } = step;
