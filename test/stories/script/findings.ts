@@ -916,4 +916,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: {}, pay2: { once: true, asks: "anybody", failsStep: true } },
     actions: [say(job(["pay1"], ["pay2"]), { ensemble: "majority" })],
   },
+  "a chat opens after a retry has run an undone tool again that asks questions": {
+    channel: "storedChat",
+    place: "wrapped",
+    tools: { pay1: { awaitsSignal: true, priceRises: 2, undo: "works" }, pay2: { priceRises: 1 } },
+    actions: [
+      say({ ...job(), rounds: [{ calls: ["pay1"] }, { calls: ["pay2"], fault: "fatal" }] }),
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };
