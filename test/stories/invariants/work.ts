@@ -51,7 +51,7 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
         continue;
       const firstOfTask = tries.find((one) => one.call.task === call.task)?.call;
       const isWantedOnce =
-        isRegenerated(world.model, first, call) ||
+        isRegenerated(world.model, first, world.model.calls.get(call.order) ?? call) ||
         (call.order === firstOfTask?.order && isEarlierInRegenerated(world.model, first, call)) ||
         isEdited(play, first, call) ||
         isCutOffUnseen(play, task, first, call);
@@ -113,7 +113,10 @@ function isCutOffUnseen(
   return story.interrupts === true && row?.error?.code === "TRIAD_INTERRUPTED" && isUnseen;
 }
 
-/** Another task has played the same round of the same message, which the user has sent once. */
+/**
+ * Another task has played the same round of the same message, which the user has sent once. A repeat
+ * stands for the call that the script has wanted.
+ */
 function isRegenerated(model: SimulatedModel, first: ToolCall, later: ToolCall): boolean {
   const [firstRound, laterRound] = [first, later].map(
     (call) => findRequest(model, call)?.move.content,

@@ -926,4 +926,17 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "the repeat of a regenerated call that never began gets the key of the stopped one": {
+    channel: "ownRoute",
+    place: "chatTool",
+    repeats: "atOnce",
+    interrupts: true,
+    tools: { pay1: {}, pay2: {} },
+    actions: [
+      say(job(["pay1", "pay2"])),
+      { do: "cancel", at: 3 },
+      { do: "regenerate" },
+      say(job(), { at: 2 }),
+    ],
+  },
 };
