@@ -51,7 +51,9 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
         continue;
       const firstOfTask = tries.find((one) => one.call.task === call.task)?.call;
       const isWantedOnce =
-        isRegenerated(world.model, first, world.model.calls.get(call.order) ?? call) ||
+        [call, world.model.calls.get(call.order) ?? call].some((one) =>
+          isRegenerated(world.model, first, one),
+        ) ||
         (call.order === firstOfTask?.order && isEarlierInRegenerated(world.model, first, call)) ||
         isEdited(play, first, call) ||
         isCutOffUnseen(play, task, first, call);
