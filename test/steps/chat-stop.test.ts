@@ -341,3 +341,25 @@ it('with `defaults: "1.0"`, tells the model only about a call that Stop has inte
   // If the model repeats the payment, the service can tell that it is the same one.
   expect(keys).toEqual([keys[0], keys[0]]);
 });
+
+it.each([
+  ["1.1", ["user", "user"]],
+  ["1.0", ["user", "assistant", "user"]],
+] as const)("with defaults %s, a text that broke off at once gives %j", async (defaults, roles) => {
+  let seen: readonly string[] = [];
+  const chat = open(
+    async ({ turn, messages }) => {
+      const history = await convertToModelMessages(messages);
+      seen = history.map(({ role }) => role);
+      const model = turn.model(new MockLanguageModelV3());
+      return streamText({ model, messages: history }).toUIMessageStream();
+    },
+    { defaults, model: () => "Hi." },
+  );
+  const messages: UIMessage[] = [
+    { id: "1", role: "user", parts: [{ type: "text", text: "Hello." }] },
+    { id: "2", role: "assistant", parts: [{ type: "text", text: "", state: "streaming" }] },
+  ];
+  await chat.say("Are you there?", { messages });
+  expect(seen).toEqual(roles);
+});

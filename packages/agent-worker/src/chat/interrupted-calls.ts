@@ -16,6 +16,7 @@ import { readResult, SHARED_KEY_NOTE } from "./tool-run.ts";
 
 interface ToolPart {
   readonly type: string;
+  readonly text?: unknown;
   readonly toolName?: unknown;
   readonly toolCallId?: unknown;
   readonly state?: unknown;
@@ -50,6 +51,7 @@ export async function completeInterruptedCalls(
   ports: ChatStepPorts,
 ): Promise<void> {
   const { finishesStoppedChats } = ports.defaults;
+  if (finishesStoppedChats) messages.forEach(dropEmptyTexts);
   const open = [...listOpenParts(finishesStoppedChats ? messages : messages.slice(0, -1))].filter(
     // The AI SDK handles the approvals of the last message itself.
     ({ part, message }) => message !== messages.at(-1) || !APPROVAL_STATES.includes(part.state),
@@ -63,6 +65,15 @@ export async function completeInterruptedCalls(
     for (const [n, { part, replace }] of open.splice(0, states.length).entries()) {
       replace(await completeCall(part, states[n] as OpenCallState, ports));
     }
+  }
+}
+
+/** A text that broke off before its first word would reach the model as an empty message. */
+function dropEmptyTexts({ parts }: Message): void {
+  const isEmpty = ({ type, state, text }: ToolPart): boolean =>
+    type === "text" && state === "streaming" && text === "";
+  for (let index = parts.findIndex(isEmpty); index >= 0; index = parts.findIndex(isEmpty)) {
+    parts.splice(index, 1);
   }
 }
 
