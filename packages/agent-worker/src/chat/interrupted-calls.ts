@@ -70,10 +70,9 @@ export async function completeInterruptedCalls(
 
 /** A text that broke off before its first word would reach the model as an empty message. */
 function dropEmptyTexts({ parts }: Message): void {
-  const isEmpty = ({ type, state, text }: ToolPart): boolean =>
-    type === "text" && state === "streaming" && text === "";
-  for (let index = parts.findIndex(isEmpty); index >= 0; index = parts.findIndex(isEmpty)) {
-    parts.splice(index, 1);
+  for (const part of parts.splice(0)) {
+    const isEmpty = part.type === "text" && part.state === "streaming" && part.text === "";
+    if (!isEmpty) parts.push(part);
   }
 }
 
