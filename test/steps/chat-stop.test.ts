@@ -39,7 +39,7 @@ const clerk = defineAgent({
 });
 
 interface Setup extends Pick<ConversationGiven, "model"> {
-  readonly defaults?: "0.9" | "1.0";
+  readonly defaults?: "0.9" | "1.0" | "1.1";
 }
 
 function open(chat: ChatAgentOptions["chat"], { defaults, ...given }: Setup = {}) {
