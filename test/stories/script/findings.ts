@@ -885,7 +885,7 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
   },
   "a model learns of the payment of a subagent that an operator has retried alone": {
     channel: "tasks",
-    tools: { pay1: {}, pay2: { undo: "works" } },
+    tools: { pay1: { approval: "anybody" }, pay2: { undo: "works" } },
     actions: [
       say(failing(job([{ ...job(), rounds: [{ calls: ["pay1"], fault: "fatal" }] }, "pay2"])), {
         ensemble: "merge",
