@@ -939,4 +939,9 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       say(job(), { at: 2 }),
     ],
   },
+  "a resumed answer has no buttons for an approval that was given": {
+    channel: "keptChat",
+    tools: { pay1: { approval: "user", asks: "staff" }, pay2: { asks: "anybody" } },
+    actions: [say(job(["pay1"], ["pay2"])), { do: "answer" }, { do: "reload" }],
+  },
 };

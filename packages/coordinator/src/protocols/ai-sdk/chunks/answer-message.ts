@@ -17,6 +17,7 @@ import type { SharedId, UiDetail, UiPart } from "../../parts/ui-parts.ts";
 import { INPUT_DATA } from "../../parts/ui-parts.ts";
 import { type FileAddress, withAddress } from "../stored/file-address.ts";
 import type { RouteRequest, SentMessage } from "../ui-messages.ts";
+import { AnsweredApprovals } from "./answered-approvals.ts";
 import { type LaidOutPart, type QuestionRules, StepLayout } from "./step-layout.ts";
 import { UiChunks } from "./ui-chunks.ts";
 import { createAnswerId, createPortableId } from "./ui-ids.ts";
@@ -95,6 +96,8 @@ class MessageWriter {
   private readonly reader: UiReader;
   private readonly layout: StepLayout;
   private readonly chunks: UiChunks;
+  /** Set if the UI gets no chunks with decisions. */
+  private readonly approvals: AnsweredApprovals | undefined;
   /** The calls that the UI already has, by call id and by approval id. */
   private readonly existingCalls = new Map<string | undefined, SentMessage["parts"][number]>();
   private readonly providerCalls = new Set<string>();
@@ -106,12 +109,16 @@ class MessageWriter {
     this.message = message;
     this.reader = reader;
     this.layout = new StepLayout(reader);
+    const sendsDecisions = files !== undefined;
+    this.approvals = sendsDecisions
+      ? undefined
+      : new AnsweredApprovals(() => this.layout.showsQuestion);
     this.chunks = new UiChunks({
       messageId:
         route === undefined ? createAnswerId(message) : (message.continued?.id ?? route.answerId),
       describesErrors: route?.wantsDetails === true,
       marksCalls: route === undefined,
-      sendsDecisions: files !== undefined,
+      sendsDecisions,
     });
     for (const part of message.continued?.parts ?? [])
       this.existingCalls.set(part.toolCallId, part).set(part.approval?.id, part);
@@ -153,7 +160,9 @@ class MessageWriter {
     // Skips the streamed input of calls in a further message, where the calls have other ids.
     if (part.type === "data" && part.name === INPUT_DATA && this.message.mark !== "") return;
     if (part.type === "call" && part.needsApproval !== true && this.isInUiMessage(part)) return;
-    yield* this.translate(this.layout.next(part));
+    const chunks = this.translate(this.layout.next(part));
+    const answeredId = part.type === "answer" ? this.toUiId(part.id) : undefined;
+    yield* this.approvals?.filter(chunks, answeredId) ?? chunks;
   }
 
   /** Replays the parts that the UI already has, and sends only decisions and missing results. */

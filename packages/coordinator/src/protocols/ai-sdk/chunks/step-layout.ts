@@ -48,9 +48,14 @@ export class StepLayout {
     this.rules = rules;
   }
 
+  /** Whether the UI's current step has an open question. */
+  get showsQuestion(): boolean {
+    return this.asked.size > 0;
+  }
+
   /** Whether a question for this user is open. */
   get isAsking(): boolean {
-    return this.asked.size > 0 || this.listUserQuestions().length > 0;
+    return this.showsQuestion || this.listUserQuestions().length > 0;
   }
 
   *next(part: UiPart): Generator<LaidOutPart> {
