@@ -5,6 +5,7 @@
 import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 import type { Story } from "../script/story.ts";
+import type { Payment } from "../world/bank.ts";
 import { tellsOfChangedChatAgent } from "./reading.ts";
 
 /** The errors that a story's faults cause. */
@@ -19,6 +20,16 @@ function isPlanned({ place, tools }: Story, error: string): boolean {
   return PLANNED.test(error) || (isEdited && tellsOfChangedChatAgent(error));
 }
 
+/** Code gets an error while an equal call with `once` waits for a person, and may leave it uncaught. */
+function wasBlockedUntilItsEnd({ story, world }: Play, { error, endedAt }: TaskRow): boolean {
+  if (story.place !== "wrapped" || !error?.message.includes("has already begun")) return false;
+  const isPaidBefore = ({ sentAtMs }: Payment): boolean => sentAtMs < Date.parse(endedAt!);
+  return Object.entries(story.tools).some(
+    ([tool, { once, failsStep }]) =>
+      once && failsStep && !world.bank.listPayments(tool).some(isPaidBefore),
+  );
+}
+
 /** Without `defaults`, a task does not wait for an unavailable provider. It fails after its attempts. */
 const hasFailedInOutage = ({ defaults }: Play, row: TaskRow | undefined): boolean =>
   defaults.outageWaitMs === 0 && OUTAGE.test(JSON.stringify(row?.error ?? null));
@@ -31,7 +42,11 @@ export function checkOutcomes(play: Play, last: TaskRow | undefined): void {
   for (const row of tasks.rows) {
     const { task, status, error } = row;
     const text = JSON.stringify(error ?? null);
-    if (status === "failed" && !isPlanned(play.story, text) && !hasFailedInOutage(play, row))
+    const hasReason =
+      isPlanned(play.story, text) ||
+      hasFailedInOutage(play, row) ||
+      wasBlockedUntilItsEnd(play, row);
+    if (status === "failed" && !hasReason)
       trace.fail("progress/fails-without-reason", `${trace.name(task)}: ${error?.message}`);
     if (status === "completed" && cancelled.has(task))
       trace.fail("progress/cancelled-task-completes", trace.name(task));

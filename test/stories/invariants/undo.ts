@@ -108,7 +108,7 @@ function listHolders(
 
 /**
  * The chains of the tasks that were stopped in the round of an equal call with `once`. They may have
- * the payment's result, although no model has read it.
+ * the payment's result, although neither a model nor the code of a job has reported it.
  */
 function listSilentBorrowers(
   { world, tasks }: Play,
@@ -117,10 +117,15 @@ function listSilentBorrowers(
   if (!traits.once) return [];
   const isInLastRound = ({ task, step }: ToolCall): boolean =>
     !world.model.requests.some((request) => request.task === task && request.step > step);
-  return [...world.model.calls.values()]
-    .filter(({ tool, task }) => tool === call.tool && task !== call.task)
-    .filter((one) => tasks.findRoot(one.task) === tasks.findRoot(call.task) && isInLastRound(one))
-    .map(({ task }) => tasks.listChain(task))
+  const ofModels = [...world.model.calls.values()]
+    .filter((one) => one.tool === call.tool && isInLastRound(one))
+    .map(({ task }) => task);
+  const ofCode = [...world.roundsOfCode]
+    .filter(([, { tools }]) => tools.includes(call.tool))
+    .map(([task]) => task);
+  return [...ofModels, ...ofCode]
+    .filter((task) => task !== call.task && tasks.findRoot(task) === tasks.findRoot(call.task))
+    .map((task) => tasks.listChain(task))
     .filter(([row]) => row?.status === "cancelled");
 }
 

@@ -36,7 +36,12 @@ function nestTool(turn: ChatTurn, sender: Sender, outer: Tool, { edit }: Traits)
       const result = await inner.execute(input, options);
       // A deployment can then come between the payment and the end of the tool.
       if (edit)
-        await get<Inquiry>(sender.space, "inquire", { sender, mark: "[tool's end]", receipts: [] });
+        await get<Inquiry>(sender.space, "inquire", {
+          sender,
+          mark: "[tool's end]",
+          tools: [],
+          receipts: [],
+        });
       return result;
     },
   };

@@ -43,7 +43,7 @@ class JobRun {
       const first = callsBefore;
       callsBefore += calls.length;
       if (n < firstRound) continue;
-      await this.inquire(`[${id} round ${n}]`, fault, results);
+      await this.inquire(`[${id} round ${n}]`, fault, results, calls);
       const making = calls.map((call, i) => !this.hasMoved(call) && this.make(call, first + i));
       results.push(...(await Promise.all(making)));
       if (handsOff) return { to: this.view.agent, input: `Do ${id} from round ${n + 1}.` };
@@ -60,11 +60,23 @@ class JobRun {
     return findPatchedVersion(this.turn, call) % 2 === 0;
   }
 
-  private inquire(mark: string, fault: ModelFault | undefined, results: unknown[]): Promise<void> {
+  private inquire(
+    mark: string,
+    fault: ModelFault | undefined,
+    results: unknown[],
+    calls: readonly Call[] = [],
+  ): Promise<void> {
+    const tools = calls.filter((call) => typeof call === "string");
     const sender = toSender(this.view);
     const receipts = results.flatMap((result) => /^receipt\d+/.exec(String(result)) ?? []);
     const read = async (): Promise<void> => {
-      const answer = await get<Inquiry>(sender.space, "inquire", { sender, mark, fault, receipts });
+      const answer = await get<Inquiry>(sender.space, "inquire", {
+        sender,
+        mark,
+        fault,
+        tools,
+        receipts,
+      });
       if (answer === "fatal") throw new NonRetryableError("The bank has closed the account.");
       if (answer !== "") throw new Error("The bank is busy.");
     };

@@ -25,6 +25,7 @@ export interface Payment extends Try {
   readonly receipt: string;
   /** The task that has sent the first request. */
   readonly task: string;
+  readonly sentAtMs: number;
   readonly key: string;
   readonly user: string | undefined;
   readonly terms: PaymentOrder["terms"];
@@ -134,6 +135,7 @@ export class Bank {
       at,
       receipt,
       task,
+      sentAtMs,
       key,
       user,
       terms,

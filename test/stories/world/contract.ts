@@ -42,6 +42,8 @@ export interface Inquiry {
   readonly sender: Sender;
   readonly mark: string;
   readonly fault?: ModelFault | undefined;
+  /** The tools that the code calls next. */
+  readonly tools: readonly string[];
   /** The receipts that the code has got so far. */
   readonly receipts: readonly string[];
 }

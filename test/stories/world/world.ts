@@ -25,8 +25,11 @@ export class World {
   readonly receivedByCode: { readonly task: string; readonly receipt: string }[] = [];
   /** When the round of each order with a price began. */
   readonly orderedAt = new Map<string, Moment>();
-  /** When the code of each task last began a round. */
-  private readonly roundStarts = new Map<string, Moment>();
+  /** The last round that the code of each task has begun. */
+  readonly roundsOfCode = new Map<
+    string,
+    { readonly at: Moment; readonly tools: readonly string[] }
+  >();
   /** The inquiries that have met their transient fault. */
   private readonly failedMarks = new Set<string>();
   private mcp: McpHttpServer | undefined;
@@ -86,12 +89,14 @@ export class World {
         step === call.step &&
         move.calls?.some((one) => one.function.name === call.tool),
     );
-    return request?.at ?? [...this.roundStarts].find(([task]) => order.endsWith(task))?.[1] ?? 0;
+    return (
+      request?.at ?? [...this.roundsOfCode].find(([task]) => order.endsWith(task))?.[1].at ?? 0
+    );
   }
 
   /** Responds with the fault that the code must meet, or with nothing. */
   async inquire(
-    { sender, mark, fault, receipts }: Inquiry,
+    { sender, mark, fault, tools, receipts }: Inquiry,
     response: ServerResponse,
   ): Promise<void> {
     const isOver = fault === "fatal" ? this.model.isMended : this.failedMarks.has(mark);
@@ -100,7 +105,7 @@ export class World {
     const { task, step, agent } = sender;
     this.receivedByCode.push(...receipts.map((receipt) => ({ task, receipt })));
     const line = `code: ${this.trace.name(task)} step ${step} ${agent}: ${mark} ${answer}`;
-    this.roundStarts.set(task, this.trace.note(line));
+    this.roundsOfCode.set(task, { at: this.trace.note(line), tools });
     await this.gate.pass();
     response.end(answer);
   }
