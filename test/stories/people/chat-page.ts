@@ -152,13 +152,17 @@ export class ChatPage implements Channel {
     await this.waitUntilIdle();
     const buttons = this.listButtons();
     if (buttons.length === 0 || this.hasCutCall(buttons)) return false;
+    const clickedIds = new Set(buttons.map(({ toolCallId }) => toolCallId));
     for (const [n, button] of buttons.entries()) await this.click(button, isYes || n > 0);
     // The SDK sends a tool's output at once. Further clicks follow when that stream has ended.
-    await this.play.waitUntil(
-      "page/click-not-sent",
-      () => !this.hasUnsentClick && this.responses > this.responsesBeforeClick,
-    );
-    return true;
+    // If it has brought new buttons, the SDK waits for those too.
+    const isSent = (): boolean =>
+      !this.hasUnsentClick && this.responses > this.responsesBeforeClick;
+    const hasNewButtons = (): boolean =>
+      this.chat.status === "ready" &&
+      this.listButtons().some(({ toolCallId }) => !clickedIds.has(toolCallId));
+    await this.play.waitUntil("page/click-not-sent", () => isSent() || hasNewButtons());
+    return isSent() || this.clickButtons(true);
   }
 
   async check(): Promise<void> {
