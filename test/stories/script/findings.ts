@@ -944,4 +944,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { approval: "user", asks: "staff" }, pay2: { asks: "anybody" } },
     actions: [say(job(["pay1"], ["pay2"])), { do: "answer" }, { do: "reload" }],
   },
+  "a yes to a price that has risen does not count for a later order, although another branch had ended sooner":
+    {
+      channel: "tasks",
+      place: "instructed",
+      tools: {
+        pay1: { kind: "workflow", bank: "dropsTwice" },
+        pay2: { kind: "workflow", priceRises: 2 },
+      },
+      actions: [say(job(["pay1", "pay2"], ["pay2"]))],
+    },
 };

@@ -75,10 +75,8 @@ export class ChangedQuestions {
 
   /** A question has ended with this record, so its earlier texts don't count for later questions. */
   close(last: RecordedEffect): void {
-    // Other branches may have got further results before the question was asked again.
-    const earlier = this.matcher
-      .listUnclaimedUpTo(last)
-      .filter(({ after = 0 }) => after <= (last.after ?? 0));
+    // Other branches get their results sooner or later in each run, so `after` may differ either way.
+    const earlier = this.matcher.listUnclaimedUpTo(last);
     if (isPossibleRepeat(last.like))
       for (const one of earlier) if (one.after === last.after) this.closed.add(one);
 
