@@ -954,4 +954,17 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       },
       actions: [say(job(["pay1", "pay2"], ["pay2"]))],
     },
+  "a page gets the new result of a tool with effect: false that a retry has run again": {
+    channel: "storedChat",
+    place: "wrapped",
+    tools: {
+      pay1: { approval: "user" },
+      pay2: { kind: "workflow", approval: "anybody", undo: "works" },
+    },
+    actions: [
+      say(failing(job([{ ...job(), rounds: [{ calls: ["pay1"], fault: "fatal" }] }], ["pay2"]))),
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };
