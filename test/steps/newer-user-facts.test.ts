@@ -40,6 +40,12 @@ const createOrder = (options: object = { needsApproval: true }) =>
 const [save, order] = [createSave(), createOrder()];
 const withTools = (name: string, tools: Record<string, typeof save>) =>
   defineAgent({ name, instructions: "Sell.", tools });
+const withGenerate = (name: string, tools: Record<string, typeof save>) =>
+  defineAgent({
+    name,
+    step: async (turn: Turn) =>
+      turn.finish({ output: (await turn.generate({ prompt: "Sell.", tools })).text }),
+  });
 
 const agents = [
   withTools("round", { save, order }),
@@ -49,12 +55,15 @@ const agents = [
     order: createOrder({ needsApproval: true, effect: false }),
   }),
   withTools("approved", { save: createSave({ needsApproval: true }), order: createOrder({}) }),
+  withGenerate("generate", { save, order }),
+  withGenerate("unrecorded-in-generate", { save: createSave({ effect: false }), order }),
   defineAgent({
-    name: "generate",
-    step: async (turn: Turn) =>
-      turn.finish({
-        output: (await turn.generate({ prompt: "Sell.", tools: { save, order } })).text,
-      }),
+    name: "replaces-unrecorded",
+    async step(turn: Turn) {
+      const save = createSave({ effect: false });
+      await turn.generate({ prompt: "Sell.", tools: { save, order } });
+      return turn.finish({ output: "Fine.", facts: { [NAME]: `${turn.input} again` } });
+    },
   }),
   defineAgent({
     name: "clerk",
@@ -105,39 +114,50 @@ async function approve(cluster: SmallCluster, id: string): Promise<unknown> {
   return cluster.facts("", "ada")[NAME];
 }
 
-describe.each(["round", "unrecorded", "beside-unrecorded", "generate", "caller"])(
-  "a change before a wait in %s",
-  (agent) => {
-    test.each<[string, string | null, Command[], string | undefined]>([
-      ["is stored", "first", [], "old"],
-      ["yields to a newer value", "first", [set("new")], "new"],
-      ["yields to a restored value", "first", [set("new"), set("first")], "first"],
-      ["yields to a deletion", "first", [set(null)], undefined],
-      ["yields to a fact that came and went", null, [set("new"), set(null)], undefined],
-      ["yields to a deleted memory", "first", [FORGET], undefined],
-      ["yields to a deleted memory that was empty", null, [FORGET], undefined],
-    ])("%s", async (_name, initial, commands, expected) => {
-      for (const team of [{}, { defaults: "1.0" }, { defaults: "0.7" }]) {
-        const cluster = openShop(team);
-        cluster.apply(set(initial));
-        await begin(cluster, agent, "old");
-        for (const command of commands) cluster.apply(command);
-        expect(await approve(cluster, "old"), JSON.stringify(team)).toBe(expected);
-      }
-    });
-
-    test.each([
-      ["old", "new"],
-      ["new", "old"],
-    ])("yields to a later one that waits too, if %s is approved first", async (first, second) => {
-      const cluster = openShop();
+describe.each([
+  "round",
+  "unrecorded",
+  "beside-unrecorded",
+  "generate",
+  "unrecorded-in-generate",
+  "caller",
+])("a change before a wait in %s", (agent) => {
+  test.each<[string, string | null, Command[], string | undefined]>([
+    ["is stored", "first", [], "old"],
+    ["yields to a newer value", "first", [set("new")], "new"],
+    ["yields to a restored value", "first", [set("new"), set("first")], "first"],
+    ["yields to a deletion", "first", [set(null)], undefined],
+    ["yields to a fact that came and went", null, [set("new"), set(null)], undefined],
+    ["yields to a deleted memory", "first", [FORGET], undefined],
+    ["yields to a deleted memory that was empty", null, [FORGET], undefined],
+  ])("%s", async (_name, initial, commands, expected) => {
+    for (const team of [{}, { defaults: "1.0" }, { defaults: "0.7" }]) {
+      const cluster = openShop(team);
+      cluster.apply(set(initial));
       await begin(cluster, agent, "old");
-      await begin(cluster, agent, "new");
-      await approve(cluster, first);
-      expect(await approve(cluster, second)).toBe("new");
-    });
-  },
-);
+      for (const command of commands) cluster.apply(command);
+      expect(await approve(cluster, "old"), JSON.stringify(team)).toBe(expected);
+    }
+  });
+
+  test.each([
+    ["old", "new"],
+    ["new", "old"],
+  ])("yields to a later one that waits too, if %s is approved first", async (first, second) => {
+    const cluster = openShop();
+    await begin(cluster, agent, "old");
+    await begin(cluster, agent, "new");
+    await approve(cluster, first);
+    expect(await approve(cluster, second)).toBe("new");
+  });
+});
+
+test("a step's own value counts from its end, although a tool had set the fact before", async () => {
+  const cluster = openShop();
+  await begin(cluster, "replaces-unrecorded", "late");
+  cluster.apply(set("other"));
+  expect(await approve(cluster, "late")).toBe("late again");
+});
 
 describe.each(["approved", "step"])("a change after a wait in %s", (agent) => {
   test.each([

@@ -967,4 +967,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "a skipped tool's change of a user fact yields to that of a later subagent": {
+    channel: "storedChat",
+    place: "generate",
+    isGuarded: true,
+    tools: {
+      pay1: { kind: "workflow", edit: "otherInput", isPrivate: true },
+      pay2: { kind: "workflow", isPrivate: true },
+    },
+    actions: [say(job(["pay1"], [job(["pay2"])])), { do: "deploy", at: 1 }],
+  },
 };

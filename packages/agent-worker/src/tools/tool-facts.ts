@@ -15,7 +15,7 @@
  */
 
 import { type Defaults, type FactsDelta, type Json, limits } from "@triad/protocol";
-import { isWorkspaceFact } from "@triad/protocol/internal";
+import { isSameJson, isWorkspaceFact } from "@triad/protocol/internal";
 import { validateFacts } from "../authoring/results/step-result.ts";
 import type { RecordedFacts } from "../effects/call.ts";
 import { markPrivate, runUnmarked } from "../effects/call-marks.ts";
@@ -51,6 +51,8 @@ interface CallInfo {
 
 interface FactPorts {
   readFacts(): Facts;
+  /** The `seq` of the last result that the step has got, or 0. */
+  readLastSeq(): number;
   readonly defaults: Defaults;
   warn(message: string): void;
 }
@@ -81,6 +83,8 @@ export class ToolFacts {
   private readonly proposedChanges = new Map<CallInfo, FactsDelta>();
   /** The names of the facts that tools with `effect: false` have changed, in order. */
   private readonly unrecordedChanges: string[] = [];
+  /** The user facts that such a tool has changed last, with the `seq` of the result before that. */
+  private readonly unrecordedUserFacts = new Map<string, number>();
   /** For each running call: updates its copy. */
   private readonly copyUpdaters = new Map<CallInfo, () => void>();
 
@@ -93,6 +97,16 @@ export class ToolFacts {
   /** The changes of all calls. */
   get changed(): FactsDelta {
     return { ...this.legacyChanges.changed, ...this.appliedChanges };
+  }
+
+  /**
+   * Tells the coordinator when tools with `effect: false` have changed the user's facts.
+   * @param stepFacts what the step sets. Its own code may have replaced a tool's value
+   */
+  listUnrecorded(stepFacts: FactsDelta): readonly { name: string; after: number }[] {
+    return [...this.unrecordedUserFacts]
+      .filter(([name]) => isSameJson(stepFacts[name] ?? null, this.changed[name] ?? null))
+      .map(([name, after]) => ({ name, after }));
   }
 
   /** Creates the facts of a call that begins now. */
@@ -164,7 +178,11 @@ export class ToolFacts {
         if (isInOrder) this.appliedChanges = { ...this.appliedChanges, ...changes };
         this.updateCopies();
         this.reportLosses(call, isInOrder ? (overwritten ?? []) : merge(changes));
-        if (names.some((name) => name.startsWith(limits.USER_FACT_PREFIX))) markPrivate();
+        const userFacts = names.filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
+        if (userFacts.length > 0) markPrivate();
+        for (const name of userFacts)
+          if (call.isRecorded) this.unrecordedUserFacts.delete(name);
+          else this.unrecordedUserFacts.set(name, this.ports.readLastSeq());
       },
     };
   }

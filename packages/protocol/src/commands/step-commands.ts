@@ -119,6 +119,16 @@ export const stepFinished = z.object({
       limits.UNRECORDED_TOOLS_MAX,
     ),
   ),
+  /**
+   * The user facts whose value comes from a tool with `effect: false`, so that no record has it.
+   * `after` is the `seq` of the last result before the change, or 0. From feature level 10.
+   */
+  unrecordedFacts: optional(
+    list(
+      z.object({ name: text(limits.FACT_NAME_LENGTH_MAX), after: whole }),
+      limits.FACT_NAMES_MAX,
+    ),
+  ),
   /** Whether the task is finished, or is handed off to another agent. */
   next: nextSchema,
   assign,

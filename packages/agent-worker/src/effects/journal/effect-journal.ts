@@ -211,6 +211,10 @@ export class EffectJournal implements StepJournal {
     else replay.whenConfirmed(show);
   }
 
+  get lastSeq(): number {
+    return this.stepRun.seqMax;
+  }
+
   endTool(
     toolCall: string,
     readOutcome: () => EffectOutcome,

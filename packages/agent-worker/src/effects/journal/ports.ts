@@ -42,6 +42,8 @@ export interface StepJournal {
   noteUnrecordedTool(name: string): void;
   /** Records the end of a tool's call that has no effect of its own. */
   endTool?(toolCall: string, readOutcome: () => EffectOutcome, factNames?: readonly string[]): void;
+  /** The `seq` of the last result that the step's code has got, or 0. */
+  readonly lastSeq?: number;
   /** Set if the step's result can no longer be trusted or recorded. */
   readonly broken: TriadError | undefined;
   /** The team's defaults. Without them, the size limits are those of a team without `defaults`. */

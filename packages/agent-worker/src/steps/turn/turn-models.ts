@@ -141,6 +141,7 @@ export class TurnModels {
     this.equalCalls = new EqualCalls(ports.dispatch, ports.reader);
     this.toolFacts = new ToolFacts({
       readFacts: () => ports.stepTurn.facts,
+      readLastSeq: () => ports.effects().lastSeq ?? 0,
       defaults: getDefaults(ports.definition),
       warn: (message) => ports.log().warn(message),
     });

@@ -3,7 +3,7 @@
  * when it ends. If a tool remembers an address, and the step then waits for an approval, the user
  * may give a new address or delete their memory meanwhile.
  */
-import { type FactsDelta, type Json, kindOf, parsedJson } from "@triad/protocol";
+import { type FactsDelta, type Json, parsedJson } from "@triad/protocol";
 import { isSameJson } from "@triad/protocol/internal";
 import {
   compareTimes,
@@ -11,11 +11,10 @@ import {
   isFactDeletedAfter,
 } from "../../accounts/memory-deletions.ts";
 import type { FactProvenance } from "../../conversations/facts.ts";
-import { isInRounds } from "../../conversations/pinned-view.ts";
 import { setHolder } from "../../conversations/replaced-facts.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { keys } from "../../records/keys.ts";
-import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
+import type { Member, OpenStep, PartialRecord, TaskRecord } from "../../records/records.ts";
 import type { ChangeTime, ReplacedFacts, UserFact } from "../../records/user-records.ts";
 import type { Application } from "../../store/application.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
@@ -30,10 +29,17 @@ export interface UserFactChanges {
   readonly outdated: ReadonlyMap<string, "set" | "deleted">;
 }
 
+interface MemberRun {
+  readonly effects: readonly EffectRecord[];
+  readonly result: PartialRecord | undefined;
+  readonly start: ChangeTime;
+}
+
 export function reviewUserFacts(
   app: Application,
   task: TaskRecord & { readonly step: OpenStep },
   member: Member,
+  partial: PartialRecord,
   delta: FactsDelta,
 ): UserFactChanges {
   const { tx } = app;
@@ -43,18 +49,18 @@ export function reviewUserFacts(
   const person = names.length === 0 ? undefined : findTaskPerson(tx, task);
   if (person === undefined) return { times, outdated };
 
-  const effects = tx.effects(task.id, task.step.n, member.member);
   // An ensemble commits the facts of other members too.
-  const calls = task.step.members
-    .flatMap((one) =>
-      one.member === member.member ? effects : tx.effects(task.id, task.step.n, one.member),
-    )
+  const runs = task.step.members.map((one) => {
+    const isOwn = one.member === member.member;
+    const effects = tx.effects(task.id, task.step.n, one.member);
+    const { startedAt = one.assignedAt, fence = one.fence } = effects[0] ?? {};
+    const result = isOwn ? partial : tx.partial(task.id, task.step.n, one.member);
+    return { isOwn, effects, result, start: [startedAt, fence] as const };
+  });
+  const calls = runs
+    .flatMap(({ effects }) => effects)
     .map((effect) => ({ effect, facts: readSetFacts(effect) }));
-  // A hand-written step sets its own facts when it returns.
-  const roundTime = isInRounds(tx, task, member.agent ?? "")
-    ? findLastEnd(effects.filter(mayPrecedeUnrecordedChange))
-    : undefined;
-  const { startedAt = member.assignedAt, fence = member.fence } = effects[0] ?? {};
+  const { start } = runs.find(({ isOwn }) => isOwn)!;
   const { unifiesCallRules } = getTaskDefaults(tx, task);
   for (const name of names) {
     const value = delta[name] ?? null;
@@ -62,13 +68,17 @@ export function reviewUserFacts(
       ({ effect, facts }) =>
         name in facts && (hasOnlyNames(effect) || isSameJson(facts[name] ?? null, value)),
     );
-    const time =
-      findLastEnd(setters.map(({ effect }) => effect)) ?? roundTime ?? getCommandTime(app);
+    const callTimes = [
+      ...setters.map(({ effect }) => getEndTime(effect)),
+      ...runs.map((run) => findUnrecordedChange(run, name, value)),
+    ].filter((time) => time !== undefined);
+    // A hand-written step sets its own facts when it returns.
+    const time = findLast(callTimes) ?? getCommandTime(app);
     times.set(name, time);
 
     const current = readUser(tx, person)?.facts[name];
     // The step still sees the deleted facts, so even a later change may contain them.
-    const deletionsCountFrom: ChangeTime = unifiesCallRules ? [startedAt, fence] : time;
+    const deletionsCountFrom: ChangeTime = unifiesCallRules ? start : time;
     if (value !== null && isFactDeletedAfter(app, person, name, deletionsCountFrom))
       outdated.set(name, "deleted");
     else if (current && isChangedAfter(current, time)) outdated.set(name, "set");
@@ -124,16 +134,19 @@ function readSetFacts({ call, outcome }: EffectRecord): Readonly<Record<string, 
 const hasOnlyNames = ({ outcome }: EffectRecord): boolean =>
   outcome?.kind === "returned" && outcome.factsBody !== undefined;
 
-/**
- * The changes of a tool with `effect: false` are not recorded. They follow the model's response, or
- * a record of such a tool.
- */
-const mayPrecedeUnrecordedChange = (effect: EffectRecord): boolean =>
-  kindOf(effect) === "model" || (effect.inTool ?? effect.toolEnd) !== undefined;
-
-function findLastEnd(effects: readonly EffectRecord[]): ChangeTime | undefined {
-  return effects
-    .map(({ endedAt = 0, fence }): ChangeTime => [endedAt, fence])
-    .sort(compareTimes)
-    .at(-1);
+/** The change of a tool with `effect: false` counts from the last result before it. */
+function findUnrecordedChange(
+  { effects, result, start }: MemberRun,
+  name: string,
+  value: Json,
+): ChangeTime | undefined {
+  const change = result?.unrecordedFacts?.find((one) => one.name === name);
+  if (change === undefined || !isSameJson(result?.facts[name] ?? null, value)) return undefined;
+  const earlier = effects.filter(({ seq }) => seq !== undefined && seq <= change.after);
+  return findLast(earlier.map(getEndTime)) ?? start;
 }
+
+const getEndTime = ({ endedAt = 0, fence }: EffectRecord): ChangeTime => [endedAt, fence];
+
+const findLast = (times: readonly ChangeTime[]): ChangeTime | undefined =>
+  times.toSorted(compareTimes).at(-1);

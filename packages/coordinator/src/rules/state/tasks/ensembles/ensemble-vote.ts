@@ -144,7 +144,6 @@ function commitVote(
   });
   const othersUsage = learnFromOtherMembers(app, task, answers, winner);
   abortOtherMembers(app, task.step, winner.member.member);
-  removePartials(app, task.id);
   const commitOptions = {
     picks,
     members,
@@ -162,6 +161,7 @@ function commitVote(
       error,
       share: vote.share,
     });
+    removePartials(app, task.id);
     return;
   }
   const isVote = aggregationOf(verdict.aggregate).kind === "vote";
@@ -173,6 +173,7 @@ function commitVote(
     ...commitOptions,
     ...share,
   });
+  removePartials(app, task.id);
 }
 
 /** If the winner has too few votes, all answers count as different. */

@@ -126,7 +126,6 @@ function settleJoin(
     kind === "merge" ? answers.map(({ agent, partial }) => ({ agent, facts: partial.facts })) : [];
   const { facts, contradictions } = joinFacts(factSources);
   const othersUsage = learnFromOtherMembers(app, task, answers, last);
-  removePartials(app, task.id);
   const verdict: Verdict = {
     aggregate: kind,
     ...(contradictions.length === 0 ? {} : { contradictions }),
@@ -139,6 +138,7 @@ function settleJoin(
     { kind: "handoff", ...joiner },
     { picks, missing: [], members, others: othersUsage, verdict, joins: true },
   );
+  removePartials(app, task.id);
   return "decided";
 }
 

@@ -96,7 +96,7 @@ export function commitStep(
 
   // 1. Merge its facts and files. If they are refused, the task fails.
   const allowedFacts = selectAllowedFacts(tx, task, partial.facts);
-  const userFacts = reviewUserFacts(app, task, member, allowedFacts);
+  const userFacts = reviewUserFacts(app, task, member, partial, allowedFacts);
   const { facts, conversation: before } = mergeConcurrentFacts(
     app,
     storedConversation,

@@ -88,6 +88,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   const partial: PartialRecord = {
     output: command.output,
     facts: command.facts,
+    ...(command.unrecordedFacts && { unrecordedFacts: command.unrecordedFacts }),
     ...buildFilesField(listStepFiles(app.tx, command)),
     quality: command.quality ?? null,
     usage: command.usage,
