@@ -76,7 +76,13 @@ export class ChangedQuestions {
   /** A question has ended with this record, so its earlier texts don't count for later questions. */
   close(last: RecordedEffect): void {
     // Other branches get their results sooner or later in each run, so `after` may differ either way.
-    const earlier = this.matcher.listUnclaimedUpTo(last);
+    // But a question that came after a used answer is still ahead, as that answer is.
+    const unclaimed = this.matcher.listUnclaimedUpTo(last);
+    const { seq: aheadFrom = Number.POSITIVE_INFINITY } =
+      unclaimed.find((one) => this.wasUsed(one)) ?? {};
+    const earlier = unclaimed.filter(
+      ({ after = 0 }) => after < aheadFrom || after <= (last.after ?? 0),
+    );
     if (isPossibleRepeat(last.like))
       for (const one of earlier) if (one.after === last.after) this.closed.add(one);
 
