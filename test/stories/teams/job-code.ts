@@ -44,7 +44,10 @@ class JobRun {
       callsBefore += calls.length;
       if (n < firstRound) continue;
       await this.inquire(`[${id} round ${n}]`, fault, results, calls);
-      const making = calls.map((call, i) => !this.hasMoved(call) && this.make(call, first + i));
+      const making = calls.map((call, i) => {
+        const equals = calls.slice(0, i).filter((other) => other === call).length;
+        return !this.hasMoved(call) && this.make(call, first + i, equals);
+      });
       results.push(...(await Promise.all(making)));
       if (handsOff) return { to: this.view.agent, input: `Do ${id} from round ${n + 1}.` };
     }
@@ -83,20 +86,31 @@ class JobRun {
     return this.turn.effect("inquire", { mark }, read, { readOnly: true });
   }
 
-  /** Like a model, the code goes on after an error, unless the tool has `failsStep`. */
-  private make(call: Call, position: number): Promise<unknown> {
+  /**
+   * Like a model, the code goes on after an error, unless the tool has `failsStep`.
+   * @param equals how many calls of the same tool come before it in its round
+   */
+  private make(call: Call, position: number, equals = 0): Promise<unknown> {
     const isFatal = typeof call === "string" && this.setup.tools[call]?.failsStep;
-    const making = typeof call === "string" ? this.pay(call, position) : this.delegate(call);
+    const making =
+      typeof call === "string" ? this.pay(call, position, equals) : this.delegate(call);
     return isFatal ? making : making.catch((error: Error) => error.name);
   }
 
-  private async pay(tool: string, position: number): Promise<unknown> {
+  private async pay(tool: string, position: number, equals: number): Promise<unknown> {
     const { turn, view, setup } = this;
     // Two equal effects may swap their records in a replay, and the bank would see one call twice.
     const label = setup.tools[tool]?.kind === "workflow" ? `${position} of ` : "";
     const order = label + toSender(view).space + (setup.hasLargeValues ? PADDING.question : "");
     const toolCallId = `${view.agent}-${position}-${view.task}`;
-    const context = { toolCallId, messages: [], turn, user: view.user, facts: {} };
+    const context = {
+      toolCallId,
+      messages: [],
+      turn,
+      user: view.user,
+      facts: {},
+      context: { equals },
+    };
     const ofPlace = setup.place === "wrapped" ? { toolCallId, messages: [] } : context;
     return this.tools[tool]!.execute!({ order } as never, ofPlace as never);
   }

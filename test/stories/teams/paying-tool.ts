@@ -130,11 +130,15 @@ export function createPayingTool(
     ...(traits.readOnly && { readOnly: true }),
     ...(traits.failsStep && { onError: "fail" }),
     ...((traits.bank === "hangs" || traits.isSlow) && { timeoutMs: 3_000 }),
-    async execute(input, { key, turn, facts, user, toolCallId: call, abortSignal }) {
+    async execute(input, { key, turn, facts, user, toolCallId: call, abortSignal, context }) {
       // No effect records the price, so each replay looks it up again.
       const price = traits.priceRises && (await get(space, "price", { call, tool: name }));
       if (price) {
-        const answer = await turn.ask(`Pay ${price} for ${name}?`, { choices: ["yes", "no"] });
+        // Outside a tool call, neither a person nor a replay could tell equal parallel questions apart.
+        const again = " again".repeat((context as { equals?: number } | undefined)?.equals ?? 0);
+        const answer = await turn.ask(`Pay ${price} for ${name}${again}?`, {
+          choices: ["yes", "no"],
+        });
         if (answer === "no") return LEFT_OUT;
       }
       const signal = traits.ignoresSignal ? null : abortSignal;
