@@ -131,6 +131,11 @@ export class ChatPage implements Channel {
     const { tasks, world } = this.play;
     const newest = tasks.rows.findLast((row) => !row.calledBy && !row.startedBy);
     if (this.hasSwitchedVersion || tasks.findRoot(question.row.task) !== newest?.task) return false;
+    // The chat's answer has ended, and stays so if an operator retries only a subagent.
+    const isRetriedAlone = tasks
+      .listChain(question.row.task)
+      .some(({ task }) => task !== newest.task && this.play.retried.has(task));
+    if (newest.endedAt && isRetriedAlone) return false;
     // An edit that answers an older question opens no newer task.
     if (this.editedAway.includes(newest.input)) return false;
     world.gate.open();

@@ -977,4 +977,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1"], [job(["pay2"])])), { do: "deploy", at: 1 }],
   },
+  "an operator answers a subagent that was retried alone after the chat's answer has failed": {
+    channel: "storedChat",
+    place: "wrapped",
+    tools: { pay1: { asks: "anybody" }, pay2: { undo: "works" } },
+    actions: [
+      say(failing(job([{ ...job(), rounds: [{ calls: ["pay1"], fault: "fatal" }] }, "pay2"]))),
+      { do: "finish" },
+      { do: "retry", which: 1 },
+    ],
+  },
 };
