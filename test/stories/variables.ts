@@ -2,17 +2,18 @@
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { DEFAULTS_VERSIONS } from "@triad/protocol";
+import { DEFAULTS_VERSIONS, messageOf } from "@triad/protocol";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { z } from "zod";
 import { generateStory } from "./script/generate.ts";
 import type { Story } from "./script/story.ts";
+import { parseStories } from "./script/story-file.ts";
 
 const variables = z
   .object({
     SEED: z
       .string()
-      .regex(/^\d+(,\d+)*$/, "must be numbers with commas between them")
+      .regex(/^\d+(,\d+)*$/, "must be a whole number from 0, or several with commas")
       .optional(),
     COUNT: z.coerce.number().int().positive().optional(),
     STORIES: z.string().optional(),
@@ -45,12 +46,20 @@ export interface ChosenStory {
   readonly seed: number;
 }
 
+function readStories(file: string): ReadonlyMap<string, Story> {
+  try {
+    return parseStories(readFileSync(file, "utf8"));
+  } catch (error) {
+    console.error(`STORIES=${file} can't be played: ${messageOf(error)}`);
+    process.exit(2);
+  }
+}
+
 export function chooseStories(): readonly ChosenStory[] {
   const given = SEED?.split(",").map(Number);
   if (STORIES !== undefined) {
-    const lines = readFileSync(STORIES, "utf8").trim().split("\n");
     const seed = given?.[0] ?? 0;
-    return lines.map((line, n) => ({ name: `line ${n + 1}`, story: JSON.parse(line), seed }));
+    return [...readStories(STORIES)].map(([name, story]) => ({ name, story, seed }));
   }
   const firsts = given ?? [randomInt(1_000_000_000)];
   console.log(`SEED=${firsts} COUNT=${COUNT} DEFAULTS=${DEFAULTS}`);
