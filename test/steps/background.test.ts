@@ -281,6 +281,45 @@ describe("an owner that does not complete", () => {
     expect(readByInput(cluster)).toMatchObject({ outer: "waiting", inner: "waiting" });
   });
 
+  test.each([
+    ["during its undo", false],
+    ["after its undo", true],
+  ])("resumes no task that somebody has cancelled %s", async (_, isUndone) => {
+    const undo = Promise.withResolvers<void>();
+    const { cluster, fix } = openFailingDesk(() => undo.promise);
+    await cluster.rest();
+    cluster.signal("fail");
+    if (isUndone) undo.resolve();
+    await (isUndone ? cluster.rest() : cluster.settle("owner"));
+    const outer = listTasks(cluster, "started").find(
+      ({ id }) => cluster.state.input(id)?.input === "outer",
+    );
+    expect(outer?.phase).toBe(isUndone ? "ended" : "open");
+    cancel(cluster, outer?.id ?? "");
+    undo.resolve();
+    await cluster.rest();
+
+    fix();
+    expect(retry(cluster, "owner").outcome).toBe("ok");
+    await cluster.rest();
+    const cancelled = { outer: "cancelled", inner: "cancelled" };
+    expect(readByInput(cluster)).toEqual({ quick: "completed", later: "queued", ...cancelled });
+  });
+
+  test("resumes a task that its own undo has cancelled", async () => {
+    let isBroken = true;
+    const cluster = openDesk(async (turn) => {
+      const undo = (id: string): Promise<unknown> => turn.cancel(id);
+      await turn.effect("remind", {}, () => startOne(turn), { undo });
+      if (isBroken) throw new NonRetryableError("broken");
+    }, waitForGo);
+    await cluster.rest();
+    isBroken = false;
+    expect(retry(cluster, "owner").outcome).toBe("ok");
+    await cluster.rest();
+    expect(readStatuses(cluster, "started")).toEqual(["waiting"]);
+  });
+
   test("is undone although the replay for that reaches a start without a record", async () => {
     let undos = 0;
     const cluster = openDesk(async (turn) => {

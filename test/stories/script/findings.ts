@@ -987,4 +987,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry", which: 1 },
     ],
   },
+  "the owner's retry resumes no background task that was cancelled during its undo": {
+    channel: "tasks",
+    tools: { pay1: { undo: "fails" }, pay2: { asks: "anybody" }, pay3: { bank: "drops" } },
+    actions: [
+      say(failing(job([{ ...job(["pay1"], ["pay2"]), isBackground: true }], ["pay3"]))),
+      { do: "cancel" },
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };

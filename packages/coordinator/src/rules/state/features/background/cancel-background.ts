@@ -15,7 +15,7 @@ import { markTaskOpen, reopenTask } from "../../tasks/lifecycle/retry.ts";
 import { endTask, getConversation, startOrEnqueue } from "../../tasks/lifecycle/task-lifecycle.ts";
 import { listBranches } from "../chats/chat-store.ts";
 import { copyRuntimeContext } from "./background-order.ts";
-import { isCancellable, listCancelledWith, noteFollowers } from "./followers.ts";
+import { isCancellable, keepCancelled, listCancelledWith, noteFollowers } from "./followers.ts";
 
 const BY_AGENT = { code: "TRIAD_CANCELLED", message: "an agent has cancelled it" };
 
@@ -36,8 +36,10 @@ export function cancelBackground(
       "TRIAD_TASK_NOT_FOUND",
       `this user has not started a task ${id} from this conversation`,
     );
+  // A retry reverses an undo, and so also the cancellation that the undo has asked for.
+  const kept = caller.undoing === undefined ? keepCancelled(app, task) : task;
   if (!isCancellable(task)) return { ...ok, task: id, status: task.undoing?.status ?? task.status };
-  endTask(app, task, getConversation(app, task), "cancelled", { error: BY_AGENT, picks: [] });
+  endTask(app, kept, getConversation(app, task), "cancelled", { error: BY_AGENT, picks: [] });
   return { ...ok, task: id, status: "cancelled" };
 }
 

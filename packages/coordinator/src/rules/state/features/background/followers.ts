@@ -58,6 +58,21 @@ export function cancelFollowers(
 export const listCancelledWith = (tx: StateReader, owner: TaskRecord): readonly TaskRecord[] =>
   listFollowers(tx, owner).filter(({ background }) => background?.cancelledWith === owner.id);
 
+/**
+ * Call this when somebody cancels a task. If its owner's end has cancelled it already, the owner's
+ * retry must now resume neither the task nor its followers. Returns its new record.
+ */
+export function keepCancelled(app: Application, task: TaskRecord): TaskRecord {
+  if (task.background?.cancelledWith === undefined) return task;
+  const { cancelledWith: owner, ...background } = task.background;
+  for (const follower of listFollowers(app.tx, task))
+    if (follower.background?.cancelledWith === owner)
+      app.putTask({ ...follower, background: { ...follower.background, cancelledWith: task.id } });
+  const kept = { ...task, background };
+  app.putTask(kept);
+  return kept;
+}
+
 /** A task that is still being undone could not be resumed, so the owner's retry must wait for it. */
 export const findEndingFollower = (tx: StateReader, owner: TaskRecord): TaskRecord | undefined =>
   listCancelledWith(tx, owner).find(({ phase }) => phase !== "ended");
