@@ -1,5 +1,5 @@
 /** Each message reaches its own chat: with equal openings, after edits, and with a new key. */
-import { chatHandler } from "@triad/client";
+import { chatHandler, type TaskView } from "@triad/client";
 import OpenAI from "openai";
 import { expect, it } from "vitest";
 import type { House } from "./house.ts";
@@ -21,7 +21,7 @@ async function say(
   house: House,
   texts: readonly string[],
   headers: Headers = {},
-  more: { key?: string; system?: string } = {},
+  more: { key?: string; system?: string; agent?: string } = {},
 ): Promise<Reply> {
   const messages = [
     ...(more.system === undefined ? [] : [{ role: "system" as const, content: more.system }]),
@@ -31,7 +31,7 @@ async function say(
     })),
   ];
   const { id, choices } = await clientOf(house, more.key).chat.completions.create(
-    { model: "triad/clerk", messages },
+    { model: `triad/${more.agent ?? "clerk"}`, messages },
     { headers },
   );
   const task = id.replace("chatcmpl-", "");
@@ -49,6 +49,22 @@ export function ownChatsSuite(house: House): void {
 }
 
 function historySuite(house: House): void {
+  it("answers no other question if somebody else has answered its last one", async () => {
+    const send = (texts: readonly string[]): Promise<Reply> =>
+      say(house, texts, { "triad-chat": "two-questions" }, { agent: "doubter" });
+    const { task, text: both } = await send(["at once"]);
+    expect(both).toBe("Sure?\n\nReally?");
+    const { waitingFor = [] } = await house.get<TaskView>(`/v1/tasks/${task}`);
+    await house.owner.answer(task, "maybe", waitingFor[1]);
+
+    const { text: again } = await send(["at once", both, "yes"]);
+    expect(again).toMatch(/^Your message answers a question that is over.*Sure\?$/s);
+    expect(await send(["at once", both, "yes", again, "no"])).toMatchObject({
+      task,
+      text: "no maybe",
+    });
+  });
+
   it("of a known person answers its own question, although earlier chats began alike", async () => {
     const ada = { "triad-user": "ada%40example.com" };
     const opening = `Close ${house.input()}`;

@@ -41,7 +41,11 @@ export const protocols = {
         ? `Noted: ${await turn.ask("Sure?", { inChat: true })}`
         : "Hello.",
     ),
-    agent("doubter", async (turn) => `${await turn.ask("Sure?")} ${await turn.ask("Really?")}`),
+    agent("doubter", async (turn) =>
+      turn.input === "at once"
+        ? (await Promise.all([turn.ask("Sure?"), turn.ask("Really?")])).join(" ")
+        : `${await turn.ask("Sure?")} ${await turn.ask("Really?")}`,
+    ),
     agent("painter", async (turn) => {
       const colour = await turn.ask("Which colour?", { choices: ["red", "blue"] });
       const { coats } = await turn.ask("How many coats?", { schema: z.object({ coats: z.int() }) });

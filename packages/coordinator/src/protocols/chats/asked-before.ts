@@ -108,6 +108,28 @@ export function findClosedQuestion(
   return undefined;
 }
 
+/**
+ * Whether the message's last question has closed while an earlier one is open. A reply is meant for
+ * the last one. A message with ids (`asks`) also keeps the questions that the chat has answered.
+ */
+export function isLastQuestionOver(
+  state: StateReader,
+  task: TaskRecord,
+  message: PlainChatMessage | undefined,
+): boolean {
+  if (message === undefined || message.asks !== undefined) return false;
+  const shown = [...listShownQuestions(state, task, message)].filter(
+    ({ answeredBy }) => answeredBy !== "staff",
+  );
+  const open = shown.filter(({ isOpen }) => isOpen);
+  // A closed question only seems to be shown if an open one contains its text.
+  const last = shown.find(
+    ({ isOpen, text }) =>
+      isOpen || !open.some((one) => normalizeText(one.text).includes(normalizeText(text))),
+  );
+  return open.length > 0 && last?.isOpen === false;
+}
+
 /** The latest first. Ids (`asks`) decide if the protocol has them, and otherwise the text. */
 function* listShownQuestions(
   state: StateReader,

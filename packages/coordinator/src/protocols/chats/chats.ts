@@ -34,6 +34,7 @@ import {
   findClosedQuestion,
   findQuestion,
   gotAnswer,
+  isLastQuestionOver,
   listOpenAsked,
 } from "./asked-before.ts";
 import { storeFiles } from "./chat-files.ts";
@@ -223,10 +224,14 @@ export class ChatMessage {
     if (earlier?.question === undefined) return this.open(earlier?.task);
     const { state } = this.ports;
     const { task, question } = earlier;
+    const shown = this.request.said[this.lastAnswerIndex];
     // If this message is sent again, another question of the same assistant message may be open.
-    const answered = this.hasAnswered(task)
-      ? findClosedQuestion(state, task, this.request.said[this.lastAnswerIndex])
-      : undefined;
+    const answered = this.hasAnswered(task) ? findClosedQuestion(state, task, shown) : undefined;
+    // A "yes" to a question that somebody else has answered must not approve another one.
+    if (answered === undefined && isLastQuestionOver(state, task, shown)) {
+      await this.session.note(this.sender.chat, task.id);
+      return { ...toAnsweredTask(task, question), complaint: OVERTAKEN };
+    }
     if (this.isAnswer(earlier)) return this.answer(task, answered ?? question);
     if (question.answeredBy === "staff") return this.open(task);
     // Rule C3: the question is closed, so the message opens a task. If the chat had given another
