@@ -62,6 +62,15 @@ export interface ShownAgent {
 const AGENTS_SHOWN = 50;
 const EXAMPLES_SHOWN = 3;
 
+/** For work after a client has left. Somebody may have deleted its task by then. */
+async function unlessDeleted(work: Promise<unknown>): Promise<void> {
+  try {
+    await work;
+  } catch (error) {
+    if (!(error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND")) throw error;
+  }
+}
+
 export class Session {
   readonly ports: AdapterPorts;
   readonly caller: Caller;
@@ -213,7 +222,9 @@ export class Session {
    * request gets the same task.
    */
   async left(digest: string, task: string): Promise<void> {
-    await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: true });
+    await unlessDeleted(
+      this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: true }),
+    );
   }
 
   /**
@@ -229,7 +240,7 @@ export class Session {
       hasLeft() &&
       this.team(this.ports.state.task(task)).cancelOnDisconnect?.includes(protocol) === true
     )
-      await this.cancel(task);
+      await unlessDeleted(this.cancel(task));
   }
 
   /** The task that a request names. @throws TriadError TRIAD_TASK_NOT_FOUND */
