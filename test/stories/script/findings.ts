@@ -997,4 +997,28 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "a stored chat keeps its order if a question changes after a rejected reply": {
+    channel: "storedChat",
+    place: "generate",
+    tools: {
+      pay1: { approval: "staff", awaitsSignal: true },
+      pay2: { kind: "workflow", priceRises: 2 },
+      pay3: { approval: "staff" },
+    },
+    actions: [say(job(["pay1", "pay2", "pay3"])), say(job())],
+  },
+  "a stored chat keeps an answer that came before a rejected reply in its own message": {
+    channel: "storedChat",
+    tools: {
+      pay1: { kind: "workflow", priceRises: 2 },
+      pay2: { kind: "workflow", priceRises: 1 },
+    },
+    actions: [
+      say(job(["pay1", "pay2"])),
+      { do: "type", answersTwice: true },
+      say(job()),
+      { do: "type", saysNo: true, answersTwice: true },
+      say(job()),
+    ],
+  },
 };

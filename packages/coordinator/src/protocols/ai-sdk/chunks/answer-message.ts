@@ -11,6 +11,7 @@
  */
 
 import type { UIMessageChunk } from "ai";
+import { parseQuestionTime } from "../../../rules/state/records/question-id.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { SharedId, UiDetail, UiPart } from "../../parts/ui-parts.ts";
@@ -35,6 +36,11 @@ export interface AnswerMessage {
   readonly complaint?: string | undefined;
   /** If `complaint` is set, the stream begins at the first answer to any of these questions. */
   readonly laterAnswers?: readonly string[] | undefined;
+  /**
+   * The log time of the `complaint`. The questions that begin after it count like `laterAnswers`,
+   * because the code may stop asking those.
+   */
+  readonly rejectedAt?: number | undefined;
   /** The assistant message that the UI already has, if the stream continues it. */
   readonly continued?: SentMessage | undefined;
 }
@@ -49,6 +55,17 @@ export interface UiReader extends QuestionRules {
 export const chooseUiDetail = (state: StateReader, task: string, isRoute = false): UiDetail =>
   isRoute || getTaskDefaults(state, state.task(task)).showsSdkParts ? "sdk" : "basic";
 
+/** Returns a test for the answer at which the message begins. Call it with each part, in order. */
+export function createStartTest(message: AnswerMessage): (part: UiPart) => boolean {
+  const { answered, laterAnswers = [answered], rejectedAt = Number.POSITIVE_INFINITY } = message;
+  const ids = new Set(laterAnswers);
+  return (part) => {
+    if (part.type === "question" && parseQuestionTime(part.questionId) > rejectedAt)
+      ids.add(part.id);
+    return part.type === "answer" && ids.has(part.id);
+  };
+}
+
 /**
  * Streams one assistant message. `parts` always begins at the task's beginning. If the message
  * follows the answer to a question, the parts before that answer are buffered, so that
@@ -60,7 +77,8 @@ export async function* streamMessageChunks(
   message: AnswerMessage,
   reader: UiReader,
 ): AsyncGenerator<UIMessageChunk> {
-  const { answered, complaint, continued, laterAnswers = [answered] } = message;
+  const { answered, complaint, continued } = message;
+  const isStart = createStartTest(message);
   const writer = new MessageWriter(message, reader);
   // Some chat UIs keep resending an approval until its call has a result, whichever step it is in.
   const isResentAnswer = continued?.parts.at(-1)?.type === "step-start";
@@ -69,7 +87,7 @@ export async function* streamMessageChunks(
   for await (const part of parts) {
     const isLast = part.type === "waits" || part.type === "end";
     if (partsBeforeAnswer !== undefined) {
-      if (!isLast && !(part.type === "answer" && laterAnswers.includes(part.id))) {
+      if (!isLast && !isStart(part)) {
         partsBeforeAnswer.push(part);
         continue;
       }

@@ -42,6 +42,7 @@ export async function noteTypedAnswer(
     mark: createMark(digest),
     complaint: complaint?.slice(0, COMPLAINT_LENGTH_MAX),
     laterAnswers: [answered, ...open.slice(0, OPEN_QUESTIONS_MAX).map(({ id }) => id)],
+    rejectedAt: fits ? undefined : ports.state.meta().at,
   };
   await ports.commands.write({
     type: "NoteRequest",

@@ -16,6 +16,7 @@ import { readChatMessage } from "../../../rules/state/features/chats/chat-store.
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import type { PlainChatMessage } from "../../chats/chat-request.ts";
 import { wrapImported } from "../../chats/history.ts";
+import type { AnswerMessage } from "../chunks/answer-message.ts";
 
 interface FormPart {
   readonly type: string;
@@ -30,6 +31,8 @@ interface Form {
   readonly earlier?: readonly string[];
   /** For a typed answer to a question: the ids of the questions that were open at the time. */
   readonly open?: readonly string[];
+  /** For a typed answer: its log time. Releases before 1.1 did not store it. */
+  readonly at?: number;
 }
 
 /** A message of the history that was sent with a chat's first task. */
@@ -42,7 +45,7 @@ export function encodeMessageForm(
   { parts, metadata }: Form,
   { files = [] }: PlainChatMessage,
   history: readonly EarlierChatMessage[],
-  open?: readonly string[],
+  typed?: Pick<Form, "open" | "at">,
 ): string {
   const addresses = files
     .map(({ hash, isLinked }) => (isLinked ? {} : { url: `${FILE_URL_PREFIX}${hash}` }))
@@ -58,7 +61,7 @@ export function encodeMessageForm(
   const form = JSON.stringify({
     parts: compactParts,
     metadata,
-    open,
+    ...typed,
     ...(earlier.length === 0 ? {} : { earlier: earlier.map(({ id }) => id) }),
   });
   if (utf8Length(form) <= limits.CHAT_FORM_BYTES_MAX) return form;
@@ -88,13 +91,18 @@ export function decodeMessageForm(id: string, form: string, text: string): UIMes
 }
 
 /**
- * The ids of the questions whose answers mark where the assistant message after this typed answer
- * begins: its own question and, if the answer was rejected, the others that were open.
+ * Where the assistant message after this typed answer begins: at the answer to its own question or,
+ * if it was rejected, to any other question that was open or came later.
  */
-export const listLaterAnswers = ({ question, form, complaint }: ChatReply): readonly string[] => [
+export function readMessageStart({
   question,
-  ...((complaint === undefined ? undefined : (JSON.parse(form) as Form).open) ?? []),
-];
+  form,
+  complaint,
+}: ChatReply): Pick<AnswerMessage, "laterAnswers" | "rejectedAt"> {
+  if (complaint === undefined) return { laterAnswers: [question] };
+  const { open = [], at } = JSON.parse(form) as Form;
+  return { laterAnswers: [question, ...open], rejectedAt: at };
+}
 
 export const getUserMessageId = (state: StateReader, task: string): string =>
   readChatMessage(state, task).message ?? `message-${task}`;

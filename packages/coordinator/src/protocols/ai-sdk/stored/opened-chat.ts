@@ -4,7 +4,7 @@
  * does, so an opened chat looks like a live one.
  */
 
-import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
+import { type AnyPart, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { nextIteration } from "../../../api/views/pace.ts";
 import { waitsForOutsideEvent } from "../../../rules/state/conversations/conversation-order.ts";
@@ -20,6 +20,7 @@ import { readTaskParts } from "../../parts/task-parts.ts";
 import {
   type AnswerMessage,
   chooseUiDetail,
+  createStartTest,
   streamMessageChunks,
   type UiReader,
 } from "../chunks/answer-message.ts";
@@ -28,7 +29,6 @@ import { withAddress } from "./file-address.ts";
 import {
   decodeMessageForm,
   getUserMessageId,
-  listLaterAnswers,
   readImportedMessages,
   readUserMessage,
 } from "./message-form.ts";
@@ -161,7 +161,11 @@ async function readExchange(
     if (reply !== undefined)
       messages.push(withFileUrls(decodeMessageForm(reply.message, reply.form, reply.text)));
     else if (!isReport(task)) messages.push(withFileUrls(readUserMessage(ports.state, id)));
-    const messageParts = takePartsUntil(parts, replies[n]);
+    const next = replies[n];
+    const messageParts =
+      next === undefined
+        ? parts
+        : takePartsUntil(parts, createStartTest(getAnswerMessage(ports, id, next)));
     const answer = await joinChunks(
       streamMessageChunks(
         endAtQuestions(messageParts),
@@ -185,17 +189,13 @@ function withoutIsOver(part: AnyPart): AnyPart {
   return { ...part, tool: { name: part.tool.name, input: part.tool.input } };
 }
 
-/** Returns the parts that the chat UI had when the user typed the answer `next`. */
+/** Returns the parts that the chat UI had when the user typed the next answer. */
 function takePartsUntil(
   parts: readonly AnyPart[],
-  next: ChatReply | undefined,
+  startsNext: (part: AnyPart) => boolean,
 ): readonly AnyPart[] {
-  if (next === undefined) return parts;
   const end = parts.findIndex(
-    ({ type, ...part }) =>
-      type === "waits" ||
-      type === "end" ||
-      (type === "answer" && "id" in part && listLaterAnswers(next).includes(part.id)),
+    (part) => part.type === "waits" || part.type === "end" || startsNext(part),
   );
   return [...(end < 0 ? parts : parts.slice(0, end)), { type: "waits", usage: NO_USAGE }];
 }

@@ -33,8 +33,8 @@ import type { SentMessage } from "../ui-messages.ts";
 import {
   decodeMessageForm,
   getUserMessageId,
-  listLaterAnswers,
   readImportedMessages,
+  readMessageStart,
   readUserMessage,
 } from "./message-form.ts";
 
@@ -79,7 +79,7 @@ export function getAnswerMessage(
     mark: createMark(sha256(encodeCanonical([task, reply.message]))),
     answered: reply.question,
     complaint: reply.complaint,
-    laterAnswers: listLaterAnswers(reply),
+    ...readMessageStart(reply),
   };
 }
 

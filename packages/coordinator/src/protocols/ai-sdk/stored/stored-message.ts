@@ -428,14 +428,13 @@ export class StoredMessage {
 
   private buildReply({ id: question }: AskedQuestion): ChatReply {
     const { sent, plainMessage: said } = this;
-    const openQuestionIds =
-      this.head &&
-      listOpenQuestions(this.ports.state, this.head)
-        .slice(0, STORED_QUESTION_IDS_MAX)
-        .map(({ id }) => id);
+    const { state } = this.ports;
+    const open = (this.head === undefined ? [] : listOpenQuestions(state, this.head))
+      .slice(0, STORED_QUESTION_IDS_MAX)
+      .map(({ id }) => id);
     return {
       message: sent.id,
-      form: encodeMessageForm(sent, said, [], openQuestionIds),
+      form: encodeMessageForm(sent, said, [], { open, at: state.meta().at }),
       text: said.text,
       question,
     };

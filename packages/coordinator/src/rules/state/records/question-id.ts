@@ -9,3 +9,6 @@ import type { EffectRecord } from "./effect-records.ts";
  */
 export const formatQuestionId = ({ startedAt = 0, round }: EffectRecord): string =>
   `${startedAt}-${round}`;
+
+/** The log time at which the question with this id began. */
+export const parseQuestionTime = (questionId: string): number => Number.parseInt(questionId, 10);
