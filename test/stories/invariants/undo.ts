@@ -32,11 +32,8 @@ function checkPayment(play: Play, payment: Payment): void {
   if (traits.onDoubt === "repeat") return;
 
   const chains = listHolders(play, payment).map((task) => listOwners(play, task));
-  // A completed ensemble stops the agents that its slower members have called, but undoes nothing.
-  const isOnlyStopped = (row: TaskRow): boolean =>
-    play.isInEnsemble(row.task) && /step that called it/.test(row.error?.message ?? "");
   const isKept = (row: TaskRow): boolean =>
-    keepsWork(row) || isOnlyStopped(row) || isLeftByPage(row);
+    keepsWork(row) || isLeftByPage(row) || isStoppedWithoutUndo(play, row);
   const isReliedOn = chains.some((chain) => chain.length > 0 && chain.every(isKept));
   // A retried task had failed first. The undo belongs to the task of the last try.
   const hadFailed = [call, tries.at(-1)?.call ?? call].some(({ task }) => play.wasRetried(task));
@@ -51,6 +48,16 @@ function checkPayment(play: Play, payment: Payment): void {
     trace.fail("undo/missing", receipt);
   if (chains.every((chain) => wasHeldBack(play, payment, chain)))
     trace.fail("undo/held-back", receipt);
+}
+
+/**
+ * A completed ensemble stops the agents that its slower members have called, but undoes nothing.
+ * The same goes for the subagents that are open when the browser leaves their task.
+ */
+function isStoppedWithoutUndo(play: Play, row: TaskRow): boolean {
+  if (!/step that called it/.test(row.error?.message ?? "")) return false;
+  const root = play.tasks.listChain(row.task).at(-1) ?? row;
+  return play.isInEnsemble(row.task) || (isLeftByPage(root) && row.endedAt! >= root.endedAt!);
 }
 
 /**

@@ -1021,4 +1021,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       say(job()),
     ],
   },
+  "a history without a browser's call stops an open subagent without an undo": {
+    channel: "ownRoute",
+    shape: "onlyTexts",
+    tools: { pay1: { kind: "browser" }, pay2: { undo: "works" }, pay3: { approval: "user" } },
+    actions: [say(job(["pay1", job(["pay2"], ["pay3"])])), say(job())],
+  },
 };

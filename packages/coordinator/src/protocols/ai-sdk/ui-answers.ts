@@ -118,7 +118,7 @@ export class UiAnswers {
   /**
    * Cancels each task that waits for a browser tool whose call is no longer in the messages, as
    * after "New chat". No model is asked, and nothing is undone. A task that also has a question for
-   * somebody else keeps waiting.
+   * another user keeps waiting, but a question for a reviewer ends with it.
    * @returns whether a task was cancelled
    */
   async endDroppedWaits(): Promise<boolean> {
