@@ -320,6 +320,68 @@ describe("an owner that does not complete", () => {
     expect(readStatuses(cluster, "started")).toEqual(["waiting"]);
   });
 
+  describe("whose subagent has failed, and has cancelled a task in its undo,", () => {
+    /** The subagent starts "outer", which books something and starts "inner". */
+    async function failSubagent(undoBooking: () => unknown): Promise<SmallCluster> {
+      let isBroken = true;
+      const clerk = defineAgent({
+        name: "clerk",
+        async step(turn) {
+          const start = (): Promise<string> => turn.start("worker", { input: "outer" });
+          await turn.effect("remind", {}, start, { undo: (id) => turn.cancel(id) });
+          await turn.waitFor("fail");
+          if (isBroken) throw new NonRetryableError("broken");
+          return turn.finish();
+        },
+      });
+      const work: Parameters<typeof openDesk>[1] = async (turn) => {
+        await turn.effect("book", {}, () => 1, { undo: undoBooking });
+        if (turn.input === "outer") await turn.start("worker", { input: "inner" });
+        return waitForGo(turn);
+      };
+      const ask = (turn: Turn): Promise<unknown> => turn.call("clerk", { input: "go" });
+      const cluster = openDesk(ask, work, { agents: [clerk] });
+      await cluster.rest();
+      cluster.signal("fail");
+      await cluster.settle("owner");
+      isBroken = false;
+      return cluster;
+    }
+
+    const findTask = (cluster: SmallCluster, input: string): string =>
+      listTasks(cluster).findLast(({ id }) => cluster.state.input(id)?.input === input)?.id ?? "";
+    const findSubagent = (cluster: SmallCluster): string =>
+      listTasks(cluster).find(({ parent }) => parent !== undefined)?.id ?? "";
+
+    test.each([
+      ["owner", () => "owner"],
+      ["subagent", findSubagent],
+    ])("resumes that task at a retry of the %s, once it is undone", async (_, findRetried) => {
+      const undo = Promise.withResolvers<void>();
+      const cluster = await failSubagent(() => undo.promise);
+      const retried = findRetried(cluster);
+      expect(retry(cluster, retried)).toMatchObject({ code: "TRIAD_TASK_NOT_RETRYABLE" });
+      undo.resolve();
+      await cluster.rest();
+      expect(readByInput(cluster)).toEqual({ outer: "cancelled", inner: "cancelled" });
+
+      expect(retry(cluster, retried).outcome).toBe("ok");
+      await cluster.rest();
+      expect(cluster.task(retried).status).toBe("completed");
+      expect(readStatuses(cluster, "started")).toEqual(["waiting", "waiting"]);
+    });
+
+    test("keeps that task cancelled if somebody has cancelled it too", async () => {
+      const cluster = await failSubagent(() => null);
+      await cluster.rest();
+      cancel(cluster, findTask(cluster, "outer"));
+      expect(retry(cluster, "owner").outcome).toBe("ok");
+      await cluster.rest();
+      expect(cluster.task("owner").status).toBe("completed");
+      expect(readStatuses(cluster, "started")).toEqual(["cancelled", "cancelled"]);
+    });
+  });
+
   test("is undone although the replay for that reaches a start without a record", async () => {
     let undos = 0;
     const cluster = openDesk(async (turn) => {

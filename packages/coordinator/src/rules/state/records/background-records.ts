@@ -5,6 +5,8 @@ interface BackgroundFields {
   readonly chat?: string;
   /** The task whose early end has cancelled this one. A retry of that task resumes this one. */
   readonly cancelledWith?: string;
+  /** An undo has cancelled it while its owner went on. It resumes if its start runs again. */
+  readonly isCancelledByUndo?: true;
 }
 
 /** Marks a task that an agent has started. */

@@ -1,6 +1,6 @@
 /**
  * Cancels a background task at an agent's request, and resumes the tasks that were cancelled with
- * their owner (followers.ts) when that owner is retried.
+ * their owner (followers.ts) or by an undo, when that work is retried.
  */
 
 import type { CommandResult } from "@triad/protocol";
@@ -36,29 +36,52 @@ export function cancelBackground(
       "TRIAD_TASK_NOT_FOUND",
       `this user has not started a task ${id} from this conversation`,
     );
-  // A retry reverses an undo, and so also the cancellation that the undo has asked for.
-  const kept = caller.undoing === undefined ? keepCancelled(app, task) : task;
+  const kept = caller.undoing === undefined ? keepCancelled(app, task) : markCancelledByUndo(task);
   if (!isCancellable(task)) return { ...ok, task: id, status: task.undoing?.status ?? task.status };
   endTask(app, kept, getConversation(app, task), "cancelled", { error: BY_AGENT, picks: [] });
   return { ...ok, task: id, status: "cancelled" };
 }
 
+/** A retry reverses an undo, and so also the cancellation that the undo has asked for. */
+function markCancelledByUndo(task: TaskRecord): TaskRecord {
+  const { background } = task;
+  if (background === undefined || background.cancelledWith !== undefined) return task;
+  return { ...task, background: { ...background, isCancelledByUndo: true } };
+}
+
+/** Call this when the start of a task runs again. An undo of that start may have cancelled it. */
+export function resumeIfUndone(app: Application, caller: TaskRecord, id: string): void {
+  const task = app.tx.task(id);
+  if (caller.undoing !== undefined || !task?.background?.isCancelledByUndo) return;
+  if (!canResume(task)) return;
+  resume(app, caller, task);
+  resumeFollowers(app, app.tx.task(id) ?? task);
+}
+
 /** Call this after the owner was retried, and has got its new `runtimeContext`. */
 export function resumeFollowers(app: Application, owner: TaskRecord): void {
-  const cancelled = listCancelledWith(app.tx, owner).filter(
-    ({ status, endedAt }) => status === "cancelled" && isRealEnd(endedAt),
-  );
-  for (const { background, ...fields } of cancelled) {
-    const { cancelledWith: _, ...resumed } = background as BackgroundRecord;
-    const task: TaskRecord = { ...fields, background: resumed };
-    copyRuntimeContext(app, owner, task.id);
-    removeCancelMark(app.tx, task.id);
-    if (task.failedStep !== undefined) reopenTask(app, task, []);
-    else requeue(app, task);
-  }
+  const cancelled = listCancelledWith(app.tx, owner).filter(canResume);
+  for (const task of cancelled) resume(app, owner, task);
   if (cancelled.length === 0) return;
   const conversation = getConversation(app, owner);
   app.putConversation(noteFollowers(app, owner, conversation, cancelled, "are running again"));
+}
+
+const canResume = ({ status, endedAt }: TaskRecord): boolean =>
+  status === "cancelled" && isRealEnd(endedAt);
+
+/** @param origin the task whose `runtimeContext` it gets */
+function resume(app: Application, origin: TaskRecord, { background, ...fields }: TaskRecord): void {
+  const {
+    cancelledWith: _,
+    isCancelledByUndo: _byUndo,
+    ...resumed
+  } = background as BackgroundRecord;
+  const task: TaskRecord = { ...fields, background: resumed };
+  copyRuntimeContext(app, origin, task.id);
+  removeCancelMark(app.tx, task.id);
+  if (task.failedStep !== undefined) reopenTask(app, task, []);
+  else requeue(app, task);
 }
 
 /** Opens a task again that was cancelled before it began. */

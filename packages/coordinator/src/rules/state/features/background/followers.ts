@@ -7,6 +7,7 @@ import { appendNote } from "../../conversations/notes.ts";
 import type { BackgroundRecord } from "../../records/background-records.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
+import { findRootTask } from "../../store/callers.ts";
 import { markCancelled } from "../../store/cancel-marks.ts";
 import { isHeldByGuardrail } from "../../store/guardrail-state.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -59,23 +60,28 @@ export const listCancelledWith = (tx: StateReader, owner: TaskRecord): readonly 
   listFollowers(tx, owner).filter(({ background }) => background?.cancelledWith === owner.id);
 
 /**
- * Call this when somebody cancels a task. If its owner's end has cancelled it already, the owner's
+ * Call this when somebody cancels a task. If its owner's end or an undo has cancelled it already, a
  * retry must now resume neither the task nor its followers. Returns its new record.
  */
 export function keepCancelled(app: Application, task: TaskRecord): TaskRecord {
-  if (task.background?.cancelledWith === undefined) return task;
-  const { cancelledWith: owner, ...background } = task.background;
-  for (const follower of listFollowers(app.tx, task))
-    if (follower.background?.cancelledWith === owner)
+  if (task.background === undefined) return task;
+  const { cancelledWith: owner, isCancelledByUndo, ...background } = task.background;
+  if (owner === undefined && !isCancelledByUndo) return task;
+  for (const follower of owner === undefined ? [] : listFollowers(app.tx, task))
+    if (follower.background !== undefined && follower.background.cancelledWith === owner)
       app.putTask({ ...follower, background: { ...follower.background, cancelledWith: task.id } });
   const kept = { ...task, background };
   app.putTask(kept);
   return kept;
 }
 
-/** A task that is still being undone could not be resumed, so the owner's retry must wait for it. */
-export const findEndingFollower = (tx: StateReader, owner: TaskRecord): TaskRecord | undefined =>
-  listCancelledWith(tx, owner).find(({ phase }) => phase !== "ended");
+/** A task that is still being undone could not be resumed, so a retry must wait for it. */
+export function findEndingFollower(tx: StateReader, retried: TaskRecord): TaskRecord | undefined {
+  const undone = listFollowers(tx, findRootTask(tx, retried))
+    .filter(({ background }) => background?.isCancelledByUndo)
+    .flatMap((task) => [task, ...listCancelledWith(tx, task)]);
+  return [...listCancelledWith(tx, retried), ...undone].find(({ phase }) => phase !== "ended");
+}
 
 /** The model knows only the tasks that its own conversation has started. */
 export function noteFollowers(

@@ -22,6 +22,7 @@ import { checkAdmission } from "../../tasks/lifecycle/admission.ts";
 import { addTask } from "../../tasks/lifecycle/open-task.ts";
 import { shareCallerContext } from "../../tasks/subagents/call-context.ts";
 import { copyRuntimeContext, deriveId, inheritOrder } from "./background-order.ts";
+import { resumeIfUndone } from "./cancel-background.ts";
 
 /** It stops agents that start each other for ever, and bounds the work of one cancellation. */
 const STARTS_MAX = 100;
@@ -35,7 +36,10 @@ export function startBackground(
   const { task: caller } = step;
   const owner = findRootTask(tx, caller);
   const earlierTask = findEarlierStart(app, owner, command.keys);
-  if (earlierTask !== undefined) return { ...ok, task: earlierTask };
+  if (earlierTask !== undefined) {
+    resumeIfUndone(app, caller, earlierTask);
+    return { ...ok, task: earlierTask };
+  }
 
   const record = createStartRecord(tx, step, command);
   const request = listOrigins(tx, owner).at(-1) ?? owner;
