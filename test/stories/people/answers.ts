@@ -5,8 +5,9 @@ import type { EffectView, EffectWord } from "triad/client";
 import type { Play } from "../play.ts";
 import type { ActionOptions } from "../script/story.ts";
 import type { Question } from "../task-list.ts";
-import { isAtPosition, type Payment, readPosition, stands, type Try } from "../world/bank.ts";
+import { isAtPosition, type Payment, readPosition, stands } from "../world/bank.ts";
 import { EDITED_ORDER, findJob } from "../world/contract.ts";
+import type { ToolCall } from "../world/model.ts";
 import { unlessRefused } from "./requests.ts";
 
 export async function answerThroughApi(
@@ -209,11 +210,16 @@ function findUnrecorded(
     traits.isSlow === true && !play.world.model.requests.some(({ text }) => text.includes(receipt));
   if (question?.includes("an earlier try may have happened"))
     return unanswered[0] ?? unrecorded.find(isOverdue);
-  const isOfStep = ({ call }: Try): boolean =>
+  const isOfStep = (call: ToolCall): boolean =>
     call.task === row.task && call.step === step && call.agent === findJob(agent);
-  const ofStep = unrecorded.find(({ tries }) => tries.some(isOfStep));
+  const ofStep = unrecorded.find(({ tries }) => tries.some(({ call }) => isOfStep(call)));
   if (ofStep !== undefined || !question?.includes("it may have happened")) return ofStep;
-  return unanswered.find(({ task, traits }) => traits.once && task === row.task);
+  // The call may have been stopped before its request. An earlier one has then paid its order.
+  const orders = [...play.world.model.calls.values()].filter(isOfStep).map(({ order }) => order);
+  return unanswered.find(
+    ({ task, traits, tries }) =>
+      (traits.once && task === row.task) || tries.some(({ call }) => orders.includes(call.order)),
+  );
 }
 
 /** False if the question is over. */
