@@ -83,8 +83,30 @@ export function revertUndoneWork(
   undoUserFacts(app, task, walks.notes, (place, name) =>
     place.task === task.id ? isUndone(place.step, name) : wasUndone(app.tx, place, name),
   );
-  const origin = { task: task.id, step: NO_STEP, agent: "" };
   const earlierFacts = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
+  if (earlierFacts.size === 0) return conversation;
+  const mixedFacts = new Set([...stepCache.values()].flatMap((step) => step?.mixedFacts ?? []));
+  const lostNames = [...earlierFacts.keys()].filter((name) => mixedFacts.has(name));
+  if (lostNames.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lostNames });
+  const note = { task: task.id, step: firstStep.n, lostNames };
+  return restoreFacts(app, conversation, earlierFacts, note);
+}
+
+interface UndoNote {
+  readonly task: string;
+  /** The first step whose facts are reverted. */
+  readonly step: number;
+  readonly lostNames: readonly string[];
+}
+
+/** Writes the earlier values, and a note about that. Null deletes a fact. */
+export function restoreFacts(
+  app: Application,
+  conversation: ConversationRecord,
+  earlierFacts: ReadonlyMap<string, Fact | null>,
+  { task, step, lostNames }: UndoNote,
+): ConversationRecord {
+  const origin = { task, step: NO_STEP, agent: "" };
   let facts: FactsDelta = Object.fromEntries(
     [...earlierFacts].map(([name, fact]) => [name, fact?.value ?? null]),
   );
@@ -94,16 +116,7 @@ export function revertUndoneWork(
     facts = Object.fromEntries(sortedKeys(facts).map((name) => [name, null]));
     updatedConversation = mergeFacts(app, conversation, facts, origin) ?? conversation;
   }
-  if (earlierFacts.size === 0) return updatedConversation;
-  const mixedFacts = new Set([...stepCache.values()].flatMap((step) => step?.mixedFacts ?? []));
-  const lostNames = [...earlierFacts.keys()].filter((name) => mixedFacts.has(name));
-  if (lostNames.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lostNames });
-  return appendNote(app, updatedConversation, {
-    task: task.id,
-    step: firstStep.n,
-    text: describeUndo(lostNames),
-    facts,
-  });
+  return appendNote(app, updatedConversation, { task, step, text: describeUndo(lostNames), facts });
 }
 
 /**
@@ -251,7 +264,7 @@ function collectEarlierFacts(
 }
 
 /** Whether the change that set this value has since been undone, by the rule of `readUndoneStep`. */
-function wasUndone(
+export function wasUndone(
   tx: StateReader,
   { task: id, step }: Pick<Fact, "task" | "step">,
   name: string,
