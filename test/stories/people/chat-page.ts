@@ -11,7 +11,7 @@ import {
   type ToolUIPart,
   type UIMessage,
 } from "ai";
-import { chatHandler } from "triad/client";
+import { chatHandler, type TaskRow } from "triad/client";
 import {
   checkShownMessages,
   checkStoredChat,
@@ -147,9 +147,21 @@ export class ChatPage implements Channel {
     }
     if (!(await tasks.isOpen(question))) return true;
     if (await answerLedgerQuestionsFirst(this.play)) return true;
-    if (this.listButtons().length === 0)
-      throw new Stuck("page/lacks-question", describeMessage(this.chat.lastMessage));
-    return this.clickButtons(isYes);
+    if (this.listButtons().length > 0) return this.clickButtons(isYes);
+    if (this.hasRepliedToOlderTask(newest)) return false;
+    throw new Stuck("page/lacks-question", describeMessage(this.chat.lastMessage));
+  }
+
+  /** A reply goes to an older task if that asks with `inChat`. The last message is then its answer. */
+  private hasRepliedToOlderTask(newest: TaskRow): boolean {
+    const { story, tasks } = this.play;
+    const [reply, answer] = this.chat.messages.slice(-2);
+    return (
+      Object.values(story.tools).some(({ asks }) => asks === "inChat") &&
+      reply?.role === "user" &&
+      describeMessage(reply) !== newest.input &&
+      tasks.rows.some(({ task }) => task !== newest.task && answer?.id.includes(`${task}~`))
+    );
   }
 
   async clickButtons(isYes: boolean): Promise<boolean> {

@@ -1027,4 +1027,35 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { kind: "browser" }, pay2: { undo: "works" }, pay3: { approval: "user" } },
     actions: [say(job(["pay1", job(["pay2"], ["pay3"])])), say(job())],
   },
+  "a branch loses the facts of a task that is undone later": {
+    channel: "storedChat",
+    tools: { pay1: { setsFacts: true, undo: "works" }, pay2: { approval: "staff" } },
+    actions: [
+      say(failing(job(["pay1"], ["pay2"]))),
+      say(job()),
+      { do: "edit", job: job(), which: 1 },
+    ],
+  },
+  "a branch does not inherit the facts of a task that was undone after its message": {
+    channel: "storedChat",
+    tools: { pay1: { setsFacts: true, undo: "works" }, pay2: { approval: "staff" } },
+    actions: [
+      say(failing(job(["pay1"], ["pay2"]))),
+      say(job()),
+      { do: "finish" },
+      { do: "edit", job: job(), which: 1 },
+    ],
+  },
+  "a reply that an older task takes is answered in a new message": {
+    channel: "keptChat",
+    tools: { pay1: { asks: "inChat" }, pay2: { asks: "user" } },
+    actions: [
+      say(job(["pay1"])),
+      { do: "disconnect", at: 1 },
+      say(job()),
+      say(job(["pay2"])),
+      { do: "disconnect", at: 1 },
+      { do: "type" },
+    ],
+  },
 };

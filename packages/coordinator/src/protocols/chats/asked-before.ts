@@ -163,3 +163,13 @@ export function findAnswered(
     return effect?.answer?.inChat === true && effect.state !== "asked";
   });
 }
+
+/** Of the task's questions with `inChat`, returns the one that was answered last. */
+export function findAnsweredInChat(
+  state: StateReader,
+  task: TaskRecord,
+): AskedQuestion | undefined {
+  return [...listQuestions(state, task)]
+    .filter(([, { answer, outcome }]) => answer?.inChat === true && outcome !== null)
+    .sort(([, a], [, b]) => (b.endedAt ?? 0) - (a.endedAt ?? 0))[0]?.[0];
+}

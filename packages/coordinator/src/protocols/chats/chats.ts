@@ -31,6 +31,7 @@ import { Session } from "../session/session.ts";
 import {
   type AskedQuestion,
   findAnswered,
+  findAnsweredInChat,
   findClosedQuestion,
   findQuestion,
   gotAnswer,
@@ -202,7 +203,7 @@ export class ChatMessage {
     // The conversation has taken the message as the answer to a question with `inChat`.
     if (task === unfinished.id && question !== undefined)
       return toAnsweredTask(unfinished, findAnswered(ports.state, openBefore) ?? question);
-    return task === undefined ? undefined : this.toChatTask(task);
+    return task === undefined ? undefined : this.toContinuedTask(task, unfinished);
   }
 
   /**
@@ -320,7 +321,16 @@ export class ChatMessage {
     unsent: () => Promise<readonly PlainChatMessage[]> = async () => [],
   ): Promise<ChatTask> {
     const task = await this.continueConversation(earlier, this.lastAnswerIndex);
-    return this.toChatTask(task ?? (await this.beginConversation(await unsent())));
+    if (task !== undefined && earlier !== undefined) return this.toContinuedTask(task, earlier);
+    return this.toChatTask(await this.beginConversation(await unsent()));
+  }
+
+  /** The conversation may have given the message to a task that asks with `inChat`. */
+  private toContinuedTask(id: string, earlier: TaskRecord): ChatTask {
+    const task = this.ports.state.task(id);
+    if (task === undefined || task.place > earlier.place) return this.toChatTask(id);
+    const question = findAnsweredInChat(this.ports.state, task);
+    return question === undefined ? this.toChatTask(id) : toAnsweredTask(task, question);
   }
 
   /** Opens a task in a new conversation, which inherits the chat's idempotency keys (rule C6). */
