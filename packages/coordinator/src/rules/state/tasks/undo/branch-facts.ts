@@ -1,7 +1,7 @@
 /**
- * Reverts the facts that a branch of a chat has copied from work that is undone since. An undo
- * reverts only the facts of its task's own conversation (undone-work.ts). A branch follows when it
- * hears of that undo (reported-calls.ts), so it does not matter which of the two came first.
+ * Reverts the facts that a branch of a chat has copied from undone work. An undo reverts only the
+ * facts of its task's own conversation (undone-work.ts). A branch reverts its copies when the undo
+ * is reported to it (reported-calls.ts), so it may have been created before or after the undo.
  */
 
 import type { Fact } from "@triad/protocol";
@@ -30,7 +30,7 @@ export function revertCopiedFacts(
 
 /**
  * Goes back through the changes in the task's conversation. Null deletes a fact: it had no value,
- * or none that stands was found within one command's budget.
+ * or each value within one command's budget was undone too.
  */
 function findEarlierFacts(
   tx: StateReader,
