@@ -1058,4 +1058,20 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "type" },
     ],
   },
+  "a message does not wait for a queued task whose undo asks a person": {
+    channel: "tasks",
+    tools: {
+      pay1: { undo: "fails" },
+      pay2: { asks: "anybody" },
+      pay3: { bank: "hangs" },
+      pay4: { bank: "hangs" },
+    },
+    actions: [
+      say(job(["pay1"], ["pay2"])),
+      say(job(["pay3"], ["pay4"])),
+      { do: "answer", at: 2 },
+      { do: "cancel", at: 1 },
+      say(job(), { at: 1 }),
+    ],
+  },
 };

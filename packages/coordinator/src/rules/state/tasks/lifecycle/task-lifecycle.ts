@@ -425,6 +425,8 @@ function startNext(
     app.putTask(
       assignPicks(app, { ...next, phase: "open", status: getOpenStatus(app.tx, next) }, picks),
     );
+    // An undo does not wait for its turn, so the task may be waiting for a person again.
+    if (queue.length > 0) startIfFree(app, getConversation(app, next), picks);
   }
 }
 
