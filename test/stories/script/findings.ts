@@ -1074,4 +1074,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       say(job(), { at: 1 }),
     ],
   },
+  "an interrupted call that asks does not restart the check of a renamed parallel one": {
+    channel: "tasks",
+    place: "step",
+    tools: {
+      pay1: { kind: "workflow", onDoubt: "repeat", edit: "renamed" },
+      pay2: { kind: "workflow", onDoubt: "ask" },
+    },
+    // The second message keeps the operator from answering at once.
+    actions: [say(job(["pay1", "pay2"])), { do: "deploy", at: 2 }, say(job())],
+  },
 };

@@ -206,10 +206,13 @@ export class StepRunState {
   }
 
   /** Resolves when nothing else of the step runs. All calls that wait here are asked about together. */
-  untilIdleToAsk(): Promise<void> {
+  async untilIdleToAsk(): Promise<void> {
     if (this.undoing !== undefined) return this.activity.untilIdle("unknownOutcome");
     this.activity.ignoreBackoffs();
-    return this.activity.untilIdleTogether("unknownOutcome");
+    await this.activity.untilIdleTogether("unknownOutcome");
+    // A dry run may have begun meanwhile. If it wrote to the log, the next run would get a new
+    // dispatch, and begin the same dry run again.
+    if (this.hasMismatch) return this.exitOnMismatch();
   }
 
   /**
