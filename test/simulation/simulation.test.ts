@@ -4,7 +4,7 @@
  */
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { FINDINGS } from "../stories/script/findings.ts";
+import { FINDINGS, job, say } from "../stories/script/findings.ts";
 import { generateStory } from "../stories/script/generate.ts";
 import { listSampleSeeds } from "../stories/script/samples.ts";
 import type { Story } from "../stories/script/story.ts";
@@ -46,6 +46,18 @@ it.each([...SEEDS.entries()])("sample %i, seed %i, has the same trace in another
 it("each seed has a hash of its own, with 16 hex digits", () => {
   const hashes = new Set(outcomes.map(({ hash }) => hash));
   expect([...hashes].filter((hash) => /^[0-9a-f]{16}$/.test(hash))).toHaveLength(SEEDS.length);
+});
+
+it("without defaults, a page gets no buttons for a question that an operator has answered", async () => {
+  const story: Story = {
+    channel: "ownRoute",
+    tools: { pay1: { kind: "mcp", bank: "drops" } },
+    actions: [say(job(["pay1"])), { do: "finish", at: 1 }],
+  };
+  for (const seed of SEEDS_OF_FINDINGS) {
+    const { rules, report } = await first.play({ story, seed, defaults: undefined, env: {} });
+    expect(rules, report).toEqual([]);
+  }
 });
 
 it.each(Object.entries(FINDINGS))("%s", async (_name, story) => {

@@ -80,13 +80,19 @@ function listAllOpenQuestions(state: StateReader, task: TaskRecord): readonly Qu
 }
 
 /**
- * The step's last run did not reach this question (park-step.ts), so nobody can answer it now. A
- * later run may ask it again.
+ * Nobody can answer the question now, and no answer will be shown for it. Either the step's last
+ * run did not reach it (park-step.ts), and a later run may ask it again. Or it asked whether a call
+ * has happened, and the call's record now has the result or the next try instead.
  */
-export const isWithdrawn = (
+export function isWithdrawn(
   state: StateReader,
-  { task, asked: step, member, n }: Question,
-): boolean => state.effect(task, step, member, n)?.state === "intended";
+  { task, asked: step, member, n, questionId }: Question,
+): boolean {
+  const effect = state.effect(task, step, member, n);
+  if (effect === undefined) return false;
+  if (effect.question !== null) return effect.state === "intended";
+  return effect.state !== "asked" || formatQuestionId(effect) !== questionId;
+}
 
 /** Whether "yes" lets a tool run, here or at a remote agent. */
 export function isApproval(
