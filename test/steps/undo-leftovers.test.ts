@@ -4,7 +4,13 @@
  */
 
 import { describe, expect, test } from "vitest";
-import type { AgentConfig, EffectOptions, Turn } from "../../packages/agent-worker/src/index.ts";
+import { z } from "zod";
+import {
+  type AgentConfig,
+  defineTool,
+  type EffectOptions,
+  type Turn,
+} from "../../packages/agent-worker/src/index.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
 import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
@@ -405,4 +411,66 @@ test("a failure is final if the step asks a person first, and then gives somethi
   for (const question of cluster.questions()) cluster.answer(question, '"yes"');
   await cluster.settle("t");
   expect([await retry(cluster), cluster.task("t").status, tries]).toEqual([true, "failed", 1]);
+});
+
+describe("a tool that has asked a person and then timed out", () => {
+  /** The step continues after the tool's error and fails later, so an operator undoes the charge. */
+  async function undoCharge() {
+    const world = { asks: true, catches: true, isDown: true };
+    const keysSeen = new Set<string>();
+    const charges = new Set<string>();
+    const charge = defineTool({
+      description: "Charges the card.",
+      inputSchema: z.object({}),
+      retry: { attempts: 1 },
+      async execute(_input, { turn, key }) {
+        if (world.asks) await turn.ask("Charge the card?");
+        // The service replays its response for a key that it knows.
+        if (keysSeen.has(key)) return key;
+        keysSeen.add(key);
+        charges.add(key);
+        if (world.isDown) throw timeout();
+        return key;
+      },
+      undo: (key: string) => charges.delete(key),
+    });
+    const cluster = await ran(
+      async (turn) => {
+        const options = { toolCallId: "call", messages: [] };
+        try {
+          await turn.tools({ charge }).charge.execute({}, options as never);
+        } catch (error) {
+          if (!world.catches) throw error;
+        }
+        await turn.effect("ship", {}, () => {
+          if (world.isDown) throw new Error("no van");
+        });
+        return turn.finish();
+      },
+      { retry: { attempts: 2, backoffMs: 1 } },
+    );
+    for (const question of cluster.questions()) cluster.answer(question, '"yes"');
+    await cluster.settle("t");
+    expect(asked(cluster)).toEqual([expect.stringContaining("could not be undone")]);
+    charges.clear();
+    for (const question of cluster.questions()) cluster.answer(question, "null");
+    await cluster.settle("t");
+    expect([cluster.task("t").status, keysSeen.size]).toEqual(["failed", 1]);
+    world.isDown = false;
+    return { cluster, world, charges };
+  }
+
+  test("stays failed in a retry, also if it no longer asks", async () => {
+    const { cluster, world, charges } = await undoCharge();
+    world.asks = false;
+    await retry(cluster);
+    expect([cluster.task("t").status, charges.size]).toEqual(["completed", 0]);
+  });
+
+  test("gets a new key if a later attempt repeats it", async () => {
+    const { cluster, world, charges } = await undoCharge();
+    world.catches = false;
+    await retry(cluster);
+    expect([cluster.task("t").status, charges.size]).toEqual(["completed", 1]);
+  });
 });

@@ -1084,4 +1084,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     // The second message keeps the operator from answering at once.
     actions: [say(job(["pay1", "pay2"])), { do: "deploy", at: 2 }, say(job())],
   },
+  "a retry does not pay for a failed call whose tool now asks fewer questions": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: { pay1: { isSlow: true, priceRises: 1, undo: "works" } },
+    actions: [
+      say(failing(job(["pay1"])), { ensemble: "majority" }),
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };

@@ -43,6 +43,7 @@ import {
 } from "../execution/assignment.ts";
 import { findOwnedStep, isOwned } from "../execution/step-owner.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
+import { markRunsBeforeFailures } from "../undo/runs-before-failure.ts";
 import { askToUndo } from "../undo/undo-by-hand.ts";
 import {
   continuesOutage,
@@ -157,6 +158,7 @@ function markCallsToRepeat(
     if (mustRepeat && effect.outcome !== null && effect.errorKind !== "final")
       writeEffect(app, address, { ...effect, again: true });
   }
+  markRunsBeforeFailures(app, address);
 }
 
 /** A retry of the task repeats all calls that have ended the step, and their `retryForMs` begins anew. */
@@ -168,6 +170,7 @@ function prepareRetryOfTask(app: Application, address: JournalAddress, command: 
     if (retryUntil !== undefined || effect.again !== true)
       writeEffect(app, address, { ...rest, again: true });
   }
+  markRunsBeforeFailures(app, address);
 }
 
 /**

@@ -36,6 +36,7 @@ import { countMembers, createMember } from "../execution/members.ts";
 import { indexSteps } from "../execution/step-search.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { markSharersUndone, passOnSharedUndos } from "../repeats/shared-calls.ts";
+import { markRunsBeforeFailures } from "./runs-before-failure.ts";
 import { findNextUndo, openUndoStep } from "./undo-passes.ts";
 import { canUndo, findLatestStart, findMember, findStepToUndo } from "./undoable.ts";
 import { revertUndoneWork } from "./undone-work.ts";
@@ -127,13 +128,14 @@ export function applyStepUndone(
       updateOpenApprovals(app, storedTask, effect);
     }
   }
+  const address = { task: id, step: step.n, member: memberIndex };
+  markRunsBeforeFailures(app, address);
   const task = dropEffectFiles(
     storedTask,
     app.tx.effects(id, step.n, memberIndex).filter(losesFiles),
   );
   const { undoing: _, ...rest } = task;
   const taskAsStopped = { ...task, step: undoing.step };
-  const address = { task: id, step: step.n, member: memberIndex };
   // `putOffStart` marks a member whose undo was deferred to the second pass (undo-passes.ts). The
   // step is undone only if that pass (`mayAsk`) would find nothing left in it either.
   const { putOffStart, ...journal } = readJournal(app.tx, address);
