@@ -145,4 +145,19 @@ export const CORRECTIONS: readonly Correction[] = [
       return runs.program.defaults !== "1.0" && name.startsWith("transfer_to_") && !after;
     },
   },
+  {
+    name: "the retry of an undone task does not run a failed tool again up to its wait",
+    upgrading: "no longer runs a failed tool again",
+    changes: "rest of the run",
+    explains({ index, path, before, after }, runs) {
+      if (!/^reply\.toolCalls\[\d+\]$/.test(path) || after !== undefined) return false;
+      const { name } = Object(before);
+      const toolCalls: readonly object[] = Object(runs.after[index]?.value).toolCalls;
+      const lastRun = toolCalls.findLast((one) => Object(one).name === name) ?? {};
+      const isRetried = runs.before
+        .slice(0, index)
+        .some((one) => one.kind === "action" && one.name === "retry");
+      return isRetried && "error" in lastRun && findCall(runs.program, name)?.undo !== undefined;
+    },
+  },
 ];
