@@ -146,8 +146,8 @@ export const CORRECTIONS: readonly Correction[] = [
     },
   },
   {
-    name: "the retry of an undone task does not run a failed tool again up to its wait",
-    upgrading: "no longer runs a failed tool again",
+    name: "the retry of an undone task does not rerun a tool that waited and then failed",
+    upgrading: "no longer reruns a tool that waited",
     changes: "rest of the run",
     explains({ index, path, before, after }, runs) {
       if (!/^reply\.toolCalls\[\d+\]$/.test(path) || after !== undefined) return false;
@@ -157,7 +157,10 @@ export const CORRECTIONS: readonly Correction[] = [
       const isRetried = runs.before
         .slice(0, index)
         .some((one) => one.kind === "action" && one.name === "retry");
-      return isRetried && "error" in lastRun && findCall(runs.program, name)?.undo !== undefined;
+      const call = findCall(runs.program, name);
+      const waits =
+        call?.kind === "tool" && call.body.some(({ kind }) => kind === "ask" || kind === "signal");
+      return isRetried && "error" in lastRun && waits && call.undo !== undefined;
     },
   },
 ];

@@ -10,8 +10,8 @@ import { type JournalAddress, writeEffect } from "../../store/journal.ts";
 import { hasAsked } from "../call-history/call-states.ts";
 
 /**
- * Marks the undone runs before each failed one: they are made again only if the failed one is. They
- * must be then, because the first run gives the call its new idempotency key.
+ * Marks the undone runs before each failed one: they are repeated exactly when the failed one is.
+ * A repeat needs them, because the first run gives the call its new idempotency key.
  */
 export function markRunsBeforeFailures(app: Application, address: JournalAddress): void {
   const runsByCall = new Map<string, EffectRecord[]>();
