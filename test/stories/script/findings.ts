@@ -1094,4 +1094,18 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "a page's calls all end if a tool asks fewer questions in a retry, and is called again": {
+    channel: "ownRoute",
+    place: "generate",
+    tools: { pay1: { priceRises: 2, undo: "works", bank: "declines", failsStep: true } },
+    actions: [say(job(["pay1"], ["pay1"])), { do: "finish" }, { do: "retry" }, { do: "finish" }],
+  },
+  "a retry does not pay again with the yes of a payment that was not undone": {
+    channel: "ownRoute",
+    tools: {
+      pay1: { priceRises: 1, undo: "works", bank: "declines", failsStep: true },
+      pay2: { priceRises: 1 },
+    },
+    actions: [say(job(["pay1", "pay2"])), { do: "finish" }, { do: "retry" }, { do: "finish" }],
+  },
 };

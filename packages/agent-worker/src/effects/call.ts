@@ -2,6 +2,7 @@
  * The calls that a step can make. Each kind is a variant of `EffectCall`, and has only its own
  * fields. A call says what its author has asked for, and policy.ts decides what that means.
  */
+
 import type {
   AnswerRules,
   CallOrder,
@@ -13,6 +14,7 @@ import type {
 } from "@triad/protocol";
 import type { KeyNote } from "@triad/protocol/internal";
 import type { RetryOptions } from "../authoring/retry-options.ts";
+import type { ToolRun } from "../core/effects/effect-matcher.ts";
 import type { QuestionSharing } from "../ports.ts";
 import type { OrderedCall } from "./order/call-order.ts";
 
@@ -74,6 +76,8 @@ export interface RecordedToolCall extends CallWithCode {
   readonly rules: RulesOfTool;
   /** The model's id for the call. */
   readonly toolCall?: string;
+  /** For a run after a question: the run that asked. */
+  readonly askingRun?: ToolRun | undefined;
   /** The tool's changes to the facts, which take effect when its result is delivered. */
   readonly facts?: RecordedFacts;
   /** The call's position among the calls of its round. */
@@ -146,6 +150,8 @@ export interface QuestionCall extends NamedCall {
   readonly toolCall?: string;
   /** For an approval: lets the cluster show the equal calls that have run before. */
   readonly equality?: EffectIntended["equality"];
+  /** Set if a recorded tool asks. */
+  readonly askingRun?: ToolRun | undefined;
 }
 
 /** Waits for a time, or for a signal. */

@@ -13,6 +13,7 @@
 
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { Tool, Turn } from "../authoring/turn.ts";
+import type { ToolRun } from "../core/effects/effect-matcher.ts";
 import type { AcquireSlot, RecordedToolCall, RulesOfTool, Undo } from "../effects/call.ts";
 import { prefixUnknownOutcome } from "../effects/errors/unknown-outcome.ts";
 import { reportsUnknownOutcome } from "../effects/policy.ts";
@@ -53,6 +54,7 @@ export async function callAsEffect(
   };
 
   const answers: GivenAnswer[] = [];
+  let askingRun: ToolRun | undefined;
   for (let firstKey: string | undefined; ; ) {
     let isRepeat = false;
     const effect: RecordedToolCall = {
@@ -62,8 +64,13 @@ export async function callAsEffect(
           ? recordedInput
           : { input: recordedInput, answers: answers.map(({ value }) => value) },
       ...(id === undefined ? {} : { id: answers.length === 0 ? id : `${id} ${answers.length}` }),
+      askingRun,
       hooks: {
         ...sharedOptions.hooks,
+        onRecord(n) {
+          askingRun = { name: sharedOptions.name, n };
+          use.onRecord?.(n);
+        },
         onRepeat() {
           isRepeat = true;
         },
@@ -84,7 +91,8 @@ export async function callAsEffect(
     }
     firstKey = toolQuestion.key;
     const { question, like, position } = toolQuestion;
-    answers.push({ question, like, position, value: await askOnce(question, ports.effects) });
+    const value = await askOnce(question, ports.effects, askingRun);
+    answers.push({ question, like, position, value });
   }
 }
 
@@ -135,7 +143,6 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<RecordedToolCall, 
     },
     hooks: {
       onRun: use.onRun,
-      onRecord: use.onRecord,
       prefixUnknownOutcome: (error) =>
         tool.onError === "fail" || endsStep(error, ports) ? error : prefixUnknownOutcome(error),
     },

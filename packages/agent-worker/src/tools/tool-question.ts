@@ -9,6 +9,7 @@
  */
 
 import { ASKED } from "@triad/protocol";
+import type { ToolRun } from "../core/effects/effect-matcher.ts";
 import { hasSameStableInput, hasSameVersion } from "../core/effects/fingerprint.ts";
 import type { QuestionCall, SleepCall, WaitCall } from "../effects/call.ts";
 import { withOwnDraws } from "../effects/input/random-values.ts";
@@ -182,8 +183,13 @@ export function runUntilQuestion(
 }
 
 /** Asks a person, unless another call of the step has asked the same shared question. */
-export function askOnce(question: WaitCall & Question, journal: StepJournal): Promise<unknown> {
-  if (question.sharing === undefined) return journal.run(question, notCalled);
+export function askOnce(
+  question: WaitCall & Question,
+  journal: StepJournal,
+  askingRun?: ToolRun,
+): Promise<unknown> {
+  if (question.kind === "sleep") return journal.run(question, notCalled);
+  if (question.sharing === undefined) return journal.run({ ...question, askingRun }, notCalled);
   const answers = sharedAnswers.get(journal) ?? new Map<string, Promise<unknown>>();
   const answer = answers.get(question.sharing.id) ?? journal.run(question, notCalled);
   sharedAnswers.set(journal, answers.set(question.sharing.id, answer));

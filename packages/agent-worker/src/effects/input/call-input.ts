@@ -40,11 +40,12 @@ export interface ReadInput {
 /** The fields of any kind of call that say more about its input. */
 type InputFields = Pick<EffectCall, "name"> &
   Pick<RecordedModelCall, "parts" | "identifyingPart" | "contentId" | "words" | "request"> &
-  Partial<Pick<QuestionCall, "question">>;
+  Partial<Pick<QuestionCall, "question" | "askingRun">>;
 
 export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
   const { name, input, id } = call;
-  const { parts, identifyingPart, contentId, words, question, request }: InputFields = call;
+  const { parts, identifyingPart, contentId, words, question, request, askingRun }: InputFields =
+    call;
   const { text, value } = serializeInput(name, input);
   const hashParts = (list: readonly InputPart[]): string =>
     combineDigests(list.map((part) => hashInputPart(name, part)));
@@ -66,6 +67,7 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
       like: createFingerprint(call, value, begin),
       isWorded: words !== undefined || parts !== undefined,
       ...questionField,
+      ...(askingRun !== undefined && { askingRun }),
     },
     shown: () =>
       truncateToBytes(

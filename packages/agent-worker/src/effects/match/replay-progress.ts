@@ -18,7 +18,11 @@ import {
   kindOf,
   seqOfOthers,
 } from "@triad/protocol";
-import type { EffectMatcher, RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import {
+  type EffectMatcher,
+  isReverted,
+  type RecordedEffect,
+} from "../../core/effects/effect-matcher.ts";
 import {
   compareVersion,
   hasSameVersion,
@@ -39,10 +43,6 @@ export const isWrite = ({ name, kind, readOnly }: CallOrRecord): boolean =>
 /** A question, a sleep, a wait for a signal, or a subagent call. */
 export const isWait = ({ name, kind }: CallOrRecord): boolean =>
   effectKind({ name, kind }).endedBy !== "worker";
-
-/** The call was rejected or undone, so nothing of it remains. */
-const isReverted = ({ isVoid, again, outcome }: RecordedEffect): boolean =>
-  isVoid === true || (again === true && outcome?.kind === "returned");
 
 interface ProgressParts {
   readonly dispatch: Dispatch;
