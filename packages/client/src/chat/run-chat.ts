@@ -270,10 +270,11 @@ class AnswerDecoder {
   private linesRead = 0;
   private linesToSkip = 0;
   private hasError = false;
-  private continuesMessage: boolean;
+  /** A resumed stream has no `messages`, and the chat UI may already show a part of its answer. */
+  private readonly continuesMessage: boolean;
 
   constructor({ onError = maskError, messages }: ReaderOptions, form: MessageForm | undefined) {
-    this.continuesMessage = Object(messages?.at(-1)).role === "assistant";
+    this.continuesMessage = messages === undefined || Object(messages.at(-1)).role === "assistant";
     this.resumedMessage =
       form && new ResumedMessage(form, (chunk) => void this.readyChunks.push(chunk));
     this.onError = onError;
@@ -283,7 +284,6 @@ class AnswerDecoder {
     if (event === "start") {
       this.start(data);
     } else if (event === "continued") {
-      this.continuesMessage = true;
       this.resumedMessage?.addEarlier(JSON.parse(data));
     } else if (event === "end") {
       this.end(JSON.parse(data));

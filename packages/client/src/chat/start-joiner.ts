@@ -132,7 +132,8 @@ export class StartJoiner {
    * chat UI would send the chat again by itself. That would undo Stop, and bring a deleted chat
    * back. So such an answer first gets an empty step. An open approval needs none, because the UI
    * waits for the user's click, and would not send that click after an empty step.
-   * @param continuesMessage whether the request has followed an approval or a tool of the browser
+   * @param continuesMessage whether the chat UI may have had a part of the message before this
+   *   stream: after an approval or a tool of the browser, or if the stream is resumed
    */
   abort(continuesMessage: boolean): void {
     if ((this.endsWithResult ?? continuesMessage) && this.openApprovals.size === 0) {
