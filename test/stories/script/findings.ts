@@ -1108,4 +1108,17 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2"])), { do: "finish" }, { do: "retry" }, { do: "finish" }],
   },
+  "a retry asks the model again, and its call keeps the key of one that was cut off": {
+    channel: "tasks",
+    tools: {
+      pay1: { undo: "works" },
+      pay2: { once: true, bank: "hangs" },
+      pay3: { undo: "works" },
+    },
+    actions: [
+      say(failing(job(["pay3", { ...job(["pay1", "pay2"]), isBackground: true }]))),
+      { do: "finish" },
+      { do: "retry", startsOver: true },
+    ],
+  },
 };

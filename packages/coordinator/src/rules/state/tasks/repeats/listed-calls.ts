@@ -4,7 +4,9 @@
  * outermost caller of a task.
  */
 
+import { effectKind } from "@triad/protocol";
 import type { CallState } from "@triad/protocol/internal";
+import { isInRounds } from "../../conversations/pinned-view.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { readEffect, readKey } from "../../records/effects/stored.ts";
 import type { TaskRecord } from "../../records/records.ts";
@@ -20,6 +22,7 @@ import {
   hasAsked,
   listCalls,
   readStepState,
+  type StepState,
 } from "../call-history/call-states.ts";
 
 export interface ListedCall extends PlacedEffect {
@@ -73,9 +76,9 @@ export function readListedCall(
   listed: PlacedEffect,
   standsFor: "effect" | "tool",
 ): ListedCall | undefined {
-  const { task, place, effect } = listed;
+  const { effect } = listed;
   if (readKey(effect).is === "passedOn") return undefined;
-  const step = readStepState(tx, task, place.step, place.member);
+  const step = readStepOfCall(tx, listed);
   const isInTool = effect.inTool !== undefined;
   const call =
     isInTool || hasAsked(effect)
@@ -93,6 +96,22 @@ export function readListedCall(
   if (isInTool && standsFor === "tool" && call !== undefined)
     return { ...listed, call, state: call.state, holdsKey: call.effects.some(holdsKey) };
   return { ...listed, call, state: getEffectState(step, effect), holdsKey: holdsKey(effect) };
+}
+
+/**
+ * After an undo, a retry asks a round's model again. No worker continues the unfinished calls of the
+ * previous response, so for them the step is over, although it is open again.
+ */
+function readStepOfCall(tx: StateReader, { task, place, effect }: PlacedEffect): StepState {
+  const step = readStepState(tx, task, place.step, place.member);
+  if (step.unfinished === "unknown" || effect.outcome !== null) return step;
+  const { agent = null, attempt = 0 } = task.step?.members[place.member] ?? {};
+  if (effect.attempt >= attempt || agent === null || !isInRounds(tx, task, agent)) return step;
+  const response = step.effects.findLast(
+    (one) => effectKind(one).operation === "chat" && (one.inTool ?? one.parent) === undefined,
+  );
+  const isReplaced = response !== undefined && (response.again || response.fence > effect.fence);
+  return isReplaced ? { ...step, unfinished: "unknown" } : step;
 }
 
 /**
