@@ -106,7 +106,11 @@ describe("a charge whose answer is lost", () => {
     const { cluster, charges } = await charging([timeout(), "answers"], { onDoubt: "repeat" }, 2);
     expect([charges.size, asked(cluster)]).toEqual([
       1,
-      [expect.stringMatching(/"charge".*an earlier one with another key/)],
+      [
+        expect.stringMatching(
+          /"charge".*only its last try is undone. Each earlier try had another key/,
+        ),
+      ],
     ]);
   });
 

@@ -130,20 +130,22 @@ async function undoByHand(play: Play, question: Question, n: number): Promise<vo
   const effects = await listEffects(play, question);
   const effect = effects.find((one) => one.n === n);
   if (effect === undefined) throw new Error(`the step lacks the effect of: ${question.question}`);
-  const isAboutLostTry = question.question?.includes("an earlier one with another key");
+  const isAboutLostTry = question.question?.includes("only its last try is undone");
   const payment =
     play.world.bank.ledger.find((one) => !isAboutLostTry && hasReceipt(effect, one)) ??
     findUnrecorded(play, question, effect, effects);
+  const isAboutAllTries = question.question?.includes("Each earlier try had another key");
   // The bank has returned the money, and only its response was lost.
-  if (payment && !stands(payment)) return void (await send(play, question, { done: null }));
-  if (payment && !payment.isUndoFixed && n % 2 === 1 && question.question?.includes('"retry"')) {
+  const isReturned = payment !== undefined && !stands(payment);
+  if (isReturned && !isAboutAllTries) return void (await send(play, question, { done: null }));
+  const mayRetry = !isReturned && n % 2 === 1 && question.question?.includes('"retry"');
+  if (payment && !payment.isUndoFixed && mayRetry) {
     payment.isUndoFixed = true;
     await send(play, question, { answer: "retry" });
     return;
   }
-  const isAboutAllTries = question.question?.includes("Each earlier try had another key");
   const payments = play.world.bank.ledger.filter(
-    (one) => one === payment || (isAboutAllTries && one.call === payment?.call && stands(one)),
+    (one) => stands(one) && (one === payment || (isAboutAllTries && one.call === payment?.call)),
   );
   const receipts = payments.map(({ receipt }) => receipt).join(", ") || "nothing";
   const at = play.trace.note(`staff: undoes ${receipts} by hand`);

@@ -727,6 +727,16 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "edit", job: job() },
     ],
   },
+  "an operator learns of each earlier try of a call whose last try is undone": {
+    channel: "tasks",
+    tools: { pay1: { undo: "works", onDoubt: "repeat", bank: "dropsTwice", failsStep: true } },
+    actions: [say(job([job([failing(job(["pay1"]))])]))],
+  },
+  "an operator learns of the earlier tries of a call whose undo fails": {
+    channel: "tasks",
+    tools: { pay1: { undo: "fails", onDoubt: "repeat", bank: "drops", failsStep: true } },
+    actions: [say(job([job([failing(job(["pay1"]))])]))],
+  },
   "a yes to a price from before a deployment does not count for the next order": {
     channel: "tasks",
     place: "generate",

@@ -178,7 +178,10 @@ export class UndoWork {
       const remedy = this.retryable.has(n)
         ? 'Fix the cause and answer "retry" to run its undo again, or undo it yourself and answer "done".'
         : "Undo it yourself, and then say so.";
-      const question = `"${name}" (effect ${n}) could not be undone: ${problem}. ${remedy}`;
+      const warning = this.hasLostTries(record)
+        ? "Each earlier try had another key, and may have happened too. "
+        : "";
+      const question = `"${name}" (effect ${n}) could not be undone: ${problem}. ${warning}${remedy}`;
       questions.push({
         kind: "question",
         name: UNDO_BY_HAND,
@@ -234,11 +237,8 @@ export class UndoWork {
     const { withoutResult, hasOneTry } = undo;
     const mayRepeat =
       withoutResult === "repeat" || (withoutResult === "repeatAfterCrash" && !record.outcome);
-    const hasLostTry = hasUnknownTry(record) && policy.onUnknown.onDoubt === "repeat";
     if (delivered === undefined && (!mayRepeat || needsDecision(record)))
-      return hasLostTry && (record.round ?? 0) > 0
-        ? "it may have happened, and has no result. Each earlier try had another key, and may have happened too"
-        : "it may have happened, and has no result";
+      return "it may have happened, and has no result";
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, undo.timeoutMs);
     // The question about an interrupted undo suspends the step, so all other undos come first.
@@ -270,12 +270,14 @@ export class UndoWork {
     if (hasOneTry) return problem && `${problem}. The undo may have happened, so check that first`;
     if (delivered === undefined)
       return problem && `it may have happened, and its undo failed: ${problem}`;
-    return (
-      problem ??
-      (hasLostTry
-        ? "its last try is undone, but an earlier one with another key may have happened too"
-        : undefined)
-    );
+    return problem ?? (this.hasLostTries(record) ? "only its last try is undone" : undefined);
+  }
+
+  /** With `onDoubt: "repeat"`, each try has its own key, so an undo reverts only the last one. */
+  private hasLostTries(record: RecordedEffect): boolean {
+    const { policy, delivered } = this.reachedCalls.get(record.n) ?? {};
+    const wasRepeated = delivered !== undefined || (record.round ?? 0) > 0;
+    return wasRepeated && hasUnknownTry(record) && policy?.onUnknown.onDoubt === "repeat";
   }
 
   private isInterrupted({ name, id }: UndoIdentity): boolean {
