@@ -7,6 +7,7 @@
 
 import { type CallTraits, describeCall } from "../match/call-traits.ts";
 import { decideCall, type Match } from "../match/decide-call.ts";
+import { isUsable } from "../match/recorded-history.ts";
 import type { CallOrigin } from "../match/replay.ts";
 import { orderedCall } from "../order/call-order.ts";
 import { never } from "../order/phase.ts";
@@ -44,12 +45,12 @@ export async function matchCall(
   const matched = { results, pending: { ...unmatched, input }, call, origin, caller };
   const { guard } = replay;
   if (guard === undefined || typeof match !== "string" || stepRun.hasMismatch)
-    return runMatched(matched, match);
+    return runAfterUnmatchedCalls(matched, match);
 
   // After a deployment, the guard holds back a new write that may duplicate a recorded one, until
   // all other branches have claimed their records.
   const newCall = { call, input, found: match, ...origin };
-  if (!guard.mustHold(newCall)) return runMatched(matched, match);
+  if (!guard.mustHold(newCall)) return runAfterUnmatchedCalls(matched, match);
   await (replay.chatGuard?.awaitOtherBranches(newCall) ?? activity.untilIdleTogether("write"));
   if (phase.isOver) return never();
   phase.throwIfAborted();
@@ -63,6 +64,29 @@ interface MatchedCall {
   readonly call: CallTraits;
   readonly origin: CallOrigin;
   readonly caller: "code" | "undo";
+}
+
+/**
+ * A call that still looks for its record may get an earlier result, with which its tool changes
+ * facts. A tool that ran before that would record facts without this change, and each later replay
+ * would lose it.
+ */
+function runAfterUnmatchedCalls(matched: MatchedCall, match: Match): Promise<unknown> {
+  const { results, pending, call } = matched;
+  const { activity, phase, undoing, hasMismatch } = results.stepRun;
+  const replay = results.stepRun.requireReplay();
+  const isReplayOnly = (): boolean => undoing !== undefined || replay.guard?.isInDryRun === true;
+  const isOrderedTool = "ordered" in pending.call && pending.call.ordered !== undefined;
+  const willRun =
+    !hasMismatch && !isReplayOnly() && (typeof match === "string" || !isUsable(match));
+  if (!isOrderedTool || !willRun || !activity.hasUnmatchedCalls) return runMatched(matched, match);
+
+  return activity.untilIdleTogether("facts").then(() => {
+    if (phase.isOver) return never();
+    phase.throwIfAborted();
+    if (!isReplayOnly()) replay.check(call);
+    return runMatched(matched, match);
+  });
 }
 
 /** Continues once the search for the call's record is over, and updates the replay's progress. */

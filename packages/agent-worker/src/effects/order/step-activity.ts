@@ -15,6 +15,7 @@ import { CLOCK } from "../../clock.ts";
  *
  * - `match`: a call looks for its record among those that no other call has claimed.
  * - `write`: a new write of changed code is held (match/write-guard.ts).
+ * - `facts`: a tool waits for these calls, because it must see the facts that they have changed.
  * - `outage`: the step will be suspended until a service is back.
  * - `unknownOutcome`: a person will be asked whether a call has happened.
  * - `question`: the step will be suspended for an answer or a sleep.
@@ -23,6 +24,7 @@ import { CLOCK } from "../../clock.ts";
 const RELEASE_ORDER = [
   "match",
   "write",
+  "facts",
   "outage",
   "unknownOutcome",
   "question",
@@ -129,6 +131,11 @@ export class StepActivity {
     this.waiting.push({ reason, release: resolve });
     if (!this.isReleasing) void this.releaseWaiters();
     return promise;
+  }
+
+  /** Whether a call waits to learn if it has a record. */
+  get hasUnmatchedCalls(): boolean {
+    return this.waiting.some(({ reason }) => reason === "match" || reason === "write");
   }
 
   /** Like `untilIdle`, but all callers with this reason are released together, and run in parallel. */
