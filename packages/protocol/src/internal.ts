@@ -54,11 +54,13 @@ export {
 } from "./conversation/interrupted-calls.ts";
 export { findOmissions } from "./conversation/left-out.ts";
 export {
+  CALL_REPORT_START,
   OMITTED_CALLS_LENGTH_MAX,
   OMITTED_RANGES_MAX,
   type OmittedCalls,
   type OmittedCallsQuery,
 } from "./conversation/omitted-calls.ts";
+export { isReadersRound } from "./conversation/prompt.ts";
 export { hasThoughts } from "./conversation/refused-thoughts.ts";
 export { insertMemoryNotes, type MemoryNote } from "./conversation/selection.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";

@@ -1131,4 +1131,29 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry", startsOver: true },
     ],
   },
+  "a lookup sees the facts of a parallel tool whose write a deployment has changed": {
+    channel: "tasks",
+    place: "generate",
+    tools: {
+      pay1: { approval: "staff", setsFacts: true, readOnly: true },
+      pay2: { kind: "workflow", edit: "otherInput", setsFacts: true },
+    },
+    actions: [say(job(["pay1", "pay2"], ["pay2", "pay1", "pay2"])), { do: "deploy" }],
+  },
+  "a smaller request that cuts the error of a subagent still lists its payments": {
+    shape: "onlyTexts",
+    channel: "ownRoute",
+    hasLargeValues: true,
+    tools: { pay1: { setsFacts: true }, pay2: {} },
+    actions: [
+      say({
+        ...failing(job()),
+        rounds: [
+          { calls: [job(["pay1"])] },
+          { calls: [...Array<Call>(10).fill("pay1"), failing(job(["pay2"]))] },
+          { calls: ["pay1"], handsOff: true },
+        ],
+      }),
+    ],
+  },
 };

@@ -28,7 +28,7 @@ import { omitCutNote } from "./compat/cut-note.ts";
 import { buildReleasedMemberFields } from "./compat/released-member.ts";
 import { buildReleasedMessages, createReader } from "./compat/released-messages.ts";
 import { INVALID_ANSWERS_MAX } from "./decide.ts";
-import { type FittedHistory, fitHistory, type Omissions } from "./fit.ts";
+import { type FittedHistory, fitHistory, listCutReports, type Omissions } from "./fit.ts";
 import { listFoundTools } from "./found-tools.ts";
 import type { History } from "./history.ts";
 import { type Changes, runPrepareStep } from "./hooks.ts";
@@ -168,7 +168,12 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     tokens: number,
     omitted: Omissions | undefined,
   ): Promise<FittedHistory & Pick<Changes, "activeTools">> => {
-    const omittedCalls = await input.loadOmittedCalls(history, model, omitted?.events);
+    const cutRounds = listCutReports(
+      history,
+      { agent: dispatch.agent, model },
+      getHistoryBudget(tokens),
+    );
+    const omittedCalls = await input.loadOmittedCalls(history, model, omitted?.events, cutRounds);
     // A smaller request may lack the calls and notes that have the newest user facts, and so may
     // the messages from `prepareStep`.
     const hasAllCalls = omitted === undefined && hookResult?.messages === undefined;

@@ -18,7 +18,12 @@ import {
   renderOpening,
   type Selection,
 } from "@triad/protocol";
-import { insertMemoryNotes, type MemoryNote } from "@triad/protocol/internal";
+import {
+  CALL_REPORT_START,
+  insertMemoryNotes,
+  isReadersRound,
+  type MemoryNote,
+} from "@triad/protocol/internal";
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
 import { countMessageTokens } from "../models/output-size.ts";
 import type { Entry, History } from "./history.ts";
@@ -206,6 +211,25 @@ function measureHistory(
     countNoteTokens(notes),
   );
   return { selection, pieces, known, notes, opening, openingTokens };
+}
+
+/**
+ * The rounds whose texts are cut, and which list the calls of a subagent. Only a round of another
+ * agent or model is cut. The cut may remove that list, so these rounds count as omitted.
+ */
+export function listCutReports(
+  { entries }: History,
+  reader: { readonly agent: string; readonly model: string },
+  tokenBudget: number,
+): readonly number[] {
+  const hasReport = ({ messages }: Entry): boolean =>
+    findParts(messages, "tool-result").some(({ output }) =>
+      JSON.stringify(output.value ?? null).includes(CALL_REPORT_START),
+    );
+  return entries
+    .filter((entry) => entry.tokens > Math.floor(tokenBudget * EVENT_SHARE))
+    .filter((entry) => !isReadersRound(entry, reader) && hasReport(entry))
+    .map(({ seq }) => seq);
 }
 
 const describeCut = (count: number): string => `… [${count} more characters are not shown]`;

@@ -21,6 +21,7 @@ export type LoadOmittedCalls = (
   history: History,
   model: string,
   leftOut: readonly LeftOut[] | undefined,
+  cutRounds: readonly number[],
 ) => Promise<OmittedCalls | undefined>;
 
 const REPLIES_KEPT = 1_024;
@@ -30,8 +31,8 @@ export function createOmittedCallsLoader(
   { task, member, eventsTotal }: Dispatch,
   reader: TranscriptReader,
 ): LoadOmittedCalls {
-  return async (history, model, leftOut) => {
-    const ranges = listOmittedRanges(history, model, leftOut);
+  return async (history, model, leftOut, cutRounds) => {
+    const ranges = listOmittedRanges(history, model, leftOut, cutRounds);
     const { hiddenFrom } = history;
     if (ranges.length === 0 && hiddenFrom === undefined) return undefined;
     const omitsOwnRounds = ranges.some(({ to }) => to > eventsTotal);
@@ -63,12 +64,16 @@ function listOmittedRanges(
   { entries, summary, isCut, hiddenFrom }: History,
   model: string,
   leftOut: readonly LeftOut[] | undefined,
+  cutRounds: readonly number[],
 ): Ranges {
   const rejectedRanges = findOmissions(entries, { model, leftOut })
     .filter(({ what }) => what !== "files")
     .map(({ from, to }) => ({ from: Math.max(1, from), to, keepsCalls: true }));
-  const bounded =
-    rejectedRanges.length < OMITTED_RANGES_MAX ? rejectedRanges : joinRanges(rejectedRanges);
+  const ranges = [
+    ...rejectedRanges,
+    ...cutRounds.map((seq) => ({ from: seq, to: seq, keepsCalls: false })),
+  ];
+  const bounded = ranges.length < OMITTED_RANGES_MAX ? ranges : joinRanges(ranges);
   if (summary === undefined && !isCut) return bounded;
   // The history of an ensemble's member may have gaps.
   const firstOfRest =

@@ -6,6 +6,9 @@
 import { z } from "zod";
 import { list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
+/** Begins the list of a subagent's calls, which its caller gets with the result or the error. */
+export const CALL_REPORT_START = "Called agents have made these calls, which are not undone:";
+
 export const OMITTED_RANGES_MAX = 16;
 /** For the summary, and for the states as JSON. Both are recorded with a request's selection. */
 export const OMITTED_CALLS_LENGTH_MAX = 1_500;

@@ -145,7 +145,10 @@ function hasPlainTextReasoning({ messages }: DecodedEvent, { model }: Reader): b
   );
 }
 
-const isReadersRound = ({ type, by, messages }: DecodedEvent, { agent, model }: Reader): boolean =>
+export const isReadersRound = (
+  { type, by, messages }: DecodedEvent,
+  { agent, model }: Pick<Reader, "agent" | "model">,
+): boolean =>
   type === "round" && by === agent && model !== undefined && messages[0]?.model === model;
 
 const isSameStep = (round: DecodedEvent | undefined, output: DecodedEvent | undefined): boolean =>

@@ -8,6 +8,7 @@
  */
 
 import { CHECK_STEP, isAgentsDeed, kindOf, parsedJson } from "@triad/protocol";
+import { CALL_REPORT_START } from "@triad/protocol/internal";
 import { readKey } from "../../records/effects/stored.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -213,8 +214,6 @@ export function summarizeCalls(
   return [...entries, ...(listsAllCalls ? [] : ["perhaps others that are not listed"])].join(", ");
 }
 
-const REPORT_START = "Called agents have made these calls, which are not undone:";
-
 /**
  * What a caller learns with a subagent's answer. Empty if none of its calls has a lasting effect.
  */
@@ -224,7 +223,7 @@ export function reportToCaller(tx: StateReader, called: TaskRecord): string {
   const summary = summarizeCalls(calls.filter(hasLastingEffect), search.isComplete);
   if (summary === "") return "";
 
-  const report = `${REPORT_START} ${summary}.`;
+  const report = `${CALL_REPORT_START} ${summary}.`;
   const parts = calls.filter(({ partOf, state }) => partOf !== undefined && state === "undone");
   return parts.length > 0 && getTaskDefaults(tx, called).unifiesCallRules
     ? `${report} Only these parts of them are undone: ${summarizeCalls(parts, true)}.`
@@ -237,7 +236,7 @@ export function readCallReport(call: Call): string {
   if (!isAgentCall(call) || outcome === null) return "";
   if (outcome.kind === "threw") {
     const lastLine = outcome.error.message.split("\n").at(-1) ?? "";
-    return lastLine.startsWith(REPORT_START) ? lastLine : "";
+    return lastLine.startsWith(CALL_REPORT_START) ? lastLine : "";
   }
   const result = parsedJson(outcome.value) as { readonly callReport?: string } | undefined;
   return result?.callReport ?? "";
