@@ -1156,4 +1156,16 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       }),
     ],
   },
+  "a chat agent's model learns that a tool with `once` shares its key despite `onDoubt`": {
+    channel: "ownRoute",
+    place: "chatTool",
+    tools: { pay1: { once: true, onDoubt: "repeat", bank: "gatewayFails" } },
+    actions: [say(job(["pay1", "pay1"]))],
+  },
+  "a chat agent's model learns that the inner call of a stopped tool shares its key": {
+    channel: "ownRoute",
+    place: "chatTool",
+    tools: { pay1: { onDoubt: "repeat", bank: "gatewayFails", isNested: true } },
+    actions: [say(job(["pay1", "pay1"])), { do: "cancel", at: 2 }, say(job(["pay1"]))],
+  },
 };

@@ -158,8 +158,9 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<RecordedToolCall, 
 export function sharesKey(use: ToolUse): boolean {
   const { tool } = use;
   const { onDoubt = use.onDoubt } = tool;
+  const passesKey = tool.once === true || onDoubt !== "repeat";
   // An MCP server gets no key.
-  return tool.readOnly !== true && onDoubt !== "repeat" && !isServerCall(tool.execute);
+  return tool.readOnly !== true && passesKey && !isServerCall(tool.execute);
 }
 
 /**

@@ -42,9 +42,18 @@ export async function readOpenCalls(
   return states;
 }
 
-/** Only the tool's options count, because the key itself moves on to the next equal call. */
-const sharesKey = ({ equality, onDoubt, readOnly }: EffectRecord): boolean =>
-  equality?.rule !== undefined && onDoubt === "sameKey" && readOnly !== true;
+/**
+ * Whether the tool, or a call inside it, passes its key to an equal call. Only their options count,
+ * because the key itself moves on to the next equal call.
+ */
+function sharesKey(record: EffectRecord, effects: readonly EffectRecord[]): boolean {
+  const calls = new Map([[record.n, record]]);
+  for (const one of effects) if (calls.has(one.parent ?? 0)) calls.set(one.n, one);
+  return [...calls.values()].some(
+    ({ equality, onDoubt, readOnly }) =>
+      equality?.rule !== undefined && onDoubt === "sameKey" && readOnly !== true,
+  );
+}
 
 class EarlierAnswers {
   private readonly ports: Ports;
@@ -88,7 +97,8 @@ class EarlierAnswers {
       if (record !== undefined) {
         const { outcome } = record;
         if (outcome?.kind === "returned") return { isInterrupted: true, outcome };
-        return { isInterrupted: true, ...(sharesKey(record) && { sharesKey: true }) };
+        const isKeyShared = sharesKey(record, this.readEffects(task));
+        return { isInterrupted: true, ...(isKeyShared && { sharesKey: true }) };
       }
       hasIncompleteAnswer ||= task.status !== "completed";
       if (!hasIncompleteAnswer && (await this.showsCall(task, call))) {
@@ -101,11 +111,15 @@ class EarlierAnswers {
     return { isInterrupted: hasIncompleteAnswer || this.closesUnknownCalls || hasBegun() };
   }
 
-  private findRecord({ id }: TaskRecord, { name, toolCall }: OpenCall): EffectRecord | undefined {
+  private readEffects({ id }: TaskRecord): readonly EffectRecord[] {
     // A chat agent's task has one step with one member.
     const effects = this.effects.get(id) ?? this.ports.state.effects(id, 1, 0);
     this.effects.set(id, effects);
-    return effects.findLast(
+    return effects;
+  }
+
+  private findRecord(task: TaskRecord, { name, toolCall }: OpenCall): EffectRecord | undefined {
+    return this.readEffects(task).findLast(
       (one) => one.toolCall === toolCall && one.parent === undefined && calledName(one) === name,
     );
   }
