@@ -214,8 +214,8 @@ function measureHistory(
 }
 
 /**
- * The rounds whose texts are cut, and which list the calls of a subagent. Only a round of another
- * agent or model is cut. The cut may remove that list, so these rounds count as omitted.
+ * Finds the rounds that are too long, and have a list of a subagent's calls. Cutting their texts may
+ * remove that list, so they count as omitted. Only the rounds of other agents or models are cut.
  */
 export function listCutReports(
   { entries }: History,

@@ -67,9 +67,9 @@ interface MatchedCall {
 }
 
 /**
- * A call that still looks for its record may get an earlier result, with which its tool changes
- * facts. A tool that ran before that would record facts without this change, and each later replay
- * would lose it.
+ * Delays a tool until the other calls have found their records. For example, tool A adds its receipt
+ * to `facts.cart`, and a deployment has changed its payment. If tool B ran before that payment is
+ * matched, B would record a cart without the receipt, and each later replay would lose it.
  */
 function runAfterUnmatchedCalls(matched: MatchedCall, match: Match): Promise<unknown> {
   const { results, pending, call } = matched;

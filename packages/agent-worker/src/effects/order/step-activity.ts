@@ -15,7 +15,7 @@ import { CLOCK } from "../../clock.ts";
  *
  * - `match`: a call looks for its record among those that no other call has claimed.
  * - `write`: a new write of changed code is held (match/write-guard.ts).
- * - `facts`: a tool waits for these calls, because it must see the facts that they have changed.
+ * - `facts`: a tool waits for the `match` and `write` calls, so that it sees their changes of facts.
  * - `outage`: the step will be suspended until a service is back.
  * - `unknownOutcome`: a person will be asked whether a call has happened.
  * - `question`: the step will be suspended for an answer or a sleep.
