@@ -85,7 +85,7 @@ export class Play {
 
   /** A person says yes to this text. If it names several prices, that is for the last one. */
   notePrice(seen: string, at: Moment): void {
-    const [, terms, tool] = /.*Pay (\d+ euros) for (pay\d+)/s.exec(seen) ?? [];
+    const [, terms, tool] = [...seen.matchAll(/Pay (\d+ euros) for (pay\d+)/g)].at(-1) ?? [];
     if (terms && tool) this.agreedTerms.push({ tool, terms, at });
   }
 
