@@ -57,12 +57,14 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
         (call.order === firstOfTask?.order && isEarlierInRegenerated(world.model, first, call)) ||
         isEdited(play, first, call) ||
         isCutOffUnseen(play, task, first, call);
-      if (hasChatAgent(story) && isWantedOnce) continue;
+      // A chat agent's model gets no note about the key of an inner tool, or with older `defaults`.
+      const mayLackNote =
+        hasChatAgent(story) && (traits.isNested || !play.defaults.unifiesCallRules);
+      if (mayLackNote && isWantedOnce) continue;
       const result = results.get(call) ?? "";
       const earlier = tries.filter((one) => one.at < at).map((one) => one.call);
-      const isTold = hasChatAgent(story)
-        ? wasWarned(play, call, earlier, results)
-        : tellsOfSharedKey(result);
+      const isTold =
+        tellsOfSharedKey(result) || (mayLackNote && wasWarned(play, call, earlier, results));
       if (result.includes(receipt) && !isTold && !(traits.once && tellsOfReusedResult(result))) {
         trace.fail("work/second-order-swallowed", `${call.id} reads ${result.slice(0, 200)}`);
       }
@@ -71,7 +73,7 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
 }
 
 /**
- * A chat agent gets each result as it is, so the error of an earlier call must say that the key is
+ * Without a note in the result, the error of an earlier call must say that the key is
  * shared. Only a later task reads the error of an interrupted call.
  */
 function wasWarned(
