@@ -1168,4 +1168,17 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { onDoubt: "repeat", bank: "gatewayFails", isNested: true } },
     actions: [say(job(["pay1", "pay1"])), { do: "cancel", at: 2 }, say(job(["pay1"]))],
   },
+  "a chat agent's model learns of a shared key although an edit has removed the first call": {
+    channel: "ownRoute",
+    place: "chatTool",
+    tools: { pay1: { bank: "gatewayFails" } },
+    actions: [say(job(["pay1"])), { do: "edit", job: job(["pay1"]) }],
+  },
+  "a waiting task finds the later version of its chat that has taken over its key": {
+    channel: "completions",
+    place: "generate",
+    repeats: "atOnce",
+    tools: { pay1: { awaitsSignal: true, isLimited: true, bank: "dropsTwice" } },
+    actions: [say(job(["pay1"])), say(job(["pay1"]))],
+  },
 };

@@ -249,7 +249,7 @@ export interface RecentCall {
 /** The latest equal calls of one user in a conversation, the oldest first. From level 5 on. */
 export interface EqualCallsRecord {
   readonly calls: readonly EffectAddress[];
-  /** The conversations that have the chat's earlier versions. From level 7 on. */
+  /** The conversations of the chat's earlier versions (from level 7 on) and later ones (level 10). */
   readonly origins?: readonly string[];
 }
 

@@ -88,10 +88,11 @@ function putList(
   root: TaskRecord,
   name: string,
   record: EqualCallsRecord,
+  conversation: string = root.conversation,
 ): void {
   const list = getKey(root, name);
-  tx.put(`${list}${root.conversation}`, record);
-  tx.put(keys.listing(root.conversation, list), { list });
+  tx.put(`${list}${conversation}`, record);
+  tx.put(keys.listing(conversation, list), { list });
 }
 
 /** The conversations of all versions of the task's chat, including the task's own. */
@@ -99,12 +100,16 @@ export function listRelatedConversations(tx: StateReader, root: TaskRecord): rea
   return [...new Set([...readOrigins(tx, root), ...listBranches(tx, root.conversation)])];
 }
 
-const readOrigins = (tx: StateReader, root: TaskRecord): readonly string[] =>
-  tx.get(`${getKey(root, ORIGINS)}${root.conversation}`)?.origins ?? [];
+const readOrigins = (
+  tx: StateReader,
+  root: TaskRecord,
+  conversation: string = root.conversation,
+): readonly string[] => tx.get(`${getKey(root, ORIGINS)}${conversation}`)?.origins ?? [];
 
 /**
  * A chat that Triad does not store gets a new conversation with each edit or Regenerate. This links
- * it to the earlier ones.
+ * it to the earlier ones, and them to it. A task may still wait or be retried there, and must then
+ * find the call that has taken over its idempotency key.
  * @param replaced the tasks that the new one replaces, the oldest first
  */
 export function linkOriginConversations(
@@ -120,6 +125,11 @@ export function linkOriginConversations(
     .flatMap((task) => [...readOrigins(tx, task), task.conversation])
     .filter((conversation) => !linkedConversations.includes(conversation));
   if (newOrigins.length === 0) return;
-  const origins = [...new Set([...readOrigins(tx, root), ...newOrigins])].slice(-ORIGINS_KEPT);
-  putList(app, root, ORIGINS, { calls: [], origins });
+  const link = (from: string, to: readonly string[]): void => {
+    const origins = [...new Set([...readOrigins(tx, root, from), ...to])].slice(-ORIGINS_KEPT);
+    putList(app, root, ORIGINS, { calls: [], origins }, from);
+  };
+  link(root.conversation, newOrigins);
+  for (const origin of new Set(newOrigins))
+    if (tx.conversation(origin) !== undefined) link(origin, [root.conversation]);
 }
