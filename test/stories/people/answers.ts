@@ -201,10 +201,14 @@ function findUnrecorded(
   if (ofTool[0]?.traits.kind === "mcp")
     return ofTool.find(({ call }) => effect.input?.includes(`"${call.id}"`));
   // A question about a changed input has that input in its text.
-  const position = readPosition(effect.input ?? question ?? "");
+  const input = effect.input ?? question ?? "";
+  const position = readPosition(input);
+  const [, price] = /"price":"(\d+ euros)"/.exec(input) ?? [];
   const unrecorded = ofTool.filter(
     (payment) =>
-      isAtPosition(payment, position) && !effects.some((other) => hasReceipt(other, payment)),
+      isAtPosition(payment, position) &&
+      (price === undefined || payment.terms === price) &&
+      !effects.some((other) => hasReceipt(other, payment)),
   );
   // A repeat may have taken over an unanswered payment, and then have sent no request.
   const unanswered = unrecorded.filter(({ tries }) => tries.every((one) => !one.isAnswered));
