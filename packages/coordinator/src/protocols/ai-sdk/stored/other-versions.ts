@@ -5,6 +5,7 @@
  */
 import { limits, type RequestSender } from "@triad/protocol";
 import { Pace } from "../../../api/views/pace.ts";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
@@ -16,6 +17,12 @@ interface Choice {
   /** Whether the new message cancels this task. */
   isReplaced(task: TaskRecord): boolean;
 }
+
+/** After the edit of a typed reply, a route's history also has the task's calls that were undone. */
+const mayNeedNote = (state: StateReader, task: TaskRecord): boolean =>
+  task.phase !== "ended" ||
+  hasActed(state, task) ||
+  readChatMessage(state, task.id).replies !== undefined;
 
 /** @param others the newest first */
 export async function chooseOtherVersions(
@@ -30,7 +37,7 @@ export async function chooseOtherVersions(
   for (const task of others) {
     if (isReplaced(task) && replaced.length < limits.OTHER_VERSIONS_MAX) replaced.push(task.id);
     const hasRoom = reported.length < limits.OTHER_VERSIONS_MAX;
-    if (hasRoom && (task.phase !== "ended" || hasActed(state, task))) reported.push(task.id);
+    if (hasRoom && mayNeedNote(state, task)) reported.push(task.id);
     if (pace.shouldYield()) await pace.yield();
   }
   return replaced.length + reported.length === 0 ? undefined : { replaced, reported };

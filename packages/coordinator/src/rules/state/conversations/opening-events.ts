@@ -13,7 +13,7 @@
 
 import { CLUSTER_VOICE, type FactsDelta, labelsOf, limits } from "@triad/protocol";
 import { listOtherVersions } from "../features/chats/chat-branches.ts";
-import { findConversationChat, hasRoute } from "../features/chats/chat-store.ts";
+import { findConversationChat, hasRoute, readChatMessage } from "../features/chats/chat-store.ts";
 import { readLinkedFiles } from "../features/chats/linked-files.ts";
 import { applyShape } from "../features/chats/shaped-history.ts";
 import { isReport } from "../records/background-records.ts";
@@ -66,11 +66,23 @@ function appendCallNote(
   // An edited message replaces the tasks of its earlier versions. A subagent has earlier requests.
   if (task.parent === undefined) {
     const others = input.otherVersions ?? listVersionsBesideReport(app.tx, conversation, task);
-    watchTasks(app, conversation, others, "otherVersion");
+    watchTasks(app, conversation, others, "otherVersion", (other) =>
+      replacesReply(app.tx, task, other),
+    );
   } else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
   // The chat's other branches must in turn learn of this task's calls.
   announceToOtherBranches(app, conversation, task);
   return reportCallChanges(app, conversation, task);
+}
+
+/**
+ * Whether the task's message replaces what the user had typed in answer to the other task. That task
+ * now belongs to another version, but the route's history still has its calls up to the question.
+ */
+function replacesReply(tx: StateReader, task: TaskRecord, other: string): boolean {
+  if (!hasRoute(tx, task)) return false;
+  const { message } = readChatMessage(tx, task.id);
+  return readChatMessage(tx, other).replies?.some((reply) => reply.message === message) === true;
 }
 
 /**

@@ -386,7 +386,7 @@ export interface WatchedTask {
   readonly since: number;
   /** Maps the id of each call to the state that the last note has reported for it. */
   readonly told: Readonly<Record<string, string>>;
-  /** The branch has inherited some of the notes about this task, but it is unknown which. */
+  /** The history may show some calls of this task, but it is unknown which, and in what state. */
   readonly isStale?: true;
   /**
    * The task has ended, and the notes up to event `seq` have reported all its calls. Unless
