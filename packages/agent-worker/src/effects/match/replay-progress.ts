@@ -185,6 +185,9 @@ export class ReplayProgress {
     const record = typeof match === "string" ? undefined : match;
     if (record === undefined || !this.originalRecords.has(record)) this.newCallNames.add(call.name);
     else this.hasAwaitedResult ||= this.wasAwaited(record);
+    // A call with `once` that has reused a result has only the note of its lookup. After an undo,
+    // that lookup is repeated in place of the call.
+    this.hasAwaitedResult ||= record?.kind === "note" && record.again === true;
 
     this.isLatestResultNew = !wasBeforeSuspension || this.isNewResult(call, record);
     this.hasNewResult ||= this.isLatestResultNew;
