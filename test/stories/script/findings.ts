@@ -1181,4 +1181,38 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { awaitsSignal: true, isLimited: true, bank: "dropsTwice" } },
     actions: [say(job(["pay1"])), say(job(["pay1"]))],
   },
+  "parallel calls of a tool with `effect: false` keep their own answers and payments": {
+    channel: "tasks",
+    tools: {
+      pay1: {
+        kind: "workflow",
+        approval: "user",
+        priceRises: 1,
+        undo: "works",
+        bank: "dropsTwice",
+      },
+    },
+    actions: [say(failing(job(["pay1", "pay1", "pay1"])))],
+  },
+  "an edited reply does not bring back a call of its task that was undone": {
+    channel: "ownRoute",
+    tools: { pay1: { priceRises: 1, undo: "works" } },
+    actions: [
+      say(failing(job(["pay1"]))),
+      say(job()),
+      { do: "finish" },
+      { do: "edit", job: job(), which: 1 },
+    ],
+  },
+  "a retry after a deployment does not stop at a call that had reused an undone result": {
+    channel: "tasks",
+    place: "wrapped",
+    tools: { pay1: { once: true, undo: "works" } },
+    actions: [
+      say(failing(job(["pay1"])), { ensemble: "merge" }),
+      { do: "deploy" },
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };

@@ -42,6 +42,10 @@ const EXEMPT_KINDS: ReadonlySet<KindName | undefined> = new Set<KindName>([
 /** A model is never shown more of a tool's input than this. */
 const INPUT_LENGTH_MAX = 512;
 
+/** The id of a tool's call, as the records inside it have it. */
+export const toRecordedId = (toolCallId: string): string =>
+  toolCallId.slice(0, limits.KEY_LENGTH_MAX);
+
 export function describeEnclosingTool(
   tool: EnclosingTool,
   call: EffectCall,
@@ -54,7 +58,7 @@ export function describeEnclosingTool(
   return {
     name,
     arguments: JSON.stringify(input).slice(0, INPUT_LENGTH_MAX).toWellFormed(),
-    toolCall: toolCallId.slice(0, limits.KEY_LENGTH_MAX),
+    toolCall: toRecordedId(toolCallId),
     ...(digest !== undefined && { digest }),
   };
 }

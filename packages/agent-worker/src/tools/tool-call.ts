@@ -18,6 +18,7 @@ import type { RuledTool } from "../authoring/sdk-agent/sdk-tools.ts";
 import { checkToolOptions } from "../authoring/tool-fields.ts";
 import type { ToolCallOptions } from "../authoring/turn.ts";
 import { callMarks, createMarks, markKeyRead } from "../effects/call-marks.ts";
+import { enclosingTool } from "../effects/enclosing-tool.ts";
 import { errorToRecord } from "../effects/errors/thrown-error.ts";
 import { orderedCall } from "../effects/order/call-order.ts";
 import { ALREADY_BEGUN } from "../effects/prevented-calls.ts";
@@ -50,7 +51,11 @@ export async function callTool(request: ToolUse, ports: ToolPorts): Promise<unkn
   // Marks collect metadata while the call runs. `isPrivate` means that it has used the user's
   // memory.
   const marks = createMarks();
-  const result = await callMarks.run(marks, () => callInOrder(request, ports));
+  const calling = callMarks.run(marks, () => callInOrder(request, ports));
+  // The records of a nested tool belong to the outermost one.
+  if (request.tool.effect === false && enclosingTool.getStore() === undefined)
+    ports.effects.reserveRecords?.(request.toolCallId, calling);
+  const result = await calling;
   if (marks.isPrivate) ports.toolFacts.privateCalls.add(request.toolCallId);
   return result;
 }

@@ -200,6 +200,8 @@ const found = {
   key: optional(text(64)),
   /** Another record of the same call has its undo. */
   isUndoneElsewhere: optional(z.literal(true)),
+  /** The id of the call of a tool with `effect: false` inside which the effect was made. */
+  toolCall: optional(text(limits.KEY_LENGTH_MAX)),
   /** The cluster knows that its tool has returned (ToolEnded). */
   hasToolEnd: optional(z.literal(true)),
   /** The task that the effect opened for another agent. */

@@ -70,7 +70,7 @@ const ROWS = {
       true,
       [
         "[Edits of writes](../steps/code-changes.md) are fully checked in chat agents, in agents with instructions, and in steps that read `turn.attempt`. A patch covers its whole task, and typed input is parsed again after each deployment.",
-        'The answer to `turn.ask` counts only for its text or `id`. An [`"ask"` call](../agents/pay-once.md) also reaches the inbox from a chat agent, and blocks equal calls until an operator has answered.',
+        'The answer to `turn.ask` counts only for its text or `id`, and for the tool call that has asked. An [`"ask"` call](../agents/pay-once.md) also reaches the inbox from a chat agent, and blocks equal calls until an operator has answered.',
         "A `readOnly` call in a tool or a chat agent is [retried for ten seconds](../agents/retries.md), and all reads outlast a database's restart. `retryForMs` replaces the default number of tries.",
         "A second wait for the same signal fails, and so does a question that is never awaited.",
         "Inside a tool, `turn.generate` has only the tools that you pass, and a chat agent's inner tools return their recorded results and errors.",

@@ -94,7 +94,11 @@ export class EffectJournal implements StepJournal {
 
     stepRun.attemptEnd.noteNextCall(call);
     stepRun.heldFailures?.record();
-    if (origin !== undefined) return matchCall(results, pending, origin, caller);
+    if (origin !== undefined) {
+      const result = matchCall(results, pending, origin, caller);
+      replay?.unrecordedTools.addInnerCall(result);
+      return result;
+    }
     const draws = this.newDraws?.takeForRecord();
     stepRun.activity.noteActivity();
     ports.onProgress?.("new");
@@ -228,6 +232,10 @@ export class EffectJournal implements StepJournal {
 
   noteUnrecordedTool(name: string): void {
     this.stepRun.replay?.choices?.unrecordedTools.add(name);
+  }
+
+  reserveRecords(toolCallId: string, result: Promise<unknown>): void {
+    this.stepRun.replay?.unrecordedTools.addTool(toolCallId, result);
   }
 
   listUnclaimed(name?: string): readonly RecordedEffect[] {

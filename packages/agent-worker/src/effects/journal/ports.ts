@@ -40,6 +40,8 @@ export interface StepJournal {
   listUnclaimed(name?: string): readonly RecordedEffect[];
   /** A model calls this tool, which has `effect: false`. So only code can claim records of its name. */
   noteUnrecordedTool(name: string): void;
+  /** In a replay, keeps the records inside this call of a tool with `effect: false` for it. */
+  reserveRecords?(toolCallId: string, result: Promise<unknown>): void;
   /** Records the end of a tool's call that has no effect of its own. */
   endTool?(toolCall: string, readOutcome: () => EffectOutcome, factNames?: readonly string[]): void;
   /** The `seq` of the last result that the step's code has got, or 0. */

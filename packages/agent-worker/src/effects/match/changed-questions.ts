@@ -66,7 +66,7 @@ export class ChangedQuestions {
     const repeats = matcher
       .listUnclaimed(sought.name)
       .filter((one) => isPossibleRepeat(one.like) && hasSameVersion(one.like, sought.like))
-      .filter((one) => one.outcome !== undefined && !closed.has(one))
+      .filter((one) => one.outcome !== undefined && !closed.has(one) && !matcher.isWithheld(one))
       .filter((one) => positions.isAtPosition(one, positions.position));
     if (repeats.length < QUESTION_REPEATS_MAX) return match;
     for (const repeat of repeats) this.close(repeat);
@@ -77,7 +77,9 @@ export class ChangedQuestions {
   close(last: RecordedEffect): void {
     // Other branches get their results sooner or later in each run, so `after` may differ either way.
     // But a question that came after a used answer is still ahead, as that answer is.
-    const unclaimed = this.matcher.listUnclaimedUpTo(last);
+    const unclaimed = this.matcher
+      .listUnclaimedUpTo(last)
+      .filter((one) => !this.matcher.isWithheld(one));
     const { seq: aheadFrom = Number.POSITIVE_INFINITY } =
       unclaimed.find((one) => this.wasUsed(one)) ?? {};
     const earlier = unclaimed.filter(

@@ -36,6 +36,7 @@ import { isWrite, ReplayProgress } from "./replay-progress.ts";
 import { ResultPositions } from "./result-positions.ts";
 import { RewordedCalls } from "./reworded-calls.ts";
 import type { CurrentCall } from "./stop-question.ts";
+import { UnrecordedTools } from "./unrecorded-tools.ts";
 import { WriteGuard } from "./write-guard.ts";
 
 export interface ReplayPorts {
@@ -71,6 +72,7 @@ const stateByDispatch = new WeakMap<Dispatch, { findings: Findings; answers: Ope
 
 export class Replay {
   readonly positions: ResultPositions = new ResultPositions();
+  readonly unrecordedTools: UnrecordedTools = new UnrecordedTools();
   readonly changedCalls: ChangedCalls;
   readonly progress: ReplayProgress;
   readonly answers: OperatorAnswers;
@@ -116,7 +118,10 @@ export class Replay {
       defaults,
     } = ports;
     const records = all.filter((record) => !isOperatorRecord(record));
-    const matcher = new EffectMatcher(records);
+    const matcher = new EffectMatcher(
+      records,
+      (record) => defaults.unifiesCallRules && this.unrecordedTools.isAnswerOfOther(record),
+    );
     this.ports = ports;
     this.matcher = matcher;
     this.records = records;
@@ -212,7 +217,16 @@ export class Replay {
   /** Finds the call's own record, or one that a "keep" has given to it. */
   find(current: CurrentCall): Match {
     if (isQuestion(current.call)) this.changedQuestions.dropReplacedTexts(current.position);
-    return this.matcher.find(current.input.sought, this.listKept(current));
+    return this.matcher.find(current.input.sought, this.listKept(current), (record) =>
+      this.unrecordedTools.isReserved(record),
+    );
+  }
+
+  /** Whether a parallel tool may be about to claim a record with this name. */
+  expectsClaim(name: string): boolean {
+    return this.matcher
+      .listUnclaimed(name)
+      .some((one) => this.unrecordedTools.mayBeClaimedSoon(one));
   }
 
   /**

@@ -206,6 +206,7 @@ export function toEntryFields(record: StoredEffect): Omit<JournalEntry, "outcome
     ...(stands && record.isWatchDoubt && { isWatchDoubt: true }),
     ...((record.undoneBy ?? record.isSuperseded) !== undefined && { isUndoneElsewhere: true }),
     ...(stands && readRetryFields(record)),
+    ...(record.inTool && { toolCall: record.inTool.toolCall }),
     ...(record.toolEnd?.kind === "returned" && { hasToolEnd: true }),
     ...(record.draws && { draws: record.draws }),
     ...(record.parent !== undefined && { parent: record.parent }),
