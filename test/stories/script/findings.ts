@@ -1215,4 +1215,17 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "a retry asks the model again, and it learns that its call continues an unanswered effect": {
+    channel: "tasks",
+    tools: {
+      pay1: { undo: "works" },
+      pay2: { kind: "workflow", bank: "dropsTwice", retries: true },
+      pay3: { undo: "works" },
+    },
+    actions: [
+      say(failing(job(["pay3", { ...job(["pay1", "pay2"]), isBackground: true }]))),
+      { do: "finish" },
+      { do: "retry", startsOver: true },
+    ],
+  },
 };

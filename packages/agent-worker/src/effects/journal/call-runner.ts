@@ -9,6 +9,7 @@ import { CLOCK } from "../../clock.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { AcquireSlot, RecordedToolCall } from "../call.ts";
 import { type CallFailure, type CallOutcome, isUnrecognized } from "../call-outcome.ts";
+import { enclosingTool, toRecordedId } from "../enclosing-tool.ts";
 import { OutcomeUnknown } from "../errors/unknown-outcome.ts";
 import { createEffectKey, markPossibleRepeat } from "../input/call-input.ts";
 import { checkEncoding } from "../input/check-encoding.ts";
@@ -28,6 +29,7 @@ import { orderedCall } from "../order/call-order.ts";
 import { never } from "../order/phase.ts";
 import { createDuplicateError } from "../prevented-calls.ts";
 import { replacesRepeat } from "../retry/call-retries.ts";
+import { hasUnknownTry } from "../stored.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { pauseStep } from "../timeouts/pause-step.ts";
 import { awaitCluster } from "./await-cluster.ts";
@@ -304,7 +306,7 @@ class CallRunner {
         judgesRequests,
         followsUnknownTry,
         isDuplicate: command.code === "duplicate",
-        sharesKey: reply.equalCall?.sharesKey === true,
+        sharesKey: reply.equalCall?.sharesKey === true || this.continuesOtherToolCall(),
         keyNotes: this.keyNotes,
         isRetriedLater: (failure) =>
           replacesRepeat(policy, failure) ||
@@ -320,6 +322,19 @@ class CallRunner {
       stepRun.runningCalls.delete(call);
       this.closeTry();
     }
+  }
+
+  /**
+   * After an undo, a model is asked again. An effect inside its new tool call then takes the record,
+   * and so the key, of one that may have happened in a call of the previous response.
+   */
+  private continuesOtherToolCall(): boolean {
+    const { record, stepRun } = this;
+    const tool = enclosingTool.getStore();
+    if (!stepRun.ports.defaults.unifiesCallRules || tool === undefined) return false;
+    if (record?.toolCall === undefined || record.toolCall === toRecordedId(tool.toolCallId))
+      return false;
+    return record.outcome === undefined || hasUnknownTry(record);
   }
 
   /** @param repeats how often this try has already run the code */
