@@ -1228,4 +1228,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry", startsOver: true },
     ],
   },
+  "a window that begins at a reply keeps the note that the task's call was undone": {
+    shape: "window",
+    channel: "ownRoute",
+    tools: { pay1: { asks: "inChat", undo: "works" } },
+    actions: [say(failing(job(["pay1"]))), say(job())],
+  },
 };

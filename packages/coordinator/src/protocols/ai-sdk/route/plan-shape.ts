@@ -53,7 +53,8 @@ export async function planShape(
     warnings,
   });
 
-  const { kept: keptSeqs, rest: toAppend } = alignItems(items, events);
+  const note = await wanted.findCorrectingNote();
+  const { kept: keptSeqs, rest: toAppend } = alignItems(items, events, note?.seq);
   await keepSummaries(ports, events, keptSeqs, toAppend);
   const hidden = listHiddenRanges(events, keptSeqs);
   const bytes = toAppend.reduce(
@@ -87,10 +88,14 @@ export async function planShape(
   };
 }
 
-/** Returns the `seq` of each event that stays in place, and the items to append after them. */
+/**
+ * Returns the `seq` of each event that stays in place, and the items to append after them.
+ * @param notesFrom the notes from this event on are needed in any case
+ */
 function alignItems(
   items: readonly Item[],
   events: ChatEvents,
+  notesFrom: number = Number.POSITIVE_INFINITY,
 ): { readonly kept: Set<number>; readonly rest: readonly Item[] } {
   const { shown: visibleEvents } = events;
   const kept = new Set<number>();
@@ -117,7 +122,7 @@ function alignItems(
     (least, item) => Math.min(least, "seq" in item ? item.seq : least),
     Number.POSITIVE_INFINITY,
   );
-  const notes = events.notes.filter(({ seq }) => seq >= first - 1);
+  const notes = events.notes.filter(({ seq }) => seq >= Math.min(first - 1, notesFrom));
 
   // A note may also correct an older note. So if one note moves to the end, all newer notes move
   // too.

@@ -80,6 +80,8 @@ export class WantedHistory {
   private readonly answers = new Map<string, Promise<RecordedAnswer>>();
   private allCalls: Map<string, Part> | undefined;
   private readonly addedCallIds = new Set<string>();
+  /** The calls in the answers that belong to no known message. */
+  private readonly otherCallIds = new Set<string>();
   private readonly ports: AdapterPorts;
   private readonly chat: StoredChat;
   private readonly events: ChatEvents;
@@ -114,6 +116,22 @@ export class WantedHistory {
    */
   listRemoved(task: string): HistoryShape["tasks"][number]["removed"] {
     return (["message", "answer"] as const).filter((what) => !this.includedTasks[what].has(task));
+  }
+
+  /**
+   * Finds the oldest note about a task that has not completed, and whose calls the route has passed
+   * without its message. That note may say that they were undone. Call `collect` first.
+   */
+  async findCorrectingNote(): Promise<EventRecord | undefined> {
+    if (this.otherCallIds.size === 0) return undefined;
+    for (const note of this.events.notes) {
+      const task = this.ports.state.task(note.task);
+      if (task === undefined || task.status === "completed") continue;
+      const { calls } = await this.readAnswer(task.id);
+      if (!this.otherCallIds.isDisjointFrom(calls)) return note;
+      if (this.pace.shouldYield()) await this.pace.yield();
+    }
+    return undefined;
   }
 
   /**
@@ -307,6 +325,7 @@ export class WantedHistory {
    */
   private async addOtherAnswer(message: SentMessage): Promise<void> {
     for (const part of this.splitAnswer(message)) {
+      if (isCall(part)) this.otherCallIds.add(getCallId(part));
       const piece = createPiece(message, [part], { needsCheck: !isCall(part) });
       const isNewCall = isCall(part) && !this.events.byKey.has(piece.key);
       const recorded = isNewCall ? (await this.readAllCalls()).get(getCallId(part)) : undefined;
