@@ -8,7 +8,7 @@ import type { KeyNote } from "@triad/protocol/internal";
 import { addNote, describeChanges } from "../tools/result-notes.ts";
 import { scopeCallId } from "./running-tool.ts";
 
-const EARLIER_CALL = "An earlier equal call in this conversation had an unknown outcome.";
+const EARLIER_CALL = "An earlier equal call in this conversation may have happened.";
 
 export class SharedKeyNotes {
   /** By the scoped id of the call. */
