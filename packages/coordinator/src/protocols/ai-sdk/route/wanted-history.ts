@@ -128,7 +128,7 @@ export class WantedHistory {
       const task = this.ports.state.task(note.task);
       if (task === undefined || task.status === "completed") continue;
       const { calls } = await this.readAnswer(task.id);
-      if (!this.otherCallIds.isDisjointFrom(calls)) return note;
+      if ([...calls.keys()].some((id) => this.otherCallIds.has(id))) return note;
       if (this.pace.shouldYield()) await this.pace.yield();
     }
     return undefined;
