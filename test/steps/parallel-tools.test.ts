@@ -3,6 +3,11 @@ import { defineAgent, defineTool, type ToolCallContext } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, it, vi } from "vitest";
 import { z } from "zod";
+import {
+  EffectMatcher,
+  type Found,
+  type RecordOwner,
+} from "../../packages/agent-worker/src/core/effects/effect-matcher.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
 import { defineTestTeam } from "../test-team.ts";
 
@@ -65,4 +70,17 @@ it("a payment that both calls share is made once, whichever comes first", async 
   await chat.say("Refund both.");
   expect((await chat.answer("yes")).status).toBe("completed");
   expect(pay).toHaveBeenCalledOnce();
+});
+
+it("a call passes a reserved record only for one of its own", () => {
+  const sought = { name: "sleep", inputDigest: "200 ms", like: "", isWorded: false };
+  const findSecond = (owner: RecordOwner): Found =>
+    new EffectMatcher([1, 2].map((n) => ({ ...sought, n, attempt: 1 }))).find(
+      sought,
+      [],
+      ({ n }) => (n === 1 ? "other" : owner),
+    );
+  expect(findSecond("self")).toMatchObject({ n: 2 });
+  // It may be that of a tool which the code has not called yet.
+  expect(findSecond("unknown")).toBe("unsure");
 });

@@ -218,7 +218,7 @@ export class Replay {
   find(current: CurrentCall): Match {
     if (isQuestion(current.call)) this.changedQuestions.dropReplacedTexts(current.position);
     return this.matcher.find(current.input.sought, this.listKept(current), (record) =>
-      this.unrecordedTools.isReserved(record),
+      this.unrecordedTools.readOwner(record),
     );
   }
 

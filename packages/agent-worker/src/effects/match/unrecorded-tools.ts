@@ -9,7 +9,7 @@
  * Both apply only to the ids that this run has seen. A model that is asked again uses new ids, and
  * code may make up new ones in each run.
  */
-import type { RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import type { RecordedEffect, RecordOwner } from "../../core/effects/effect-matcher.ts";
 import { enclosingTool, toRecordedId } from "../enclosing-tool.ts";
 
 interface ToolCall {
@@ -45,13 +45,15 @@ export class UnrecordedTools {
     return record.kind === "question" && this.findOtherOwner(record) !== undefined;
   }
 
-  isReserved(record: RecordedEffect): boolean {
-    return this.findOtherOwner(record)?.hasEnded === false;
+  readOwner({ toolCall }: RecordedEffect): RecordOwner {
+    const owner = toolCall === undefined ? undefined : this.callsById.get(toolCall);
+    if (owner === undefined || owner.hasEnded) return "unknown";
+    return owner === this.findOwn() ? "self" : "other";
   }
 
   /** Whether the record is reserved for a tool that does not wait for an inner call. */
   mayBeClaimedSoon(record: RecordedEffect): boolean {
-    return this.isReserved(record) && this.findOtherOwner(record)?.openCalls === 0;
+    return this.readOwner(record) === "other" && this.findOtherOwner(record)?.openCalls === 0;
   }
 
   private findOtherOwner({ toolCall }: RecordedEffect): ToolCall | undefined {
