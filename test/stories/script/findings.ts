@@ -1234,4 +1234,11 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { asks: "inChat", undo: "works" } },
     actions: [say(failing(job(["pay1"]))), say(job())],
   },
+  "a model's repeat of a failed call is dropped if an operator has had that call made again": {
+    channel: "tasks",
+    place: "generate",
+    repeats: "atOnce",
+    tools: { pay1: { kind: "workflow", edit: "otherInput", approval: "user", bank: "declines" } },
+    actions: [say(job(["pay1"])), { do: "answer" }, { do: "deploy" }],
+  },
 };

@@ -31,7 +31,7 @@ import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
 import { OwnWriteGuard } from "./own-write-guard.ts";
 import type { Findings } from "./record-candidates.ts";
 import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
-import { isUsable, RecordedHistory } from "./recorded-history.ts";
+import { follows, isUsable, RecordedHistory } from "./recorded-history.ts";
 import { isWrite, ReplayProgress } from "./replay-progress.ts";
 import { ResultPositions } from "./result-positions.ts";
 import { RewordedCalls } from "./reworded-calls.ts";
@@ -252,7 +252,8 @@ export class Replay {
 
   /** Whether the matcher may give this record to a call only because their words are similar. */
   private mayMatchByWords(record: RecordedEffect, position: number): boolean {
-    if (this.isOutdatedResponse(record, position)) return false;
+    if (this.isOutdatedResponse(record, position) || this.followsRedoneFailure(record))
+      return false;
     if (!this.checksAllCalls || this.guard?.isInDryRun === true) return true;
     // After "redo", a question that differs in each replay is asked once more.
     const isRepeatedQuestion = isPossibleRepeat(record.like) && record.question !== undefined;
@@ -270,6 +271,25 @@ export class Replay {
     const { positions } = this;
     if (positions.hasResultBefore(this.responseSeqs.get(record.after), position)) return true;
     return this.hasRepeatedCalls && positions.hasNewerResultBefore(record);
+  }
+
+  /**
+   * The model gave this response to the error of a write, which an operator has had made again. That
+   * may have succeeded now, and a response that repeats the call would pay twice.
+   */
+  private followsRedoneFailure(response: RecordedEffect): boolean {
+    if (response.kind !== "model" || !this.answers.has("redo")) return false;
+    return this.matcher
+      .listUnclaimed()
+      .some(
+        (one) =>
+          isWrite(one) &&
+          one.outcome?.kind === "threw" &&
+          follows(response, one) &&
+          !this.records.some(
+            (other) => other.kind === "model" && follows(other, one) && follows(response, other),
+          ),
+      );
   }
 
   /**
