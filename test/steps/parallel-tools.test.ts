@@ -57,6 +57,19 @@ it("equal calls don't swap their answers", async () => {
   expect(answers).toEqual({ call_0: "yes", call_1: "no" });
 });
 
+it("a slow call keeps its open question while the other one waits for a signal", async () => {
+  using _time = virtualTime();
+  let hasAsked = false;
+  const chat = openShop(["first", "second"], async ({ order }, { turn }) => {
+    if (hasAsked && order === "second") await sleep(1_000);
+    await turn.ask(`Refund the ${order} order?`);
+    return turn.waitFor("refunded");
+  });
+  await chat.say("Refund both.");
+  hasAsked = true;
+  expect((await chat.answer("yes")).question).toBe("Refund the second order?");
+});
+
 it("a payment that both calls share is made once, whichever comes first", async () => {
   using _time = virtualTime();
   const pay = vi.fn(() => "paid");

@@ -5,8 +5,6 @@
  * The step's run can end during any wait here. The call then returns `never()`.
  */
 
-import { pause } from "@triad/protocol";
-import { CLOCK } from "../../clock.ts";
 import { type CallTraits, describeCall } from "../match/call-traits.ts";
 import { decideCall, type Match } from "../match/decide-call.ts";
 import { isUsable } from "../match/recorded-history.ts";
@@ -17,10 +15,6 @@ import { createPolicy } from "../policy.ts";
 import type { CallResults } from "./call-results.ts";
 import { startCall } from "./call-runner.ts";
 import type { PendingCall } from "./effect-log.ts";
-
-/** How long a call waits for a parallel tool to reach its records (match/unrecorded-tools.ts). */
-const SLOW_TOOL_MS = 5_000;
-const POLL_MS = 20;
 
 export async function matchCall(
   results: CallResults,
@@ -40,12 +34,10 @@ export async function matchCall(
   let found = replay.find({ call, input: unmatched.input, position: origin.position });
   if (found === "unsure") {
     // Other branches of the code first claim the records that match exactly.
-    await activity.untilIdle("match");
-    for (let waitedMs = 0; waitedMs < SLOW_TOOL_MS; waitedMs += POLL_MS) {
-      if (phase.isOver || !replay.expectsClaim(call.name)) break;
-      await activity.during(pause(CLOCK, POLL_MS));
-      await activity.untilIdle("match");
-    }
+    await activity.untilIdleAfterTools(
+      "match",
+      () => !phase.isOver && replay.expectsClaim(call.name),
+    );
     if (phase.isOver) return never();
     found = replay.matchChangedInput(call, sought, origin);
   }

@@ -143,7 +143,11 @@ export class StepRunState {
   }
 
   get waits(): OpenWaits {
-    this.waitsSoFar ??= new OpenWaits(this.activity, () => void this.suspend());
+    this.waitsSoFar ??= new OpenWaits(
+      this.activity,
+      () => void this.suspend(),
+      () => !this.phase.isOver && this.replay?.expectsOpenWait() === true,
+    );
     return this.waitsSoFar;
   }
 

@@ -222,11 +222,18 @@ export class Replay {
     );
   }
 
-  /** Whether a parallel tool may be about to claim a record with this name. */
+  /** Whether a parallel tool may be about to claim a record that a call of this name could take. */
   expectsClaim(name: string): boolean {
     return this.matcher
       .listUnclaimed(name)
-      .some((one) => this.unrecordedTools.mayBeClaimedSoon(one));
+      .some((one) => !this.matcher.isWithheld(one) && this.unrecordedTools.isOwnerAtWork(one));
+  }
+
+  /** Whether a tool may be about to reach a question or another wait that is still open. */
+  expectsOpenWait(): boolean {
+    return this.matcher
+      .listUnclaimed()
+      .some((one) => one.isOpen === true && this.unrecordedTools.isOwnerAtWork(one));
   }
 
   /**

@@ -18,7 +18,7 @@ interface ToolCall {
   hasEnded: boolean;
 }
 
-/** All methods take the asking call from the async context. */
+/** "Other" and "self" refer to the tool whose code runs in the async context. */
 export class UnrecordedTools {
   private readonly callsById = new Map<string, ToolCall>();
 
@@ -51,9 +51,10 @@ export class UnrecordedTools {
     return owner === this.findOwn() ? "self" : "other";
   }
 
-  /** Whether the record is reserved for a tool that does not wait for an inner call. */
-  mayBeClaimedSoon(record: RecordedEffect): boolean {
-    return this.readOwner(record) === "other" && this.findOtherOwner(record)?.openCalls === 0;
+  /** Whether the record's tool is running its own code, and so may be about to claim it. */
+  isOwnerAtWork({ toolCall }: RecordedEffect): boolean {
+    const owner = toolCall === undefined ? undefined : this.callsById.get(toolCall);
+    return owner?.hasEnded === false && owner.openCalls === 0;
   }
 
   private findOtherOwner({ toolCall }: RecordedEffect): ToolCall | undefined {

@@ -21,8 +21,11 @@ export class OpenWaits {
   private readonly pendingSuspensions = new Set<"question" | "subagent">();
   private readonly activity: StepActivity;
   private readonly suspend: () => void;
+  private readonly isWaitAhead: () => boolean;
 
-  constructor(activity: StepActivity, suspend: () => void) {
+  /** @param isWaitAhead whether a tool has yet to reach an open wait, which a suspension would withdraw */
+  constructor(activity: StepActivity, suspend: () => void, isWaitAhead: () => boolean) {
+    this.isWaitAhead = isWaitAhead;
     this.activity = activity;
     this.suspend = suspend;
   }
@@ -102,7 +105,7 @@ export class OpenWaits {
     this.activity.noteActivity();
     if (this.pendingSuspensions.has(reason)) return;
     this.pendingSuspensions.add(reason);
-    await this.activity.untilIdle(reason);
+    await this.activity.untilIdleAfterTools(reason, this.isWaitAhead);
     this.pendingSuspensions.delete(reason);
     if ((reason === "question" ? this.questions : this.calls).size === 0) return;
     this.isSuspended = true;

@@ -43,6 +43,9 @@ const ITERATIONS = 4;
  * time.
  */
 const ASK_AFTER_MS = 50;
+/** How long a replay waits for a tool to reach its records (match/unrecorded-tools.ts). */
+const SLOW_TOOL_MS = 5_000;
+const POLL_MS = 20;
 
 export class StepActivity {
   /** Whether the step's code is about to get a result. */
@@ -131,6 +134,18 @@ export class StepActivity {
     this.waiting.push({ reason, release: resolve });
     if (!this.isReleasing) void this.releaseWaiters();
     return promise;
+  }
+
+  /**
+   * Like `untilIdle`, but also waits a limited time for tools with `effect: false`. Their own code is
+   * no call, so the step looks idle while it runs.
+   */
+  async untilIdleAfterTools(reason: IdleReason, isToolBehind: () => boolean): Promise<void> {
+    await this.untilIdle(reason);
+    for (let waitedMs = 0; waitedMs < SLOW_TOOL_MS && isToolBehind(); waitedMs += POLL_MS) {
+      await this.during(pause(CLOCK, POLL_MS));
+      await this.untilIdle(reason);
+    }
   }
 
   /** Whether a call waits to learn if it has a record. */
