@@ -281,8 +281,8 @@ export class Replay {
   }
 
   /**
-   * The model gave this response to the error of a write, which an operator has had made again. That
-   * may have succeeded now, and a response that repeats the call would pay twice.
+   * Whether the model gave this response to the error of a write that "redo" may have replaced. The new
+   * write may have succeeded, so a response that repeats the call would pay twice.
    */
   private followsRedoneFailure(response: RecordedEffect): boolean {
     if (response.kind !== "model" || !this.answers.has("redo")) return false;

@@ -137,8 +137,8 @@ export class StepActivity {
   }
 
   /**
-   * Like `untilIdle`, but also waits a limited time for tools with `effect: false`. Their own code is
-   * no call, so the step looks idle while it runs.
+   * Like `untilIdle`, but also waits a limited time for tools with `effect: false`. Their own code
+   * does not count as a running call, so the step looks idle while it runs.
    */
   async untilIdleAfterTools(reason: IdleReason, isToolBehind: () => boolean): Promise<void> {
     await this.untilIdle(reason);
