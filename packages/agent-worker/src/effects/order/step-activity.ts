@@ -55,6 +55,8 @@ export class StepActivity {
   private ignoresBackoffs = false;
   /** Grows whenever anything happens. If it stays the same for a while, the step is idle. */
   private activityCount = 0;
+  /** The waiters pause in turn, so each of them also counts the pauses of the others. */
+  private waitedForToolsMs = 0;
   private isReleasing = false;
   private readonly waiting: Waiter[] = [];
   private readonly sharedWaits = new Map<IdleReason, Promise<void>>();
@@ -142,7 +144,9 @@ export class StepActivity {
    */
   async untilIdleAfterTools(reason: IdleReason, isToolBehind: () => boolean): Promise<void> {
     await this.untilIdle(reason);
-    for (let waitedMs = 0; waitedMs < SLOW_TOOL_MS && isToolBehind(); waitedMs += POLL_MS) {
+    const limitMs = this.waitedForToolsMs + SLOW_TOOL_MS;
+    while (this.waitedForToolsMs < limitMs && isToolBehind()) {
+      this.waitedForToolsMs += POLL_MS;
       await this.during(pause(CLOCK, POLL_MS));
       await this.untilIdle(reason);
     }
