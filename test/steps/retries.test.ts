@@ -11,6 +11,7 @@ import { SmallCluster, teamOf } from "./small-cluster.ts";
 const OLDER = { defaults: "0.8" };
 
 const BUSY = Object.assign(new Error("busy"), { status: 503 });
+const BUG = new TypeError("no such column");
 const DEADLOCK = new Error("deadlock");
 const TIMEOUT = new DOMException("too slow", "TimeoutError");
 
@@ -264,6 +265,33 @@ describe("a step's attempts", () => {
     const { status, chat } = await runJob(work, {}, OLDER);
     expect(status).toBe("completed");
     expect(clusterOf(chat).leader.skippedMs).toBeLessThan(5_000);
+  });
+
+  /** Logs each error, and throws the first one when all rows have ended. */
+  const storeRows =
+    (rows: readonly ((key: string) => string)[]) =>
+    async (turn: Turn): Promise<void> => {
+      const errors: unknown[] = [];
+      const storing = rows.map((call, i) =>
+        turn.effect("row", i, call).catch(async (error: unknown) => {
+          errors.push(error);
+          await turn.effect("log", i, String);
+        }),
+      );
+      await Promise.all(storing);
+      await turn.now();
+      if (errors.length > 0) throw errors[0];
+    };
+
+  test("run out if two calls end them in turn", async () => {
+    const rows = [failAtFirst(BUG, 50), failAtFirst(BUG, 50)];
+    const { status } = await runJob(storeRows(rows.map(({ call }) => call)));
+    expect([status, ...rows.map(({ keys }) => keys.length)]).toEqual(["failed", 3, 3]);
+  });
+
+  test("last while each of them gets one more call through", async () => {
+    const rows = Array.from({ length: 6 }, () => failAtFirst(BUG, 1).call);
+    expect((await runJob(storeRows(rows))).status).toBe("completed");
   });
 
   test("all count if each begins anew", async () => {

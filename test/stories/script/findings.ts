@@ -1241,4 +1241,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { kind: "workflow", edit: "otherInput", approval: "user", bank: "declines" } },
     actions: [say(job(["pay1"])), { do: "answer" }, { do: "deploy" }],
   },
+  "attempts run out if two blocked calls end them in turn": {
+    channel: "completions",
+    place: "wrapped",
+    tools: { pay1: { once: true, asks: "user", failsStep: true } },
+    actions: [say(job(["pay1", job(["pay1", "pay1"])]))],
+  },
 };

@@ -190,6 +190,11 @@ export interface EffectRecord {
   readonly changedFacts?: ChangedFacts;
   /** The `equality.digest` of the write whose key this one has taken over after an edit. */
   readonly editedFrom?: string;
+  /**
+   * The call has ended an attempt and failed again, but the step has continued after that. If the
+   * step later throws this error after all, that attempt always counts (counted-attempts.ts).
+   */
+  readonly wasHandled?: true;
 }
 
 /** A question whether a call has happened, for which no step waits (store/detached-questions.ts). */

@@ -2,11 +2,14 @@
  * Decides which failed attempts count towards a step's limit of attempts. An attempt that failed
  * because of a call stops counting once all calls that ended it are settled, which means that they
  * have a final outcome. So in a long job, each call gets the step's full number of attempts. If the
- * step's own code throws, for example because of a bug, that attempt always counts.
+ * step's own code throws, for example because of a bug, that attempt always counts. So does one that
+ * a settled failure ends, or two failing calls could end the attempts in turn for ever.
  */
 import { limits, type StepFailed } from "@triad/protocol";
 import { OUTAGE_ATTEMPTS, OUTAGE_BACKOFF_MS } from "@triad/protocol/internal";
 import type { Member } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { writeEffect } from "../../store/journal.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
 
@@ -71,10 +74,25 @@ export function listCauses(
   tx: StateReader,
   { task, step, member, again = [] }: StepFailed,
 ): Causes {
+  if (again.some((n) => tx.effect(task, step, member, n)?.wasHandled)) return [];
   if (getTaskDefaults(tx, tx.task(task)).keepsRejectedAnswer) return again;
   // With older `defaults`, a step asks the model again for each verdict that it rejects. Such
   // attempts must keep counting, or the step would get more of them than before.
   return again.filter((n) => tx.effect(task, step, member, n)?.state !== "done");
+}
+
+/** Marks the causes of earlier attempts that have settled with an error. */
+export function markHandledFailures(
+  app: Application,
+  failed: StepFailed,
+  { endedBy = [] }: Member,
+): void {
+  const effectsToRepeat = new Set(failed.again);
+  for (const n of new Set(endedBy.flat())) {
+    const effect = app.tx.effect(failed.task, failed.step, failed.member, n);
+    if (effect?.outcome?.kind === "threw" && effect.again !== true && !effectsToRepeat.has(n))
+      writeEffect(app, failed, { ...effect, wasHandled: true });
+  }
 }
 
 /** Returns the member with only the `counted` attempts counting. All others become `forgiven`. */

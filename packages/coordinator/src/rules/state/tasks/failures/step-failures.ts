@@ -52,6 +52,7 @@ import {
   keepCountedAttempts,
   listCauses,
   listCountedAttempts,
+  markHandledFailures,
 } from "./counted-attempts.ts";
 import { recordFailedAttempt } from "./failed-attempts.ts";
 import { failOverTask, routeAgain } from "./failover.ts";
@@ -100,6 +101,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   // 3. Retry. A version's fault costs the step no attempt (`forgiven`).
   const retriesOnOldVersion = isVersionAtFault && !isStranded;
   if (retriesOnOldVersion || willRetry) {
+    markHandledFailures(app, command, member);
     const counted = retriesOnOldVersion
       ? earlierAttempts
       : [...earlierAttempts, listCauses(app.tx, command)];
