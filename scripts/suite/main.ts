@@ -29,7 +29,8 @@ const namesOf = (parts: readonly Part[]): string => parts.map((part) => part.nam
 const USAGE = `Usage: scripts/test [${SLOW}] [PART]…
        scripts/test ${RELEASE} [PART]…
 
-Runs the set-up, and then the named parts. Exits with 0 if all passed, else with 1. CI runs both of these:
+Runs the set-up, and then the named parts. Exits with 0 if all passed, with 1 if not, and with 2 after
+wrong arguments. CI runs both of these:
 
   scripts/test        ${namesOf(quickParts)}; takes 5 to 15 minutes
   scripts/test ${SLOW}   ${namesOf(slowParts)}

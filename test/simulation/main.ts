@@ -51,7 +51,8 @@ for await (const outcome of playInOrder(stories)) {
   const hasFailed = outcome.rules.length > 0;
   if (hasFailed) failures.push(outcome);
   if (hasFailed || stories.length === 1) print(outcome.name, outcome);
-  if (HASHES) console.log(`${outcome.seed} ${outcome.hash}`);
+  // All stories of a file have the same seed, so they are named by their lines.
+  if (HASHES) console.log(`${outcome.name.replace("seed ", "")} ${outcome.hash}`);
   else if (++played % 100 === 0) console.log(`\n== ${played} stories are played`);
 }
 for (const failure of failures.slice(0, SHRINK))

@@ -44,6 +44,11 @@ it("reads each story back from a file with empty lines", () => {
 it.each([
   ["", /no story/],
   ["\nnot JSON", /line 2 is not a story/],
+  ['{\n  "channel": "tasks"\n}', /on one line/],
+  [
+    '{"channel":"tasks","tools":{},"actions":[{"do":"say","job":{"id":"job1","rounds":[{"calls":["pay1"]}]}}]}',
+    /"pay1", which is missing/,
+  ],
   ['{"channel":"task","tools":{},"actions":[]}', /at channel/],
   ['{"channel":"tasks","tools":{"pay1":{"aproval":"user"}},"actions":[]}', /"aproval"/],
   ['{"channel":"tasks","tools":{},"actions":[{"do":"sya"}]}', /at actions\[0\]\.do/],

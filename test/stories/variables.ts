@@ -9,20 +9,25 @@ import { generateStory } from "./script/generate.ts";
 import type { Story } from "./script/story.ts";
 import { parseStories } from "./script/story-file.ts";
 
+const wholeNumberFrom = (min: number): z.ZodCoercedNumber => {
+  const error = `must be a whole number from ${min}`;
+  return z.coerce.number(error).int(error).min(min, error);
+};
+
 const variables = z
   .object({
     SEED: z
       .string()
       .regex(/^\d+(,\d+)*$/, "must be a whole number from 0, or several with commas")
       .optional(),
-    COUNT: z.coerce.number().int().positive().optional(),
+    COUNT: wholeNumberFrom(1).optional(),
     STORIES: z.string().optional(),
     DEFAULTS: z.enum([...DEFAULTS_VERSIONS, "none"]).default(NEWEST_DEFAULTS),
-    SHRINK: z.coerce.number().int().nonnegative().default(1),
+    SHRINK: wholeNumberFrom(0).default(1),
     REQUESTS: z.stringbool().default(false),
     KEPT_STEPS: z.string().regex(/^\d+$/, "must be a whole number").optional(),
     HASHES: z.stringbool().default(false),
-    JOBS: z.coerce.number().int().positive().default(availableParallelism()),
+    JOBS: wholeNumberFrom(1).default(availableParallelism()),
     PATIENCE: z.coerce.number().positive().optional(),
   })
   .safeParse(process.env);
@@ -59,6 +64,7 @@ export function chooseStories(): readonly ChosenStory[] {
   const given = SEED?.split(",").map(Number);
   if (STORIES !== undefined) {
     const seed = given?.[0] ?? 0;
+    console.log(`STORIES=${STORIES} SEED=${seed} DEFAULTS=${DEFAULTS}`);
     return [...readStories(STORIES)].map(([name, story]) => ({ name, story, seed }));
   }
   const firsts = given ?? [randomInt(1_000_000_000)];

@@ -6,6 +6,8 @@ import {
   DISRUPTIONS,
   EDITS,
   type Job,
+  listCalls,
+  listJobs,
   type Message,
   type Story,
   type Traits,
@@ -113,6 +115,19 @@ const story = z.strictObject({
   repeats: oneOf("atOnce", "later"),
 } satisfies Shape<Story>);
 
+/** The simulated model would leave such a call out, and the story would test nothing. */
+function checkToolsExist({ tools, actions }: Story): void {
+  for (const call of listJobs(actions).flatMap(listCalls))
+    if (typeof call === "string" && !Object.hasOwn(tools, call))
+      throw new Error(`it calls "${call}", which is missing in "tools"`);
+}
+
+function describeProblem(cause: unknown): string {
+  if (cause instanceof z.ZodError) return z.prettifyError(cause);
+  const advice = cause instanceof SyntaxError ? ". Write each story as JSON on one line" : "";
+  return messageOf(cause) + advice;
+}
+
 /**
  * Returns the stories by their names, such as `line 2`. Empty lines are skipped.
  * @throws Error that names the line and the field, or if there is no story
@@ -126,10 +141,10 @@ export function parseStories(text: string): ReadonlyMap<string, Story> {
       // Keeps the order of the fields, so that a failure prints the same line again.
       const value: Story = JSON.parse(line.trim());
       story.parse(value);
+      checkToolsExist(value);
       stories.set(name, value);
     } catch (cause) {
-      const problem = cause instanceof z.ZodError ? z.prettifyError(cause) : messageOf(cause);
-      throw new Error(`${name} is not a story: ${problem}`, { cause });
+      throw new Error(`${name} is not a story: ${describeProblem(cause)}`, { cause });
     }
   }
   if (stories.size === 0) throw new Error("the file has no story");
