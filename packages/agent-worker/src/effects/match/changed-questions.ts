@@ -63,14 +63,27 @@ export class ChangedQuestions {
     const match = matcher.decide(sought, (one) => !isPossibleRepeat(one.like) && !closed.has(one));
     if (typeof match !== "string") return match;
 
-    const repeats = matcher
+    const outdated = matcher
       .listUnclaimed(sought.name)
-      .filter((one) => isPossibleRepeat(one.like) && hasSameVersion(one.like, sought.like))
+      .filter((one) => hasSameVersion(one.like, sought.like))
       .filter((one) => one.outcome !== undefined && !closed.has(one) && !matcher.isWithheld(one))
       .filter((one) => positions.isAtPosition(one, positions.position));
-    if (repeats.length < QUESTION_REPEATS_MAX) return match;
-    for (const repeat of repeats) this.close(repeat);
+    const repeats = outdated.filter(({ like }) => isPossibleRepeat(like));
+    // Parallel questions share their position. Their first texts come before all repeats.
+    const questions = outdated.findIndex(({ like }) => isPossibleRepeat(like));
+    if (repeats.length < Math.max(1, questions) * QUESTION_REPEATS_MAX) return match;
+    // The other repeats are those of parallel or later questions.
+    this.closeFailed(repeats.slice(0, QUESTION_REPEATS_MAX));
     throw createChangingQuestionError();
+  }
+
+  /** The code gets no answer to a question that fails, so all its texts are dropped at once. */
+  private closeFailed(repeats: readonly RecordedEffect[]): void {
+    for (const repeat of repeats) this.close(repeat);
+    const earlier = [...this.replaced].flatMap(([one, last]) =>
+      repeats.includes(last) ? one : [],
+    );
+    for (const one of [...earlier, ...repeats]) if (!this.wasUsed(one)) this.drop(one);
   }
 
   /** A question has ended with this record, so its earlier texts don't count for later questions. */
@@ -109,11 +122,13 @@ export class ChangedQuestions {
    * had at first, but the answer to that text was not given for it.
    */
   dropReplacedTexts(position: number): void {
-    for (const [record, last] of this.replaced) {
-      if (!this.positions.hasResultBefore(last.seq, position)) continue;
-      this.replaced.delete(record);
-      if (this.matcher.isFree(record)) this.matcher.claim(record);
-    }
+    for (const [record, last] of this.replaced)
+      if (this.positions.hasResultBefore(last.seq, position)) this.drop(record);
+  }
+
+  private drop(record: RecordedEffect): void {
+    this.replaced.delete(record);
+    if (this.matcher.isFree(record)) this.matcher.claim(record);
   }
 }
 
