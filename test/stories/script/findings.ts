@@ -1247,4 +1247,9 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { once: true, asks: "user", failsStep: true } },
     actions: [say(job(["pay1", job(["pay1", "pay1"])]))],
   },
+  "a payment is undone once if it is retried while its repeat waits for an answer": {
+    channel: "tasks",
+    tools: { pay1: { priceRises: 2, undo: "works", bank: "dropsTwice", failsStep: true } },
+    actions: [say(job(["pay1"], ["pay1"]), { ensemble: "first", budget: 3 }), { do: "finish" }],
+  },
 };

@@ -76,32 +76,14 @@ export function chooseKey(
   newCall: PlacedEffect,
   equalCalls: readonly ListedCall[],
 ): EffectRecord {
-  const { place, effect } = newCall;
+  const { effect } = newCall;
   const isUnknown = hasUnknownTry(effect);
   const isRefused = effect.keyUse === "refused" && !isUnknown;
   const wasTriedBefore = isUnknown || effect.round > 0 || effect.keyUse !== undefined;
   if (wasTriedBefore && !isRefused) return keepOwnKey(app, newCall, equalCalls);
 
-  // After a question, a tool goes on with its first key.
-  const runThatAsked = equalCalls.find(
-    (call) =>
-      isSameStep(call.place, place) &&
-      hasAsked(call.effect) &&
-      call.effect.toolCall === effect.toolCall,
-  );
-  if (runThatAsked !== undefined) {
-    const asked = runThatAsked.effect;
-    const withKey = { ...effect, ...readKeyHistory(asked), key: getKey(app, runThatAsked) };
-    // If the key is shared, the other call keeps the duty to undo.
-    const undo = readUndo(asked);
-    const continued =
-      undo.is === "handedOver"
-        ? leaveUndoTo(app.tx, { ...newCall, effect: withKey }, undo.to)
-        : withKey;
-    if (!hasUnknownTry(asked)) return continued;
-    putEffect(app, { ...runThatAsked, effect: unmarkUnknown(asked) });
-    return markUnknown(continued);
-  }
+  const runThatAsked = equalCalls.find((call) => isRunOf(call, newCall) && hasAsked(call.effect));
+  if (runThatAsked !== undefined) return continueWithKey(app, newCall, runThatAsked, equalCalls);
 
   const fitsEdit = (other: ListedCall): boolean =>
     effect.edit === undefined || other.effect.equality?.digest === effect.equality?.digest; // K3
@@ -120,6 +102,34 @@ export function chooseKey(
     sharesKey: true,
   };
   return shareKey(app, { ...newCall, effect: recordWithKey }, callUsingKey);
+}
+
+const isRunOf = (run: PlacedEffect, call: PlacedEffect): boolean =>
+  isSameStep(run.place, call.place) && run.effect.toolCall === call.effect.toolCall;
+
+/** After a question, a tool goes on with its first key. */
+function continueWithKey(
+  app: Application,
+  newCall: PlacedEffect,
+  runThatAsked: ListedCall,
+  equalCalls: readonly ListedCall[],
+): EffectRecord {
+  const asked = runThatAsked.effect;
+  const withKey = { ...newCall.effect, ...readKeyHistory(asked), key: getKey(app, runThatAsked) };
+  const continued = { ...newCall, effect: hasUnknownTry(asked) ? markUnknown(withKey) : withKey };
+  if (hasUnknownTry(asked)) putEffect(app, { ...runThatAsked, effect: unmarkUnknown(asked) });
+  // If the key is shared, the other call keeps the duty to undo.
+  const undo = readUndo(asked);
+  if (undo.is === "handedOver") return leaveUndoTo(app.tx, continued, undo.to);
+
+  // If the tool has taken over its key, the key's first call may have been retried during the wait.
+  const withOwnUndo = equalCalls.filter(
+    (call) => !isRunOf(call, newCall) && ["owed", "done"].includes(readUndo(call.effect).is),
+  );
+  // The tool may ask again, and its next run would not find a superseded record.
+  return keepOwnKey(app, continued, withOwnUndo, (retried) =>
+    leaveUndoTo(app.tx, continued, getAddress(retried)),
+  );
 }
 
 /** Returns the write's record with the key of its earlier form, if there is one (K6). */
@@ -264,11 +274,13 @@ function listRecordsOfCall(tx: StateReader, { place, effect }: PlacedEffect): Ef
 
 /**
  * A call that was tried before keeps its key. But a repeat may have taken that key over meanwhile.
+ * @param share returns the call's record if that repeat still uses the key
  */
 function keepOwnKey(
   app: Application,
   newCall: PlacedEffect,
   equalCalls: readonly ListedCall[],
+  share: (repeat: ListedCall) => EffectRecord = (repeat) => shareKey(app, newCall, repeat),
 ): EffectRecord {
   const { effect } = newCall;
   // Inside a tool, earlier calls may have had this key too, so their outcomes must not change it.
@@ -278,7 +290,7 @@ function keepOwnKey(
   );
   if (repeat === undefined) return effect;
   if (repeat.holdsKey) return takeOverKey(app, newCall, repeat);
-  if (usesKey(repeat)) return shareKey(app, newCall, repeat);
+  if (usesKey(repeat)) return share(repeat);
   // The provider would replay an error or an undone result for the old key, so the call gets a new
   // one.
   return { ...forgetTries(effect), round: effect.round + 1 };
