@@ -1252,4 +1252,27 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { priceRises: 2, undo: "works", bank: "dropsTwice", failsStep: true } },
     actions: [say(job(["pay1"], ["pay1"]), { ensemble: "first", budget: 3 }), { do: "finish" }],
   },
+  "an undo restores the facts of a waiting task that had lost to the undone work": {
+    channel: "tasks",
+    tools: {
+      pay1: { setsFacts: true, undo: "works" },
+      pay2: { approval: "anybody" },
+      pay3: { approval: "anybody" },
+    },
+    actions: [say(job(["pay1", "pay2"])), say(failing(job(["pay1"], ["pay3"])))],
+  },
+  "a fact gets its first value again if both messages that have changed it are undone": {
+    channel: "tasks",
+    tools: {
+      pay1: { setsFacts: true, undo: "works" },
+      pay2: { approval: "anybody" },
+      pay3: { approval: "anybody" },
+    },
+    actions: [
+      say(job(["pay1"])),
+      { do: "finish" },
+      say(failing(job(["pay1", "pay2"], ["pay2"]))),
+      say(failing(job(["pay1"], ["pay3"]))),
+    ],
+  },
 };

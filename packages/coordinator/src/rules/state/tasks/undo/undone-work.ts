@@ -24,6 +24,7 @@ import { createWorkBudget } from "../../store/postponed.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { listUndoableSteps } from "../../store/undo-index.ts";
 import { countMembers } from "../execution/members.ts";
+import { findEarlierFacts } from "./earlier-facts.ts";
 import { hasUndo, isExternalCall } from "./undoable.ts";
 
 /** The step number of a change that no step has made, such as that of an undo. */
@@ -80,10 +81,16 @@ export function revertUndoneWork(
   };
   const unreadCount = walks.notes.left + walks.facts.left;
   if (unreadCount > 0) return { walks };
-  undoUserFacts(app, task, walks.notes, (place, name) =>
-    place.task === task.id ? isUndone(place.step, name) : wasUndone(app.tx, place, name),
+  const isSetByUndone = (place: Pick<Fact, "task" | "step">, name: string): boolean =>
+    place.task === task.id ? isUndone(place.step, name) : wasUndone(app.tx, place, name);
+  undoUserFacts(app, task, walks.notes, isSetByUndone);
+  const earlierFacts = collectEarlierFacts(
+    app.tx,
+    conversation,
+    task.id,
+    walks.facts,
+    isSetByUndone,
   );
-  const earlierFacts = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
   if (earlierFacts.size === 0) return conversation;
   const mixedFacts = new Set([...stepCache.values()].flatMap((step) => step?.mixedFacts ?? []));
   const lostNames = [...earlierFacts.keys()].filter((name) => mixedFacts.has(name));
@@ -243,24 +250,23 @@ function walkFacts(
   };
 }
 
-/** The values to restore. Null deletes a fact: it had no value, or that value was undone too. */
+/** The values to restore, without those that were undone too. Null deletes a fact. */
 function collectEarlierFacts(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
   task: string,
   walk: FactsWalk,
+  isUndone: (fact: Fact, name: string) => boolean,
 ): ReadonlyMap<string, Fact | null> {
   const valuesToRestore = new Map(walk.earlier);
   // Another task may have changed facts since the walk began. Those stay as they are.
   for (let changeNumber = factChanges; changeNumber > walk.from; changeNumber--)
     for (const [name] of readFactChange(tx, id, changeNumber)?.before ?? [])
       valuesToRestore.delete(name);
-  return new Map(
-    [...valuesToRestore].map(([name, fact]) => [
-      name,
-      fact !== null && fact.task !== task && wasUndone(tx, fact, name) ? null : fact,
-    ]),
+  const undone = [...valuesToRestore].flatMap(([name, fact]) =>
+    fact !== null && fact.task !== task && isUndone(fact, name) ? [[name, fact] as const] : [],
   );
+  return new Map([...valuesToRestore, ...findEarlierFacts(tx, id, new Map(undone), isUndone)]);
 }
 
 /** Whether the change that set this value has since been undone, by the rule of `readUndoneStep`. */
