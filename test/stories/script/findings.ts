@@ -1275,4 +1275,22 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       say(failing(job(["pay1"], ["pay3"]))),
     ],
   },
+  "a retried call does not use the key that its repeat has left after an undo": {
+    channel: "tasks",
+    tools: {
+      pay1: {
+        kind: "workflow",
+        givesUp: true,
+        isLimited: true,
+        undo: "works",
+        bank: "gatewayFails",
+        failsStep: true,
+      },
+    },
+    actions: [
+      say(failing(job(["pay1"])), { ensemble: "merge" }),
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };

@@ -41,7 +41,7 @@ import { keepEarlierTries } from "./earlier-tries.ts";
 
 /**
  * What an effect keeps from one try to the next: the record of its last try. A new call, or one with
- * a new idempotency key, starts with only its `round`.
+ * a new idempotency key, starts without its history.
  */
 type EarlierTries = Pick<EffectRecord, "round"> & Partial<EffectRecord>;
 

@@ -173,7 +173,10 @@ function callWithNewKey(
   command: EffectIntended,
 ): CommandResult {
   subtractOutcome(app, command, before);
-  return beginEffect(app, owner, command, { round: before.round + 1 }, before);
+  // An inherited `key` no longer applies. It stays, so that the key's first call can find this one.
+  const { round, key, equality } = before;
+  const earlier = { round: round + 1, ...(key && equality && { key, equality }) };
+  return beginEffect(app, owner, command, earlier, before);
 }
 
 /**

@@ -127,8 +127,8 @@ function continueWithKey(
     (call) => !isRunOf(call, newCall) && ["owed", "done"].includes(readUndo(call.effect).is),
   );
   // The tool may ask again, and its next run would not find a superseded record.
-  return keepOwnKey(app, continued, withOwnUndo, (retried) =>
-    leaveUndoTo(app.tx, continued, getAddress(retried)),
+  return keepOwnKey(app, continued, withOwnUndo, ({ tx }, call, retried) =>
+    leaveUndoTo(tx, call, getAddress(retried)),
   );
 }
 
@@ -188,7 +188,9 @@ export function findKeyBorrower(
 ): ListedCall | undefined {
   const root = findRootTask(tx, repeat.task).id;
   const isUsedSince = (key: string | undefined): boolean =>
-    equalCalls.some((call) => call.effect.key === key && hasSameRoot(tx, call, repeat));
+    equalCalls.some(
+      (call) => getInheritedKey(call.effect) === key && hasSameRoot(tx, call, repeat),
+    );
   return equalCalls.findLast((call) => {
     const key = getInheritedKey(call.effect);
     const isBorrowed = key !== undefined && call.effect.keyOrigins?.includes(root) === true;
@@ -280,17 +282,26 @@ function keepOwnKey(
   app: Application,
   newCall: PlacedEffect,
   equalCalls: readonly ListedCall[],
-  share: (repeat: ListedCall) => EffectRecord = (repeat) => shareKey(app, newCall, repeat),
+  share: typeof shareKey = shareKey,
 ): EffectRecord {
   const { effect } = newCall;
   // Inside a tool, earlier calls may have had this key too, so their outcomes must not change it.
   if (effect.parent !== undefined) return effect;
-  const repeat = equalCalls.findLast(
-    (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, newCall),
-  );
+  const key = getKey(app, newCall);
+  const notAsking = equalCalls.filter((call) => !hasAsked(call.effect));
+  const repeat =
+    notAsking.findLast((call) => getKey(app, call) === key) ??
+    notAsking.findLast((call) => call.effect.key === key);
   if (repeat === undefined) return effect;
-  if (repeat.holdsKey) return takeOverKey(app, newCall, repeat);
-  if (usesKey(repeat)) return share(repeat);
+  // The repeat may have got a new key since, for example after an undo. This call then follows it,
+  // unless it has had a new key itself, because only round 0 can inherit one.
+  const repeatsKey = getKey(app, repeat);
+  const following: EffectRecord = { ...forgetTries(effect), key: repeatsKey, sharesKey: true };
+  const call = repeatsKey === key ? newCall : { ...newCall, effect: following };
+  if (getKey(app, call) === repeatsKey) {
+    if (repeat.holdsKey) return takeOverKey(app, call, repeat);
+    if (usesKey(repeat)) return share(app, call, repeat);
+  }
   // The provider would replay an error or an undone result for the old key, so the call gets a new
   // one.
   return { ...forgetTries(effect), round: effect.round + 1 };
