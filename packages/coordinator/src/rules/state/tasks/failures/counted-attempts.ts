@@ -2,8 +2,9 @@
  * Decides which failed attempts count towards a step's limit of attempts. An attempt that failed
  * because of a call stops counting once all calls that ended it are settled, which means that they
  * have a final outcome. So in a long job, each call gets the step's full number of attempts. If the
- * step's own code throws, for example because of a bug, that attempt always counts. So does one that
- * a settled failure ends, or two failing calls could end the attempts in turn for ever.
+ * step's own code throws, for example because of a bug, that attempt always counts. It also counts
+ * if the step throws the error of a settled call. Otherwise two failing calls could take turns at
+ * ending the attempts, and the step would never fail.
  */
 import { limits, type StepFailed } from "@triad/protocol";
 import { OUTAGE_ATTEMPTS, OUTAGE_BACKOFF_MS } from "@triad/protocol/internal";

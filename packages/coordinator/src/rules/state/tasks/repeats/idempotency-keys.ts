@@ -126,7 +126,8 @@ function continueWithKey(
   const withOwnUndo = equalCalls.filter(
     (call) => !isRunOf(call, newCall) && ["owed", "done"].includes(readUndo(call.effect).is),
   );
-  // The tool may ask again, and its next run would not find a superseded record.
+  // `shareKey` may mark the record as superseded. If the tool then asks again, its next run would
+  // not find the key. So only the undo is handed over.
   return keepOwnKey(app, continued, withOwnUndo, ({ tx }, call, retried) =>
     leaveUndoTo(tx, call, getAddress(retried)),
   );
