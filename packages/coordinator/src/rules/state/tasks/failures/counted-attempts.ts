@@ -8,6 +8,7 @@
  */
 import { limits, type StepFailed } from "@triad/protocol";
 import { OUTAGE_ATTEMPTS, OUTAGE_BACKOFF_MS } from "@triad/protocol/internal";
+import type { EffectRecord } from "../../records/effect-records.ts";
 import type { Member } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { writeEffect } from "../../store/journal.ts";
@@ -47,6 +48,19 @@ export function continuesOutage({ endedBy = [] }: Member, failed: StepFailed): b
   return failed.mayBeTransient === true && failed.again?.some((n) => previous.has(n)) === true;
 }
 
+/** Returns a function that gives an effect's record if no attempt will repeat that call. */
+function createSettledReader(
+  tx: StateReader,
+  { task, step, member, again }: StepFailed,
+): (n: number) => EffectRecord | undefined {
+  const effectsToRepeat = new Set(again);
+  return (n) => {
+    const effect = tx.effect(task, step, member, n);
+    const isSettled = effect?.outcome != null && effect.again !== true && !effectsToRepeat.has(n);
+    return isSettled ? effect : undefined;
+  };
+}
+
 /**
  * The attempts before this failure that still count, each with its unsettled causes. `endedBy` has
  * the causes of each counted attempt, and `forgiven` is the number of attempts that don't count.
@@ -56,16 +70,11 @@ export function listCountedAttempts(
   failed: StepFailed,
   { attempt, forgiven = 0, endedBy = [] }: Member,
 ): readonly Causes[] {
-  const effectsToRepeat = new Set(failed.again);
-  const isUnsettled = (n: number): boolean => {
-    const effect = tx.effect(failed.task, failed.step, failed.member, n);
-    return effect?.outcome == null || effect.again === true || effectsToRepeat.has(n);
-  };
-
+  const readSettled = createSettledReader(tx, failed);
   // Attempts before level 8 have no stored causes.
   const length = Math.max(0, attempt - 1 - forgiven);
   return Array.from({ length }, (_, i) => endedBy.at(i - length) ?? []).flatMap((causes) => {
-    const unsettled = causes.filter(isUnsettled);
+    const unsettled = causes.filter((n) => readSettled(n) === undefined);
     return causes.length > 0 && unsettled.length === 0 ? [] : [unsettled];
   });
 }
@@ -88,10 +97,10 @@ export function markHandledFailures(
   failed: StepFailed,
   { endedBy = [] }: Member,
 ): void {
-  const effectsToRepeat = new Set(failed.again);
+  const readSettled = createSettledReader(app.tx, failed);
   for (const n of new Set(endedBy.flat())) {
-    const effect = app.tx.effect(failed.task, failed.step, failed.member, n);
-    if (effect?.outcome?.kind === "threw" && effect.again !== true && !effectsToRepeat.has(n))
+    const effect = readSettled(n);
+    if (effect?.outcome?.kind === "threw")
       writeEffect(app, failed, { ...effect, wasHandled: true });
   }
 }
