@@ -2,6 +2,7 @@
 import type { Json } from "@triad/protocol";
 import { mergeFact } from "@triad/protocol/internal";
 import { expect, test } from "vitest";
+import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
 import { Shop, type ToolTraits } from "./shop.ts";
 
 const add: ToolTraits = {
@@ -82,6 +83,18 @@ test("the call that ends last also wins if it sets a fact back to its first valu
   await shop.answer("confirm");
   expect(shop.cluster.facts("chat")).toEqual({ colour: "red" });
   expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*colour/);
+});
+
+test("a change that has lost to a later message leaves the fact's version and origin unchanged", async () => {
+  const shop = new Shop({ paint, confirm: { needsApproval: true } });
+  const readColour = (): unknown => shop.cluster.state.get(keys.fact("chat", "colour"));
+  await shop.order([["paint blue", "confirm"]]);
+  await shop.order([["paint green"]]);
+  const before = readColour();
+  expect(before).toMatchObject({ value: "green", version: 1 });
+  await shop.answer("confirm");
+  expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*colour/);
+  expect(readColour()).toEqual(before);
 });
 
 test("nothing is lost if another message has set a fact back before the call changes it", async () => {
