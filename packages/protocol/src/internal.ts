@@ -46,6 +46,7 @@ export {
   type HistoryShape,
   omitHiddenEvents,
   readMarker,
+  STEERED_TASKS_MAX,
 } from "./conversation/hidden-events.ts";
 export {
   OPEN_CALLS_MAX,

@@ -1293,4 +1293,15 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "a retried task keeps the message that it has steered, although a later history drops it": {
+    channel: "ownRoute",
+    shape: "window",
+    tools: { pay1: { readOnly: true }, pay2: {} },
+    actions: [
+      say(job(["pay1"])),
+      say({ ...job(), rounds: [{ calls: ["pay2"], fault: "fatal" }] }, { at: 1 }),
+      say(job()),
+      { do: "retry" },
+    ],
+  },
 };

@@ -63,7 +63,10 @@ interface SizedEvent {
   readonly tokens: number;
 }
 
-type HistoryReader = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts"> &
+type HistoryReader = Pick<
+  Dispatch,
+  "agent" | "task" | "steered" | "called" | "user" | "userFacts"
+> &
   Pick<Selection, "omittedCalls"> &
   Partial<Pick<ShownFacts, "factChanges">>;
 
@@ -160,8 +163,17 @@ export function selectNewestMessages(
  * would need a summary.
  */
 function measureHistory(
-  { entries, summary, isCut }: History,
-  { agent, task, called, user, userFacts = {}, factChanges = [], omittedCalls }: HistoryReader,
+  { entries, summary, isCut, markers }: History,
+  {
+    agent,
+    task,
+    steered,
+    called,
+    user,
+    userFacts = {},
+    factChanges = [],
+    omittedCalls,
+  }: HistoryReader,
   model: string | undefined,
   tokenBudget: number,
   { events: leftOut, thoughtsUpTo }: Omissions = { events: [] },
@@ -186,6 +198,7 @@ function measureHistory(
     from: entries[0]?.seq ?? 1,
     to: entries.at(-1)?.seq ?? 0,
     ...(called === true ? { called: task } : {}),
+    ...(markers && steered && { steered }),
     ...(entries.some(({ messages }) => messages.some(({ memoryOf }) => memoryOf !== undefined))
       ? { user }
       : {}),

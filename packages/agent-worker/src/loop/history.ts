@@ -92,7 +92,7 @@ export class Histories {
    * @throws TriadError if pages are missing or do not link
    */
   async load(
-    { conversation, events, eventsTotal, root, user, task, ensemble }: Dispatch,
+    { conversation, events, eventsTotal, root, user, task, steered, ensemble }: Dispatch,
     tokensMax: number,
   ): Promise<History> {
     const cached = this.cache.get(conversation) ?? [];
@@ -103,11 +103,10 @@ export class Histories {
     let summary: History["summary"];
     // `id` is the hash that the event number `seq` must have.
     let [seq, id, tokens, bytes] = [eventsTotal, root, 0, 0];
-    const hidden = new HiddenEvents(task);
+    const hidden = new HiddenEvents({ task, steered });
     const entriesToCache: Entry[] = [];
     let hasReachedTaskMessage = false;
-    const getOldestNeededSeq = (): number =>
-      Math.max(summary?.from ?? 1, hasReachedTaskMessage ? hidden.allUpTo + 1 : 1);
+    const getOldestNeededSeq = (): number => Math.max(summary?.from ?? 1, hidden.oldestVisibleSeq);
     const readEvent = async (): Promise<TranscriptEvent> => {
       if (findBySeq(page, seq)?.id !== id) {
         const pageSize = Math.min(PAGE_EVENTS, seq + 1 - getOldestNeededSeq());

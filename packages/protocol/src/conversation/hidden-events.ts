@@ -54,49 +54,86 @@ export function readMarker({
     : undefined;
 }
 
-/** Decides which events are visible. Pass the events to `shows` from the newest to the oldest. */
-export class HiddenEvents {
-  /** All events up to this number are hidden, except those of the reading task. */
-  allUpTo = 0;
-  hasMarker = false;
-  /** The hidden ranges that the backward scan has not reached yet, sorted by their ends. */
+/** A task remembers this many of the tasks that it has steered. */
+export const STEERED_TASKS_MAX = 32;
+
+/** The task that reads a transcript. */
+export interface ReadingTask {
+  readonly task?: string | undefined;
+  /** The tasks whose work it has taken over by steering. */
+  readonly steered?: readonly string[] | undefined;
+}
+
+/** Hidden ranges, for a scan from the newest event to the oldest. */
+class HiddenRanges {
+  /** The ranges that the scan has not reached yet, sorted by their ends. */
   private ranges: EventRange[] = [];
   /** The lowest start of the ranges that the scan has reached. */
   private hiddenFrom = Number.POSITIVE_INFINITY;
-  private readonly seenReaderEvents = new Set<string>();
-  private readonly readingTask: string | undefined;
 
-  /**
-   * @param reader the task that reads. Even if its own message and rounds were hidden while it
-   * waited, it gets each of them once.
-   */
-  constructor(reader?: string) {
-    this.readingTask = reader;
+  add(ranges: readonly EventRange[]): void {
+    this.ranges = [...this.ranges, ...ranges].sort((a, b) => a[1] - b[1]);
+  }
+
+  includes(seq: number): boolean {
+    while ((this.ranges.at(-1)?.[1] ?? -1) >= seq)
+      this.hiddenFrom = Math.min(this.hiddenFrom, (this.ranges.pop() as EventRange)[0]);
+    return seq >= this.hiddenFrom;
+  }
+}
+
+/**
+ * Decides which events are visible. Pass the events to `shows` from the newest to the oldest.
+ *
+ * The history of another message can't hide the reader's own work, which includes the tasks that it
+ * has steered. So a task that has waited or is retried still gets each of those messages and rounds
+ * once. What the route had removed when these tasks began stays hidden.
+ */
+export class HiddenEvents {
+  hasMarker = false;
+  /** All events up to this number are hidden, except the reader's own work. */
+  private allUpTo = 0;
+  private readonly hidden = new HiddenRanges();
+  private readonly hiddenByOwnTasks = new HiddenRanges();
+  private readonly ownTasks: ReadonlySet<string>;
+  /** The own tasks whose message the scan has not reached yet. */
+  private readonly unreachedTasks: Set<string>;
+  private readonly seenOwnEvents = new Set<string>();
+
+  constructor({ task, steered = [] }: ReadingTask = {}) {
+    this.ownTasks = new Set(task === undefined ? [] : [...steered, task]);
+    this.unreachedTasks = new Set(this.ownTasks);
+  }
+
+  /** The scan can end at this event, because none before it is visible. */
+  get oldestVisibleSeq(): number {
+    return this.unreachedTasks.size > 0 ? 1 : this.allUpTo + 1;
   }
 
   shows(event: Event, marker: readonly EventRange[] | undefined = readMarker(event)): boolean {
     const { seq = 0, type, task, step } = event;
+    const isOwn = this.ownTasks.has(task);
     if (marker !== undefined) {
       this.hasMarker = true;
-      this.ranges = [...this.ranges, ...marker].sort((a, b) => a[1] - b[1]);
+      this.hidden.add(marker);
+      if (isOwn) this.hiddenByOwnTasks.add(marker);
       for (const [from, to] of marker) if (from === 1) this.allUpTo = Math.max(this.allUpTo, to);
       return false;
     }
-    while ((this.ranges.at(-1)?.[1] ?? -1) >= seq)
-      this.hiddenFrom = Math.min(this.hiddenFrom, (this.ranges.pop() as EventRange)[0]);
-    const isShown = seq < this.hiddenFrom;
-    if (task !== this.readingTask || type === "observed") return isShown;
-    // Of the reading task's own events, the newest of each type and step is shown even if it is
-    // hidden.
-    const sizeBefore = this.seenReaderEvents.size;
-    return this.seenReaderEvents.add(`${type} ${step}`).size > sizeBefore || isShown;
+    const isShown = !this.hidden.includes(seq);
+    if (!isOwn || type === "observed") return isShown;
+    if (type === "opened") this.unreachedTasks.delete(task);
+    // An event may have copies, and only the newest one is restored.
+    const sizeBefore = this.seenOwnEvents.size;
+    const isNewest = this.seenOwnEvents.add(`${task} ${type} ${step}`).size > sizeBefore;
+    return isShown || (isNewest && !this.hiddenByOwnTasks.includes(seq));
   }
 }
 
 /** @param events in any order, which is kept */
 export function omitHiddenEvents<E extends Event>(
   events: readonly E[],
-  reader?: string,
+  reader?: ReadingTask,
 ): readonly E[] {
   if (!events.some(({ messages }) => messages?.startsWith(MARKER_START))) return events;
   const hidden = new HiddenEvents(reader);

@@ -17,6 +17,8 @@ export interface Selection extends Reader {
   readonly to: number;
   /** The user whose private parts the request contains. */
   readonly user?: string | undefined;
+  /** The tasks that the reader has steered. Only set if a route has hidden events. */
+  readonly steered?: readonly string[] | undefined;
   /** Earlier events are missing, and no summary covers them. */
   readonly isCut?: true | undefined;
   /** Set if the model is asked for a summary: the first event that it does not cover. */

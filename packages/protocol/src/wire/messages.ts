@@ -27,6 +27,7 @@ import {
   readMemory,
   userFactHistorySchema,
 } from "../commands/user-memory.ts";
+import { STEERED_TASKS_MAX } from "../conversation/hidden-events.ts";
 import { checkSchema } from "../conversation/message-check.ts";
 import { eventSchema } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
@@ -180,6 +181,8 @@ export const dispatchBodySchema = z.object({
   hasRoute: optional(z.literal(true)),
   /** The input is a note with the results of background tasks. From feature level 10. */
   isReport: optional(z.literal(true)),
+  /** The tasks whose work this task has taken over. From feature level 10. */
+  steered: optional(list(id, STEERED_TASKS_MAX)),
   /** Only the guardrails run, and check the message. */
   check: optional(checkSchema),
   /** Set in the first step if the message has passed its check. */

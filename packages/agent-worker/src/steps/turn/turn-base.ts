@@ -197,7 +197,7 @@ export abstract class TurnBase {
   get transcript(): readonly TranscriptEvent[] {
     this.traps.read("both");
     // `spoken` keeps the visible conversation, without model rounds and rejected messages.
-    this.events ??= spoken(omitHiddenEvents(this.dispatch.events, this.dispatch.task)).map(
+    this.events ??= spoken(omitHiddenEvents(this.dispatch.events, this.dispatch)).map(
       orderEventFields,
     );
     const { answered } = this;

@@ -355,7 +355,7 @@ export class TurnView {
    */
   private get visibleEvents(): readonly TranscriptEvent[] {
     const { dispatch, memory } = this.ports;
-    const shown = omitHiddenEvents(memory.atHand(dispatch), dispatch.task);
+    const shown = omitHiddenEvents(memory.atHand(dispatch), dispatch);
     const all = [...spoken(shown), ...this.ports.answered()];
     const events = all.filter(
       ({ type, task }) => type !== "ended" && !(type === "opened" && task === dispatch.task),

@@ -83,10 +83,10 @@ export async function findOmittedCalls(
  */
 async function listRemovedEvents(
   state: StateReader,
-  { id, conversation }: TaskRecord,
+  { id, steered, conversation }: TaskRecord,
   from: number,
 ): Promise<OmittedCallsQuery["ranges"]> {
-  const hidden = new HiddenEvents(id);
+  const hidden = new HiddenEvents({ task: id, steered });
   const shownSteps = new Set<string>();
   const removedSteps = new Map<string, number>();
   const pace = new Pace();

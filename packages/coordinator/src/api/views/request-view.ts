@@ -46,7 +46,7 @@ export async function requestView(
     return { instructions, tools, settings, messages: recordedMessages };
   const entries: DecodedEvent[] = [];
   const pace = new Pace();
-  const hidden = new HiddenEvents(selection.task);
+  const hidden = new HiddenEvents(selection);
   for (let seq = selection.to; seq >= selection.from; seq--) {
     const event = state.event(conversation, seq);
     if (event === undefined) return undefined;

@@ -123,6 +123,7 @@ export function buildTaskDispatch(
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
     ...buildChatFields(tx, task, input, sentChat),
     ...(isReport(task) && { isReport: true as const }),
+    ...(task.steered && { steered: task.steered }),
     ...(task.hasPage && { hasPage: task.hasPage }),
     ...(hasRoute(tx, task) && { hasRoute: true as const }),
 

@@ -15,6 +15,7 @@ import type {
   Usage,
   Verdict,
 } from "@triad/protocol";
+import { STEERED_TASKS_MAX } from "@triad/protocol/internal";
 import { findExhaustedBudget } from "../../accounts/budget.ts";
 import { noteFileOwner } from "../../accounts/owners.ts";
 import { formatNames } from "../../format-names.ts";
@@ -38,9 +39,6 @@ import { endTask } from "../lifecycle/task-lifecycle.ts";
 import { reuseStepRecords } from "../undo/undo.ts";
 import { assignPicks } from "./assignment.ts";
 import { countMembers, createStep, getJob } from "./members.ts";
-
-/** How many of the earlier tasks whose work it has taken over a task remembers. */
-const STEERED_KEPT = 32;
 
 export interface CommitOptions {
   readonly picks: readonly Assignment[];
@@ -241,7 +239,7 @@ function yieldToSteeringTask(
     ...steeringTask,
     ...(asksForNobody && inheritReceiver(app, task, next)),
     ...(outputFiles && { outputFiles }),
-    steered: [...steered, task.id].slice(-STEERED_KEPT),
+    steered: [...steered, task.id].slice(-STEERED_TASKS_MAX),
   });
   const message = `task ${steeringTask.id} of the same conversation goes on with its work`;
   const error = { code: "TRIAD_INTERRUPTED", message, details: { steeredBy: steeringTask.id } };

@@ -94,7 +94,7 @@ function* listEarlierSteps(
   const callingAgent = tx.agent(caller.step?.members[address.member]?.agent ?? "");
   if (caller.strategy.kind === "ensemble" && callingAgent?.manifest.instructed === "rounds")
     yield address;
-  const hidden = new HiddenEvents(caller.id);
+  const hidden = new HiddenEvents({ task: caller.id, steered: caller.steered });
   for (
     let seq = lastSeenEvent;
     seq > Math.max(0, lastSeenEvent - limits.RECALL_SEARCH_EVENTS);
