@@ -1304,4 +1304,18 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "a renamed write is not repeated after an undone subagent": {
+    channel: "tasks",
+    place: "wrapped",
+    tools: {
+      pay1: { kind: "workflow", undo: "works" },
+      pay2: { kind: "workflow", edit: "renamed" },
+    },
+    actions: [
+      say(failing(job(["pay1", job()], ["pay2"]))),
+      { do: "finish" },
+      { do: "deploy" },
+      { do: "retry" },
+    ],
+  },
 };

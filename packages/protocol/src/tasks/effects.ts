@@ -200,6 +200,8 @@ const found = {
   key: optional(text(64)),
   /** Another record of the same call has its undo. */
   isUndoneElsewhere: optional(z.literal(true)),
+  /** The call was repeated because its result had been undone. From feature level 10. */
+  repeatsUndone: optional(z.literal(true)),
   /** The id of the call of a tool with `effect: false` inside which the effect was made. */
   toolCall: optional(text(limits.KEY_LENGTH_MAX)),
   /** The cluster knows that its tool has returned (ToolEnded). */

@@ -29,7 +29,8 @@ export function omitAbandonedPaths(
     const followsRepeated = [...firstPositions].some(
       ([later, after]) => later > record.attempt && after !== record.after,
     );
-    if ((!hasStopped || record.attempt < attempt) && !firstPositions.has(record.attempt))
+    const excusesLater = (!hasStopped || record.attempt < attempt) && !isRedone(record);
+    if (excusesLater && !firstPositions.has(record.attempt))
       firstPositions.set(record.attempt, record.after);
     if (mayLeadElsewhere(record) && (record.seq ?? 0) < (firstReplaced?.seq ?? Infinity))
       firstReplaced = record;
@@ -37,11 +38,16 @@ export function omitAbandonedPaths(
   });
 }
 
-/** An effect or a tool that was undone is expected to succeed again, and to lead to the same calls. */
+/** The repeat of an undone call leads to the same calls as before, unless it has failed. */
+const isRedone = ({ repeatsUndone, outcome, retryAt }: RecordedEffect): boolean =>
+  repeatsUndone === true && (outcome?.kind !== "threw" || retryAt !== undefined);
+
+/** A write that was undone is expected to succeed again, and to lead to the same calls. */
 function mayLeadElsewhere(record: RecordedEffect): boolean {
   const { kind, outcome, readOnly } = record;
-  if (isUsable(record) || outcome === undefined) return false;
-  return outcome.kind === "threw" || readOnly === true || (kind !== "effect" && kind !== "tool");
+  if (isUsable(record) || outcome === undefined || isRedone(record)) return false;
+  const isWrite = !readOnly && (kind === "effect" || kind === "tool" || kind === "agent");
+  return outcome.kind === "threw" || !isWrite;
 }
 
 /**

@@ -195,6 +195,8 @@ export interface EffectRecord {
    * step later throws this error after all, that attempt always counts (counted-attempts.ts).
    */
   readonly wasHandled?: true;
+  /** The call is repeated because its result was undone. From level 10 on. */
+  readonly repeatsUndone?: true;
 }
 
 /** A question whether a call has happened, for which no step waits (store/detached-questions.ts). */

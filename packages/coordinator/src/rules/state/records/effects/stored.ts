@@ -126,6 +126,13 @@ export function forgetTries(record: StoredEffect): EffectRecord {
   return rest;
 }
 
+/** Whether the next try of this call replaces an undone result, and not an error. */
+export function replacesUndoneResult(record: StoredEffect): boolean {
+  const { undone, repeatsUndone, again, outcome } = record;
+  if (outcome?.kind === "returned") return undone === true;
+  return repeatsUndone === true && again !== true;
+}
+
 /** The record without its error. If the call is made again, it gets all its retries again. */
 export function clearFailure(record: StoredEffect): EffectRecord {
   const {
@@ -205,6 +212,7 @@ export function toEntryFields(record: StoredEffect): Omit<JournalEntry, "outcome
     ...(stands && record.doubt && { doubt: true }),
     ...(stands && record.isWatchDoubt && { isWatchDoubt: true }),
     ...((record.undoneBy ?? record.isSuperseded) !== undefined && { isUndoneElsewhere: true }),
+    ...(record.repeatsUndone && { repeatsUndone: true }),
     ...(stands && readRetryFields(record)),
     ...(record.inTool && { toolCall: record.inTool.toolCall }),
     ...(record.toolEnd?.kind === "returned" && { hasToolEnd: true }),

@@ -20,7 +20,12 @@ import {
 import { isInputNote } from "@triad/protocol/internal";
 import { noteActingTask } from "../../conversations/acting-tasks.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { hasUnknownTry, markUnknown, readKeyHistory } from "../../records/effects/stored.ts";
+import {
+  hasUnknownTry,
+  markUnknown,
+  readKeyHistory,
+  replacesUndoneResult,
+} from "../../records/effects/stored.ts";
 import type { Member } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { putJournal, readJournal, writeEffect } from "../../store/journal.ts";
@@ -114,6 +119,7 @@ export function beginEffect(
       previousRecord,
     ),
     ...retainInputTexts(app, command),
+    ...(previousRecord && replacesUndoneResult(previousRecord) && { repeatsUndone: true as const }),
   };
 
   app.retain(record.questionBody, record.argumentsBody);

@@ -24,6 +24,7 @@ import {
   forgetTries,
   markUnknown,
   readEffect,
+  replacesUndoneResult,
 } from "../../records/effects/stored.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {
@@ -264,9 +265,17 @@ function callSubagentAgain(
   const isRunning = before.outcome === null && app.tx.task(calledTaskId)?.phase !== "ended";
   if (isRunning) return markIntended(app, owner, before);
   if (before.outcome !== null) subtractOutcome(app, command, before);
-  const { again: _again, endedAt: _ended, seq: _seq, undone: _undone, ...rest } = before;
+  const {
+    again: _again,
+    endedAt: _ended,
+    seq: _seq,
+    undone: _undone,
+    repeatsUndone: _repeats,
+    ...rest
+  } = before;
   const record: EffectRecord = {
     ...rest,
+    ...(replacesUndoneResult(before) && { repeatsUndone: true }),
     fence: member.fence,
     attempt: member.attempt,
     outcome: null,
