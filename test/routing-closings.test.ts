@@ -1,8 +1,9 @@
 /** "Anything else?" keeps nobody. The model is simulated, and the sentences are model-labelled. */
+
+import { defineTeam } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { expect, it } from "vitest";
 import { classifyAnswer } from "../packages/coordinator/src/leader/router/closings.ts";
-import { defineTestTeam } from "./test-team.ts";
 
 const CLOSINGS = [
   "Anything else?",
@@ -82,7 +83,7 @@ it.each([
   ["0.8", "Why don't you download it?", "I can't log in.", "billing"],
   ["0.7", "Anything else?", "I can't log in.", "billing"],
 ] as const)("with %s, after %j, %j goes to %s", async (defaults, answer, message, agent) => {
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "shop",
     defaults,
     model: "openai:simulated",

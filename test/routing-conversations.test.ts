@@ -1,9 +1,9 @@
 /** Greetings, short replies and transfers. The models are simulated, and the sentences made up. */
 import type { AnyTeamConfig } from "@triad/agent-worker";
+import { defineTeam } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { ROUTING_AGENT, TRANSFER } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
-import { defineTestTeam } from "./test-team.ts";
 
 const describeAgent = (name: string, description: string) => ({
   name,
@@ -32,7 +32,7 @@ function openShop(
   chooseTarget?: (agent: string) => string | undefined,
 ) {
   const calls: { agent: string; offered: string[] }[] = [];
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "shop",
     model: "openai:simulated",
     agents: AGENTS,

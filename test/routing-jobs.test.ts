@@ -1,12 +1,17 @@
 /** A job is a declared skill, on each way to an agent. The models are simulated. */
-import { type AgentOptions, defineTool, manifestOf, type TeamOptions } from "@triad/agent-worker";
+import {
+  type AgentOptions,
+  defineTeam,
+  defineTool,
+  manifestOf,
+  type TeamOptions,
+} from "@triad/agent-worker";
 import { replayTask, testConversation } from "@triad/agent-worker/testing";
 import { ROUTING_AGENT } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { teamWarnings } from "../packages/agent-worker/src/authoring/team-warnings.ts";
 import { clusterOf, EXACT, recorded } from "../packages/agent-worker/test/support/replays.ts";
-import { defineTestTeam } from "./test-team.ts";
 
 type Options = Omit<TeamOptions, "name">;
 
@@ -36,7 +41,7 @@ const REFUND = "I want a refund of my invoice.";
 const PARCEL = "Where is my parcel?";
 
 const defineShop = (options: Options) =>
-  defineTestTeam({ name: "shop", model: "openai:simulated", ...options });
+  defineTeam({ name: "shop", model: "openai:simulated", ...options });
 
 /** @param calls by agent: the tool that it calls first in each message */
 function openShop(options: Options, calls: Readonly<Record<string, string>> = {}) {

@@ -3,6 +3,7 @@
  * simulated, and all sentences were made up for this test.
  */
 import type { AgentConfig, TeamConfig } from "@triad/agent-worker";
+import { defineTeam } from "@triad/agent-worker";
 import {
   type ConversationGiven,
   type MessageOptions,
@@ -11,7 +12,6 @@ import {
 import { limits } from "@triad/protocol";
 import { MockEmbeddingModelV4 } from "ai/test";
 import { expect, test } from "vitest";
-import { defineTestTeam } from "./test-team.ts";
 
 const describeAgent = (name: string, description: string): AgentConfig => ({
   name,
@@ -26,7 +26,7 @@ const WITH_FALLBACK = { agents: [BILLING, SHIPPING, PERSON], routing: { fallback
 const REFUND = "I want my money back.";
 
 function openShop(config: Partial<TeamConfig> = {}, given: ConversationGiven = {}) {
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "shop",
     agents: [BILLING, SHIPPING],
     ...config,

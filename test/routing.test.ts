@@ -4,11 +4,12 @@
  */
 
 import type { AgentConfig, TeamConfig } from "@triad/agent-worker";
+import { defineTeam } from "@triad/agent-worker";
 import { limits } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { teamWarnings } from "../packages/agent-worker/src/authoring/team-warnings.ts";
 import { RouterDesk } from "../research/shared/router-desk.ts";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "./test-team.ts";
+import { WITHOUT_DEFAULTS } from "./test-team.ts";
 
 const agent = (name: string, template: string, more: Partial<AgentConfig> = {}): AgentConfig => ({
   name,
@@ -20,7 +21,7 @@ const MONEY = agent("a1", "You handle invoices, payments and refunds. Never talk
 const TRIPS = agent("a2", "You book flights, trains and places to stay.");
 const HEALTH = agent("a3", "You advise on illness, pain and medicine.");
 const teamOf = (agents = [MONEY, TRIPS, HEALTH], more: Partial<TeamConfig> = {}) =>
-  defineTestTeam({ name: "t", agents, ...more });
+  defineTeam({ name: "t", agents, ...more });
 const ODD = "the zorblat is wibbling";
 
 test("finds the agent by its prompt, without a word in common and in other languages", async () => {

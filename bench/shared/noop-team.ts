@@ -12,7 +12,6 @@ import {
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 /** A task's input, as JSON. */
 export interface NoopOrder {
@@ -47,7 +46,6 @@ const agent = (name: string, other: string): AgentConfig =>
 
 const team: TeamDefinition = defineTeam({
   name: "noop",
-  defaults: NEWEST_DEFAULTS,
   skills: ["passing"],
   agents: [agent("ping", "pong"), agent("pong", "ping")],
 });

@@ -10,7 +10,6 @@ import {
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 export const READERS = 100;
 
@@ -55,7 +54,6 @@ async function read(turn: Turn): Promise<StepResult> {
 
 const team: TeamDefinition = defineTeam({
   name: "calls",
-  defaults: NEWEST_DEFAULTS,
   agents: [
     agent("ping", pass("pong")),
     agent("pong", pass("ping")),

@@ -2,7 +2,6 @@
  * The team of `bench elastic`: one agent with instructions. Its tool says which worker has run it.
  */
 import { defineAgent, defineTeam, defineTool, type TeamDefinition } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { z } from "zod";
 
 const read = defineTool({
@@ -13,7 +12,6 @@ const read = defineTool({
 
 const team: TeamDefinition = defineTeam({
   name: "elastic",
-  defaults: NEWEST_DEFAULTS,
   model: `openai-compatible:${process.env["BENCH_MODEL_URL"]}#simulated`,
   agents: [
     defineAgent({

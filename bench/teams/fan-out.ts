@@ -1,10 +1,8 @@
 /** The team of `bench fan-out`. The input of "lead" is the number of its calls. */
 import { defineAgent, defineTeam } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 export default defineTeam({
   name: "fan-out",
-  defaults: NEWEST_DEFAULTS,
   model: `openai-compatible:${process.env["BENCH_MODEL_URL"]}#simulated`,
   agents: [
     defineAgent({ name: "reader", instructions: "Take notes." }),

@@ -1,6 +1,5 @@
 /** The team of `bench jobs`. The input of each job is its size. */
 import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 const listNumbers = (turn: Turn): number[] =>
   Array.from({ length: Number(turn.input) }, (_, n) => n);
@@ -9,7 +8,6 @@ const save = (turn: Turn, n: number): Promise<object> =>
 
 export default defineTeam({
   name: "jobs",
-  defaults: NEWEST_DEFAULTS,
   agents: [
     defineAgent({
       name: "counter",

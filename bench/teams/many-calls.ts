@@ -1,6 +1,5 @@
 /** The team of `bench many-calls` and `bench run-tree`. An input is a number of calls. */
 import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 const AT_ONCE = 8;
 
@@ -10,7 +9,6 @@ function listCalls(turn: Turn): { to: string; input: string }[] {
 
 export default defineTeam({
   name: "many-calls",
-  defaults: NEWEST_DEFAULTS,
   agents: [
     defineAgent({
       name: "clerk",

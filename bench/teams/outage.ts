@@ -1,6 +1,5 @@
 /** The team of `scripts/triad bench outage`. Its model reads pages until the benchmark is over. */
 
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { z } from "zod";
 import {
   defineAgent,
@@ -17,7 +16,6 @@ const read = defineTool({
 
 const team: TeamDefinition = defineTeam({
   name: "outage",
-  defaults: NEWEST_DEFAULTS,
   model: `openai-compatible:${process.env["MODEL_URL"]}#simulated`,
   settings: { stream: false },
   agents: [defineAgent({ name: "clerk", instructions: "Read.", tools: { read } })],

@@ -11,7 +11,6 @@ import {
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 /** A task's input, as JSON. */
 export interface SoakOrder {
@@ -43,7 +42,6 @@ const agent = (name: string, other: string): AgentConfig =>
 
 const team: TeamDefinition = defineTeam({
   name: "soak",
-  defaults: NEWEST_DEFAULTS,
   skills: ["passing"],
   agents: [agent("ping", "pong"), agent("pong", "ping")],
 });

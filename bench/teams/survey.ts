@@ -1,12 +1,10 @@
 /** The team of `scripts/triad bench waiting`. */
 import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 const prompt = { template: "{{input:text}}" };
 
 const team: TeamDefinition = defineTeam({
   name: "survey",
-  defaults: NEWEST_DEFAULTS,
   agents: [
     defineAgent({
       name: "asker",

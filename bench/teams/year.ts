@@ -1,7 +1,6 @@
 /** The team of `bench year`: one agent that looks up an order for each message. */
 import { hash } from "node:crypto";
 import { defineAgent, defineTeam, defineTool, type TeamDefinition } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { z } from "zod";
 
 const findOrder = defineTool({
@@ -18,7 +17,6 @@ const findOrder = defineTool({
 
 const team: TeamDefinition = defineTeam({
   name: "year",
-  defaults: NEWEST_DEFAULTS,
   model: `openai-compatible:${process.env["BENCH_MODEL_URL"]}#simulated`,
   agents: [defineAgent({ name: "desk", instructions: "Help the customer.", tools: { findOrder } })],
 });

@@ -16,7 +16,6 @@ const refuseIf = (question: string) => async (turn: Turn) => {
 
 export default defineTeam({
   name: "airline",
-  defaults: "1.1",
   model: process.env["AIRLINE_MODEL"] ?? "openai:gpt-4.1-mini",
   entry: "triage",
   repeatsMax: 5,

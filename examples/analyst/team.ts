@@ -14,7 +14,6 @@ export const analyst = defineAgent({
 
 export default defineTeam({
   name: "analysts",
-  defaults: "1.1",
   model: process.env["ANALYST_MODEL"] ?? simulatedModel(nextMove),
   agents: [analyst],
 });

@@ -59,7 +59,6 @@ const readReviews = defineTool({
 
 export default defineTeam({
   name: "shop",
-  defaults: "1.1",
   model: process.env["CHAT_MODEL"] ?? simulatedModel,
   chats: { retention: "365d", title: true },
   agents: [

@@ -85,7 +85,6 @@ const planner = defineAgent({
 
 const team: TeamDefinition = defineTeam({
   name: "journey",
-  defaults: "1.1",
   agents: [planner, seller("flights"), seller("hotels")],
 });
 export default team;

@@ -23,6 +23,5 @@ const editor = defineAgent({
 
 export default defineTeam({
   name: "review",
-  defaults: "1.1",
   agents: [critic("logic", "reasoning"), critic("style", "wording"), editor],
 });

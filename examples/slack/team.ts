@@ -27,7 +27,6 @@ const refund = defineTool({
 
 export default defineTeam({
   name: "desk",
-  defaults: "1.1",
   model: MODEL,
   agents: [
     defineAgent({

@@ -68,7 +68,6 @@ const simulated = wrapLanguageModel({
 
 export default defineTeam({
   name: "shop",
-  defaults: "1.1",
   model: process.env["TRIAD_SHOP_MODEL"] || simulated,
   agents: [
     defineAgent({

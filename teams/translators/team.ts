@@ -17,7 +17,6 @@ const TRANSLATORS = [
 
 export default defineTeam({
   name: "translators",
-  defaults: "1.1",
   failover: true,
   agents: TRANSLATORS.map(({ name, quality, usdPerMillion, ...behaviour }) =>
     defineAgent({

@@ -195,7 +195,7 @@ it("an idle cluster keeps a mistyped model out, and lets a good or an overruled 
   const saveModel = (name: string): void => {
     const model = `openai-compatible:http://127.0.0.1:${(provider.address() as AddressInfo).port}/v1#${name}`;
     const agents = [{ name: "desk", instructions: "Greet." }];
-    const options = JSON.stringify({ name: "shop", defaults: NEWEST_DEFAULTS, model, agents });
+    const options = JSON.stringify({ name: "shop", model, agents });
     writeFileSync(
       team,
       `import { defineTeam } from "@triad/agent-worker"; export default defineTeam(${options});`,
@@ -300,7 +300,7 @@ describe("a version whose tool fails", () => {
 
   function deploy(options: Partial<RefundOptions>): Promise<Started> {
     const modelUrl = `http://127.0.0.1:${(provider.address() as AddressInfo).port}/v1`;
-    const all = { modelUrl, payment: "works", defaults: NEWEST_DEFAULTS, ...options, n: ++saved };
+    const all = { modelUrl, payment: "works", ...options, n: ++saved };
     const source = `import { createTeam } from "${import.meta.resolve("./teams/refunds.ts")}";
 export default createTeam(${JSON.stringify(all)});`;
     writeFileSync(team, source);

@@ -49,9 +49,6 @@ export function* generatePrograms(
     const isChat = code.kind === "team" && code.agents[0]?.kind === "chat";
     const values = isChat ? known.slice(known.indexOf(CHATS_SINCE)) : (["none", ...known] as const);
     yield { seed, defaults: values.at(-1)!, ...code };
-    // Most teams are only one value behind, so every other seed takes that one.
-    const older = seed % 2 === 1 ? -2 : (seed / 2) % (values.length - 1);
-    yield { seed, defaults: values.at(older)!, ...code };
   }
 }
 

@@ -5,6 +5,7 @@ import type { LanguageModelV4Content } from "@ai-sdk/provider";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   defineTool,
   type TeamDefinition,
 } from "@triad/agent-worker";
@@ -14,7 +15,6 @@ import { MockLanguageModelV4 } from "ai/test";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
-import { defineTestTeam } from "../test-team.ts";
 import {
   type Body,
   type ChatRules,
@@ -43,7 +43,7 @@ const read = defineTool({
 });
 const reading = { calls: [{ name: "read" }] };
 const teamOf = (fields: object): TeamDefinition =>
-  defineTestTeam({
+  defineTeam({
     name: "t",
     agents: [defineAgent({ name: "a", instructions: "Help.", ...fields })],
   });
@@ -88,7 +88,7 @@ describe("Claude", () => {
       step,
     });
     expect(
-      (await testConversation(defineTestTeam({ name: "t", agents: [agent] })).say("Go.")).output,
+      (await testConversation(defineTeam({ name: "t", agents: [agent] })).say("Go.")).output,
     ).toBe("Done.");
     const thoughts = provider.bodies.map(thoughtsIn);
     expect([thoughts.slice(0, 3), thoughts.lastIndexOf(0) > 0, provider.refusals]).toEqual([
@@ -144,7 +144,7 @@ test.each<[string, ChatRules]>([
       tools: { read },
     }),
   ];
-  const chat = testConversation(defineTestTeam({ name: "t", entry: "front", agents }));
+  const chat = testConversation(defineTeam({ name: "t", entry: "front", agents }));
   expect([
     (await chat.say("First.")).output,
     (await chat.say("Second.", { to: "back" })).output,

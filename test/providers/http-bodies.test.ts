@@ -7,11 +7,10 @@ import { createAnthropic } from "@ai-sdk/anthropic";
 import { createGoogleGenerativeAI } from "@ai-sdk/google";
 import { createOpenAI } from "@ai-sdk/openai";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
-import { type AnyModel, defineAgent, defineTool, remember } from "triad";
+import { type AnyModel, defineAgent, defineTeam, defineTool, remember } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, it } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../test-team.ts";
 
 interface Call {
   readonly id: string;
@@ -118,7 +117,7 @@ function openChat({ create, respond }: Provider) {
     defineAgent({ name: "writer", instructions: "Write." }),
   ];
   const settings = { stream: false };
-  const team = defineTestTeam({ name: "desk", model, settings, memory: true, agents });
+  const team = defineTeam({ name: "desk", model, settings, memory: true, agents });
   const chat = testConversation(team, { user: "ada" });
   /** Returns the bodies that the message has caused. */
   return async (message: string, ...calls: string[]): Promise<readonly string[]> => {

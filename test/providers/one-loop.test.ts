@@ -1,11 +1,11 @@
 /** One table of scenarios, with a simulated Claude, for each caller of the loop. */
-import { defineAgent, defineTool, type Turn } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool, type Turn } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { hasToolCall, isStepCount } from "ai";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
+import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { type Body, claude, type Move } from "./simulated-providers.ts";
 
 const CALLERS = ["an agent", "a member", "turn.generate"] as const;
@@ -59,7 +59,7 @@ function start(caller: Caller, { moves, agent, tool, output, roundsMax = 8, team
     ...agent,
   });
   const chat = testConversation(
-    defineTestTeam({
+    defineTeam({
       name: "shop",
       model: provider("claude-sonnet-4-5"),
       agents: [clerk],
@@ -216,13 +216,10 @@ describe("a member", () => {
         tools: { read },
       }),
     ];
-    const chat = testConversation(
-      defineTestTeam({ name: "shop", model: "openai:simulated", agents }),
-      {
-        model: ({ toolsOver }) =>
-          toolsOver || pages === 10 ? "I have read." : { calls: [{ name: "read" }] },
-      },
-    );
+    const chat = testConversation(defineTeam({ name: "shop", model: "openai:simulated", agents }), {
+      model: ({ toolsOver }) =>
+        toolsOver || pages === 10 ? "I have read." : { calls: [{ name: "read" }] },
+    });
     expect(await chat.say("Read all.", ENSEMBLE)).toMatchObject({ output: "I have read." });
     expect(pages).toBe(10);
     expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toMatch(

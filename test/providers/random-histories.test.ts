@@ -3,14 +3,13 @@
  * hand-offs, summaries, steering, cancellations, changes of the model and crashes. No provider may
  * refuse a request.
  */
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { type Reply, testConversation } from "@triad/agent-worker/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { oneOf, randomOf } from "../steps/random-program.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { type Body, chatModel, claude, type Move, type Provider } from "./simulated-providers.ts";
 
 const MESSAGES = 5;
@@ -105,7 +104,7 @@ async function played(
       contextTokens: 1_500,
     });
   });
-  const chat = testConversation(defineTestTeam({ name: "desk", entry: "front", agents }));
+  const chat = testConversation(defineTeam({ name: "desk", entry: "front", agents }));
 
   while (said < MESSAGES) {
     pending.push(chat.say(`Message ${++said}.`, { maxTransitions: 64 }));

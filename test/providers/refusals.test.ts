@@ -2,7 +2,7 @@
  * No request ends a conversation: a simulated provider refuses by a hidden rule, fails at
  * summaries, or gives answers that are of no use.
  */
-import { type AnyModel, defineAgent, defineTool } from "@triad/agent-worker";
+import { type AnyModel, defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { type TestConversation, testConversation } from "@triad/agent-worker/testing";
 import { roundWords } from "@triad/protocol/words";
 import { APICallError, simulateReadableStream } from "ai";
@@ -12,7 +12,7 @@ import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { oneOf, randomOf } from "../steps/random-program.ts";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
+import { WITHOUT_DEFAULTS } from "../test-team.ts";
 
 type Options = Parameters<MockLanguageModelV4["doGenerate"]>[0];
 type Said = { readonly text?: string; readonly call?: object; readonly isCut?: true };
@@ -80,7 +80,7 @@ function chatWith(
   };
   const agent = defineAgent({ name: "clerk", instructions: "Help.", tools: { work }, ...more });
   return testConversation(
-    defineTestTeam({ name: "desk", model: model as AnyModel, agents: [agent], ...team }),
+    defineTeam({ name: "desk", model: model as AnyModel, agents: [agent], ...team }),
   );
 }
 

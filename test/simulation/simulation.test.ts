@@ -2,7 +2,6 @@
  * Plays the findings in the simulation, and checks that seeds repeat. `scripts/test seeds` plays
  * many more. See docs/internals/stories.md.
  */
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { FINDINGS, job, say } from "../stories/script/findings.ts";
 import { generateStory } from "../stories/script/generate.ts";
@@ -22,7 +21,7 @@ afterAll(() => {
 });
 
 const play = (players: Players, story: Story, seed: number): Promise<Outcome> =>
-  players.play({ story, seed, defaults: NEWEST_DEFAULTS, env: {} });
+  players.play({ story, seed, env: {} });
 
 const playSeeds = (players: Players, seeds: readonly number[]): Promise<Outcome[]> =>
   Promise.all(seeds.map((seed) => play(players, generateStory(seed), seed)));

@@ -1,5 +1,6 @@
 /** An answer has the files of the work that was committed, and no others. */
 import { createHash } from "node:crypto";
+import { defineTeam } from "@triad/agent-worker";
 import type { Command } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { z } from "zod";
@@ -13,7 +14,6 @@ import { testConversation } from "../../packages/agent-worker/src/testing.ts";
 import { call } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { userView } from "../../packages/coordinator/src/api/views/user-view.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const idsOf = (...texts: readonly string[]): readonly string[] =>
@@ -32,7 +32,7 @@ function clusterWith(
       step,
     });
   });
-  return new SmallCluster(defineTestTeam({ name: "t", agents }));
+  return new SmallCluster(defineTeam({ name: "t", agents }));
 }
 
 async function filesOf(cluster: SmallCluster, task: string): Promise<readonly string[]> {
@@ -193,7 +193,7 @@ test("messages that steer each other share the files and the answer, and each is
   const agents = [defineAgent({ name: "desk", instructions: "Help.", tools: { print } })];
   const model = [call("print", { n: 0 }), call("print", { n: 1 }), "Attached."];
   const chat = testConversation(
-    defineTestTeam({ name: "t", model: "openai:any", memory: true, agents }),
+    defineTeam({ name: "t", model: "openai:any", memory: true, agents }),
     { model, user: "ada" },
   );
   const { leader } = clusterOf(chat);

@@ -1,7 +1,6 @@
 /** A team whose `desk` starts tasks of `worker` in the background, on the cluster in memory. */
 import type { TaskRecord } from "@triad/coordinator/memory";
-import { defineAgent, type StepResult, type TeamDefinition, type Turn } from "triad";
-import { defineTestTeam } from "../test-team.ts";
+import { defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "triad";
 import { SmallCluster } from "./small-cluster.ts";
 
 type Code = (turn: Turn) => unknown;
@@ -27,7 +26,7 @@ export function defineDeskTeam(
     defineAgent({ name: "worker", retry, internal: true, step: toStep(worker) }),
     ...(more.agents ?? []),
   ];
-  return defineTestTeam({ name: "desk", ...more, agents } as never);
+  return defineTeam({ name: "desk", ...more, agents } as never);
 }
 
 /** Opens the task "owner" in the conversation "chat". */

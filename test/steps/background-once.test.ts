@@ -2,14 +2,20 @@
 
 import { isStepCount, streamText, type ToolSet } from "ai";
 import { MockLanguageModelV3 } from "ai/test";
-import { defineAgent, defineChatAgent, defineTool, NonRetryableError, type Turn } from "triad";
+import {
+  defineAgent,
+  defineChatAgent,
+  defineTeam,
+  defineTool,
+  NonRetryableError,
+  type Turn,
+} from "triad";
 import { type ConversationGiven, runStep, testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
 import { toPersonKey } from "../../packages/coordinator/src/rules/state/accounts/person.ts";
 import { readUser } from "../../packages/coordinator/src/rules/state/features/memory/user-memory.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { defineDeskTeam, listTasks, openDesk, runAll } from "./background-cluster.ts";
 
 type Starter = Pick<Turn, "start">;
@@ -97,7 +103,7 @@ const PLACES: Readonly<Record<string, (work: Work) => readonly object[]>> = {
 function openChat(agents: readonly object[], given: ConversationGiven = {}, team: object = {}) {
   let hasCalled = false;
   const definition = { name: "desk", model: "openai:simulated", agents: [...agents, worker] };
-  const chat = testConversation(defineTestTeam({ ...definition, ...team } as never), {
+  const chat = testConversation(defineTeam({ ...definition, ...team } as never), {
     model({ tools = [] }) {
       if (hasCalled || tools.length === 0) return "Done.";
       hasCalled = true;
@@ -414,7 +420,7 @@ describe("the test kit", () => {
   });
 
   test("lists a start among the effects of `runStep`, and runs nothing", async () => {
-    const team = defineTestTeam({ name: "desk", agents: [desk, broken] });
+    const team = defineTeam({ name: "desk", agents: [desk, broken] });
     expect(await runStep(team, "desk", { input: "Go." })).toMatchObject({
       output: expect.stringMatching(/^t-/),
       effects: [{ name: "turn.start", input: { to: "broken", input: "x" } }],

@@ -1,10 +1,10 @@
 /** A tool or an effect has its own clock, and a step's time counts from its last result. */
-import { defineAgent, defineTool, type ToolCallContext, type Turn } from "triad";
+import { defineAgent, defineTeam, defineTool, type ToolCallContext, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
+import { WITHOUT_DEFAULTS } from "../test-team.ts";
 
 const SECOND = 1_000;
 const BUILD = { calls: [{ name: "build", input: {} }] };
@@ -31,7 +31,7 @@ async function runBuilds(seconds: readonly number[], tool: object = {}, team: ob
     }),
   ];
   const chat = testConversation(
-    defineTestTeam({ name: "ci", model: "openai:simulated", agents, ...team }),
+    defineTeam({ name: "ci", model: "openai:simulated", agents, ...team }),
     { model: [...seconds.map(() => BUILD), "Done."] },
   );
   expect((await chat.say("Build it.")).output).toBe("Done.");
@@ -54,7 +54,7 @@ async function runJob(step: (turn: Turn) => Promise<unknown>, options: object = 
     name: "slow",
     step: (turn) => turn.sleep("1h").then(() => turn.finish()),
   });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "jobs",
     model: "openai:simulated",
     entry: "job",

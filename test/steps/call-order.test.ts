@@ -1,11 +1,10 @@
 /** The calls of a round start in order, and wait for one that has read the facts. */
 import { setTimeout as pause } from "node:timers/promises";
 import { inspect } from "node:util";
-import { defineAgent, defineTool, type ToolCallContext } from "triad";
+import { defineAgent, defineTeam, defineTool, type ToolCallContext } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../test-team.ts";
 
 type Run = (call: ToolCallContext, name: string) => unknown;
 
@@ -24,7 +23,7 @@ async function playRound(tools: Record<string, readonly [Run, object?]>, options
     defineAgent({ name: "clerk", step: (turn) => turn.finish({ output: "ok" }) }),
   ];
   const calls = Object.keys(tools).map((name) => ({ name, input: {} }));
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "shop",
     model: "openai:simulated",
     entry: "desk",

@@ -1,8 +1,7 @@
 /** A `catch` must take the same way in a step's first start and in its replay. */
-import { defineAgent } from "triad";
+import { defineAgent, defineTeam } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, test } from "vitest";
-import { defineTestTeam } from "../test-team.ts";
 
 class CardError extends Error {
   readonly code = "card_declined";
@@ -20,7 +19,7 @@ async function collectErrors(team: object): Promise<readonly unknown[]> {
       return turn.finish({ output: await turn.ask("Is it packed?") });
     },
   });
-  const chat = testConversation(defineTestTeam({ name: "shop", agents: [till], ...team }));
+  const chat = testConversation(defineTeam({ name: "shop", agents: [till], ...team }));
   await chat.say("A kettle, please.");
   await chat.answer("yes");
   return caught;

@@ -1,6 +1,6 @@
 /** A user's fact that changes elsewhere reaches a model as a note, and a deleted one vanishes. */
 import type { Command, Json } from "@triad/protocol";
-import { type AgentOptions, defineAgent, defineTool, remember } from "triad";
+import { type AgentOptions, defineAgent, defineTeam, defineTool, remember } from "triad";
 import { replayTask, type ScriptedAnswer, testConversation } from "triad/testing";
 import { expect, test } from "vitest";
 import { z } from "zod";
@@ -14,7 +14,6 @@ import {
 import { requestView } from "../../packages/coordinator/src/api/views/request-view.ts";
 import { toPersonKey } from "../../packages/coordinator/src/rules/state/accounts/person.ts";
 import { readUser } from "../../packages/coordinator/src/rules/state/features/memory/user-memory.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 const top = (facts: object): string =>
   `<triad>What is remembered about this user: ${JSON.stringify(facts)}</triad>\n\n`;
@@ -27,7 +26,7 @@ function openChat(fields: { team?: object; desk?: Partial<AgentOptions> } = {}) 
   const about = { description: "Does what its name says.", inputSchema: z.object({}) };
   const look = defineTool({ ...about, execute: () => "Seen." });
   const pay = defineTool({ ...about, needsApproval: true, execute: () => "Paid." });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "shop",
     model: MODEL,
     memory: true,

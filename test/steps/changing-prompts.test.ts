@@ -3,11 +3,10 @@
  * The team has old `defaults`, because newer ones stop the step at such a prompt.
  */
 import { generateText, isStepCount, tool } from "ai";
-import { defineAgent, defineTool, type Turn } from "triad";
+import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../test-team.ts";
 
 const inputSchema = z.object({});
 
@@ -49,7 +48,7 @@ describe.each(Object.entries(LOOPS))("%s", (_, loop) => {
         },
       });
       const chat = testConversation(
-        defineTestTeam({ name: "bank", agents: [clerk], defaults: "0.7" }),
+        defineTeam({ name: "bank", agents: [clerk], defaults: "0.7" }),
         {
           model: (request) =>
             JSON.stringify(request).includes("paid") ? "Done." : { calls: [{ name: "pay" }] },

@@ -1,8 +1,7 @@
 /** A question whose price changes is asked again, and its outdated answers count for nothing. */
-import { defineAgent, type Turn } from "triad";
+import { defineAgent, defineTeam, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, it } from "vitest";
-import { defineTestTeam } from "../test-team.ts";
 
 const ANSWERS_MAX = 30;
 
@@ -14,7 +13,7 @@ async function agreeToAll(work: (turn: Turn, answers: number) => Promise<unknown
     instructions: "Buy.",
     step: async (turn) => turn.finish({ output: String(await work(turn, questions.length)) }),
   });
-  const team = defineTestTeam({ name: "shop", model: "openai:simulated", agents: [buyer] });
+  const team = defineTeam({ name: "shop", model: "openai:simulated", agents: [buyer] });
   const chat = testConversation(team, { model: () => "Done." });
   let reply = await chat.say("Buy.");
   while (reply.question !== undefined && questions.length < ANSWERS_MAX) {

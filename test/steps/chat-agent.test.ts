@@ -15,12 +15,12 @@ import {
   type ChatTurn,
   defineAgent,
   defineChatAgent,
+  defineTeam,
   type Turn,
 } from "triad";
 import { type ConversationGiven, runStep, testConversation } from "triad/testing";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../test-team.ts";
 
 const model = new MockLanguageModelV3();
 const inputSchema = z.object({});
@@ -35,7 +35,7 @@ const expert = defineAgent({
     turn.finish({ output: turn.input === "ask" ? await turn.ask("Yes?") : "Because." }),
 });
 const createTeam = (chat: ChatAgentOptions["chat"], more: object = {}) =>
-  defineTestTeam({
+  defineTeam({
     name: "shop",
     agents: [defineChatAgent({ name: "assistant", chat }), expert],
     ...more,

@@ -1,12 +1,11 @@
 /** A chat agent continues after a call with "ask" whose outcome is unknown, and an operator is asked. */
 import { isStepCount, streamText, type ToolSet } from "ai";
 import { MockLanguageModelV3 } from "ai/test";
-import { type ChatAgentOptions, defineChatAgent } from "triad";
+import { type ChatAgentOptions, defineChatAgent, defineTeam } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 const inputSchema = z.object({});
 
@@ -44,7 +43,7 @@ function open(place: string, fault: string, team: object = {}) {
     }).toUIMessageStream({ onError: String });
   };
   const agents = [defineChatAgent({ name: "assistant", chat })];
-  const conversation = testConversation(defineTestTeam({ name: "shop", agents, ...team }), {
+  const conversation = testConversation(defineTeam({ name: "shop", agents, ...team }), {
     model: () => ({ calls: [{ name: "pay" }] }),
   });
   const cluster: MemoryCluster = Reflect.get(conversation, "cluster");

@@ -8,12 +8,11 @@ import {
   tool,
 } from "ai";
 import { MockLanguageModelV3 } from "ai/test";
-import { type ChatAgentOptions, type ChatTurn, defineChatAgent } from "triad";
+import { type ChatAgentOptions, type ChatTurn, defineChatAgent, defineTeam } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 const model = new MockLanguageModelV3();
 const inputSchema = z.object({});
@@ -72,7 +71,7 @@ function open(createTools: (scene: Scene) => object, given: Given = {}) {
       ...loop,
     }).toUIMessageStream({ onError: String });
   };
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "shop",
     agents: [defineChatAgent({ name: "assistant", chat, ...agent })],
     ...(defaults && { defaults }),

@@ -4,12 +4,17 @@
  */
 import type { ToolSet, UIMessage } from "ai";
 import { MockLanguageModelV3 } from "ai/test";
-import { type ChatAgentOptions, type ChatTurn, defineAgent, defineChatAgent } from "triad";
+import {
+  type ChatAgentOptions,
+  type ChatTurn,
+  defineAgent,
+  defineChatAgent,
+  defineTeam,
+} from "triad";
 import { type ConversationGiven, testConversation } from "triad/testing";
 import { z } from "zod";
 import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
 import { SDKS } from "../integration/teams/chat-app.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 export const inputSchema = z.object({});
 export const calling = (...names: string[]) => ({
@@ -82,7 +87,7 @@ export function openScene(options: Given) {
       });
   };
   const agents = [defineChatAgent({ name: "assistant", chat }), expert];
-  const team = defineTestTeam({ name: "shop", agents, ...(defaults && { defaults }) });
+  const team = defineTeam({ name: "shop", agents, ...(defaults && { defaults }) });
   const conversation = testConversation(team, given);
   const cluster: MemoryCluster = Reflect.get(conversation, "cluster");
   return { conversation, cluster, saved, bills };

@@ -14,6 +14,7 @@ import {
   type ChatTurn,
   defineAgent,
   defineChatAgent,
+  defineTeam,
   type EffectOptions,
   NonRetryableError,
 } from "triad";
@@ -21,7 +22,6 @@ import { type ConversationGiven, testConversation } from "triad/testing";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 const NO_ANSWER = (): ReadableStream => createUIMessageStream({ execute: () => undefined });
 const USAGE = {
@@ -45,7 +45,7 @@ interface Setup extends Pick<ConversationGiven, "model"> {
 function open(chat: ChatAgentOptions["chat"], { defaults, ...given }: Setup = {}) {
   const agents = [defineChatAgent({ name: "assistant", chat }), clerk];
   return testConversation(
-    defineTestTeam({ name: "shop", agents, ...(defaults && { defaults }) }),
+    defineTeam({ name: "shop", agents, ...(defaults && { defaults }) }),
     given,
   );
 }

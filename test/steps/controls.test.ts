@@ -3,7 +3,13 @@
  * wrong around them.
  */
 import { randomUUID } from "node:crypto";
-import { type AgentConfig, defineAgent, defineTool, NonRetryableError } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  defineTool,
+  NonRetryableError,
+} from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { hasToolCall } from "ai";
 import { describe, expect, test } from "vitest";
@@ -18,7 +24,7 @@ import {
 } from "../../packages/agent-worker/test/support/replays.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import team, { digestOf, RECIPES, TOKEN } from "../integration/teams/controls.ts";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
+import { WITHOUT_DEFAULTS } from "../test-team.ts";
 
 const seats = (fields: object): ReturnType<typeof airline> =>
   airline({}, fields as Partial<AgentConfig>);
@@ -162,7 +168,7 @@ test("a hand-off without its input does not happen, and a hand-written step gets
   ];
   const model = [call("transfer_to_back"), call("transfer_to_back", { reason: "late" })];
   const chat = testConversation(
-    defineTestTeam({ name: "desk", model: "openai:any", entry: "front", agents }),
+    defineTeam({ name: "desk", model: "openai:any", entry: "front", agents }),
     { model },
   );
   expect((await chat.say("Go.")).output).toBe('{"reason":"late"}');
@@ -249,7 +255,7 @@ describe("rounds without progress", () => {
         defineAgent({ name: "payout", description: "Pays.", step: refuse }),
       ];
       const own = { name: "desk", model: "openai:any", entry: "desk", roundsMax: 12, agents };
-      const chat = testConversation(defineTestTeam(own), {
+      const chat = testConversation(defineTeam(own), {
         model: ({ toolsOver }) => (toolsOver ? "No." : call(name, { input: "13 euros" })),
       });
       await chat.say("Pay.");

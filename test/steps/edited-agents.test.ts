@@ -1,5 +1,5 @@
 /** What an edit of its instructions, model or tools does to a waiting agent with instructions. */
-import { defineAgent, type Tool, type ToolContext, type Turn } from "triad";
+import { defineAgent, defineTeam, type Tool, type ToolContext, type Turn } from "triad";
 import { beforeEach, describe, expect, it } from "vitest";
 import { z } from "zod";
 import {
@@ -7,7 +7,6 @@ import {
   inOnePiece,
 } from "../../packages/agent-worker/src/models/compat/answering-model.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
@@ -78,13 +77,13 @@ class Desk {
     return this.state;
   }
 
-  private createTeam(agent: object): ReturnType<typeof defineTestTeam> {
+  private createTeam(agent: object): ReturnType<typeof defineTeam> {
     const clerk = defineAgent({
       name: "clerk",
       step: async (turn) => turn.finish({ output: await turn.effect("pay", {}, this.pay) }),
     });
     const agents = [defineAgent({ name: "desk", instructions: "Sell.", ...agent }), clerk];
-    return defineTestTeam({ name: "shop", model: "openai:simulated", agents, ...this.team });
+    return defineTeam({ name: "shop", model: "openai:simulated", agents, ...this.team });
   }
 }
 

@@ -1,11 +1,11 @@
 /** Calls of the same tool with the same input: approvals, `once`, and repeats after a time-out. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, defineTool } from "triad";
+import { defineAgent, defineTeam, defineTool } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
+import { WITHOUT_DEFAULTS } from "../test-team.ts";
 
 const SEVEN = { name: "refund", input: { order: 7, euros: 40 } };
 const REFUND = { calls: [SEVEN] };
@@ -49,7 +49,7 @@ function openShop(
     defineAgent({ name: "clerk", instructions: "Clerk.", tools: { refund, confirm } }),
   ];
   const chat = testConversation(
-    defineTestTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents, ...team }),
+    defineTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents, ...team }),
     { model, user: "ada" },
   );
   const readLast = (): string => JSON.stringify(chat.modelRequests.at(-1)?.messages?.at(-1));

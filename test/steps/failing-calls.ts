@@ -1,11 +1,10 @@
 /** Runs a job or a tool whose call fails, on the cluster in memory. The model is simulated. */
-import { defineAgent, defineTool, type EffectOptions, type Turn } from "triad";
+import { defineAgent, defineTeam, defineTool, type EffectOptions, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { z } from "zod";
 import type { ModelScript } from "../../packages/agent-worker/src/testing/step-run.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { readRunTree } from "../../packages/coordinator/src/api/views/run-tree/run-tree.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 export async function runJob(work: (turn: Turn) => unknown, agent: object = {}, team: object = {}) {
   const job = defineAgent({
@@ -14,7 +13,7 @@ export async function runJob(work: (turn: Turn) => unknown, agent: object = {}, 
     ...agent,
   });
   const chat = testConversation(
-    defineTestTeam({ name: "jobs", model: "openai:simulated", agents: [job], ...team }),
+    defineTeam({ name: "jobs", model: "openai:simulated", agents: [job], ...team }),
     { model: () => "no" },
   );
   const reply = await chat.say("Go.");
@@ -45,7 +44,7 @@ export async function runTool(
   });
   const agents = [defineAgent({ name: "desk", instructions: "Pay.", tools: { pay } })];
   const chat = testConversation(
-    defineTestTeam({ name: "shop", model: "openai:simulated", agents, ...team }),
+    defineTeam({ name: "shop", model: "openai:simulated", agents, ...team }),
     { model },
   );
   const first = await chat.say("Pay.");

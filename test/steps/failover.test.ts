@@ -2,6 +2,8 @@
  * An agent that fails for good is replaced, if the router had chosen it and nothing can happen
  * twice by that.
  */
+
+import { defineTeam } from "@triad/agent-worker";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import {
@@ -13,7 +15,6 @@ import {
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { testConversation } from "../../packages/agent-worker/src/testing.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 const works = (turn: Turn) => turn.finish({ output: turn.agent });
 const fails = (): never => {
@@ -29,7 +30,7 @@ const usual = (more: Partial<AgentConfig> = {}) =>
   agent("usual", { translate: 0.99, law: 0.9 }, { step: fails, ...more });
 const spare = agent("spare", { translate: 0.3 });
 const teamOf = (agents: AnyTeamConfig["agents"], more: Partial<AnyTeamConfig> = {}) =>
-  defineTestTeam({ name: "desk", failover: true, agents, ...more });
+  defineTeam({ name: "desk", failover: true, agents, ...more });
 const BY_SIMILARITY = { defaults: "0.7" } as const;
 const TRANSLATE = { requires: { translate: 1 } };
 

@@ -1,6 +1,7 @@
 /** A hand-off can pass an input to the next agent. Models are simulated. */
 
 import { randomUUID } from "node:crypto";
+import { defineTeam } from "@triad/agent-worker";
 import type { DefaultsVersion, Json } from "@triad/protocol";
 import { asSchema } from "ai";
 import { describe, expect, it } from "vitest";
@@ -11,7 +12,6 @@ import {
   type TeamOptions,
 } from "../../packages/agent-worker/src/index.ts";
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const refundInput = z.object({
@@ -29,7 +29,7 @@ const echo = defineAgent({ name: "echo", step: (turn) => turn.finish({ output: t
 const clerk = defineAgent({ name: "clerk", instructions: "Help." });
 
 const createTeam = (...agents: TeamOptions["agents"]) =>
-  defineTestTeam({ name: "shop", model: "openai:m", agents });
+  defineTeam({ name: "shop", model: "openai:m", agents });
 
 const createCheck = (handoff: HandoffOptions) =>
   createTeam(
@@ -169,7 +169,7 @@ describe("a model's transfer of a task with a submitted input", () => {
       }),
     ];
     const chat = testConversation(
-      defineTestTeam({ name: "shop", model: "openai:m", defaults, agents }),
+      defineTeam({ name: "shop", model: "openai:m", defaults, agents }),
       {
         model: [{ calls: [{ name: "transfer_to_pay", input: args }] }],
       },

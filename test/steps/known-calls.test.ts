@@ -4,7 +4,7 @@
  */
 import { TriadError } from "@triad/protocol";
 import fc from "fast-check";
-import { defineAgent, defineTool, type Turn } from "triad";
+import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
 import { beforeEach, expect, test } from "vitest";
 import { z } from "zod";
 import {
@@ -12,7 +12,6 @@ import {
   inOnePiece,
 } from "../../packages/agent-worker/src/models/compat/answering-model.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
@@ -54,7 +53,7 @@ function createTeam({ depth, tool }: Scenario, bank: Set<string>) {
       ...(n === depth ? { tools: { pay } } : { calls: [`a${n + 1}`] }),
     }),
   );
-  return defineTestTeam({ name: "shop", model: "openai:simulated", agents });
+  return defineTeam({ name: "shop", model: "openai:simulated", agents });
 }
 
 async function play(scenario: Scenario): Promise<void> {

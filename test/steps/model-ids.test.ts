@@ -1,10 +1,9 @@
 /** With an `id`, the calls of `turn.model` keep their recorded responses when a step is edited. */
 import { generateText, isStepCount, tool } from "ai";
-import { defineAgent, type StepModelOptions, type Turn } from "triad";
+import { defineAgent, defineTeam, type StepModelOptions, type Turn } from "triad";
 import { type TestConversation, testConversation } from "triad/testing";
 import { expect, it, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../test-team.ts";
 
 const inputSchema = z.object({});
 
@@ -20,15 +19,12 @@ async function replay(code: (turn: Turn, isEdited: boolean) => Promise<string>) 
       return turn.finish({ output });
     },
   });
-  const chat: TestConversation = testConversation(
-    defineTestTeam({ name: "news", agents: [writer] }),
-    {
-      model: ({ prompt }) =>
-        prompt === "Search." && chat.modelRequests.length === 1
-          ? { calls: [{ name: "search" }] }
-          : `response ${++responses}`,
-    },
-  );
+  const chat: TestConversation = testConversation(defineTeam({ name: "news", agents: [writer] }), {
+    model: ({ prompt }) =>
+      prompt === "Search." && chat.modelRequests.length === 1
+        ? { calls: [{ name: "search" }] }
+        : `response ${++responses}`,
+  });
   const first = await chat.say("Write.");
   return { reply: first.status === "waiting" ? await chat.answer("yes") : first, chat };
 }

@@ -1,11 +1,10 @@
 /** A step that has waited neither overwrites a newer fact of its user, nor restores a deleted one. */
 import type { Command } from "@triad/protocol";
-import { defineAgent, defineTool, type Turn } from "triad";
+import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
 import { beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
@@ -94,7 +93,7 @@ function openShop(team: object = {}): SmallCluster {
     };
   });
   return new SmallCluster(
-    defineTestTeam({ name: "shop", memory: true, model: "openai:simulated", agents, ...team }),
+    defineTeam({ name: "shop", memory: true, model: "openai:simulated", agents, ...team }),
     async () => model,
   );
 }

@@ -3,12 +3,18 @@
 import { AsyncResource } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
 import { freePorts } from "@triad/testkit";
-import { defineAgent, defineTool, type EffectOptions, type ToolCallContext } from "triad";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type EffectOptions,
+  type ToolCallContext,
+} from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { recorded } from "../../packages/agent-worker/test/support/replays.ts";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
+import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { HttpBank } from "./http-bank.ts";
 import { CLIENTS } from "./http-clients.ts";
 
@@ -25,7 +31,7 @@ function openShop(pay: Pay, tool: object = {}, team: object = {}) {
   const agents = [defineAgent({ name: "desk", instructions: "Refund.", tools: { refund } })];
   const wanted: number[] = [];
   const chat = testConversation(
-    defineTestTeam({ name: "shop", model: "openai:simulated", agents, ...team }),
+    defineTeam({ name: "shop", model: "openai:simulated", agents, ...team }),
     {
       user: "ada",
       model: () =>
@@ -236,7 +242,7 @@ describe("a doubt that only the requests show", () => {
       step: async (turn) =>
         turn.finish({ output: await turn.effect("pay", {}, (key) => bank.pay(key), options) }),
     });
-    return testConversation(defineTestTeam({ name: "job", agents: [clerk] }));
+    return testConversation(defineTeam({ name: "job", agents: [clerk] }));
   }
 
   test("leaves a step its own error, and repeats nothing for an undo", async () => {

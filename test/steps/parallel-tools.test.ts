@@ -1,5 +1,5 @@
 /** Parallel calls of a tool with `effect: false` keep their own records, however long each takes. */
-import { defineAgent, defineTool, type ToolCallContext } from "triad";
+import { defineAgent, defineTeam, defineTool, type ToolCallContext } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, it, vi } from "vitest";
 import { z } from "zod";
@@ -9,7 +9,6 @@ import {
   type RecordOwner,
 } from "../../packages/agent-worker/src/core/effects/effect-matcher.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -22,7 +21,7 @@ function openShop(
   const refund = defineTool({ description: "Refunds.", inputSchema, effect: false, execute });
   const agents = [defineAgent({ name: "desk", instructions: "Refund.", tools: { refund } })];
   const calls = orders.map((order, n) => ({ id: `call_${n}`, name: "refund", input: { order } }));
-  return testConversation(defineTestTeam({ name: "shop", model: "openai:simulated", agents }), {
+  return testConversation(defineTeam({ name: "shop", model: "openai:simulated", agents }), {
     model: [{ calls }, "Done."],
   });
 }

@@ -1,13 +1,12 @@
 /** A model that a function has picked is named in the export of chats, and in traces. */
 import { MockLanguageModelV4 } from "ai/test";
-import { defineAgent } from "triad";
+import { defineAgent, defineTeam } from "triad";
 import { expect, test } from "vitest";
 import { taskTrace } from "../../packages/coordinator/src/api/tracing/task-trace.ts";
 import { exportChat } from "../../packages/coordinator/src/api/views/chat-export.ts";
 import type { HistoryReader } from "../../packages/coordinator/src/ports.ts";
 import { StoredChat } from "../../packages/coordinator/src/protocols/ai-sdk/stored/stored-chat.ts";
 import { sha256 } from "../../packages/coordinator/src/sha256.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const createModel = (modelId: string): MockLanguageModelV4 =>
@@ -27,7 +26,7 @@ const createModel = (modelId: string): MockLanguageModelV4 =>
 
 test.each(["small", "large"])("the picked model %s is named", async (name) => {
   const desk = defineAgent({ name: "desk", instructions: "Help.", model: () => createModel(name) });
-  const cluster = new SmallCluster(defineTestTeam({ name: "shop", agents: [desk] }), async () => ({
+  const cluster = new SmallCluster(defineTeam({ name: "shop", agents: [desk] }), async () => ({
     label: name,
     sdk: createModel(name),
   }));

@@ -4,11 +4,11 @@
  */
 
 import { randomUUID } from "node:crypto";
+import { defineTeam } from "@triad/agent-worker";
 import { beforeEach, expect, it } from "vitest";
 import { z } from "zod";
 import { defineAgent, NonRetryableError } from "../../packages/agent-worker/src/index.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { oneOf, type Random, randomOf } from "./random-program.ts";
 import { drawCache, SmallCluster } from "./small-cluster.ts";
 
@@ -84,7 +84,7 @@ async function play(seed: number): Promise<{ starts: number; undos: number }> {
     },
   });
   const cluster = new SmallCluster(
-    defineTestTeam({ name: "shop", agents: [job] }),
+    defineTeam({ name: "shop", agents: [job] }),
     undefined,
     drawCache(seed),
   );

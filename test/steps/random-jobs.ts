@@ -5,6 +5,7 @@
  * ever lacks a call.
  */
 
+import { defineTeam } from "@triad/agent-worker";
 import type { ModelAnswer, ToolCall } from "@triad/protocol";
 import { z } from "zod";
 import {
@@ -13,7 +14,6 @@ import {
   type Tool,
 } from "../../packages/agent-worker/src/index.ts";
 import type { ModelRequest } from "../../packages/agent-worker/src/model.ts";
-import { defineTestTeam } from "../test-team.ts";
 import type { Outside } from "./outside.ts";
 import { oneOf, type Random } from "./random-program.ts";
 
@@ -85,7 +85,7 @@ export function teamOf(
       outside.undoes(paid, key),
   };
   const retry = { attempts: 2 };
-  return defineTestTeam({
+  return defineTeam({
     ...defaults,
     name: "test",
     model: "openai:simulated",

@@ -1,11 +1,10 @@
 /** The default retries of reads in tools and chat agents, and retries that only a time limits. */
 import { streamText, type ToolSet } from "ai";
 import { MockLanguageModelV3 } from "ai/test";
-import { defineChatAgent, defineTool, type Turn } from "triad";
+import { defineChatAgent, defineTeam, defineTool, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../test-team.ts";
 import { failAtFirst, runEffect, runJob, runTool } from "./failing-calls.ts";
 
 type Call = (key: string) => unknown;
@@ -45,7 +44,7 @@ function runChat(
       }).toUIMessageStream();
     },
   });
-  return testConversation(defineTestTeam({ name: "shop", agents: [agent], ...team }), {
+  return testConversation(defineTeam({ name: "shop", agents: [agent], ...team }), {
     model: [{ calls: [{ name: "find" }] }],
   }).say("Go.", { to: "chat" });
 }

@@ -1,13 +1,13 @@
 /** A typed input is parsed once, and every later start of the task gets that value. */
 
 import { randomBytes, randomUUID } from "node:crypto";
+import { defineTeam } from "@triad/agent-worker";
 import type { Command } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { z } from "zod";
 import type { AnswerSchema } from "../../packages/agent-worker/src/authoring/turn.ts";
 import { defineAgent, type StepResult, type Turn } from "../../packages/agent-worker/src/index.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
@@ -84,7 +84,7 @@ class Job {
       this.seen.push(value);
       return this.code(turn, value);
     };
-    return defineTestTeam({
+    return defineTeam({
       name: "shop",
       agents: [defineAgent({ name: "job", input, step })],
       ...this.team,
@@ -149,7 +149,7 @@ describe("every start gets the same value", () => {
   it("from the next start on, in a task that began without a record", async () => {
     const job = new Job(z.object({ id }));
     const agents = [defineAgent({ name: "job", step: (turn) => orderAndWait(turn, undefined) })];
-    job.cluster.deployed = defineTestTeam({ name: "shop", agents });
+    job.cluster.deployed = defineTeam({ name: "shop", agents });
     await job.begin({});
     job.deploy(z.object({ id }));
     expect(await job.signal("packed", "delivered")).toBe("completed");
@@ -169,7 +169,7 @@ it.each(["0.9", "1.1"])(
     const job = new Job(schema, pay, { defaults });
     // Release 0.9.0 parsed the input in each run, as this step does.
     const agents = [defineAgent({ name: "job", step: (turn) => pay(turn, schema.parse({})) })];
-    job.cluster.deployed = defineTestTeam({ name: "shop", agents });
+    job.cluster.deployed = defineTeam({ name: "shop", agents });
     await job.begin({});
     job.deploy(schema);
     expect([await job.signal("packed", "delivered"), charges]).toEqual(["completed", 1]);

@@ -3,6 +3,7 @@
  * outlives the task.
  */
 
+import { defineTeam } from "@triad/agent-worker";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import {
@@ -18,14 +19,13 @@ import { runStep, testConversation } from "../../packages/agent-worker/src/testi
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { outcomeView } from "../../packages/coordinator/src/api/views/score-view.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const prompt = { template: "{{input:text}}" };
 const echo = (turn: Turn) =>
   turn.finish({ output: `re: ${turn.input}`, facts: { last: turn.input } });
 const teamWith = (more: Partial<AnyTeamConfig>, step: (turn: Turn) => unknown = echo) =>
-  defineTestTeam({
+  defineTeam({
     name: "desk",
     agents: [
       defineAgent({ name: "clerk", prompt, retry: { attempts: 1 }, step: step as typeof echo }),
@@ -237,7 +237,7 @@ it("a test runs scores only if it asks for them", async () => {
     inputSchema: z.object({}),
     execute: () => "paid",
   });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "shop",
     model: "openai:any",
     scores: {

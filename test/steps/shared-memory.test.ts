@@ -1,4 +1,6 @@
 /** In a conversation of several users, each one's memory stays their own. */
+
+import { defineTeam } from "@triad/agent-worker";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import {
@@ -16,7 +18,6 @@ import { call } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { requestView } from "../../packages/coordinator/src/api/views/request-view.ts";
 import { hasWritten } from "../../packages/coordinator/src/rules/state/accounts/owners.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const SECRET = "zygomycosis";
@@ -68,7 +69,7 @@ async function ticket(
     } as AgentConfig),
     defineAgent({ name: "doctor", instructions: "Advise." }),
   ];
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "t",
     model: "openai:any",
     entry: "desk",
@@ -172,7 +173,7 @@ function asking(inChat: boolean | "user"): SmallCluster {
       return turn.finish({ output: diet, facts: { "user:diet": diet, asked: true } });
     },
   });
-  return new SmallCluster(defineTestTeam({ name: "t", memory: true, agents: [desk] }));
+  return new SmallCluster(defineTeam({ name: "t", memory: true, agents: [desk] }));
 }
 
 test.each([

@@ -1,12 +1,11 @@
 /** A shop with a bank, whose simulated model makes the calls that its task's message lists. */
 import { TriadError } from "@triad/protocol";
-import { defineAgent, defineTool, type ToolContext } from "triad";
+import { defineAgent, defineTeam, defineTool, type ToolContext } from "triad";
 import { z } from "zod";
 import {
   answeringModel,
   inOnePiece,
 } from "../../packages/agent-worker/src/models/compat/answering-model.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 /** A tool's name with its `item` after a space, or the rounds of a called clerk. */
@@ -45,7 +44,7 @@ export class Shop {
       inOnePiece(async ({ request }) => this.respond(JSON.stringify(request.messages))),
     );
     this.cluster = new SmallCluster(
-      defineTestTeam({ name: "shop", model: "openai:simulated", agents, ...team }),
+      defineTeam({ name: "shop", model: "openai:simulated", agents, ...team }),
       async () => model,
     );
   }

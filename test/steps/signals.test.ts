@@ -2,14 +2,13 @@
 
 import { type Json, limits } from "@triad/protocol";
 import fc from "fast-check";
-import { defineAgent, defineTool, type Turn } from "triad";
+import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
 import { replayTask, runStep, testConversation } from "triad/testing";
 import { beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
 import { createSignalCommand } from "../../packages/coordinator/src/api/requests/signal-command.ts";
 import { recordingOf } from "../../packages/coordinator/src/api/views/recording.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
@@ -126,7 +125,7 @@ test.each([{}, { effect: false }, { needsApproval: true }])(
   async (options) => {
     const tools = { collect: createTool(awaitPayment, options) };
     const agents = [defineAgent({ name: "clerk", instructions: "Sell.", tools })];
-    const team = defineTestTeam({ name: "shop", model: "openai:unused", agents });
+    const team = defineTeam({ name: "shop", model: "openai:unused", agents });
     const chat = testConversation(team, {
       model: [{ calls: [{ name: "collect" }] }, "Not yet.", "Thanks."],
     });

@@ -1,11 +1,12 @@
 /** Work at real size arrives whole, the log stays small, and deletion leaves no body behind. */
+
+import { defineTeam } from "@triad/agent-worker";
 import { type Command, limits } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { defineAgent, defineTool, type Turn } from "../../packages/agent-worker/src/index.ts";
 import { testConversation } from "../../packages/agent-worker/src/testing.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 /** No two lines are equal. 2,000 lines have about 100 KB. */
@@ -115,7 +116,7 @@ describe("large values", () => {
       { name: "select", input: {} },
       { name: "apply", input: { diff } },
     ];
-    const chat = testConversation(defineTestTeam({ name: "t", model: "openai:any", agents }), {
+    const chat = testConversation(defineTeam({ name: "t", model: "openai:any", agents }), {
       model: [{ calls }, "Done."],
     });
     expect((await chat.say("Go.")).question?.includes(diff)).toBe(true);
@@ -151,7 +152,7 @@ describe("a model", () => {
       | { calls: { name: string; input: Record<string, string> }[] }
     )[] = [];
     const chat = testConversation(
-      defineTestTeam({ name: "t", model: "openai:any", entry: "desk", agents, ...team }),
+      defineTeam({ name: "t", model: "openai:any", entry: "desk", agents, ...team }),
       { model: () => moves.shift() ?? "Fine." },
     );
     const readBy = (name: string): string =>
@@ -201,7 +202,7 @@ describe("a model", () => {
       prompt: { template: "{{transcript:text}} {{input:text}}", version: 1 },
       step: async (turn) => turn.finish({ output: (await turn.generate()).text }),
     });
-    const team = defineTestTeam({
+    const team = defineTeam({
       name: "t",
       model: "openai:any",
       agents: [desk],

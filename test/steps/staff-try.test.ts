@@ -1,11 +1,10 @@
 /** A step that the staff tries again changes nothing without their yes. */
 import { openai } from "@ai-sdk/openai";
-import { defineAgent, defineTool, type Turn } from "triad";
+import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
 import { beforeEach, expect, test } from "vitest";
 import { z } from "zod";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { randomOf } from "./random-program.ts";
 import { drawCache, SmallCluster, teamOf } from "./small-cluster.ts";
 
@@ -112,7 +111,7 @@ test.each([
   });
   const search = { ...openai.tools.webSearch(), readOnly };
   const agents = [defineAgent({ name: "scout", instructions: "Search.", tools: { search } })];
-  const team = defineTestTeam({ name: "desk", model: "openai:simulated", agents });
+  const team = defineTeam({ name: "desk", model: "openai:simulated", agents });
   const cluster = new SmallCluster(team, async () => model);
   const asked = await runTry(cluster, () => answer);
   expect({ questions: asked.length, requests }).toEqual(expected);

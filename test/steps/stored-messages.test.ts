@@ -2,7 +2,7 @@
  * What the state keeps of rounds: each text once, the kind of each record, and what is needed to
  * show a request.
  */
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { type TestConversation, testConversation } from "@triad/agent-worker/testing";
 import { kindOf } from "@triad/protocol";
 import { expect, test } from "vitest";
@@ -12,7 +12,6 @@ import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { requestView } from "../../packages/coordinator/src/api/views/request-view.ts";
 import type { EffectRecord } from "../../packages/coordinator/src/rules/state/records/effect-records.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
-import { defineTestTeam } from "../test-team.ts";
 
 const MODEL = "openai:any";
 const stored = (chat: TestConversation): string =>
@@ -78,7 +77,7 @@ test("instructions, results and answers are stored once, and go with their conve
   const agents = [
     defineAgent({ name: "clerk", instructions: () => instructions, tools: { look } }),
   ];
-  const chat = testConversation(defineTestTeam({ name: "desk", model: MODEL, agents }), {
+  const chat = testConversation(defineTeam({ name: "desk", model: MODEL, agents }), {
     model: [{ ...(call("look") as object), text: answer }, "Done."],
   });
   const { task } = await chat.say("Look.");
@@ -109,7 +108,7 @@ test("a record has its kind, whatever its name is", async () => {
       return turn.finish({ output: (await turn.generate()).text });
     },
   });
-  const chat = testConversation(defineTestTeam({ name: "desk", model: MODEL, agents: [agent] }), {
+  const chat = testConversation(defineTeam({ name: "desk", model: MODEL, agents: [agent] }), {
     model: ["Done."],
   });
   await chat.say("Go.");
@@ -124,7 +123,7 @@ test("a called agent sees the files and the speakers of earlier messages", async
   ];
   const model = ["Got it.", call("ask_reader", { input: "What is the sum?" }), "42", "It is 42."];
   const chat = testConversation(
-    defineTestTeam({ name: "desk", model: MODEL, entry: "front", agents }),
+    defineTeam({ name: "desk", model: MODEL, entry: "front", agents }),
     { model },
   );
   await chat.say("Keep this.", { user: "ada", files: { "bill.txt": "sum: 42" } });

@@ -1,12 +1,12 @@
 /** An agent with `input` gets a checked value. The model is a script. */
 
+import { defineTeam } from "@triad/agent-worker";
 import { asSchema } from "ai";
 import { expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
 import { z as z3 } from "zod/v3";
 import { type AgentConfig, defineAgent } from "../../packages/agent-worker/src/index.ts";
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 const card = defineAgent({
@@ -28,7 +28,7 @@ const desk = defineAgent({
   instructions: "Answer about taxes.",
   calls: ["card", "sum"],
 });
-const team = defineTestTeam({ name: "party", model: "openai:m", agents: [card, sum, desk] });
+const team = defineTeam({ name: "party", model: "openai:m", agents: [card, sum, desk] });
 const ORDER = { guests: "Ada,Ben" };
 
 it.each([ORDER, JSON.stringify(ORDER), `\uFEFF${JSON.stringify(ORDER)}\r\n`])(
@@ -73,7 +73,7 @@ it("a text goes to another agent, whose model calls with the schema", async () =
 
 it("a team of such agents needs `to`, unless it has only one", async () => {
   const begin = (...agents: (typeof card)[]) =>
-    testConversation(defineTestTeam({ name: "jobs", agents }));
+    testConversation(defineTeam({ name: "jobs", agents }));
   expect((await begin(card).say(ORDER)).output).toBe("Ada and Ben");
   expect((await begin(card, sum).say([1, 2], { to: "sum" })).output).toBe("3");
   await expect(begin(card, sum).say(ORDER)).rejects.toThrow("`to`");

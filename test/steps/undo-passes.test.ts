@@ -1,8 +1,7 @@
 /** No open question holds back the undo of another call, wherever in a task the two are. */
-import { defineAgent, type Turn } from "triad";
+import { defineAgent, defineTeam, type Turn } from "triad";
 import { beforeEach, describe, expect, test } from "vitest";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
@@ -37,7 +36,7 @@ function setUp(settings: object) {
       return turn.step < plan.length ? turn.handoff({ to: "clerk" }) : turn.finish();
     },
   });
-  const cluster = new SmallCluster(defineTestTeam({ name: "trips", ...settings, agents: [clerk] }));
+  const cluster = new SmallCluster(defineTeam({ name: "trips", ...settings, agents: [clerk] }));
   const answerAll = (): Promise<boolean> =>
     cluster.settle("t", () => {
       const [question] = cluster.questions();

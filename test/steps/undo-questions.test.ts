@@ -1,8 +1,8 @@
 /** Who is asked when an undo fails, or when a call's outcome is unknown. */
-import { defineAgent, NonRetryableError } from "triad";
+import { defineAgent, defineTeam, NonRetryableError } from "triad";
 import { beforeEach, expect, test } from "vitest";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
+import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
@@ -23,7 +23,7 @@ test.each([
   [{}, "staff"],
   [WITHOUT_DEFAULTS, undefined],
 ] as const)("with %o, the question is for %s", async (settings, addressee) => {
-  const cluster = new SmallCluster(defineTestTeam({ name: "hotel", ...settings, agents: [clerk] }));
+  const cluster = new SmallCluster(defineTeam({ name: "hotel", ...settings, agents: [clerk] }));
   const task = cluster.say("chat", "A room, please.", { to: "clerk", user: "ada" });
   await cluster.rest();
   const asked = cluster.state.effects(task, 1, 0).find(({ state }) => state === "asked");
@@ -44,7 +44,7 @@ test("the staff says whether a payment has happened", async () => {
     step: async (turn) =>
       turn.finish({ output: await turn.effect("pay", {}, pay, { onDoubt: "ask" }) }),
   });
-  const cluster = new SmallCluster(defineTestTeam({ name: "shop", agents: [cashier] }));
+  const cluster = new SmallCluster(defineTeam({ name: "shop", agents: [cashier] }));
   const task = cluster.say("chat", "Pay.", { to: "cashier", user: "ada" });
   await cluster.rest();
   const asked = cluster.state.effects(task, 1, 0).find(({ state }) => state === "asked");
@@ -63,7 +63,7 @@ test("a call that a person has undone is not undone again by mended code", async
       throw new Error("the card was refused");
     },
   });
-  const cluster = new SmallCluster(defineTestTeam({ name: "hotel", agents: [booker] }));
+  const cluster = new SmallCluster(defineTeam({ name: "hotel", agents: [booker] }));
   const task = cluster.say("chat", "A room, please.");
   await cluster.rest();
   const [question] = cluster.questions();
@@ -91,7 +91,7 @@ test("a failed undo runs again with its key, and its question names the call and
       throw new NonRetryableError("no flight");
     },
   });
-  const cluster = new SmallCluster(defineTestTeam({ name: "travel", agents: [booker] }));
+  const cluster = new SmallCluster(defineTeam({ name: "travel", agents: [booker] }));
   const task = cluster.say("chat", "A trip, please.");
   const retry = async (): Promise<void> => {
     cluster.decide(cluster.questions()[0]!, { kind: "repeat" });

@@ -1,10 +1,11 @@
 /**
  * An undo gives the facts of a user their earlier values back, but none that was deleted meanwhile.
  */
+
+import { defineTeam } from "@triad/agent-worker";
 import type { Command } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { defineAgent, type StepResult, type Turn } from "../../packages/agent-worker/src/index.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const FORGET_USER: Command = { type: "ForgetUser", space: "", user: "ada" };
@@ -26,7 +27,7 @@ async function step(turn: Turn): Promise<StepResult> {
  */
 async function changed(...seats: readonly (string | null)[]): Promise<SmallCluster> {
   const agents = [defineAgent({ name: "desk", prompt: { template: "{{input:text}}" }, step })];
-  const cluster = new SmallCluster(defineTestTeam({ name: "t", memory: true, agents }));
+  const cluster = new SmallCluster(defineTeam({ name: "t", memory: true, agents }));
   await cluster.settle(
     cluster.say("first", "[]", { user: "ada", facts: { "user:seat": "window" } }),
   );

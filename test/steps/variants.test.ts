@@ -3,6 +3,7 @@
  * takes the same way.
  */
 
+import { defineTeam } from "@triad/agent-worker";
 import type { VariantView } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import {
@@ -16,7 +17,6 @@ import { runStep, testConversation } from "../../packages/agent-worker/src/testi
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { variantViews } from "../../packages/coordinator/src/api/views/variant-view.ts";
 import { hashToFraction } from "../../packages/coordinator/src/rules/state/hash-to-fraction.ts";
-import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const say = (turn: Turn) => turn.finish({ output: turn.prompt() });
@@ -29,7 +29,7 @@ const agent = (name: string, step: (turn: Turn) => unknown = say) =>
   });
 const VARIANTS = { good: { add: "good" }, bad: { add: "bad" } };
 const teamWith = (more: Partial<AnyTeamConfig> = {}) =>
-  defineTestTeam({ name: "desk", variants: VARIANTS, agents: [agent("clerk")], ...more });
+  defineTeam({ name: "desk", variants: VARIANTS, agents: [agent("clerk")], ...more });
 
 class Desk extends SmallCluster {
   private asked = 0;
@@ -99,7 +99,7 @@ describe("a team with variants", () => {
       ),
     });
     const desk = new Desk(
-      defineTestTeam({ name: "desk", agents: [front, { ...agent("back"), variants: VARIANTS }] }),
+      defineTeam({ name: "desk", agents: [front, { ...agent("back"), variants: VARIANTS }] }),
     );
     const talks = new Map<string, string>();
     for (let i = 0; i < 36; i++) {
@@ -235,7 +235,7 @@ describe("a team with variants", () => {
     expect(await shareOfSecond(teamWith({ agents }))).toBeGreaterThan(0.7);
     expect(
       await shareOfSecond(
-        defineTestTeam({
+        defineTeam({
           name: "desk",
           agents: agents.map((one) => ({ ...one, variants: VARIANTS })),
         }),
@@ -264,7 +264,7 @@ it("a test gets the prompt as written, or the variant that it names", async () =
     instructions: ({ user }) => `Help ${user}.`,
     variants: { other: { instructions: "Other." } },
   });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "desk",
     model: "openai:any",
     variants: { brief: { add: "Be brief." } },

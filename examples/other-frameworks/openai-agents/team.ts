@@ -15,4 +15,4 @@ const seats = defineAgent({
   },
 });
 
-export default defineTeam({ name: "airline", defaults: "1.1", agents: [seats] });
+export default defineTeam({ name: "airline", agents: [seats] });

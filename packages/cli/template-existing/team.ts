@@ -4,7 +4,6 @@ import { simulatedModel } from "./simulated-model.ts";
 
 export default defineTeam({
   name: "my-app",
-  defaults: "1.1",
   // Replace it with your model of the AI SDK, or with a name such as "openai:gpt-4.1-mini".
   model: simulatedModel,
   agents: [

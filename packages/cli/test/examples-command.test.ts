@@ -78,7 +78,7 @@ test("the simulated model of a new project chooses as the routing model", async 
   const model = simulatedModel();
   const agents = ["orders", "refunds"].map((name) => ({ name, instructions: "Help." }));
   const routing = { model, modelBelow: 1 };
-  const team = defineTeam({ name: "shop", defaults: NEWEST_DEFAULTS, model, routing, agents });
+  const team = defineTeam({ name: "shop", model, routing, agents });
   const chat = testConversation(team, {
     model: async ({ prompt }) => (await generateText({ model, prompt })).text,
   });

@@ -10,11 +10,11 @@ import {
   mapStoredMessagesToChatMessages,
   ToolMessage,
 } from "@langchain/core/messages";
+import { defineTeam } from "@triad/agent-worker";
 import type { ModelMessage } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { expect, it } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../test/test-team.ts";
 import { defineAgent } from "../src/index.ts";
 import { langChainMessages, TurnChatModel } from "../src/langgraph.ts";
 import { inputItems } from "../src/openai-agents.ts";
@@ -68,7 +68,7 @@ it.each([
         });
       },
     });
-    const chat = testConversation(defineTestTeam({ name: "shop", agents: [agent] }));
+    const chat = testConversation(defineTeam({ name: "shop", agents: [agent] }));
     for (const text of ["I am Ada.", "Where is it?", "sent"]) await chat.say(text);
     expect(model.doGenerateCalls).toHaveLength(2);
     expect(model.doGenerateCalls[1]?.prompt).toMatchObject([

@@ -5,7 +5,6 @@
  * variables. The tables are the only state that a thread keeps.
  */
 import { defineAgent, defineTeam, type StepResult, type Turn } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import {
   DOMAINS,
   type Domain,
@@ -105,7 +104,6 @@ async function step(self: Domain, turn: Turn): Promise<StepResult> {
 
 export default defineTeam({
   name: "concierge",
-  defaults: NEWEST_DEFAULTS,
   skills: [...DOMAINS],
   agents: DOMAINS.map((domain) =>
     defineAgent({

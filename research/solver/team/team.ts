@@ -17,7 +17,6 @@ import {
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { type Answerer, answerersFor, READING, WITHOUT_VARIABLE } from "./answerers.ts";
 import { findQuestions } from "./data/source.ts";
 import { KIND_EXAMPLES } from "./questions/examples.ts";
@@ -100,7 +99,6 @@ const answerers: readonly Answerer[] = answerersFor(findQuestions(), without);
 
 const team: TeamDefinition = defineTeam({
   name: "solver",
-  defaults: NEWEST_DEFAULTS,
   skills: [...KINDS, LANGUAGE, READING, ...answerers.map(({ name }) => name)],
   agents: [reader, ...answerers.map(agentOf)],
 });

@@ -17,7 +17,6 @@ const reader = new MockLanguageModelV4({
 
 export default defineTeam({
   name: "bundled",
-  defaults: "1.1",
   agents: [
     defineAgent({ name: "reader", model: reader, instructions: "Read the file." }),
     defineAgent({

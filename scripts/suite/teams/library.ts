@@ -40,7 +40,6 @@ const lender = defineAgent({
 
 export default defineTeam({
   name: "library",
-  defaults: "1.1",
   skills: ["find", "lend"],
   agents: [finder, lender],
 });

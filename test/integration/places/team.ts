@@ -5,12 +5,12 @@ import {
   type ChatTurn,
   defineAgent,
   defineChatAgent,
+  defineTeam,
   defineTool,
   NonRetryableError,
   type Turn,
 } from "triad";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 import { PROGRAMS, type ProgramName, type Scope, send } from "./programs.ts";
 
 const { MODEL_URL = "", VERSION } = process.env;
@@ -157,4 +157,4 @@ const agents = [
   chatAgentOf("chat-inner-tool", inInnerTool),
 ];
 
-export default defineTestTeam({ name: "places", skills: ["sell"], model, agents });
+export default defineTeam({ name: "places", skills: ["sell"], model, agents });

@@ -1,7 +1,7 @@
 /** A team that routes by the built-in vectors alone. */
-import { defineTestTeam } from "../../test-team.ts";
+import { defineTeam } from "@triad/agent-worker";
 
-export default defineTestTeam({
+export default defineTeam({
   name: "plain",
   agents: ["refunds", "parcels"].map((name) => ({
     name,

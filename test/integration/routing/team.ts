@@ -3,8 +3,8 @@
  * that chooses does what a message tells it.
  */
 import type { AgentConfig } from "@triad/agent-worker";
+import { defineTeam } from "@triad/agent-worker";
 import { MockEmbeddingModelV4, MockLanguageModelV4 } from "ai/test";
-import { defineTestTeam } from "../../test-team.ts";
 
 const SUBJECTS = [/money|refund|invoice|zorb/i, /trips|flight|hotel|quux/i];
 
@@ -48,7 +48,7 @@ const step: AgentConfig["step"] = async (turn) => {
   });
 };
 
-export default defineTestTeam({
+export default defineTeam({
   name: "desk",
   embedding: { model: embedding, withinMs: 3_000 },
   routing: { model, price: { inputUsdPerMillion: 1e6, outputUsdPerMillion: 0 } },

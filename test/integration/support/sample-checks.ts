@@ -1,6 +1,5 @@
 /** What the hidden checks of the manual's samples can use, under the name `check`. */
 import { mock } from "node:test";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { defineTeam, type Json, type TeamDefinition, type TeamOptions } from "triad";
 import {
   runStep,
@@ -17,7 +16,6 @@ type Agents = TeamOptions["agents"];
 const makeTeam = (agents: Agents): TeamDefinition =>
   defineTeam({
     name: "desk",
-    defaults: NEWEST_DEFAULTS,
     model: "openai:gpt-4.1-mini",
     entry: agents[0]?.name ?? "",
     agents,

@@ -2,10 +2,10 @@
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
 } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
 import { ordersAgents, waitAsOrdered } from "./orders.ts";
 
 const prompt = { template: "You are {{agent:text}}.\nTask: {{input:text:required}}", version: 1 };
@@ -55,7 +55,7 @@ const asker = (name: string, limits?: AgentConfig["limits"]): AgentConfig =>
     step: async (turn) => turn.finish({ output: (await turn.generate()).text }),
   });
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "orders",
   agents: [...ordersAgents, echo, lead, asker("limited", { concurrency: 2 }), asker("unlimited")],
 });

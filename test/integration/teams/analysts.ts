@@ -4,11 +4,10 @@
  */
 import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { simulateStreamingMiddleware, wrapLanguageModel } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 type Request = Parameters<MockLanguageModelV4["doGenerate"]>[0];
 
@@ -95,7 +94,7 @@ const sendReport = defineTool({
   execute: () => pause(CALL_MS, "sent"),
 });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "research",
   model: wrapLanguageModel({ model: simulated, middleware: simulateStreamingMiddleware() }),
   price: { inputUsdPerMillion: 2, outputUsdPerMillion: 8 },

@@ -1,10 +1,9 @@
 /** Agents that start background tasks: one for chats, and one that follows a plan. */
 import { appendFileSync, existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, NonRetryableError, type Turn } from "@triad/agent-worker";
+import { defineAgent, defineTeam, NonRetryableError, type Turn } from "@triad/agent-worker";
 import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
-import { defineTestTeam } from "../../test-team.ts";
 
 type Prompt = Parameters<MockLanguageModelV4["doStream"]>[0]["prompt"];
 
@@ -145,7 +144,7 @@ const job = defineAgent({
   },
 });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "background",
   entry: "desk",
   memory: true,

@@ -1,8 +1,7 @@
 /** A team with an invalid prompt template and no other error. */
-import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "bad-template",
   agents: [
     defineAgent({

@@ -1,10 +1,9 @@
 /**
  * A bank whose simulated model calls the tools that the user's last message names, such as `pay 5`.
  */
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 const fields = { description: "Pays.", inputSchema: z.object({ euros: z.number() }) };
 const pay = defineTool({ ...fields, execute: ({ euros }) => `paid ${euros}` });
@@ -70,7 +69,7 @@ const model = new MockLanguageModelV4({
   },
 });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "bank",
   model,
   memory: true,

@@ -1,12 +1,11 @@
 /**
  * A shop whose tool and whose first simulated model always fail. Its tasks complete all the same.
  */
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { APICallError } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
 import { simulatedModel } from "../../../packages/cli/template/simulated-model.ts";
-import { defineTestTeam } from "../../test-team.ts";
 
 const findOrder = defineTool({
   description: "Finds an order.",
@@ -38,7 +37,7 @@ const revoked = new MockLanguageModelV4({
 
 const price = { inputUsdPerMillion: 2, outputUsdPerMillion: 8 };
 
-export default defineTestTeam({
+export default defineTeam({
   name: "shop",
   model: simulatedModel(),
   price,

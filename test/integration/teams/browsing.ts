@@ -3,9 +3,8 @@
  * makes that call, and answers with all that it was told.
  */
 import { join } from "node:path";
-import { defineAgent, type McpServer, type Turn } from "@triad/agent-worker";
+import { defineAgent, defineTeam, type McpServer, type Turn } from "@triad/agent-worker";
 import { MockLanguageModelV4 } from "ai/test";
-import { defineTestTeam } from "../../test-team.ts";
 
 const usage = {
   inputTokens: { total: 2, noCache: 2, cacheRead: 0, cacheWrite: 0 },
@@ -61,7 +60,7 @@ const agent = (name: string, more: object, needsApproval = false) =>
     },
   });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "browsing",
   model,
   agents: [

@@ -1,7 +1,6 @@
 /** A cashier that pays for each message, at the bank which the message names, and a lead with a step. */
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 import { createModel } from "./sdk-shop.ts";
 
 const pay = defineTool({
@@ -24,7 +23,7 @@ const createLead = (name: string, calls: boolean) =>
     },
   });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "cashier",
   entry: "cashier",
   model: createModel("simulated"),

@@ -11,6 +11,7 @@ import {
   type ChatToolsOptions,
   defineAgent,
   defineChatAgent,
+  defineTeam,
 } from "@triad/agent-worker";
 import * as ai7 from "ai";
 import * as ai6 from "ai-6";
@@ -18,7 +19,6 @@ import * as anthropic6 from "ai-6-anthropic";
 import * as google6 from "ai-6-google";
 import * as openai6 from "ai-6-openai";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 import { createSubagents } from "./chat-subagents.ts";
 
 const SEVEN = { ...ai7, createAnthropic, createGoogleGenerativeAI, createOpenAI };
@@ -220,7 +220,7 @@ function createStreamOptions({ messages, body, turn }: ChatRequest<ai7.UIMessage
   } satisfies ai7.UIMessageStreamOptions<ai7.UIMessage>;
 }
 
-export default defineTestTeam({
+export default defineTeam({
   name: "shop",
   agents: [
     defineChatAgent({

@@ -2,7 +2,7 @@
  * An insurer's team with simulated models, for what the dashboard says about a run: subagents that
  * ask, retries, failures, and an edit that stops tasks.
  */
-import { defineAgent, defineChatAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineChatAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import {
   convertToModelMessages,
   generateText,
@@ -13,7 +13,6 @@ import {
 } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 /** It calls each of its tools until that succeeds, and then answers. */
 function createModel(modelId: string) {
@@ -90,7 +89,7 @@ const assistant = defineChatAgent({
 });
 
 export function createTeam(isEdited: boolean) {
-  return defineTestTeam({
+  return defineTeam({
     name: "claims",
     model: createModel("large"),
     price: { inputUsdPerMillion: 2, outputUsdPerMillion: 8 },

@@ -4,11 +4,10 @@
  * middle of it.
  */
 import { hash } from "node:crypto";
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { hasToolCall } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 const INPUTS: Readonly<Record<string, object>> = {
   transfer_to_billing: { reason: "charged twice" },
@@ -80,7 +79,7 @@ const callApi = defineTool({
   execute: (_input, { runtimeContext }) => digestOf(runtimeContext["token"]),
 });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "controls",
   model: cheap,
   agents: [

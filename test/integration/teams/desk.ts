@@ -8,10 +8,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
 } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
 
 const folder = process.env["INTEGRATION_DESK"] ?? ".";
 const prompt = { template: "{{input:text:required}}", version: 1 };
@@ -81,7 +81,7 @@ const host: AgentConfig = defineAgent({
   },
 });
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "desk",
   agents: [approver, waiter, cashier, sleeper, guest, host],
 });

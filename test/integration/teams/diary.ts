@@ -2,9 +2,8 @@
 import { join } from "node:path";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import { convertToModelMessages, stepCountIs, streamText, tool } from "ai";
-import { defineAgent, defineChatAgent, defineTool, recall, remember } from "triad";
+import { defineAgent, defineChatAgent, defineTeam, defineTool, recall, remember } from "triad";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 const baseURL = process.env["MODEL_URL"] ?? "";
 const model = createOpenAICompatible({ name: "own", baseURL })("m");
@@ -25,7 +24,7 @@ const look = defineTool({
 });
 const lookInChat = tool({ inputSchema, execute: lookUp });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "diary",
   model: `openai-compatible:${baseURL}#m`,
   memory: true,

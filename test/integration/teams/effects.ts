@@ -5,11 +5,11 @@
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
 import type { Phase } from "../support/effect-ledger.ts";
 import { trader } from "./trades.ts";
 
@@ -92,7 +92,7 @@ const counter: AgentConfig = defineAgent({
   },
 });
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "effects",
   agents: [payer, asker, thinker, trader, counter],
 });

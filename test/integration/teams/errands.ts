@@ -7,12 +7,12 @@ import {
   type AgentConfig,
   defineAgent,
   defineChatAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
 import { simulateReadableStream } from "ai";
-import { defineTestTeam } from "../../test-team.ts";
 import { largeText } from "../support/large-text.ts";
 
 export type Errand =
@@ -68,7 +68,7 @@ const greeter = defineChatAgent({
     simulateReadableStream({ chunks: [{ type: "data-context", data: turn.runtimeContext }] }),
 });
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "errands",
   skills: ["errands"],
   agents: [agent("left", "right"), agent("right", "left"), greeter],

@@ -4,9 +4,15 @@
  */
 import { createOpenAI } from "@ai-sdk/openai";
 import { createUIMessageStream, generateText, isStepCount, streamText, type ToolSet } from "ai";
-import { type ChatTurn, defineAgent, defineChatAgent, NonRetryableError, type Turn } from "triad";
+import {
+  type ChatTurn,
+  defineAgent,
+  defineChatAgent,
+  defineTeam,
+  NonRetryableError,
+  type Turn,
+} from "triad";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 const { BACKEND, VERSION } = process.env;
 const inputSchema = z.object({});
@@ -126,7 +132,7 @@ const assistant = defineChatAgent({
   },
 });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "office",
   model,
   agents: [

@@ -1,10 +1,9 @@
 /** One agent only stores its input. The other one asks a person, and then makes a file. */
-import { defineAgent } from "triad";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam } from "triad";
 
 const prompt = { template: "{{input:text}}" };
 
-export default defineTestTeam({
+export default defineTeam({
   name: "hoarder",
   agents: [
     defineAgent({ name: "keeper", prompt, step: (turn) => turn.finish({ output: "Kept." }) }),

@@ -1,7 +1,6 @@
 /** A clerk that waits for the payment of the invoice that its input names. */
-import { defineAgent } from "@triad/agent-worker";
+import { defineAgent, defineTeam } from "@triad/agent-worker";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 const schema = z.object({ euros: z.number() });
 
@@ -15,4 +14,4 @@ const clerk = defineAgent({
   },
 });
 
-export default defineTestTeam({ name: "invoices", agents: [clerk] });
+export default defineTeam({ name: "invoices", agents: [clerk] });

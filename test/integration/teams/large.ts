@@ -3,11 +3,11 @@ import { createHash } from "node:crypto";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
 import { largeText } from "../support/large-text.ts";
 
 export interface LargeOrder {
@@ -89,7 +89,7 @@ const voter = (name: string, seed: string): AgentConfig =>
     step: (turn) => turn.finish({ output: largeText(seed, orderOf(turn).bytes) }),
   });
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "large",
   agents: [
     author,

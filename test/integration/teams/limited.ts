@@ -1,11 +1,10 @@
 /** Each agent causes another alert. */
-import { defineAgent, defineTool } from "triad";
+import { defineAgent, defineTeam, defineTool } from "triad";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 const prompt = { template: "{{input:text}}" };
 
-export default defineTestTeam({
+export default defineTeam({
   name: "limited",
   agents: [
     defineAgent({

@@ -1,12 +1,11 @@
 /** One agent reads secrets after a question. The other one may kill its worker. */
 import { appendFileSync, existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent } from "triad";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam } from "triad";
 
 const prompt = { template: "{{input:text}}" };
 
-export default defineTestTeam({
+export default defineTeam({
   name: "operated",
   agents: [
     defineAgent({

@@ -1,8 +1,7 @@
 /** A different team. A worker that brings it to a running cluster must be refused. */
-import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "others",
   agents: [
     defineAgent({

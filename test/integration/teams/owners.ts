@@ -1,6 +1,5 @@
 /** A team that tells all it knows, so that a test sees whatever has reached a task. */
-import { defineAgent, type StepResult, type Turn } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam, type StepResult, type Turn } from "@triad/agent-worker";
 
 async function step(turn: Turn): Promise<StepResult> {
   const [word, ...rest] = turn.input.split(" ");
@@ -32,7 +31,7 @@ async function step(turn: Turn): Promise<StepResult> {
 
 const prompt = { template: "{{input:text}}" };
 
-export default defineTestTeam({
+export default defineTeam({
   name: "clinic",
   memory: true,
   entry: "desk",

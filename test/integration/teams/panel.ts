@@ -6,10 +6,10 @@ import { appendFileSync, existsSync } from "node:fs";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
 } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
 
 export interface JudgeOrder {
   readonly answer?: string;
@@ -100,7 +100,7 @@ const chair = defineAgent({
   },
 });
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "panel",
   agents: [judge("ada"), judge("ben"), judge("cyd"), chair],
 });

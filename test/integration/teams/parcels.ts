@@ -2,9 +2,8 @@
 import { createHash } from "node:crypto";
 import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
-import { defineAgent, defineTool, recall, remember } from "triad";
+import { defineAgent, defineTeam, defineTool, recall, remember } from "triad";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 type Request = Parameters<MockLanguageModelV4["doStream"]>[0];
 type Answer = { readonly text: string } | { readonly tool: string; readonly input: object };
@@ -96,7 +95,7 @@ const pay = defineTool({
   execute: (_input, { turn }) => turn.file("<script>alert(1)</script> 40 euros", "receipt.html"),
 });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "parcels",
   model,
   entry: "desk",

@@ -1,8 +1,7 @@
 /** A desk that calls a porter, whose simulated model may be away. */
-import { defineAgent } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam } from "@triad/agent-worker";
 
-export default defineTestTeam({
+export default defineTeam({
   name: "patient",
   entry: "desk",
   agents: [

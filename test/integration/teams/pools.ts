@@ -1,8 +1,7 @@
 /** A team with an agent in a pool, and one that calls it many times. */
-import { defineAgent } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam } from "@triad/agent-worker";
 
-export default defineTestTeam({
+export default defineTeam({
   name: "pools",
   agents: [
     defineAgent({

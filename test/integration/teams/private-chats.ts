@@ -1,7 +1,6 @@
 /** The chat agent of chat-app.ts, in a team that would remember, score and name its chats. */
-import { defineAgent, defineChatAgent } from "@triad/agent-worker";
+import { defineAgent, defineChatAgent, defineTeam } from "@triad/agent-worker";
 import { MockLanguageModelV4 } from "ai/test";
-import { defineTestTeam } from "../../test-team.ts";
 import { chat } from "./chat-app.ts";
 
 const titleModel = new MockLanguageModelV4({
@@ -16,7 +15,7 @@ const titleModel = new MockLanguageModelV4({
   },
 });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "shop",
   memory: true,
   model: titleModel,

@@ -1,9 +1,8 @@
 /** Agents for the tests of other protocols. None needs a model. */
 import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, type Turn } from "@triad/agent-worker";
+import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 const agent = (name: string, run: (turn: Turn) => unknown) =>
   defineAgent({
@@ -118,4 +117,4 @@ export const protocols = {
   ],
 };
 
-export default defineTestTeam(protocols);
+export default defineTeam(protocols);

@@ -1,7 +1,6 @@
 /** The lead's way depends on the order of its results. A sleep at its end causes a replay. */
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, type Turn } from "triad";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam, type Turn } from "triad";
 
 export interface Race {
   /** Each lane makes its calls one after the other. */
@@ -18,7 +17,7 @@ function makeCall(turn: Turn, kind: string, ms: number, id: string): Promise<unk
   return turn.call("runner", { input: `${ms} ${id}` });
 }
 
-export default defineTestTeam({
+export default defineTeam({
   name: "racing",
   agents: [
     defineAgent({

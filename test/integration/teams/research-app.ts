@@ -2,10 +2,9 @@
  * An application with a title, billing and research loops inside tools, for `ai` 6 and 7. Tests run
  * it as a chat agent, and also without Triad. Its backend is simulated (chat-interruptions/backend.ts).
  */
-import { type ChatRequest, defineChatAgent } from "@triad/agent-worker";
+import { type ChatRequest, defineChatAgent, defineTeam } from "@triad/agent-worker";
 import type { ToolSet, UIMessage, UIMessageChunk } from "ai";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 import { createModel, SDKS, type Settings } from "./chat-app.ts";
 
 export type AppSettings = Omit<Settings, "has">;
@@ -93,7 +92,7 @@ export function chat(request: Request): ReadableStream<UIMessageChunk> {
   });
 }
 
-export default defineTestTeam({
+export default defineTeam({
   name: "library",
   agents: [defineChatAgent({ name: "researcher", chat, outageWaitMs: 600_000 })],
 });

@@ -1,6 +1,5 @@
 /** Jobs whose service has passing faults (support/flaky-service.ts). */
-import { defineAgent, NonRetryableError, type Turn } from "triad";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam, NonRetryableError, type Turn } from "triad";
 import { type JobPorts, runJob } from "../support/job-parts.ts";
 
 const { SERVICE_URL } = process.env;
@@ -113,7 +112,7 @@ const seller = defineAgent({
   },
 });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "retries",
   agents: [job, holder, patient, converter, mailer, booker, hasty, seller],
 });

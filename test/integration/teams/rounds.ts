@@ -4,11 +4,10 @@
  */
 import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, defineTool, type Turn } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool, type Turn } from "@triad/agent-worker";
 import { APICallError, simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 type Prompt = Parameters<MockLanguageModelV4["doGenerate"]>[0]["prompt"];
 type Said = readonly [text: string, tool?: string, input?: object];
@@ -203,4 +202,4 @@ export const airline = {
   ],
 };
 
-export default defineTestTeam(airline);
+export default defineTeam(airline);

@@ -6,7 +6,7 @@
 import { hash } from "node:crypto";
 import { appendFileSync, existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import {
   dynamicTool,
   simulateReadableStream,
@@ -16,7 +16,6 @@ import {
 } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 import { READERS } from "./history-readers.ts";
 
 type Prompt = Parameters<MockLanguageModelV4["doStream"]>[0]["prompt"];
@@ -213,7 +212,7 @@ const delegate = (wish: string) =>
     execute: ({ log }, { turn }) => turn.fanOut([{ to: "buyer", input: `${wish} ${log}` }]),
   });
 
-export default defineTestTeam({
+export default defineTeam({
   name: "shop",
   guardrails: [
     ({ input }) =>

@@ -5,10 +5,10 @@
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
 } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
 
 /** Markup with a visible effect if the page executed or rendered it. */
 export const HOSTILE: string =
@@ -110,7 +110,7 @@ const planner: AgentConfig = defineAgent({
   },
 });
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "sights",
   skills: [
     "walking",

@@ -1,6 +1,5 @@
 /** The airline of rounds.ts, with titles for its chats, and an agent with a workspace. */
-import { defineAgent } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam } from "@triad/agent-worker";
 import { airline } from "./rounds.ts";
 
 /** Adds each message to the user's file, and answers with that file. */
@@ -45,7 +44,7 @@ const sleepy = defineAgent({
   },
 });
 
-export default defineTestTeam({
+export default defineTeam({
   ...airline,
   agents: [...airline.agents, notes, broken, priced, wordy, sleepy],
   chats: { retention: "365d", title: true },

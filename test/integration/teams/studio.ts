@@ -5,11 +5,10 @@
 import { existsSync } from "node:fs";
 import { Readable } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { tool } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
 
 type Options = Parameters<MockLanguageModelV4["doStream"]>[0];
 type Chunk =
@@ -135,7 +134,7 @@ const locate = tool({
 const instructions = "Help.";
 const show = { reasoning: true, calls: true };
 
-export default defineTestTeam({
+export default defineTeam({
   name: "studio",
   entry: "quiet",
   model,

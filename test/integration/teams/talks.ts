@@ -1,10 +1,9 @@
 /** A team that logs in every possible way. */
-import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 
 console.log("the team file is read");
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "talks",
   agents: [
     defineAgent({

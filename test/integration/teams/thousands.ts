@@ -2,13 +2,12 @@
  * More agents than fit into one command of the log. All can `look`, and only the last one can
  * `find`.
  */
-import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 
 export const AGENTS = 2_000;
 export const LAST: string = `a${AGENTS - 1}`;
 
-const team: TeamDefinition = defineTestTeam({
+const team: TeamDefinition = defineTeam({
   name: "thousands",
   agents: Array.from({ length: AGENTS }, (_, n) =>
     defineAgent({

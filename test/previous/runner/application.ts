@@ -4,7 +4,7 @@ import type { ConversationGiven, MessageOptions } from "triad/testing";
 import { Outside } from "../../steps/outside.ts";
 import { answerOf, teamOf } from "../../steps/random-jobs.ts";
 import { stepOf } from "../../steps/random-program.ts";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineTeam } from "@triad/agent-worker";
 import type { Edit, Program } from "../program.ts";
 import type { Observe } from "../trace.ts";
 import { defineGeneratedTeam, ENSEMBLE_SKILL } from "./generated-team.ts";
@@ -30,7 +30,7 @@ export function createApplication(
     case "step": {
       const step = stepOf(program.part, new ObservedOutside(observe));
       const agents = ["alice", "bob"].map((name) => ({ name, step }));
-      const team = defineTestTeam({ ...defaults, name: "test", agents });
+      const team = defineTeam({ ...defaults, name: "test", agents });
       return { team, messages: ["p"], options: { to: "alice", facts: { order: "lamp" } } };
     }
     case "jobs":

@@ -8,7 +8,7 @@ import {
   type Turn,
 } from "triad";
 import { z } from "zod";
-import { defineTestTeam } from "../../test-team.ts";
+import { defineTeam } from "@triad/agent-worker";
 import { type Agent, type InputKind, isAgent, listNodes, type TeamCode } from "../program.ts";
 import { describeError, type Environment, type Frame, Interpreter } from "./interpreter.ts";
 
@@ -84,7 +84,7 @@ export function defineGeneratedTeam(
       return defineAgent({ ...common, instructions, tools, calls, handoffs });
     });
   const skills = code.agents.length > 1 && { skills: [ENSEMBLE_SKILL] };
-  return defineTestTeam({ ...defaults, ...skills, name: "shop", model, memory: true, agents });
+  return defineTeam({ ...defaults, ...skills, name: "shop", model, memory: true, agents });
 }
 
 function createSchema(kind: InputKind, divisor: number): z.ZodType {

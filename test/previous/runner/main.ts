@@ -16,9 +16,9 @@ registerHooks({
 });
 
 const clock = new VirtualClock();
-const { DEFAULTS_VERSIONS } = await import("@triad/protocol");
+
 const { traceProgram } = await import("./trace-program.ts");
 
 process.on("message", async (message: Program | "defaults") => {
-  process.send?.(message === "defaults" ? DEFAULTS_VERSIONS : await traceProgram(message, clock));
+  process.send?.(message === "defaults" ? ["1.1"] : await traceProgram(message, clock));
 });

@@ -6,12 +6,11 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { inspect } from "node:util";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { mcpLink } from "../../src/adapters/mcp/mcp-tools.ts";
 import { createModel } from "../../src/adapters/models/create-model.ts";
 import { manifestOf } from "../../src/authoring/manifest.ts";
 import { getModelLabel } from "../../src/authoring/models/model-label.ts";
-import { defineAgent, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type Turn } from "../../src/index.ts";
 import { answerOf } from "../support/models.ts";
 
 const sent = new Set<string | undefined>();
@@ -52,7 +51,7 @@ test("a model gets the password, and the cluster does not", async () => {
   await failsWithoutPassword(ask(model));
   expect([...sent]).toEqual([BASIC]);
   const step = (turn: Turn) => turn.finish({ output: "" });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "t",
     agents: [defineAgent({ name: "a", model, prompt: { template: "{{input:text}}" }, step })],
   });

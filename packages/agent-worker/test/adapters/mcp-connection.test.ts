@@ -8,10 +8,9 @@ import { join } from "node:path";
 import { isAlive } from "@triad/testkit";
 import { Agent, getGlobalDispatcher, setGlobalDispatcher } from "undici";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { mcpLink } from "../../src/adapters/mcp/mcp-tools.ts";
 import { mayHaveHappened } from "../../src/effects/errors/unknown-outcome.ts";
-import { defineAgent, type McpServer, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type McpServer, type Turn } from "../../src/index.ts";
 import type { McpLink } from "../../src/ports.ts";
 import { runStep, type StepRun } from "../../src/testing.ts";
 import { until } from "../support/make.ts";
@@ -63,7 +62,7 @@ function callsOf(server: McpServer, names: readonly string[]): Promise<StepRun> 
       },
     });
   };
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "t",
     agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })],
   });

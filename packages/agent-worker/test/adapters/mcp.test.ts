@@ -8,8 +8,7 @@ import { dirname, join } from "node:path";
 import { freePorts } from "@triad/testkit";
 import { generateText, isStepCount } from "ai";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { type AgentConfig, defineAgent, type TeamDefinition } from "../../src/index.ts";
+import { type AgentConfig, defineAgent, defineTeam, type TeamDefinition } from "../../src/index.ts";
 import { replayRecording } from "../../src/replay/replay-task.ts";
 import { runStep, type ScriptedModel, testConversation } from "../../src/testing.ts";
 import { until } from "../support/make.ts";
@@ -44,7 +43,7 @@ beforeAll(async () => {
 afterAll(() => void server.kill());
 
 const teamOf = (step: AgentConfig["step"]): TeamDefinition =>
-  defineTestTeam({
+  defineTeam({
     name: "t",
     agents: [
       defineAgent({ name: "a", prompt: { template: "{{input:text:required}}", version: 1 }, step }),

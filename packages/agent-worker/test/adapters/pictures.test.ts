@@ -5,9 +5,15 @@
 import type { ModelMessage } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
+import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import { filesBesideResults } from "../../src/adapters/models/files/files-beside-results.ts";
-import { defineAgent, defineTool, type GenerateOptions, type Turn } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type GenerateOptions,
+  type Turn,
+} from "../../src/index.ts";
 import type { ModelRequest } from "../../src/model.ts";
 import { runStep } from "../../src/testing.ts";
 
@@ -45,7 +51,7 @@ async function lastRequest(
     contextTokens: 6_000,
   });
   const { error } = await runStep(
-    defineTestTeam({ name: "t", agents: [agent], ...WITHOUT_DEFAULTS }),
+    defineTeam({ name: "t", agents: [agent], ...WITHOUT_DEFAULTS }),
     "a",
     {
       input: "go",

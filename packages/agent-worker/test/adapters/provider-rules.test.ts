@@ -3,9 +3,8 @@ import { type ModelQuestion, type ModelReply, ModelServer } from "@triad/testkit
 import { asSchema, generateText, isStepCount, Output, tool, zodSchema } from "ai";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { createModel } from "../../src/adapters/models/create-model.ts";
-import { type AgentConfig, defineAgent } from "../../src/index.ts";
+import { type AgentConfig, defineAgent, defineTeam } from "../../src/index.ts";
 import { runStep, type StepGiven, type StepRun } from "../../src/testing.ts";
 
 let server: ModelServer;
@@ -34,7 +33,7 @@ async function run(step: AgentConfig["step"], given: Partial<StepGiven> = {}): P
     prompt: { template: "{{input:text:required}}" },
     step,
   });
-  return runStep(defineTestTeam({ name: "t", agents: [agent] }), "a", {
+  return runStep(defineTeam({ name: "t", agents: [agent] }), "a", {
     input: "order 7?",
     ...given,
   });

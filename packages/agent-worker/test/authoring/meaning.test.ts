@@ -3,13 +3,13 @@
  */
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { parseModelAnswer } from "../../src/authoring/routing/choice-prompt.ts";
 import type { AgentConfig } from "../../src/index.ts";
+import { defineTeam } from "../../src/index.ts";
 import { runStep } from "../../src/testing.ts";
 
 const teamOf = (step: AgentConfig["step"], more: Partial<AgentConfig> = {}) =>
-  defineTestTeam({
+  defineTeam({
     name: "t",
     agents: [{ name: "a", prompt: { template: "{{facts:json}}" }, step, ...more }],
   });

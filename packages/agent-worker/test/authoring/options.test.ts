@@ -3,8 +3,13 @@ import type { ModelMessage } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { type AgentOptions, defineAgent, defineTool, type ToolOptions } from "../../src/index.ts";
+import {
+  type AgentOptions,
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type ToolOptions,
+} from "../../src/index.ts";
 import { testConversation } from "../../src/testing.ts";
 
 const options: ToolOptions<{ order: number }, string> = {
@@ -14,7 +19,7 @@ const options: ToolOptions<{ order: number }, string> = {
 };
 const refund = defineTool(options);
 const createTeam = (agent: AgentOptions) =>
-  defineTestTeam({ name: "shop", model: new MockLanguageModelV4(), agents: [defineAgent(agent)] });
+  defineTeam({ name: "shop", model: new MockLanguageModelV4(), agents: [defineAgent(agent)] });
 
 const table = { refund, cancel: undefined };
 it.each([table, () => table])("leaves out a tool that is undefined", async (tools) => {

@@ -4,13 +4,12 @@ import { z } from "zod";
 import { z as z3 } from "zod/v3";
 import { z as z41 } from "zod-4.1";
 import { z as z42 } from "zod-4.2";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { stringifySchema } from "../../src/authoring/answer-schema.ts";
 import { describeInputSchema } from "../../src/authoring/input/input-schema.ts";
 import { listSchemaWarnings } from "../../src/authoring/schemas/schema-warnings.ts";
 import { teamWarnings } from "../../src/authoring/team-warnings.ts";
 import type { AnswerSchema } from "../../src/authoring/turn.ts";
-import { defineTool, type Turn } from "../../src/index.ts";
+import { defineTeam, defineTool, type Turn } from "../../src/index.ts";
 import { describeRequest } from "../../src/loop/subagent-request.ts";
 import { StepStarts } from "../support/step-starts.ts";
 
@@ -101,7 +100,7 @@ describe("the warnings about schemas", () => {
     } as const;
     const pay = defineTool({ description: "Pays.", inputSchema, execute: () => "Paid." });
     const agents = [{ name: "desk", instructions: "Pay.", model: "openai:any", tools: { pay } }];
-    expect(teamWarnings(defineTestTeam({ name: "shop", agents }))).toEqual([
+    expect(teamWarnings(defineTeam({ name: "shop", agents }))).toEqual([
       expect.stringContaining('the tool "pay" of agent "desk" has no JSON Schema'),
     ]);
   });

@@ -5,8 +5,7 @@
 import { type CommandResult, limits, type ModelAnswer } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { type AgentConfig, defineAgent } from "../../src/index.ts";
+import { type AgentConfig, defineAgent, defineTeam } from "../../src/index.ts";
 import type { Model, ModelRequest } from "../../src/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
@@ -48,7 +47,7 @@ class Starts {
     const unasked = () => Promise.reject(new Error("nobody was to be asked"));
     const nobody = { read: unasked, readBody: unasked, ask: unasked };
     this.runner = new StepRunner(
-      defineTestTeam({ name: "t", agents: [agent] }),
+      defineTeam({ name: "t", agents: [agent] }),
       this.clock,
       {
         memory: new ConversationMemory(nobody, sha256),

@@ -5,8 +5,13 @@
 import { hash } from "node:crypto";
 import { vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, defineTool, type TeamConfig, type TeamDefinition } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type TeamConfig,
+  type TeamDefinition,
+} from "../../src/index.ts";
 import { type TestConversation, testConversation } from "../../src/testing.ts";
 import { clusterOf } from "../support/replays.ts";
 import {
@@ -190,7 +195,7 @@ function createTeam(model: NonNullable<TeamConfig["model"]>, deeds: string[]): T
     }),
     defineAgent({ ...limits, name: "porter", instructions: "Carry.", tools: { hold } }),
   ];
-  return defineTestTeam({ name: "hotel", model, entry: "desk", agents });
+  return defineTeam({ name: "hotel", model, entry: "desk", agents });
 }
 
 export async function playConversation(

@@ -1,9 +1,9 @@
 /** Models that are picked for a request, and their keys and settings. The services are simulated. */
 import { generateText } from "ai";
 import { describe, expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { readRunTree } from "../../../coordinator/src/api/views/run-tree/run-tree.ts";
 import type { AgentOptions, PickedModel, RequestSituation, TeamOptions } from "../../src/index.ts";
+import { defineTeam } from "../../src/index.ts";
 import { identifyKey, sharesBackoff } from "../../src/models/model-keys.ts";
 import { modelsIn } from "../../src/replay/allowance.ts";
 import { replayTask, runStep, testConversation } from "../../src/testing.ts";
@@ -16,7 +16,7 @@ const listed = simulateModel("m", () => "operator");
 function openChat(agent: Partial<AgentOptions>, team: Partial<TeamOptions> = {}) {
   const model = [listed, simulateModel("dear", () => "dear")];
   const agents = [{ name: "clerk", ...agent }];
-  const chat = testConversation(defineTestTeam({ name: "desk", model, price, agents, ...team }), {
+  const chat = testConversation(defineTeam({ name: "desk", model, price, agents, ...team }), {
     user: "ada",
     runtimeContext: { key: "sk-of-ada-123456" },
   });
@@ -195,7 +195,7 @@ test("a replay and a single step get a key of the tester's", async () => {
   const past = await recorded(chat);
   expect(modelsIn(past)).toContainEqual(expect.stringContaining("ninth"));
 
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "desk",
     agents: [{ name: "clerk", instructions: "Other.", model }],
   });

@@ -3,11 +3,12 @@ import { TriadError } from "@triad/protocol";
 import { streamText } from "ai";
 import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
+import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import { classifyFailure, WEB_PAGE } from "../../src/core/failures/classify.ts";
 import {
   type AnyTeamConfig,
   defineAgent,
+  defineTeam,
   defineTool,
   type InstructedAgentConfig,
   type Turn,
@@ -55,7 +56,7 @@ function openDesk(
     tools: { hold },
     ...agent,
   } as InstructedAgentConfig);
-  const defined = defineTestTeam({ name: "desk", model, agents: [clerk], ...team });
+  const defined = defineTeam({ name: "desk", model, agents: [clerk], ...team });
   const chat = testConversation(defined);
   const countMinutes = (): number => Math.round(clusterOf(chat).leader.skippedMs / 60_000);
   return { chat, team: defined, requests, deeds, countMinutes };

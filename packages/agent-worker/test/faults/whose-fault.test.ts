@@ -230,9 +230,7 @@ test.each([
       tools: { search: provider.tools.webSearch() },
     }),
   ];
-  const chat = testConversation(
-    defineTeam({ defaults: NEWEST_DEFAULTS, name: "desk", model: provider("gpt-4.1"), agents }),
-  );
+  const chat = testConversation(defineTeam({ name: "desk", model: provider("gpt-4.1"), agents }));
   await chat.say("A pot.");
   expect((await chat.say("Another.")).output).toBe("Found.");
   expect([bodies.length, bodies.at(-1)]).toEqual([

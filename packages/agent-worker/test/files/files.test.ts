@@ -4,8 +4,13 @@ import { APICallError } from "@ai-sdk/provider";
 import { MockLanguageModelV4 } from "ai/test";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, defineTool, type StepResult, type Turn } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type StepResult,
+  type Turn,
+} from "../../src/index.ts";
 import { type TestConversation, testConversation } from "../../src/testing.ts";
 
 const PNG = Buffer.from(
@@ -56,7 +61,7 @@ function viewer(step?: (turn: Turn) => Promise<StepResult>): {
     ? defineAgent({ ...own, prompt, step })
     : defineAgent({ ...own, instructions: "Look." });
   return {
-    chat: testConversation(defineTestTeam({ name: "t", agents: [agent] })),
+    chat: testConversation(defineTeam({ name: "t", agents: [agent] })),
     prompts,
     failures,
   };
@@ -106,7 +111,7 @@ test("a refused answer has no files", async () => {
     tools: { report },
   });
   const chat = testConversation(
-    defineTestTeam({
+    defineTeam({
       name: "t",
       model: "openai:any",
       agents: [agent],
@@ -154,7 +159,7 @@ test("a called agent reads the caller's file, and another conversation can't", a
     defineAgent({ name: "desk", prompt, step: desk }),
     defineAgent({ name: "reader", prompt, step: reader }),
   ];
-  const chat = testConversation(defineTestTeam({ name: "t", entry: "desk", agents }));
+  const chat = testConversation(defineTeam({ name: "t", entry: "desk", agents }));
   await chat.say("Read it.", { files: { "note.txt": "hello" } });
   const { files, output: id } = await chat.answer("yes");
   expect(files).toMatchObject([{ name: "loud.txt", type: "text/plain", bytes: 5 }]);

@@ -7,8 +7,12 @@ import { readFileSync } from "node:fs";
 import sharp from "sharp";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, defineTool, type InstructedAgentConfig } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type InstructedAgentConfig,
+} from "../../src/index.ts";
 import { installCommand } from "../../src/subprocess/optional-packages.ts";
 import { JobQueue } from "../../src/subprocess/subprocess.ts";
 import { testConversation } from "../../src/testing.ts";
@@ -32,7 +36,7 @@ function viewer(
     settings: { stream: false },
     ...more,
   };
-  const chat = testConversation(defineTestTeam({ name: "t", agents: [defineAgent(agent)] }));
+  const chat = testConversation(defineTeam({ name: "t", agents: [defineAgent(agent)] }));
   const send = async (files: Record<string, Uint8Array | string> = {}): Promise<Seen> => {
     expect(await chat.say("Look.", { files })).toMatchObject({ status: "completed" });
     // After a reduced request, the whole one is refused once more.

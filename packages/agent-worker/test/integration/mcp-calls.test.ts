@@ -6,9 +6,14 @@ import { join } from "node:path";
 import { isAlive } from "@triad/testkit";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { mcpLink } from "../../src/adapters/mcp/mcp-tools.ts";
-import { defineAgent, defineTool, type InstructedAgentConfig, type Turn } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type InstructedAgentConfig,
+  type Turn,
+} from "../../src/index.ts";
 import { type ScriptedAnswer, testConversation } from "../../src/testing.ts";
 import { docx, paragraph } from "../support/documents.ts";
 import { beginStream, McpHttpServer } from "../support/mcp-http-server.ts";
@@ -39,7 +44,7 @@ function createChat(fields: Partial<InstructedAgentConfig>, model: readonly Scri
     defineAgent({ name: "desk", instructions: "Help.", ...fields }),
     defineAgent({ name: "lead", instructions: "Lead.", calls: ["desk"], ...fields }),
   ];
-  return testConversation(defineTestTeam({ name: "t", model: "openai:any", agents }), {
+  return testConversation(defineTeam({ name: "t", model: "openai:any", agents }), {
     model,
   });
 }

@@ -7,10 +7,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   defineAgent,
   defineTeam,
@@ -77,12 +75,9 @@ function analyst(
     tools: { pay, ...tools },
   });
   // The folder of the skills is relative to the file that calls `defineTeam`.
-  return testConversation(
-    defineTeam({ name: "t", defaults: NEWEST_DEFAULTS, model: "openai:any", agents: [agent] }),
-    {
-      model,
-    },
-  );
+  return testConversation(defineTeam({ name: "t", model: "openai:any", agents: [agent] }), {
+    model,
+  });
 }
 
 /** Each message is the name of one of these steps. `show` answers with all files. */
@@ -99,7 +94,7 @@ function byHand(
   const step = async (turn: Turn) =>
     turn.finish({ output: JSON.stringify((await (steps[turn.input] ?? show)(turn)) ?? null) });
   return testConversation(
-    defineTestTeam({
+    defineTeam({
       name: "t",
       agents: [defineAgent({ name: "clerk", workspace, step, retry: { backoffMs: 0 } })],
     }),
@@ -267,7 +262,7 @@ test("a replay of a task answers its commands from the recording", async () => {
       workspace: { commands: sandbox, skills },
     }),
   ];
-  const team = defineTestTeam({ name: "t", model: "openai:any", agents });
+  const team = defineTeam({ name: "t", model: "openai:any", agents });
   const chat = testConversation(team, {
     model: [{ calls: [write("a", "1"), bash("cp a b")] }, { calls: [bash("cat b")] }, "Done."],
   });
@@ -289,7 +284,7 @@ test("the members of an ensemble that agree all keep their files", async () => {
   const agents = ["a", "b"].map((name) =>
     defineAgent({ name, capabilities: { writing: 0.9 }, step }),
   );
-  const chat = testConversation(defineTestTeam({ name: "t", agents }));
+  const chat = testConversation(defineTeam({ name: "t", agents }));
   await chat.say("write", {
     requires: { writing: 1 },
     strategy: { kind: "ensemble", agents: 2, aggregate: "majority" },

@@ -3,10 +3,10 @@
  * model got.
  */
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   defineTool,
   type TeamConfig,
   type TeamDefinition,
@@ -89,7 +89,7 @@ export function airline(team: Partial<TeamConfig> = {}, seats: Partial<AgentConf
     } as AgentConfig),
   ];
   return {
-    team: defineTestTeam({
+    team: defineTeam({
       name: "airline",
       model: "openai:any",
       entry: "triage",

@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
-import { defineAgent, defineTool } from "../../src/index.ts";
+import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
+import { defineAgent, defineTeam, defineTool } from "../../src/index.ts";
 import { replayTask, type ScriptedAnswer, testConversation } from "../../src/testing.ts";
 import { call, clusterOf, EXACT, MODEL, recorded } from "../support/replays.ts";
 
@@ -20,7 +20,7 @@ function start(model: readonly ScriptedAnswer[], fields: object = {}) {
     undo: () => "closed",
   });
   const sell = defineTool({ ...about, needsApproval: true, execute: () => "sold" });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "desk",
     model: MODEL,
     entry: "lead",

@@ -1,7 +1,6 @@
 /** Guardrails of a team. The model is scripted. */
 import { expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, type Guardrail } from "../../src/index.ts";
+import { defineAgent, defineTeam, type Guardrail } from "../../src/index.ts";
 import { testConversation } from "../../src/testing.ts";
 import { airline, call, lines } from "./airline.ts";
 
@@ -56,9 +55,7 @@ test("guardrails check hand-written steps too", async () => {
     prompt: { template: "{{input:text}}" },
     step: (turn) => turn.finish({ output: "Roses…" }),
   });
-  const chat = testConversation(
-    defineTestTeam({ name: "t", guardrails: [noPoems], agents: [agent] }),
-  );
+  const chat = testConversation(defineTeam({ name: "t", guardrails: [noPoems], agents: [agent] }));
   expect((await chat.say("A poem!")).refusal).toBe("input");
 });
 

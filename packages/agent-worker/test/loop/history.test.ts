@@ -1,12 +1,12 @@
 /** What the model of an agent with instructions gets. The model is scripted. */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { countTokens } from "../../src/core/index.ts";
 import {
   type AgentConfig,
   type AnyTeamConfig,
   defineAgent,
+  defineTeam,
   defineTool,
   type TeamDefinition,
 } from "../../src/index.ts";
@@ -20,7 +20,7 @@ import { clusterOf } from "../support/replays.ts";
 import { airline, call, lines } from "./airline.ts";
 
 const teamOf = (...agents: AnyTeamConfig["agents"]): TeamDefinition =>
-  defineTestTeam({ name: "t", model: "openai:any", entry: agents[0]?.name ?? "", agents });
+  defineTeam({ name: "t", model: "openai:any", entry: agents[0]?.name ?? "", agents });
 
 test("the next message knows the tool calls of the one before", async () => {
   const chat = testConversation(airline().team, {

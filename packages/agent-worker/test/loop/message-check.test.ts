@@ -6,9 +6,9 @@ import { readFileSync } from "node:fs";
 import type { Recording } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   defineAgent,
+  defineTeam,
   defineTool,
   type Guardrail,
   type TeamConfig,
@@ -36,7 +36,7 @@ function gate(): { readonly reached: Promise<void>; pass(): Promise<void>; open(
 
 const byHand = (step: (turn: Turn) => unknown, more: Partial<TeamConfig>): TeamDefinition => {
   const finish = async (turn: Turn) => turn.finish({ output: JSON.stringify(await step(turn)) });
-  return defineTestTeam({
+  return defineTeam({
     name: "t",
     agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step: finish })],
     ...more,
@@ -136,7 +136,7 @@ describe("work that is under way", () => {
     const tools = { hold: tool("hold", hold.pass), pay: tool("pay", () => undefined) };
     const agents = [defineAgent({ name: "clerk", instructions: "Book.", tools, concurrency: 1 })];
     const chat = testConversation(
-      defineTestTeam({ name: "desk", model: "openai:any", guardrails: [noPoems], agents }),
+      defineTeam({ name: "desk", model: "openai:any", guardrails: [noPoems], agents }),
       {
         model: (request) =>
           JSON.stringify(request).includes("3B")
@@ -235,7 +235,7 @@ describe("a guardrail", () => {
   test("runs once for an ensemble", async () => {
     let checks = 0;
     const agents = ["a", "b"].map((name) => defineAgent({ name, instructions: "Vote." }));
-    const team = defineTestTeam({
+    const team = defineTeam({
       name: "t",
       model: "openai:any",
       agents,
@@ -285,7 +285,7 @@ describe("a replay", () => {
       ? "No."
       : undefined;
   const agents = [defineAgent({ name: "clerk", instructions: "Help." })];
-  const team = defineTestTeam({ name: "desk", model: "openai:any", guardrails: [asks], agents });
+  const team = defineTeam({ name: "desk", model: "openai:any", guardrails: [asks], agents });
   const replayed = (pasts: readonly Recording[]) =>
     Promise.all(pasts.map((past) => replayTask(team, past)));
 

@@ -1,8 +1,13 @@
 /** Mistakes in a team file, and steps that hardly do what their author meant. */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { type AgentConfig, defineAgent, defineTool, type TeamConfig } from "../../src/index.ts";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type TeamConfig,
+} from "../../src/index.ts";
 import { runStep, testConversation } from "../../src/testing.ts";
 import { airline, call } from "./airline.ts";
 
@@ -35,8 +40,8 @@ test.each<[Partial<TeamConfig>, object, string]>([
 });
 
 describe("a hand-written step gets a warning", () => {
-  const teamOf = (template: string, own = step): ReturnType<typeof defineTestTeam> =>
-    defineTestTeam({
+  const teamOf = (template: string, own = step): ReturnType<typeof defineTeam> =>
+    defineTeam({
       name: "t",
       agents: ["a", "b"].map((name) => defineAgent({ name, prompt: { template }, step: own })),
     });

@@ -6,8 +6,7 @@ import { createOpenAI } from "@ai-sdk/openai";
 import { type ModelReply, ModelServer } from "@triad/testkit";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent } from "../../src/index.ts";
+import { defineAgent, defineTeam } from "../../src/index.ts";
 import { testConversation } from "../../src/testing.ts";
 import { airline } from "./airline.ts";
 
@@ -85,7 +84,7 @@ test("half an emoji reaches no provider", async () => {
   const half = "It leaks 😞".slice(0, -1);
   const read = { description: half, inputSchema: z.object({}), execute: () => half };
   const agents = [defineAgent({ name: "a", instructions: () => half, tools: { read } })];
-  const team = defineTestTeam({ name: "desk", model: openAi(server).chat("gpt-5"), agents });
+  const team = defineTeam({ name: "desk", model: openAi(server).chat("gpt-5"), agents });
   await testConversation(team).say("Read it.");
   expect(JSON.stringify(server.requests[1]).match(/It leaks ./g)).toEqual(
     Array(3).fill("It leaks \ufffd"),
@@ -114,7 +113,7 @@ test("settings, the schema of the answer and the provider's own tools are sent",
   });
   const settings = { temperature: 0.2, providerOptions: { openai: { promptCacheKey: "shop" } } };
   const chat = testConversation(
-    defineTestTeam({ name: "t", model: provider("gpt-4.1"), settings, agents: [agent] }),
+    defineTeam({ name: "t", model: provider("gpt-4.1"), settings, agents: [agent] }),
   );
   expect((await chat.say("Bees?")).output).toBe('{"found":true}');
   expect(server.requests[0]).toMatchObject({

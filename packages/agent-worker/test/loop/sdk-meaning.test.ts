@@ -6,9 +6,8 @@ import { MockLanguageModelV4 } from "ai/test";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { z as z3 } from "zod/v3";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { teamWarnings } from "../../src/authoring/team-warnings.ts";
-import { defineAgent, type LoopStep, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type LoopStep, type Turn } from "../../src/index.ts";
 import { replayTask, testConversation } from "../../src/testing.ts";
 import { EXACT, recorded } from "../support/replays.ts";
 
@@ -45,7 +44,7 @@ function simulate(...rounds: (readonly string[])[]): MockLanguageModelV4 {
 }
 
 const createTeam = (model: MockLanguageModelV4, fields: object) =>
-  defineTestTeam({
+  defineTeam({
     name: "shop",
     model,
     agents: [
@@ -186,7 +185,7 @@ describe("the settings of a ToolLoopAgent", () => {
   // Triad sets this unless the agent does.
   const openai = { store: false };
   const move = (settings: object) =>
-    defineTestTeam({
+    defineTeam({
       name: "shop",
       agents: [
         defineAgent({ name: "clerk", settings: { stream: false, cache: false }, ...settings }),
@@ -294,9 +293,9 @@ describe("the settings of a ToolLoopAgent", () => {
   it("get a warning for `telemetry`, like an older team whose users can edit calls", () => {
     const tools = { pay: { ...pay, needsApproval: true, answeredBy: "user" } };
     const agents = [defineAgent({ name: "clerk", model: simulate(), telemetry: {}, tools })];
-    expect(teamWarnings(defineTestTeam({ name: "shop", agents })).join()).toMatch(/^`telemetry`/);
-    expect(
-      teamWarnings(defineTestTeam({ name: "shop", agents, defaults: "0.6" })).join(),
-    ).toContain("userMayEdit");
+    expect(teamWarnings(defineTeam({ name: "shop", agents })).join()).toMatch(/^`telemetry`/);
+    expect(teamWarnings(defineTeam({ name: "shop", agents, defaults: "0.6" })).join()).toContain(
+      "userMayEdit",
+    );
   });
 });

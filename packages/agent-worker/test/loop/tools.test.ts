@@ -1,8 +1,7 @@
 /** Tools, called agents and typed answers of agents with instructions. The model is scripted. */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, defineTool } from "../../src/index.ts";
+import { defineAgent, defineTeam, defineTool } from "../../src/index.ts";
 import { type ScriptedAnswer, testConversation } from "../../src/testing.ts";
 import { airline, call, lines } from "./airline.ts";
 
@@ -107,7 +106,7 @@ test("the facts of parallel tools are merged in the order of the calls", async (
       delete facts["old"];
     },
   });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "t",
     model: "openai:any",
     agents: [defineAgent({ name: "a", instructions: "Set.", tools: { set } })],
@@ -136,7 +135,7 @@ test("a function gives each user their own tools", async () => {
     instructions: "Help.",
     tools: ({ user }) => (user === "root" ? { wipe } : {}),
   });
-  const team = defineTestTeam({ name: "t", model: "openai:any", agents: [agent] });
+  const team = defineTeam({ name: "t", model: "openai:any", agents: [agent] });
   const callsOf = async (user: string): Promise<number> =>
     (
       await testConversation(team, { user, model: [call("wipe"), "Done."] }).say("Wipe.")
@@ -150,7 +149,7 @@ test("an agent is another's tool, and knows the user", async () => {
     defineAgent({ name: "lawyer", internal: true, instructions: ({ user }) => `Advise ${user}.` }),
   ];
   const chat = testConversation(
-    defineTestTeam({ name: "t", model: "openai:any", entry: "front", agents }),
+    defineTeam({ name: "t", model: "openai:any", entry: "front", agents }),
     {
       user: "ada",
       model: [call("ask_lawyer", { input: "Is it legal?" }), "It is.", "You may."],
@@ -171,7 +170,7 @@ describe("`output`", () => {
     instructions: "Sort.",
     output: z.object({ urgent: z.boolean() }),
   });
-  const team = defineTestTeam({ name: "t", model: "openai:any", agents: [agent] });
+  const team = defineTeam({ name: "t", model: "openai:any", agents: [agent] });
 
   test("asks again until the answer fits", async () => {
     const chat = testConversation(team, { model: ["It is urgent.", '{"urgent":true}'] });
@@ -193,7 +192,7 @@ test("agents with instructions vote in an ensemble, with their tools", async () 
   const agents = ["a", "b", "c"].map((name) =>
     defineAgent({ name, instructions: "Weigh.", capabilities: { x: 1 }, tools: { weigh } }),
   );
-  const chat = testConversation(defineTestTeam({ name: "t", model: "openai:any", agents }), {
+  const chat = testConversation(defineTeam({ name: "t", model: "openai:any", agents }), {
     model: ({ rounds = [] }) => (rounds.length === 0 ? call("weigh") : "3 kg"),
   });
   const reply = await chat.say("How heavy?", {

@@ -6,15 +6,14 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import { expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { createModel } from "../../src/adapters/models/create-model.ts";
-import { type AgentConfig, defineAgent, type TeamConfig } from "../../src/index.ts";
+import { type AgentConfig, defineAgent, defineTeam, type TeamConfig } from "../../src/index.ts";
 import { runStep } from "../../src/testing.ts";
 
 const step: AgentConfig["step"] = async (turn) =>
   turn.finish({ output: [...(await turn.embed(turn.input))] });
 const teamOf = (embedding?: TeamConfig["embedding"]) =>
-  defineTestTeam({
+  defineTeam({
     name: "t",
     agents: [defineAgent({ name: "a", prompt: { template: "x" }, step })],
     ...(embedding === undefined ? {} : { embedding }),

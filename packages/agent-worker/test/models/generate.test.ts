@@ -5,10 +5,10 @@
 import { tool } from "ai";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type GenerateOptions,
   type TeamDefinition,
   type Turn,
@@ -19,7 +19,7 @@ import { runStep, type StepGiven, type StepRun } from "../../src/testing.ts";
 type Options = Parameters<Turn["generate"]>[0];
 
 const teamOf = (step: AgentConfig["step"]): TeamDefinition =>
-  defineTestTeam({
+  defineTeam({
     name: "t",
     agents: [
       defineAgent({ name: "a", prompt: { template: "{{input:text:required}}", version: 1 }, step }),
@@ -306,7 +306,7 @@ describe("an answer of turn.generate", () => {
         tokensInCacheWrite: 10_000,
       });
       return (
-        await runStep(defineTestTeam({ name: "t", agents: [agent] }), "a", { input: "read", model })
+        await runStep(defineTeam({ name: "t", agents: [agent] }), "a", { input: "read", model })
       ).usage.costUsd;
     };
     expect(await costOf({})).toBeCloseTo(0.3);

@@ -4,11 +4,11 @@ import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import { createGateway } from "ai";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { LAZY_SDK } from "../../src/adapters/lazy-sdk.ts";
 import { TeamModels } from "../../src/adapters/models/team-models.ts";
 import type { TeamDefinition } from "../../src/authoring/define.ts";
 import type { AnyModel } from "../../src/authoring/turn.ts";
+import { defineTeam } from "../../src/index.ts";
 import { checkModels, type ModelCheckResult } from "../../src/model-check/check-models.ts";
 import { listModelLabels, listUncheckableAgents } from "../../src/model-check/model-uses.ts";
 
@@ -25,7 +25,7 @@ async function check(team: TeamDefinition): Promise<ModelCheckResult & { warning
 }
 
 const createTeam = (model: AnyModel, defaults: "0.9" | "1.0"): TeamDefinition =>
-  defineTestTeam({ name: "t", defaults, agents: [{ name: "a", instructions: "Help.", model }] });
+  defineTeam({ name: "t", defaults, agents: [{ name: "a", instructions: "Help.", model }] });
 
 function createModel(respond: (request: Record<string, unknown>) => Response): AnyModel {
   const fetch = async (_url: unknown, init?: RequestInit): Promise<Response> =>
@@ -120,7 +120,7 @@ it("sends one probe for each of the settings with which a model is used", async 
     sent.push([temperature, tokens]);
     return temperature === 0.2 ? reject(400, "unsupported_value") : answer();
   });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "t",
     model,
     agents: [
@@ -141,7 +141,7 @@ it("sends one probe for each of the settings with which a model is used", async 
 
 it("leaves out models that are chosen for each request", () => {
   const agents = [{ name: "a", instructions: "Help.", model: () => "openai:picked" }];
-  expect(listModelLabels(defineTestTeam({ name: "t", agents }))).toEqual([]);
+  expect(listModelLabels(defineTeam({ name: "t", agents }))).toEqual([]);
 });
 
 describe("an agent's tools", () => {
@@ -164,7 +164,7 @@ describe("an agent's tools", () => {
       { name: "b", instructions: "Help too.", tools: { find } },
     ];
 
-    const result = await check(defineTestTeam({ name: "t", model, agents }));
+    const result = await check(defineTeam({ name: "t", model, agents }));
     expect(result).toEqual({ unchecked: [], warnings: [] });
     expect(sent.sort()).toEqual([["find"], ["find", "ask_b", "transfer_to_a"]]);
     expect(execute).not.toHaveBeenCalled();
@@ -179,7 +179,7 @@ describe("an agent's tools", () => {
     );
     const agents = [{ name: "a", instructions: "Help.", tools: { find } }];
 
-    const { refusal } = await check(defineTestTeam({ name: "t", model, agents }));
+    const { refusal } = await check(defineTeam({ name: "t", model, agents }));
     expect(refusal !== undefined).toBe(isRefused);
   });
 
@@ -188,7 +188,7 @@ describe("an agent's tools", () => {
     ["1.1", 2],
   ] as const)('make a model count as new with defaults "%s": %i labels', (defaults, count) => {
     const agents = [{ name: "a", instructions: "Help.", tools: { find } }];
-    const team = defineTestTeam({ name: "t", defaults, model: createModel(answer), agents });
+    const team = defineTeam({ name: "t", defaults, model: createModel(answer), agents });
     expect(listModelLabels(team)).toHaveLength(count);
   });
 
@@ -198,7 +198,7 @@ describe("an agent's tools", () => {
       { name: "choosing", instructions: "Help.", tools: () => ({ find }) },
       { name: "picking", instructions: "Help.", model: () => model },
     ];
-    const team = defineTestTeam({ name: "t", model, agents } as never);
+    const team = defineTeam({ name: "t", model, agents } as never);
 
     expect((await check(team)).unchecked).toMatchObject([{ agent: "choosing" }]);
     expect(listUncheckableAgents(team)).toMatchObject([{ agent: "picking" }]);

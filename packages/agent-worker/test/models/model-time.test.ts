@@ -4,8 +4,7 @@
  */
 import { TriadError } from "@triad/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent } from "../../src/index.ts";
+import { defineAgent, defineTeam } from "../../src/index.ts";
 import { runStep, type ScriptedModel } from "../../src/testing.ts";
 import { askByPolicy } from "../support/ask-by-policy.ts";
 
@@ -19,7 +18,7 @@ const ask = (model: ScriptedModel, timeoutMs: number) => {
     timeoutMs,
     step: async (turn) => turn.finish({ output: (await turn.generate()).text }),
   });
-  return runStep(defineTestTeam({ name: "t", agents: [agent] }), "a", { input: "hello", model });
+  return runStep(defineTeam({ name: "t", agents: [agent] }), "a", { input: "hello", model });
 };
 
 test("a call that an overloaded model refuses is made again in the same attempt", async () => {

@@ -9,11 +9,11 @@ import { createAnthropic } from "@ai-sdk/anthropic";
 import { generateText, isStepCount, Output, streamText, ToolLoopAgent, tool } from "ai";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   type AgentConfig,
   type AnyModel,
   defineAgent,
+  defineTeam,
   manifestOf,
   type TeamDefinition,
 } from "../../src/index.ts";
@@ -24,7 +24,7 @@ const teamOf = (
   step: AgentConfig["step"],
   more: Partial<AgentConfig<AnyModel>> = {},
 ): TeamDefinition =>
-  defineTestTeam({ name: "t", agents: [defineAgent({ name: "a", prompt, step, ...more })] });
+  defineTeam({ name: "t", agents: [defineAgent({ name: "a", prompt, step, ...more })] });
 
 interface Block {
   readonly type: string;

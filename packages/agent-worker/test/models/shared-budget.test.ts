@@ -4,11 +4,11 @@
  */
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   type AgentConfig,
   type AnyTeamConfig,
   defineAgent,
+  defineTeam,
   defineTool,
   type Turn,
 } from "../../src/index.ts";
@@ -43,7 +43,7 @@ async function run(
   model: ModelScript = () => ({ text: "More.", ...USAGE }),
 ) {
   const chat = testConversation(
-    defineTestTeam({ name: "t", model: "openai:any", price: PRICE, entry: "lead", agents }),
+    defineTeam({ name: "t", model: "openai:any", price: PRICE, entry: "lead", agents }),
     { model },
   );
   const reply = await chat.say("Go.", { budgetUsd });

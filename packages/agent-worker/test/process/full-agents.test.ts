@@ -1,7 +1,6 @@
 /** The warning about an agent whose places are taken by steps that wait for a model. */
 import { expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, manifestOf } from "../../src/index.ts";
+import { defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
 import type { EffectCommand } from "../../src/ports.ts";
 import { FullAgents } from "../../src/process/pool/full-agents.ts";
 import { createHeldStep, type HeldStep } from "../../src/process/pool/held-step.ts";
@@ -24,7 +23,7 @@ test.each([
     });
     const said: string[] = [];
     const full = new FullAgents(
-      manifestOf(defineTestTeam({ name: "desk", agents: [agent] })),
+      manifestOf(defineTeam({ name: "desk", agents: [agent] })),
       (_, message) => said.push(message),
     );
     const held = new Map<number, HeldStep>();

@@ -11,8 +11,7 @@ import {
 } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, digestOf, manifestOf } from "../../src/index.ts";
+import { defineAgent, defineTeam, digestOf, manifestOf } from "../../src/index.ts";
 import type { WorkerMetrics } from "../../src/ports.ts";
 import { CoordinatorDirectory } from "../../src/process/cluster/coordinator-directory.ts";
 import { AgentPool } from "../../src/process/pool/agent-pool.ts";
@@ -23,7 +22,7 @@ import { MemoryBus } from "../support/memory-bus.ts";
 
 const subjects = subjectsOf("c");
 const manifest = manifestOf(
-  defineTestTeam({
+  defineTeam({
     name: "t",
     agents: [
       defineAgent({

@@ -5,11 +5,11 @@
 import type { Recording } from "@triad/protocol";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { LAZY_SDK } from "../../src/adapters/lazy-sdk.ts";
 import {
   type AnyTool,
   defineAgent,
+  defineTeam,
   defineTool,
   type TeamDefinition,
   type Turn,
@@ -25,13 +25,13 @@ afterEach(() => {
 
 const inputSchema = z.object({});
 const desk = (fields: object): TeamDefinition =>
-  defineTestTeam({
+  defineTeam({
     name: "desk",
     model: MODEL,
     agents: [defineAgent({ name: "clerk", instructions: "Help.", ...fields })],
   });
 const stepTeam = (step: (turn: Turn) => unknown): TeamDefinition =>
-  defineTestTeam({
+  defineTeam({
     name: "steps",
     model: MODEL,
     agents: [
@@ -56,7 +56,7 @@ it("a typed input keeps its defaults, and gets the new transforms", async () => 
         return turn.finish({ output: order });
       },
     });
-    return defineTestTeam({ name: "jobs", agents: [job] });
+    return defineTeam({ name: "jobs", agents: [job] });
   };
   const chat = testConversation(createTeam(1));
   await chat.say({ euros: 5 });
@@ -112,7 +112,7 @@ describe("a worker that has crashed", () => {
         tools: { pay: defineTool({ description: "Pays.", inputSchema, execute: crashing() }) },
       }),
     ];
-    const team = defineTestTeam({ name: "desk", model: MODEL, entry: "clerk", agents });
+    const team = defineTeam({ name: "desk", model: MODEL, entry: "clerk", agents });
     chat = testConversation(team, {
       model: [call("ask_cashier", { input: "Pay." }), call("pay"), "Done.", "Paid."],
     });
@@ -123,7 +123,7 @@ describe("a worker that has crashed", () => {
 
 describe("the routing agent", () => {
   const routed = (more: object): TeamDefinition =>
-    defineTestTeam({
+    defineTeam({
       name: "desk",
       model: MODEL,
       ...more,
@@ -159,7 +159,7 @@ describe("the routing agent", () => {
 });
 
 describe("the last agent has its bonus in a replay only if it had it then", () => {
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "shop",
     model: MODEL,
     agents: [
@@ -368,7 +368,7 @@ describe("a payment that got no answer", () => {
       defineAgent({ name: "lead", instructions: "Help.", calls: ["cashier"] }),
       defineAgent({ name: "cashier", instructions: "Pay.", tools: { pay } }),
     ];
-    const team = defineTestTeam({ name: "desk", model: MODEL, entry: "lead", agents });
+    const team = defineTeam({ name: "desk", model: MODEL, entry: "lead", agents });
     const chat = testConversation(team, {
       model: [call("ask_cashier", { input: "Pay." }), call("pay"), "Unsure.", "Done."],
     });
@@ -416,7 +416,7 @@ it("a subagent that remembers an earlier call still passes the user's messages o
     defineAgent({ name: "clerk", instructions: "Check.", calls: ["runner"] }),
     defineAgent({ name: "runner", instructions: "Fetch." }),
   ];
-  const team = defineTestTeam({ name: "desk", model: MODEL, entry: "lead", agents });
+  const team = defineTeam({ name: "desk", model: MODEL, entry: "lead", agents });
   const ask = (agent: string) => call(`ask_${agent}`, { input: "Go." });
   const chat = testConversation(team, {
     model: [ask("clerk"), "One.", "Done.", ask("clerk"), ask("runner"), "Here.", "Two.", "Done."],

@@ -14,10 +14,10 @@ import type { Recording } from "@triad/protocol";
 import { generateText, isStepCount, streamText } from "ai";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   type AnyTool,
   defineAgent,
+  defineTeam,
   defineTool,
   type TeamDefinition,
   type Turn,
@@ -30,7 +30,7 @@ import { type ModelScript, replayTask, testConversation } from "../../src/testin
 import { call, EXACT, MODEL, recorded, setupOf } from "../support/replays.ts";
 
 const stepTeam = (step: (turn: Turn) => unknown, template = "{{input:text}}"): TeamDefinition =>
-  defineTestTeam({
+  defineTeam({
     name: "steps",
     model: MODEL,
     agents: [
@@ -83,7 +83,7 @@ describe("a team with instructions", () => {
       defineAgent(refunds),
       defineAgent({ name: "expert", instructions: "Know.", tools: { mail: tools.mail } }),
     ];
-    return defineTestTeam({ name: "desk", model: MODEL, entry: "clerk", agents, ...more });
+    return defineTeam({ name: "desk", model: MODEL, entry: "clerk", agents, ...more });
   };
   const pastOf = async (model: ModelScript, ...messages: string[]): Promise<Recording[]> => {
     const chat = testConversation(desk(), { model });
@@ -220,7 +220,7 @@ describe("a team with instructions", () => {
     } as unknown as AnyTool;
     const agents = [defineAgent({ name: "clerk", instructions: "Help.", tools: { search } })];
     expect(
-      await why(defineTestTeam({ name: "desk", model: MODEL, agents }), new Allowance()),
+      await why(defineTeam({ name: "desk", model: MODEL, agents }), new Allowance()),
     ).toContain("its provider");
   });
 
@@ -280,7 +280,7 @@ describe("a team with steps", () => {
         turn.transcript.map(({ text }) => text),
       ]);
     };
-    const team = defineTestTeam({
+    const team = defineTeam({
       name: "steps",
       model: MODEL,
       memory: true,
@@ -367,11 +367,11 @@ describe("a team with steps", () => {
         capabilities: { help: 0.5 },
         step: (turn) => turn.finish({ output: name }),
       });
-    const chat = testConversation(defineTestTeam({ name: "t", agents: [agent("b")] }));
+    const chat = testConversation(defineTeam({ name: "t", agents: [agent("b")] }));
     await chat.say("Hi.", { requires: { help: 1 } });
     expect(
       await replayTask(
-        defineTestTeam({ name: "t", agents: [agent("a"), agent("b")] }),
+        defineTeam({ name: "t", agents: [agent("a"), agent("b")] }),
         await recorded(chat),
       ),
     ).toMatchObject(EXACT);

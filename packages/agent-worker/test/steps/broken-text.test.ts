@@ -1,7 +1,6 @@
 /** Texts that the step has cut within a character, or read in the wrong encoding. */
 import { describe, expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type Turn } from "../../src/index.ts";
 import { runStep, type StepRun } from "../../src/testing.ts";
 
 const text = "Nice 👍 work";
@@ -13,7 +12,7 @@ function run(step: (turn: Turn) => unknown, input = "hello"): Promise<StepRun> {
     prompt: { template: "{{input:text}}" },
     step: step as never,
   });
-  return runStep(defineTestTeam({ name: "t", agents: [agent] }), "a", {
+  return runStep(defineTeam({ name: "t", agents: [agent] }), "a", {
     input,
     model: ["hi", "hi"],
     secondRun: false,

@@ -4,11 +4,11 @@
  */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   type AgentConfig,
   countTokens,
   defineAgent,
+  defineTeam,
   type TeamDefinition,
 } from "../../src/index.ts";
 import {
@@ -21,7 +21,7 @@ import { clusterOf } from "../support/replays.ts";
 
 const template = "So far:\n{{transcript:text}}\n\nTask: {{input:text:required}}";
 const teamOf = (more: Partial<AgentConfig> = {}): TeamDefinition =>
-  defineTestTeam({
+  defineTeam({
     name: "press",
     agents: [
       defineAgent({

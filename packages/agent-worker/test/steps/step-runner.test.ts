@@ -6,8 +6,7 @@ import { CONTEXT_DIM, floatsToBytes, limits, TriadError } from "@triad/protocol"
 import { contextAfter } from "@triad/protocol/negotiation";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { type AgentConfig, defineAgent, type Turn } from "../../src/index.ts";
+import { type AgentConfig, defineAgent, defineTeam, type Turn } from "../../src/index.ts";
 import type { Model } from "../../src/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
@@ -39,7 +38,7 @@ function bench(step: Step, more: Partial<AgentConfig> = {}, model?: Model): Benc
   const order: string[] = [];
   const journal = new MemoryJournal();
   const logged: Readonly<Record<string, unknown>>[] = [];
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "t",
     agents: [
       defineAgent({

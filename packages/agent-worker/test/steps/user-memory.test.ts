@@ -1,10 +1,10 @@
 /** What a team remembers of its users, together with approvals, undo and called agents. */
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import {
   type AnyTeamConfig,
   defineAgent,
+  defineTeam,
   defineTool,
   remember,
   type StepResult,
@@ -38,7 +38,7 @@ function chatWith(more: Partial<AnyTeamConfig> = { memory: true }): TestConversa
     defineAgent({ name: "clerk", prompt, step }),
     defineAgent({ name: "asker", prompt, step: asker }),
   ];
-  return testConversation(defineTestTeam({ name: "t", entry: "desk", agents, ...more }), {
+  return testConversation(defineTeam({ name: "t", entry: "desk", agents, ...more }), {
     user: "ada",
   });
 }
@@ -72,7 +72,7 @@ test("without `memory`, the fact stays in its conversation", async () => {
 
 test("a task without a user can't set such a fact", async () => {
   const chat = testConversation(
-    defineTestTeam({
+    defineTeam({
       name: "t",
       memory: true,
       agents: [defineAgent({ name: "desk", prompt, step })],
@@ -107,7 +107,7 @@ test("undo takes a fact back", async () => {
   const agents = [defineAgent({ name: "desk", instructions: "Help.", tools: { hold, pay } })];
   const model = ["hold", "pay"].map((name) => ({ calls: [{ name, input: {} }] }));
   const chat = testConversation(
-    defineTestTeam({ name: "t", model: "openai:any", memory: true, agents }),
+    defineTeam({ name: "t", model: "openai:any", memory: true, agents }),
     { user: "ada", model },
   );
   await chat.say("Another seat, please.", { facts: { "user:seat": "window" } });
@@ -124,7 +124,7 @@ test("a user has at most 1,024 facts, and the tool `remember` tells its model so
     "Sorry.",
   ];
   const chat = testConversation(
-    defineTestTeam({ name: "t", model: "openai:any", memory: true, agents }),
+    defineTeam({ name: "t", model: "openai:any", memory: true, agents }),
     { user: "ada", model },
   );
   await chat.say("Note these.", {
@@ -158,7 +158,7 @@ test.each([
       "Done.",
     ];
     const chat = testConversation(
-      defineTestTeam({ name: "t", model: "openai:any", memory: true, agents }),
+      defineTeam({ name: "t", model: "openai:any", memory: true, agents }),
       { user: "ada", model },
     );
     await chat.say("Book a seat.");
@@ -171,7 +171,7 @@ test.each([
 test("a summary is made without the user's facts, because others may share its conversation", async () => {
   const agents = [defineAgent({ name: "desk", instructions: "Help.", contextTokens: 1_024 })];
   const chat = testConversation(
-    defineTestTeam({ name: "t", model: "openai:any", memory: true, agents }),
+    defineTeam({ name: "t", model: "openai:any", memory: true, agents }),
     { user: "ada", model: () => "Yes." },
   );
   for (let n = 0; n < 8; n++)

@@ -18,8 +18,7 @@ import type {
   StoredBody,
 } from "@triad/protocol";
 import pino from "pino";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { type AgentConfig, defineAgent, manifestOf } from "../../src/index.ts";
+import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
 import type { Model, ModelRequest } from "../../src/model.ts";
 import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
@@ -40,7 +39,7 @@ const STEP = {
   effects: [],
 };
 const MANIFEST = manifestOf(
-  defineTestTeam({
+  defineTeam({
     name: "t",
     agents: [{ name: "a", prompt: { template: "a" }, step: (turn) => turn.finish() }],
   }),
@@ -147,7 +146,7 @@ export class StepStarts {
     const readBody = async ({ ref }: StoredBody): Promise<string> =>
       this.stored.get(ref) ?? Promise.reject(new Error("not stored"));
     this.last = { ...this.journal.next(), ...more };
-    return this.starter(defineTestTeam({ name: "t", agents: [agent], ...this.team }), this.last, {
+    return this.starter(defineTeam({ name: "t", agents: [agent], ...this.team }), this.last, {
       memory: new ConversationMemory(
         {
           read: () => Promise.reject(new Error("nobody was to be asked")),

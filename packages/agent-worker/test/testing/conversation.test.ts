@@ -1,8 +1,7 @@
 /** `testConversation` with agents that have a step. The models are simulated. */
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { type AgentConfig, defineTool } from "../../src/index.ts";
+import { type AgentConfig, defineTeam, defineTool } from "../../src/index.ts";
 import { type ConversationGiven, type ModelScript, testConversation } from "../../src/testing.ts";
 
 /** The real calls. */
@@ -30,7 +29,7 @@ const agent = (
   ...more,
 });
 
-const team = defineTestTeam({
+const team = defineTeam({
   name: "shop",
   agents: [
     agent("orders", (turn) => turn.finish({ output: "It is on its way.", facts: { order: 7 } }), {
@@ -195,7 +194,7 @@ test("`toolCalls` lists each call with `effect: false` once, although a sleep ma
     execute: (_input, { turn }) => turn.sleep("1h").then(() => "awake"),
   });
   const calls = (...names: string[]) => ({ calls: names.map((name) => ({ name, input: {} })) });
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "t",
     model: "openai:any",
     agents: [{ name: "desk", instructions: "Help.", tools: { look, nap } }],
@@ -223,7 +222,7 @@ test("an undo takes back the facts of 700 steps", async () => {
     if (count === 700) await turn.ask("Go on?");
     return turn.handoff({ to: "counter", facts: { count: count + 1 } });
   });
-  const chat = testConversation(defineTestTeam({ name: "t", agents: [counter] }), {
+  const chat = testConversation(defineTeam({ name: "t", agents: [counter] }), {
     facts: { count: 0 },
   });
   await chat.say("Count.", { maxTransitions: 1_000 });

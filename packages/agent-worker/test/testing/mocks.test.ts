@@ -5,8 +5,13 @@
 import { generateText, isStepCount } from "ai";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { type AgentConfig, defineTool, type TeamDefinition, type Turn } from "../../src/index.ts";
+import {
+  type AgentConfig,
+  defineTeam,
+  defineTool,
+  type TeamDefinition,
+  type Turn,
+} from "../../src/index.ts";
 import { type ModelScript, runStep, type StepGiven } from "../../src/testing.ts";
 
 /** The real calls. */
@@ -36,7 +41,7 @@ function teamOf(
   const agents = [
     { name: "clerk", prompt: { template: "{{input:text}}" }, model: "openai:any", step, ...more },
   ];
-  return defineTestTeam({ name: "shop", embedding: { model: "openai:vectors" }, agents });
+  return defineTeam({ name: "shop", embedding: { model: "openai:vectors" }, agents });
 }
 const run = (team: TeamDefinition, given: Partial<StepGiven>) =>
   runStep(team, "clerk", { input: "x", ...given });

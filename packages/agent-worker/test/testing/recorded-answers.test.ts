@@ -10,8 +10,7 @@ import { MockLanguageModelV4 } from "ai/test";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { stringify } from "yaml";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, type TeamDefinition } from "../../src/index.ts";
+import { defineAgent, defineTeam, type TeamDefinition } from "../../src/index.ts";
 import { removeTriadTexts } from "../../src/testing/compat/triad-texts.ts";
 import { recordedAnswers, runStep, type StepRun, testConversation } from "../../src/testing.ts";
 import { describeChanges } from "../../src/tools/result-notes.ts";
@@ -32,7 +31,7 @@ beforeAll(async () => {
     inputSchema: z.object({ of: z.string() }),
     execute: () => 7,
   };
-  team = defineTestTeam({
+  team = defineTeam({
     name: "library",
     agents: [
       defineAgent({
@@ -116,7 +115,7 @@ test("an answer is found after Triad's notes have changed, but not for another m
   ];
   writeFileSync(reworded, stringify(entries));
   const agents = [defineAgent({ name: "desk", instructions: "Help." })];
-  const desk = defineTestTeam({ name: "desk", model: "openai:simulated", agents });
+  const desk = defineTeam({ name: "desk", model: "openai:simulated", agents });
   const say = (text: string) =>
     testConversation(desk, { model: recordedAnswers(reworded) }).say(text);
   expect((await say("Hello")).output).toBe("Welcome.");
@@ -192,7 +191,7 @@ test.each([
     const agents = [
       defineAgent({ name: "desk", instructions: "Help.", tools: { track }, contextTokens: 4_000 }),
     ];
-    const desk = defineTestTeam({ name: "desk", model: simulated, agents });
+    const desk = defineTeam({ name: "desk", model: simulated, agents });
     const long = join(folder, `long-${lines}-${hasIds}.yaml`);
     const talk = async () => {
       const chat = testConversation(desk, { model: recordedAnswers(long) });
@@ -238,7 +237,7 @@ test("an answer is found if a tool returns another UUID, and then names that one
       step: async (turn) =>
         turn.finish({ output: (await turn.generate({ prompt: "Write.", tools })).text }),
     });
-    const writers = defineTestTeam({ name: "notes", model: "openai:simulated", agents: [writer] });
+    const writers = defineTeam({ name: "notes", model: "openai:simulated", agents: [writer] });
     return runStep(writers, "writer", { input: "Go.", model: recordedAnswers(notes) });
   };
   vi.stubEnv("TRIAD_RECORD", "");

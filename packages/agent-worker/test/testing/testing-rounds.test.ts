@@ -3,8 +3,7 @@
  */
 import { beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineTool } from "../../src/index.ts";
+import { defineTeam, defineTool } from "../../src/index.ts";
 import {
   type Reply,
   runStep,
@@ -35,7 +34,7 @@ const holdSeat = defineTool({
   needsApproval: true,
   execute: ({ seat }, { facts }) => world.push(`hold ${seat} on ${facts.flight}`),
 });
-const team = defineTestTeam({
+const team = defineTeam({
   name: "airline",
   model: "openai:any",
   entry: "triage",
@@ -242,7 +241,7 @@ describe.each([{ amount: 650 }, { amount: "many" }, {}])(
       needsApproval: ({ amount }) => amount > 100,
       execute: ({ amount }) => world.push(`refund ${amount}`),
     });
-    const shop = defineTestTeam({
+    const shop = defineTeam({
       name: "shop",
       entry: "cashier",
       model: "openai:any",

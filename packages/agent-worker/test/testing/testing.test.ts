@@ -1,14 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, type TeamDefinition, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type TeamDefinition, type Turn } from "../../src/index.ts";
 import { runStep, type StepRun } from "../../src/testing.ts";
 
 function teamOf(
   step: (turn: Turn) => unknown,
   more: Partial<Parameters<typeof defineAgent>[0]> = {},
 ): TeamDefinition {
-  return defineTestTeam({
+  return defineTeam({
     name: "tested",
     skills: ["lend"],
     agents: [

@@ -2,8 +2,8 @@
 import { generateText, isStepCount, tool } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import type { Turn } from "../../src/index.ts";
+import { defineTeam } from "../../src/index.ts";
 import { runStep, type ScriptedModel } from "../../src/testing.ts";
 
 const inputSchema = z.object({
@@ -36,7 +36,7 @@ test.each(["turn.generate", "the AI SDK"])(
             stopWhen: isStepCount(2),
           });
     const step = async (turn: Turn) => turn.finish({ output: (await ask(turn)).text });
-    const team = defineTestTeam({
+    const team = defineTeam({
       name: "t",
       agents: [{ name: "a", prompt: { template: "pay", version: 1 }, model: "openai:any", step }],
     });

@@ -3,14 +3,13 @@
  */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type Turn } from "../../src/index.ts";
 import { runStep } from "../../src/testing.ts";
 import { StepStarts } from "../support/step-starts.ts";
 
 const prompt = { template: "{{input:text:required}}", version: 1 };
 const team = (step: (turn: Turn) => ReturnType<Parameters<typeof defineAgent>[0]["step"]>) =>
-  defineTestTeam({ name: "calls", agents: [defineAgent({ name: "lead", prompt, step })] });
+  defineTeam({ name: "calls", agents: [defineAgent({ name: "lead", prompt, step })] });
 
 describe("turn.call", () => {
   test("returns the answers of the called agents and calls each one only once", async () => {

@@ -1,8 +1,7 @@
 /** Tools in the shapes of other frameworks. `scripts/test frameworks` runs the real ones. */
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 import { expect, test } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type Turn } from "../../src/index.ts";
 import { runStep, type StepRun } from "../../src/testing.ts";
 import { UnrecordedTools } from "../../src/tools/unrecorded-tools.ts";
 
@@ -45,7 +44,7 @@ function run(work: (turn: Turn) => unknown, answers: readonly string[] = []): Pr
     prompt: { template: "x" },
     step: async (turn) => turn.finish({ output: await work(turn) }),
   });
-  return runStep(defineTestTeam({ name: "t", agents: [agent] }), "a", { input: "x", answers });
+  return runStep(defineTeam({ name: "t", agents: [agent] }), "a", { input: "x", answers });
 }
 
 test.each(Object.entries(FRAMEWORKS))(

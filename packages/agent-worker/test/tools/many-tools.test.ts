@@ -2,9 +2,14 @@
 import { generateText, isStepCount, tool, toolSearch } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
 import { JournalBudget } from "../../src/effects/journal/effect-outcome.ts";
-import { defineAgent, type InstructedAgentConfig, type Tool, type Turn } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  type InstructedAgentConfig,
+  type Tool,
+  type Turn,
+} from "../../src/index.ts";
 import { type TestConversation, testConversation } from "../../src/testing.ts";
 import { compileQuery } from "../../src/tools/word-match.ts";
 
@@ -25,7 +30,7 @@ async function runAgent(
   model: NonNullable<NonNullable<Parameters<typeof testConversation>[1]>["model"]>,
 ): Promise<TestConversation> {
   const agents = [defineAgent({ name: "desk", instructions: "Help.", ...fields })];
-  const chat = testConversation(defineTestTeam({ name: "t", model: "openai:any", agents }), {
+  const chat = testConversation(defineTeam({ name: "t", model: "openai:any", agents }), {
     model,
   });
   expect(await chat.say("List.")).toMatchObject({ output: "Done." });

@@ -1,7 +1,6 @@
 /** Long ids on their way from a simulated model to a simulated MCP server. */
 import { expect, test, vi } from "vitest";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent } from "../../src/index.ts";
+import { defineAgent, defineTeam } from "../../src/index.ts";
 import { testConversation } from "../../src/testing.ts";
 import { MCP_URL, simulateMcpServer, simulateModel } from "../faults/simulated-services.ts";
 
@@ -30,7 +29,7 @@ test.each([
       tools: (turn) => turn.mcp(MCP_URL),
     }),
   ];
-  const { output } = await testConversation(defineTestTeam({ name: "desk", model, agents })).say(
+  const { output } = await testConversation(defineTeam({ name: "desk", model, agents })).say(
     "Note it.",
   );
   expect(output).toContain(words);

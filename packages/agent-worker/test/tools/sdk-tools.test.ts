@@ -5,8 +5,7 @@
 import { generateText, isStepCount, tool } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { defineTestTeam } from "../../../../test/test-team.ts";
-import { defineAgent, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type Turn } from "../../src/index.ts";
 import { runStep, type ScriptedModel } from "../../src/testing.ts";
 
 const weather = tool({
@@ -25,7 +24,7 @@ const search = tool({
 });
 
 test("tools of the AI SDK work with turn.generate: the model gets their descriptions and results", async () => {
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "tools",
     agents: [
       defineAgent({
@@ -96,7 +95,7 @@ test.each(["turn.generate", "turn.tools"])(
         });
       return turn.finish();
     };
-    const team = defineTestTeam({
+    const team = defineTeam({
       name: "t",
       agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })],
     });
@@ -136,7 +135,7 @@ test("turn.tools refuses a tool whose calls it can't record, and passes on those
     });
     return turn.finish({ output: refused });
   };
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "t",
     agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })],
   });
@@ -154,7 +153,7 @@ test("a framework that passes the result itself to `toModelOutput`, as Mastra do
       output: ["booked", { sky: "grey" }, null].map((result) => toModelOutput?.(result as never)),
     });
   };
-  const team = defineTestTeam({
+  const team = defineTeam({
     name: "tools",
     agents: [defineAgent({ name: "asker", prompt: { template: "-" }, step })],
   });

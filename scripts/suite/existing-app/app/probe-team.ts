@@ -11,4 +11,4 @@ const probe = defineAgent({
   },
 });
 
-export default defineTeam({ name: "probe", defaults: "1.1", agents: [probe] });
+export default defineTeam({ name: "probe", agents: [probe] });

@@ -2,7 +2,6 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { defineTeam, defineTool } from "triad";
 import { z } from "zod";
 import { nextMove, simulatedModel } from "../../../simulated-model.ts";
@@ -35,7 +34,6 @@ const model = simulatedModel((files, rounds) => {
 
 export default defineTeam({
   name: "analysts",
-  defaults: NEWEST_DEFAULTS,
   model,
   agents: [
     { ...analyst, tools: { hold }, workspace: { ...analyst.workspace, skills: "../../../skills" } },
