@@ -11,7 +11,6 @@ import {
   SIGNAL_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from "../limits.ts";
-import type { Defaults } from "./defaults.ts";
 
 /** A length is in UTF-16 units. */
 export interface SizeLimits {
@@ -93,6 +92,6 @@ export const OLDER_SIZE_LIMITS: SizeLimits = {
   referencedTextsBytesMax: 0,
 };
 
-export function getSizeLimits(defaults: Pick<Defaults, "allowsLargeValues">): SizeLimits {
-  return defaults.allowsLargeValues ? CURRENT_SIZE_LIMITS : OLDER_SIZE_LIMITS;
+export function getSizeLimits(_unused?: unknown): SizeLimits {
+  return CURRENT_SIZE_LIMITS;
 }
