@@ -1,5 +1,5 @@
 /** What the loop and the guardrails need of a step's turn, besides what every step has. */
-import type { Defaults, Dispatch } from "@triad/protocol";
+import type { Dispatch } from "@triad/protocol";
 import type { AnswerSchema, StepResult, Turn } from "./turn.ts";
 
 export type Message = Pick<Turn, "input" | "files">;
@@ -26,7 +26,8 @@ export interface LoopTurn extends Turn {
    * @param message replaces that of the task
    */
   forGuardrails(message?: Message): Turn;
-  readonly defaults: Defaults;
+  // biome-ignore lint/suspicious/noExplicitAny: goes with its last reader
+  readonly defaults?: any;
   /** Runs the input guardrails on what a user has typed while the step waited. */
   checkTyped(text: string): Promise<string>;
   /** For an agent with an `input` schema. */

@@ -150,11 +150,8 @@ export class ModelRetries<T, Cut> implements ModelState {
       : ports.outages.judge(this.service);
     if (key !== undefined && this.waiting === "allowed")
       this.waiting = ports.outages.judge(key.service);
-    // An operator can't fix a customer's API key.
-    const isOperatorsKey =
-      key === undefined || (key.owner !== "customer" && !ports.defaults.asksPickedModel);
-    this.waitsForAccess =
-      isOperatorsKey && ports.defaults.waitsForAccess && this.waiting === "allowed";
+    // An operator can't fix the API key of a model that the agent's code has chosen.
+    this.waitsForAccess = key === undefined && this.waiting === "allowed";
     this.suspect = new SuspectRequest(this.service, ports);
     this.versions = new RequestForms(call.createCutter?.(model.declared));
   }
@@ -162,9 +159,7 @@ export class ModelRetries<T, Cut> implements ModelState {
   /** The service that the step waits for: the model, or a customer's own rate-limited key. */
   get awaitedService(): string {
     const { key } = this.model;
-    const isCustomersKey =
-      key?.owner === "customer" ||
-      (key?.owner === "unknown" && this.ports.defaults.asksPickedModel);
+    const isCustomersKey = key?.owner === "customer" || key?.owner === "unknown";
     return isCustomersKey && this.tries.at(-1)?.failure?.isOfAccount ? key.service : this.service;
   }
 
@@ -218,11 +213,7 @@ export class ModelRetries<T, Cut> implements ModelState {
     };
     const wasLate = this.tries.some(({ failure }) => failure?.kind === "late");
     const withinMs = hasSpare && !wasLate ? model.withinMs : undefined;
-    const limits = {
-      withinMs,
-      limitsPausesInText: ports.defaults.limitsPausesInText,
-      mayWait: this.waiting !== "declined",
-    };
+    const limits = { withinMs, mayWait: this.waiting !== "declined" };
     const idleTimeout = new SilenceWatch(this.service, limits, ports.clock, ports.signal());
     const { signal } = idleTimeout;
     const isFirstTry = !isProbe && this.error === undefined;

@@ -11,9 +11,8 @@ import { createCallController } from "../effects/timeouts/call-controller.ts";
 import type { ModelClock, WatchedRequest } from "./model-clock.ts";
 
 export interface SilenceLimits {
+  /** Limits the wait for the response, and the silence after each piece of text. */
   readonly withinMs: number | undefined;
-  /** `withinMs` also limits the silence after each piece of text. */
-  readonly limitsPausesInText: boolean;
   /**
    * Whether the step may wait out an outage of this model. If not, a model that has written no text
    * counts as slow, and its step ends with a timeout.
@@ -67,7 +66,7 @@ export class SilenceWatch implements WatchedRequest {
     this.heardAtMs = this.clock.ownMs;
     this.hasText ||= isText;
     this.cancelTimer?.();
-    if (isText && this.limits.limitsPausesInText) this.setTimer("did not go on");
+    if (isText) this.setTimer("did not go on");
   }
 
   /**
