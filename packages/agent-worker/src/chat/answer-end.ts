@@ -20,13 +20,7 @@ export class AnswerEnd {
   private readonly controller = new AbortController();
   private readonly graceController = new AbortController();
   private readonly graceBegan = Promise.withResolvers<void>();
-  private readonly hasGrace: boolean;
   private cause: EndCause | undefined;
-
-  /** @param hasGrace whether titles and effects finish after Stop */
-  constructor(hasGrace: boolean) {
-    this.hasGrace = hasGrace;
-  }
 
   /** `turn.signal` */
   get signal(): AbortSignal {
@@ -82,6 +76,6 @@ export class AnswerEnd {
   }
 
   private allowsUnrecordedCalls(): boolean {
-    return this.hasGrace && this.cause === "stop";
+    return this.cause === "stop";
   }
 }

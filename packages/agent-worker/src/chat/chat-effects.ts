@@ -27,20 +27,18 @@ export class ChatEffects {
     run: (key: string) => T | Promise<T>,
     options?: EffectOptions,
   ): Promise<T> {
-    const { turn, journal, end, fail, failReplay, defaults } = this.ports;
+    const { turn, journal, end, fail, failReplay } = this.ports;
     const record = (code: typeof run): Promise<T> => {
       this.warnIfEnded(name);
       return turn
         .effect(name, input, code, options)
         .catch((error: unknown) => (isMismatch(error) ? failReplay(error) : Promise.reject(error)));
     };
-    const isAtMostOnce = options?.onDoubt === "ask";
-    if (options?.undo !== undefined || (isAtMostOnce && !defaults.unifiesCallRules)) {
-      const names = defaults.unifiesCallRules ? "`undo`" : '`undo` or `onDoubt: "ask"`';
-      throw fail(createUnofferedError(`effects with ${names}`));
+    if (options?.undo !== undefined) {
+      throw fail(createUnofferedError("effects with `undo`"));
     }
     // Without a record, nobody could be asked about the call, so it does not run after Stop.
-    if (isAtMostOnce) {
+    if (options?.onDoubt === "ask") {
       return record(run);
     }
     // A nested effect and a missing function are both left to the journal, which explains them.
@@ -64,10 +62,7 @@ export class ChatEffects {
     const runUnrecorded = async (): Promise<unknown> => {
       if (begun === undefined && options?.readOnly !== true) this.assertNoWriteIsReplaced(name);
       const key = begun?.key ?? this.createKeyAfterStop(name, count);
-      if (defaults.finishesStoppedChats) {
-        return runAfterStop({ name, key, options: options ?? {}, begun, run }, this.ports);
-      }
-      return begun?.latest ?? run(key);
+      return runAfterStop({ name, key, options: options ?? {}, begun, run }, this.ports);
     };
     return end.finishDespiteStop(() => record(runTry), runUnrecorded as () => Promise<T>);
   }
@@ -83,9 +78,7 @@ export class ChatEffects {
 
   /** @throws if another version has made a write that this code leaves out, and may have renamed */
   private assertNoWriteIsReplaced(name: string): void {
-    const { journal, defaults } = this.ports;
-    if (!defaults.unifiesCallRules) return;
-    const omitted = journal.stepRun.replay?.progress.findUnclaimedWrite(
+    const omitted = this.ports.journal.stepRun.replay?.progress.findUnclaimedWrite(
       (write) => write.kind === "effect" && !this.counts.has(write.name),
     );
     if (omitted === undefined) return;
@@ -99,7 +92,7 @@ export class ChatEffects {
    * @throws if an earlier start has made this call, because a new key would make it count twice
    */
   private createKeyAfterStop(name: string, count: number): string {
-    const { dispatch, turn, defaults } = this.ports;
+    const { dispatch, turn } = this.ports;
     const { effects = [], openEffects = [] } = dispatch;
     const record = [...effects, ...openEffects]
       .filter((other) => other.name === name)
@@ -107,7 +100,7 @@ export class ChatEffects {
     if (record === undefined) {
       return hashJson([turn.idempotencyKey, "after Stop", name, count]);
     }
-    if (defaults.finishesStoppedChats && openEffects.includes(record)) {
+    if (openEffects.includes(record)) {
       return record.key ?? createEffectKey(dispatch, record.n, record.round ?? 0);
     }
     throw new Error(

@@ -45,7 +45,7 @@ export async function runAfterStop(effect: StoppedEffect, ports: ChatPorts): Pro
     options: { onDoubt, certain, readOnly, retry, retryForMs },
     skipsDefaultRetries: true,
   };
-  const retried = { call, policy: createPolicy(call, { defaults: ports.defaults }) };
+  const retried = { call, policy: createPolicy(call, {}) };
   const retries = new CallRetries();
   let until = Math.min(
     ports.end.abortedAtMs + RETRY_AFTER_STOP_MS,

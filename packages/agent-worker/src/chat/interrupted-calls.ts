@@ -50,15 +50,13 @@ export async function completeInterruptedCalls(
   messages: readonly Message[],
   ports: ChatStepPorts,
 ): Promise<void> {
-  const { finishesStoppedChats } = ports.defaults;
-  if (finishesStoppedChats) messages.forEach(dropEmptyTexts);
-  const open = [...listOpenParts(finishesStoppedChats ? messages : messages.slice(0, -1))].filter(
+  messages.forEach(dropEmptyTexts);
+  const open = [...listOpenParts(messages)].filter(
     // The AI SDK handles the approvals of the last message itself.
     ({ part, message }) => message !== messages.at(-1) || !APPROVAL_STATES.includes(part.state),
   );
   while (open.length > 0) {
     const states = await ports.readOpenCalls(open.slice(0, OPEN_CALLS_MAX).map(({ call }) => call));
-    // A coordinator of release 0.9.0 does not support this request, and returns nothing.
     if (states.length === 0) {
       return;
     }
@@ -105,10 +103,10 @@ const lacksResult = ({ toolCallId, state, preliminary, providerExecuted }: ToolP
 async function completeCall(
   part: ToolPart,
   { isInterrupted, outcome, sharesKey }: OpenCallState,
-  { readBody, defaults }: ChatStepPorts,
+  { readBody }: ChatStepPorts,
 ): Promise<ToolPart & { readonly errorText?: string }> {
   // The request with this decision has not reached this chat, and no later request acts on it.
-  const hasLostDecision = defaults.finishesStoppedChats && part.state === "approval-responded";
+  const hasLostDecision = part.state === "approval-responded";
   if (!isInterrupted && !hasLostDecision) {
     return part;
   }
@@ -123,7 +121,6 @@ async function completeCall(
     return { ...call, approval, state: "output-denied" };
   }
   const reason = part.state === "approval-requested" ? NOT_APPROVED : OUTCOME_UNKNOWN;
-  const tellsOfKey = sharesKey === true && defaults.finishesStoppedChats;
-  const errorText = tellsOfKey ? `${reason}\n${SHARED_KEY_NOTE}` : reason;
+  const errorText = sharesKey ? `${reason}\n${SHARED_KEY_NOTE}` : reason;
   return { ...call, ...approvalField, state: "output-error", errorText };
 }

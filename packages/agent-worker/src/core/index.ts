@@ -40,7 +40,6 @@ export { eventIdOf, type Sha256Hex, verifyEvents } from "./transcript/verify-eve
 export { type AgentTriple, TripleCache } from "./triples/triple-cache.ts";
 export { beginningWithin, fits } from "./view/beginning.ts";
 export { bm25Scores, wordsOf } from "./view/bm25.ts";
-export { budgetOf } from "./view/budget.ts";
 export { buildView, type View, type ViewInput } from "./view/build-view.ts";
 export type { ViewFact } from "./view/fact-view.ts";
 export { chooseNewest, type HandedOn, notShown, VIEW_EVENTS_MAX } from "./view/newest-view.ts";

@@ -4,7 +4,6 @@
  */
 import {
   type Dispatch,
-  getDefaults,
   type LivePart,
   type RecordedData,
   type ShownData,
@@ -47,11 +46,6 @@ export class LiveOutput {
 
   constructor(ports: Ports) {
     this.ports = ports;
-  }
-
-  /** For `turn.emit`. */
-  emitOwnText(delta: string): void {
-    this.emit(delta, "delta", getDefaults(this.ports.definition).joinsEmittedText);
   }
 
   emit(delta: string, event: LiveChannel = "delta", mayJoin = true): void {

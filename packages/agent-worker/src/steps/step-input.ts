@@ -8,7 +8,6 @@
  */
 import { hash } from "node:crypto";
 import {
-  type Defaults,
   type Dispatch,
   limits,
   loadOutcome,
@@ -62,7 +61,6 @@ interface StepInputParts {
   readonly dispatch: Dispatch;
   readonly schema: AnswerSchema<unknown>;
   readonly notes: InputNotes;
-  readonly defaults: Defaults;
   readonly dependencies: Pick<TurnInTeam, "memory" | "version" | "warned" | "findPastInput">;
   warn(message: string): void;
 }
@@ -96,7 +94,7 @@ export class StepInput implements OpenInput {
   }
 
   async read(): Promise<unknown> {
-    const { dispatch, notes, defaults, dependencies } = this.parts;
+    const { dispatch, notes, dependencies } = this.parts;
     const stepRecords = await this.loadRecords(notes.listParsed());
     const records =
       stepRecords.length > 0 ? stepRecords : await this.loadRecords([dispatch.parsedInput]);
@@ -106,9 +104,7 @@ export class StepInput implements OpenInput {
     // After a rollback, the record of the old schema counts again.
     const ofSchema = records.filter((one) => this.isOfThisSchema(one));
     // A JSON Schema does not show transforms, so any other version may parse the input differently.
-    const current = ofSchema.findLast(
-      ({ version }) => !defaults.unifiesCallRules || version === dependencies.version,
-    );
+    const current = ofSchema.findLast(({ version }) => version === dependencies.version);
     const record = current ?? ofSchema.at(-1);
     if (record === undefined) return this.parseAgain(last);
 
@@ -150,7 +146,7 @@ export class StepInput implements OpenInput {
   }
 
   private async parseAgain(last: InputRecord): Promise<unknown> {
-    const { dispatch, notes, defaults, dependencies } = this.parts;
+    const { dispatch, notes, dependencies } = this.parts;
     // Decide whether the schema has really changed. Within one version it has not, although a
     // schema that reads the clock looks different in each process. And without a JSON Schema, no
     // change can be seen.
@@ -177,11 +173,8 @@ export class StepInput implements OpenInput {
 
     const field = conflict.length === 0 ? "its input" : `the field "${conflict.join(".")}"`;
     const reason = `the new \`input\` of agent "${dispatch.agent}" would change ${field}`;
-    const declined = defaults.unifiesCallRules
-      ? digestText(JSON.stringify(createDiff(changed, readRawInput(dispatch.input))))
-      : undefined;
-    const isUndecided =
-      declined === undefined ? hasSchemaChanged : !isSameCode && declined !== last.declined;
+    const declined = digestText(JSON.stringify(createDiff(changed, readRawInput(dispatch.input))));
+    const isUndecided = !isSameCode && declined !== last.declined;
     const answer = isUndecided
       ? await notes.stop({ reason, mayKeep: true, input: describeInputChange(kept, changed) })
       : "keep";
@@ -189,10 +182,10 @@ export class StepInput implements OpenInput {
   }
 
   private async reparse(last: InputRecord, hasSchemaChanged: boolean): Promise<Checked> {
-    const { dispatch, schema, defaults } = this.parts;
+    const { dispatch, schema } = this.parts;
     const recorded = this.applyDiff(last.diff);
     const parse = (): Promise<Checked> => reparseInput(dispatch.input, schema, recorded);
-    if (hasSchemaChanged || !defaults.unifiesCallRules) return parse();
+    if (hasSchemaChanged) return parse();
 
     // The deployment may not have touched the schema, and must then not stop or fail the task.
     try {

@@ -4,7 +4,6 @@
  */
 import {
   checkValueSize,
-  type Defaults,
   FACTS_ADVICE,
   type FactsDelta,
   type Json,
@@ -12,7 +11,6 @@ import {
   TriadError,
   utf8Length,
 } from "@triad/protocol";
-import { getSizeLimits, type SizeLimits } from "@triad/protocol/internal";
 import { checkBySchema, isSchema } from "../authoring/answer-schema.ts";
 import type {
   Called,
@@ -51,22 +49,17 @@ export function callAgent(
   options: AnyCall,
   ports: CallPorts,
 ): Promise<Called<unknown>> {
-  const call = checkCall(callee, options, "turn.call", ports);
+  const call = checkCall(callee, options, "turn.call");
   if (call.address === undefined) ports.callCount.planned++;
   return makeCall(call, ports);
 }
 
 /** @param caller name of the function that the step called, for error messages */
-function checkCall(
-  callee: Callee,
-  options: AnyCall,
-  caller: string,
-  ports: CallPorts,
-): CheckedCall {
+function checkCall(callee: Callee, options: AnyCall, caller: string): CheckedCall {
   const { schema } = options;
   if (schema !== undefined && !isSchema(schema))
     throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
-  const input = readCallInput(callee, options, caller, ports.defaults);
+  const input = readCallInput(callee, options, caller);
   const deadlineMs =
     options.deadline === undefined
       ? undefined
@@ -74,12 +67,11 @@ function checkCall(
   return { callee, options, input, deadlineMs, address: parseAddress(callee, options, caller) };
 }
 
-/** Returns the input as text. @throws TriadError if it is missing, or too large with the facts */
+/** Returns the input as text. @throws TriadError if it is missing, or it or the facts are too large */
 export function readCallInput(
   callee: Callee,
   options: Pick<CallOptions, "input" | "facts">,
   caller: string,
-  defaults: Defaults,
 ): string {
   const input =
     typeof options.input === "string"
@@ -87,7 +79,7 @@ export function readCallInput(
       : (JSON.stringify(options.input) ?? "");
   if (input === "") throw invalid(caller, "`input` is missing");
   const name = typeof callee === "string" ? `"${callee}"` : "an agent";
-  checkSize(name, input, options.facts, getSizeLimits(defaults));
+  checkSize(name, input, options.facts);
   return input;
 }
 
@@ -129,7 +121,7 @@ function buildSubagentCall(
     ...to,
     input,
     facts: { ...ports.facts?.(), ...options.facts } as FactsDelta,
-    ...(isFanOut && ports.defaults.sharesCallerContext && { withoutMessages: true as const }),
+    ...(isFanOut && { withoutMessages: true as const }),
     ...(deadlineMs === undefined ? {} : { deadlineMs }),
     ...(options.budgetUsd === undefined ? {} : { budgetUsd: options.budgetUsd }),
   };
@@ -167,23 +159,11 @@ async function parseCalledOutput(
   });
 }
 
-function checkSize(
-  callee: string,
-  input: string,
-  facts: CallOptions["facts"],
-  { combinedRequestBytesMax }: SizeLimits,
-): void {
-  if (combinedRequestBytesMax === undefined) {
-    checkValueSize(`The input of the call to ${callee} has`, utf8Length(input));
-    const [bytes, bytesMax] = [utf8Length(JSON.stringify(facts ?? {})), limits.FACTS_BYTES_MAX];
-    if (bytes <= bytesMax) return;
-    const message = `the facts of the call to ${callee} have ${bytes} bytes; at most ${bytesMax} are allowed. ${FACTS_ADVICE}`;
-    throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
-  }
-  const bytes = utf8Length(input) + (facts === undefined ? 0 : utf8Length(JSON.stringify(facts)));
-  const bytesMax = combinedRequestBytesMax;
+function checkSize(callee: string, input: string, facts: CallOptions["facts"]): void {
+  checkValueSize(`The input of the call to ${callee} has`, utf8Length(input));
+  const [bytes, bytesMax] = [utf8Length(JSON.stringify(facts ?? {})), limits.FACTS_BYTES_MAX];
   if (bytes <= bytesMax) return;
-  const message = `input and facts of the call to ${callee} have ${bytes} bytes; at most ${bytesMax} are allowed. Pass a reference to a longer text`;
+  const message = `the facts of the call to ${callee} have ${bytes} bytes; at most ${bytesMax} are allowed. ${FACTS_ADVICE}`;
   throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
 }
 
@@ -216,7 +196,7 @@ export async function fanOut(
     try {
       const callOptions = schema === undefined ? rest : { ...rest, schema };
       queue.push({
-        ...checkCall(to ?? { requires }, callOptions, "turn.fanOut", ports),
+        ...checkCall(to ?? { requires }, callOptions, "turn.fanOut"),
         at,
         isFanOut: true,
       });

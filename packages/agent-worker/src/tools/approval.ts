@@ -4,7 +4,6 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type AnswerRules,
   changedArguments,
-  type Defaults,
   hasOnlyAsked,
   type Json,
   limits,
@@ -13,14 +12,13 @@ import {
   TOOL_PREFIX,
   utf8Length,
 } from "@triad/protocol";
-import { getSizeLimits } from "@triad/protocol/internal";
-import { type Checked, stringifyAnySchema, stringifySchema } from "../authoring/answer-schema.ts";
+import { type Checked, stringifyAnySchema } from "../authoring/answer-schema.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { ApprovalVerdict } from "../authoring/sdk-agent/sdk-types.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import { ASK_AGAIN } from "../effects/call.ts";
-import { hashJson, serializeInput, truncateToBytes } from "../effects/input/call-input.ts";
+import { hashJson, serializeInput } from "../effects/input/call-input.ts";
 import type { StepJournal } from "../effects/journal/ports.ts";
 import { isUsable } from "../effects/match/recorded-history.ts";
 import { askUntilValid } from "./ask-person.ts";
@@ -57,12 +55,8 @@ export class ToolRefused extends Error {
   override readonly name = "ToolRefused";
 }
 
-function writeQuestion({ name, input, known = input }: RequestedCall, turn: LoopTurn): string {
-  const text = JSON.stringify(known) ?? "";
-  const { approvalTextLengthMax: lengthMax } = getSizeLimits(turn.defaults);
-  const preview =
-    text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}… (${text.length} characters)`;
-  return `May the tool "${name}" be called with ${preview}?`;
+function writeQuestion({ name, input, known = input }: RequestedCall): string {
+  return `May the tool "${name}" be called with ${JSON.stringify(known) ?? ""}?`;
 }
 
 /**
@@ -72,7 +66,7 @@ function writeQuestion({ name, input, known = input }: RequestedCall, turn: Loop
  */
 export function wasApprovalRequested(
   use: RequestedCall,
-  { effects, stepTurn }: QuestionPorts,
+  { effects }: QuestionPorts,
 ): boolean | undefined {
   const { id, name } = use;
   const approvals = effects.listUnclaimed("ask").filter(({ kind }) => kind === "approval");
@@ -80,9 +74,7 @@ export function wasApprovalRequested(
   const calls = effects.listUnclaimed(TOOL_PREFIX + name);
   if (approvals.length + calls.length === 0) return undefined;
 
-  const digest = hashJson(
-    id === undefined ? wholeCharacters(writeQuestion(use, stepTurn as LoopTurn)) : { id },
-  );
+  const digest = hashJson(id === undefined ? wholeCharacters(writeQuestion(use)) : { id });
   const approval = approvals.find(({ inputDigest }) => inputDigest === digest);
   if (approval !== undefined) {
     // Without an id, this may be an equal call that ran earlier and needed no approval.
@@ -111,33 +103,22 @@ export async function requestApproval<T extends RequestedCall>(
   const { name, input, known: recordedInput = input, toolCallId, id } = use;
   const { userMayEdit } = use.tool;
   const answeredBy = isStaffTry ? "staff" : use.tool.answeredBy;
-  const onlyStaffEdits = !turn.defaults.usersEditCalls && userMayEdit !== true;
+  const onlyStaffEdits = userMayEdit !== true;
   const text = JSON.stringify(recordedInput) ?? "";
-  const sizeLimits = getSizeLimits(turn.defaults);
   const questionOptions = {
     ...(id === undefined ? {} : { id }),
     kind: "approval" as const,
-    approves: {
-      name,
-      arguments: truncateToBytes(text, sizeLimits.approvalArgumentsBytesMax),
-    },
+    approves: { name, arguments: text },
     ...(isRepeat ? { name: ASK_AGAIN } : { toolCall: toolCallId }),
     equality: { digest: digestCall(name, recordedInput) },
     answer: {
       choices: CHOICES,
       ...(answeredBy && { answeredBy }),
       ...(onlyStaffEdits && { onlyStaffEdits }),
-      ...(isRepeat
-        ? describeFixedInput(name, text)
-        : await describeEditableInput(
-            use,
-            text,
-            sizeLimits.editableArgumentsLengthMax,
-            turn.defaults,
-          )),
+      ...(isRepeat ? describeFixedInput(name, text) : await describeEditableInput(use, text)),
     },
   };
-  const question = writeQuestion(use, turn);
+  const question = writeQuestion(use);
   return (await askUntilValid(
     question,
     questionOptions,
@@ -211,18 +192,15 @@ function describeFixedInput(name: string, text: string): Pick<AnswerRules, "tool
 async function describeEditableInput(
   { name, tool, input, onChanged }: RequestedCall,
   text: string,
-  lengthMax: number,
-  defaults: Defaults | undefined,
 ): Promise<Pick<AnswerRules, "tool">> {
-  if (onChanged === undefined || text.length > lengthMax) return {};
+  if (onChanged === undefined) return {};
   // The shown arguments may have been transformed already, such as from euros to cents. The schema
   // may reject such values, or transform them a second time.
   const reparsed = await parseBySchema(tool.inputSchema, parsedJson(text) ?? null).catch(
     () => undefined,
   );
   if (!isDeepStrictEqual(reparsed, { value: input })) return {};
-  const stringify = defaults?.convertsZod3 ? stringifyAnySchema : stringifySchema;
-  const schema = await stringifyInputSchema(tool.inputSchema, stringify);
+  const schema = await stringifyInputSchema(tool.inputSchema, stringifyAnySchema);
   return schema === undefined || utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX
     ? {}
     : { tool: { name, arguments: text, schema } };
@@ -234,7 +212,7 @@ async function readDecision(given: unknown, use: RequestedCall, turn: LoopTurn):
   if (reason !== undefined) {
     const refusal = `a person did not allow this call of "${use.name}"`;
     if (reason === "") throw new ToolRefused(refusal);
-    const needsCheck = turn.defaults.checksReasons && use.tool.answeredBy !== "staff";
+    const needsCheck = use.tool.answeredBy !== "staff";
     throw new ToolRefused(
       `${refusal}. The reason: ${needsCheck ? await turn.checkTyped(reason) : reason}`,
     );

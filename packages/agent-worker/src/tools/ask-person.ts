@@ -5,7 +5,6 @@
  */
 import {
   type AnswerRules,
-  type Defaults,
   durationMs,
   limits,
   TriadError,
@@ -17,7 +16,6 @@ import {
   checkBySchema,
   isSchema,
   stringifyAnySchema,
-  stringifySchema,
 } from "../authoring/answer-schema.ts";
 import { valueToText } from "../authoring/results/stored-value.ts";
 import type { AnswerSchema, AskOptions } from "../authoring/turn.ts";
@@ -33,7 +31,7 @@ export async function askPerson(
   kind: "question" | "approval" = "question",
 ): Promise<unknown> {
   if (typeof text !== "string") throw invalid("the question must be a text");
-  const answer = buildAnswerRules(options, journal.defaults);
+  const answer = buildAnswerRules(options);
   const { id } = options;
   const questionOptions = {
     kind,
@@ -52,10 +50,8 @@ export async function askPerson(
  * Truncates a question that is too long, and marks the cut. This is for questions from other
  * systems, which can't be rejected for their length.
  */
-export function fitQuestion(text: string, allowsLargeValues: boolean): string {
-  const fits = allowsLargeValues
-    ? utf8Length(text) <= limits.VALUE_BYTES_MAX
-    : text.length <= limits.QUESTION_LENGTH_MAX;
+export function fitQuestion(text: string): string {
+  const fits = utf8Length(text) <= limits.VALUE_BYTES_MAX;
   return fits ? text : truncateText(text, limits.QUESTION_LENGTH_MAX / 2);
 }
 
@@ -92,17 +88,21 @@ export async function askUntilValid(
   }
 }
 
-function buildAnswerRules(
-  { schema, choices, deadline, otherwise, inChat, answeredBy }: AskOptions,
-  defaults: Defaults | undefined,
-): AnswerRules | undefined {
+function buildAnswerRules({
+  schema,
+  choices,
+  deadline,
+  otherwise,
+  inChat,
+  answeredBy,
+}: AskOptions): AnswerRules | undefined {
   if (answeredBy !== undefined && answeredBy !== "user" && answeredBy !== "staff")
     throw invalid('`answeredBy` must be "user" or "staff"');
   if (answeredBy === "staff" && inChat)
     throw invalid("a question for a reviewer can't have `inChat`");
   const rules = {
     ...(choices === undefined ? {} : { choices: validateChoices(choices) }),
-    ...(schema === undefined ? {} : describeAnswerSchema(schema, defaults)),
+    ...(schema === undefined ? {} : describeAnswerSchema(schema)),
     ...(inChat === true || inChat === "user" ? { inChat: true as const } : {}),
     ...(inChat === "user" || answeredBy === "user" ? { onlyUser: true as const } : {}),
     ...(answeredBy && { answeredBy }),
@@ -143,12 +143,9 @@ function parseWaitTime(deadline: number | string): number {
  * Empty if the schema can't be expressed as JSON Schema, or is too long. Then only this worker
  * checks the answer.
  */
-function describeAnswerSchema(
-  schema: AnswerSchema<unknown>,
-  defaults: Defaults | undefined,
-): { readonly schema?: string } {
+function describeAnswerSchema(schema: AnswerSchema<unknown>): { readonly schema?: string } {
   if (!isSchema(schema)) throw invalid("`schema` must be a zod schema or another Standard Schema");
-  const text = (defaults?.convertsZod3 ? stringifyAnySchema : stringifySchema)(schema);
+  const text = stringifyAnySchema(schema);
   // One UTF-16 unit takes at most three bytes in UTF-8.
   return text === undefined || text.length * 3 > limits.ANSWER_SCHEMA_BYTES_MAX
     ? {}

@@ -24,11 +24,7 @@ export class OperatorTrialJournal extends EffectJournal {
   private async askOperator(call: EffectCall, question: string): Promise<void> {
     this.check(call);
     const options = { choices: ["yes", "no"], answeredBy: "staff" } as const;
-    const answer = await askPerson(
-      fitQuestion(question, this.defaults.allowsLargeValues),
-      options,
-      this,
-    );
+    const answer = await askPerson(fitQuestion(question), options, this);
     if (answer === "yes") return;
     throw new TriadError("TRIAD_STEP_FAILED", `the staff did not allow the call "${call.name}"`, {
       retryable: false,

@@ -11,7 +11,7 @@
  *   effects that were undone, and it must not send the message again.
  */
 
-import { approvalIn, type Defaults, type FactsDelta, TriadError, textOf } from "@triad/protocol";
+import { approvalIn, type FactsDelta, TriadError, textOf } from "@triad/protocol";
 import type { Called } from "../authoring/turn.ts";
 import { CLOCK } from "../clock.ts";
 import type { ServiceCall } from "../effects/call.ts";
@@ -31,7 +31,6 @@ export interface CallPorts {
   readonly callCount: { planned: number };
   /** The effects that the step has reached, without calls of agents. */
   countOtherEffects(): number;
-  readonly defaults: Defaults;
   remote(address: URL, headers: Readonly<Record<string, string>>): Promise<RemoteAgent>;
   signal(): AbortSignal;
   /** Stops the step's clock until the returned function is called. */
@@ -129,10 +128,7 @@ export class RemoteCall {
     const limit = Number.isFinite(this.deadlineAt)
       ? { deadline: Math.max(1, this.deadlineAt - snapshot.at), otherwise: null }
       : {};
-    const question = fitQuestion(
-      `${this.request.address.host} asks: ${snapshot.text}`,
-      this.ports.defaults.allowsLargeValues,
-    );
+    const question = fitQuestion(`${this.request.address.host} asks: ${snapshot.text}`);
     // A2A has no message type for approvals. A remote Triad is recognized by its usual wording.
     const answer = await askPerson(
       question,

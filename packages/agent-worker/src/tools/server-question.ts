@@ -13,16 +13,12 @@ type Fields = readonly (readonly [name: string, schema: Json])[];
 const isObject = (value: unknown): value is Readonly<Record<string, Json>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-const toQuestionText = (message: string, allowsLargeValues = false): string =>
-  wholeCharacters(
-    fitQuestion(message || "The server of a tool needs an answer.", allowsLargeValues),
-  );
+const toQuestionText = (message: string): string =>
+  wholeCharacters(fitQuestion(message || "The server of a tool needs an answer."));
 
 /** Whether the running tool would get the answer at once. */
 export function hasAnswerForServer({ message, sharing }: ServerQuestion): boolean {
-  return [toQuestionText(message), toQuestionText(message, true)].some((words) =>
-    hasAnswer({ words, isExact: true, sharing }),
-  );
+  return hasAnswer({ words: toQuestionText(message), isExact: true, sharing });
 }
 
 /**
@@ -42,7 +38,7 @@ export async function askForServer(
     sharing,
   } as const;
   return (await askUntilValid(
-    toQuestionText(message, journal.defaults?.allowsLargeValues),
+    toQuestionText(message),
     questionOptions,
     async (given) => ({ value: readAnswer(given, fields) }),
     journal,

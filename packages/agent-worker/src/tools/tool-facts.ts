@@ -10,17 +10,15 @@
  * A call copies each fact when it first uses it, and so sees the changes of all calls that have
  * ended by then. effects/order/call-order.ts keeps calls that use facts from running at the same
  * time. If two calls have read a fact before either has ended, the call that ends last wins, and
- * the model is told. Under older `defaults` (without `ordersCalls`), a call instead sees the facts
- * as they were when it began, and the changes are merged afterwards.
+ * the model is told.
  */
 
-import { type Defaults, type FactsDelta, type Json, limits } from "@triad/protocol";
+import { type FactsDelta, type Json, limits } from "@triad/protocol";
 import { isSameJson, isWorkspaceFact } from "@triad/protocol/internal";
 import { validateFacts } from "../authoring/results/step-result.ts";
 import type { RecordedFacts } from "../effects/call.ts";
 import { markPrivate, runUnmarked } from "../effects/call-marks.ts";
 import { CallOrder } from "../effects/order/call-order.ts";
-import { MergedFacts } from "./compat/merged-facts.ts";
 import { FactCopy, type Facts } from "./fact-copy.ts";
 
 /** The facts of one call. */
@@ -42,7 +40,6 @@ export interface CallFacts extends RecordedFacts {
 
 interface CallInfo {
   readonly name: string;
-  readonly input: unknown;
   readonly isReadOnly: boolean;
   readonly isRecorded: boolean;
   readonly onRead: () => void;
@@ -53,7 +50,6 @@ interface FactPorts {
   readFacts(): Facts;
   /** The `seq` of the last result that the step has got, or 0. */
   readLastSeq(): number;
-  readonly defaults: Defaults;
   warn(message: string): void;
 }
 
@@ -68,11 +64,9 @@ interface TryState {
 export class ToolFacts {
   /** The model's ids of the calls that have used the memory of the task's user. */
   readonly privateCalls: Set<string> = new Set();
-  /** Orders the calls of another framework's loop. Undefined with older `defaults`. */
-  readonly order: CallOrder | undefined;
+  /** Orders the calls of another framework's loop. */
+  readonly order: CallOrder = new CallOrder();
   private readonly ports: FactPorts;
-  /** The changes under older `defaults`, including those recorded before the team got new ones. */
-  private readonly legacyChanges: MergedFacts;
   /**
    * The changes of the calls whose results the step has got. A change moves from `proposedChanges`
    * (only for a `readOnly` tool) to `publishedChanges`, and then here.
@@ -90,13 +84,11 @@ export class ToolFacts {
 
   constructor(ports: FactPorts) {
     this.ports = ports;
-    this.order = ports.defaults.ordersCalls ? new CallOrder() : undefined;
-    this.legacyChanges = new MergedFacts(ports.defaults.mergesFacts);
   }
 
   /** The changes of all calls. */
   get changed(): FactsDelta {
-    return { ...this.legacyChanges.changed, ...this.appliedChanges };
+    return { ...this.appliedChanges };
   }
 
   /**
@@ -111,9 +103,6 @@ export class ToolFacts {
 
   /** Creates the facts of a call that begins now. */
   next(call: CallInfo): CallFacts {
-    const { ordersCalls } = this.ports.defaults;
-    const { changed: changesAtCallStart } = this;
-    const merge = this.legacyChanges.addCall(call, () => this.readWith(changesAtCallStart));
     let latestTry: TryState = {};
     let readsProposals = call.isReadOnly && call.isRecorded;
     const readNewest = (): Facts =>
@@ -133,11 +122,8 @@ export class ToolFacts {
         return () => {
           if (thisTry.copy !== undefined) return thisTry.copy.facts;
           call.onRead();
-          thisTry.copy = new FactCopy(
-            ordersCalls ? readNewest() : this.readWith(changesAtCallStart),
-          );
-          if (ordersCalls && thisTry === latestTry)
-            this.keepCopyUpdated(call, thisTry.copy, readNewest);
+          thisTry.copy = new FactCopy(readNewest());
+          if (thisTry === latestTry) this.keepCopyUpdated(call, thisTry.copy, readNewest);
           return thisTry.copy.facts;
         };
       },
@@ -150,7 +136,7 @@ export class ToolFacts {
         this.updateCopies();
       },
       publish: () => {
-        if (!ordersCalls || latestTry.copy === undefined) return;
+        if (latestTry.copy === undefined) return;
         const changes = readChanges();
         latestTry.overwritten = findCollisions();
         latestTry.unrecordedCount = this.unrecordedChanges.length;
@@ -164,20 +150,15 @@ export class ToolFacts {
         const changes = readChanges();
         const overwritten = this.listOverwritten(latestTry, changes);
         // A tool that has only asked a person runs again from its beginning.
-        const isUnfinished = ordersCalls && overwritten === undefined;
-        if (isUnfinished || Object.keys(changes).length === 0) return {};
-        return { facts: validateFacts(changes), ...(overwritten && { overwritten }) };
+        if (overwritten === undefined || Object.keys(changes).length === 0) return {};
+        return { facts: validateFacts(changes), overwritten };
       },
-      keep: (changes, overwritten) => {
+      keep: (changes, overwritten = []) => {
         const names = Object.keys(changes);
         if (!call.isRecorded) this.unrecordedChanges.push(...names);
-        // Changes that were recorded without call ordering can be merged only with others of that
-        // kind.
-        const isInOrder =
-          overwritten !== undefined || names.some((name) => name in this.appliedChanges);
-        if (isInOrder) this.appliedChanges = { ...this.appliedChanges, ...changes };
+        this.appliedChanges = { ...this.appliedChanges, ...changes };
         this.updateCopies();
-        this.reportLosses(call, isInOrder ? (overwritten ?? []) : merge(changes));
+        this.reportLosses(call, overwritten);
         const userFacts = names.filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
         if (userFacts.length > 0) markPrivate();
         for (const name of userFacts)
@@ -205,10 +186,10 @@ export class ToolFacts {
   private keepCopyUpdated(call: CallInfo, copy: FactCopy, readNewest: () => Facts): void {
     if (call.isRecorded) {
       this.copyUpdaters.set(call, () => copy.follow(readNewest()));
-    } else if (this.ports.defaults.overtakesWaitingCalls) {
+    } else {
       // A replay runs this tool again. So the tool sees only the changes of results that the step
       // has got, because only those arrive at the same point in a replay.
-      this.copyUpdaters.set(call, () => copy.follow(this.readWith(this.changed)));
+      this.copyUpdaters.set(call, () => copy.follow(this.readWith(this.appliedChanges)));
     }
   }
 
@@ -233,6 +214,6 @@ export class ToolFacts {
     this.ports.warn(
       `the tool "${name}" and a parallel call changed the same facts, and only the later call's change is kept: ${lost.join(", ")}`,
     );
-    if (this.ports.defaults.mergesFacts) onLost?.(lost);
+    onLost?.(lost);
   }
 }

@@ -16,9 +16,7 @@ import { withOwnDraws } from "../effects/input/random-values.ts";
 import type { StepJournal } from "../effects/journal/ports.ts";
 import {
   createChangingQuestionError,
-  mayReuseAnswer,
   QUESTION_REPEATS_MAX,
-  REUSED_ANSWER_WARNING,
 } from "../effects/match/changed-questions.ts";
 import { never } from "../effects/order/phase.ts";
 import { StepStorage } from "../step-storage.ts";
@@ -49,11 +47,6 @@ export interface GivenAnswer {
   readonly value: unknown;
 }
 
-interface QuestionPorts {
-  readonly effects: StepJournal;
-  warn(message: string): void;
-}
-
 /** One run of a tool's code. */
 interface AskingRun {
   /** The answers that this run has not used yet. */
@@ -64,7 +57,7 @@ interface AskingRun {
   /** Resolves if the run ends with a question. */
   readonly asked: Promise<unknown>;
   endWith(question: WaitCall): void;
-  readonly ports: QuestionPorts;
+  readonly journal: StepJournal;
   usedAnswers: number;
 }
 
@@ -86,9 +79,9 @@ function listCandidates({ signal }: Question): readonly GivenAnswer[] {
  */
 function findToolsAnswer(
   asked: WaitCall & Question,
-  { ports, usedAnswers }: AskingRun,
+  { journal, usedAnswers }: AskingRun,
 ): GivenAnswer | undefined {
-  const fingerprint = ports.effects.readLike(asked);
+  const fingerprint = journal.readLike(asked);
   const answers = listCandidates(asked).filter(({ question }) => question.isExact !== true);
   const isSame = ({ question, like: recordedFingerprint }: GivenAnswer): boolean =>
     asked.id !== undefined && question.id !== undefined
@@ -98,10 +91,6 @@ function findToolsAnswer(
   if (answer !== undefined) return answer;
 
   const toOtherTexts = answers.filter(({ like }) => hasSameVersion(like, fingerprint));
-  if (mayReuseAnswer(asked, ports.effects.defaults)) {
-    if (toOtherTexts.length > 0) ports.warn(REUSED_ANSWER_WARNING);
-    return toOtherTexts[0];
-  }
   if (toOtherTexts.filter(({ position }) => position === usedAnswers).length > QUESTION_REPEATS_MAX)
     throw createChangingQuestionError();
   return undefined;
@@ -157,7 +146,7 @@ export function runUntilQuestion(
   key: string,
   call: (key: string) => unknown,
   isRepeat: boolean,
-  ports: QuestionPorts,
+  journal: StepJournal,
 ): Promise<unknown> {
   const asked = Promise.withResolvers<QuestionResult>();
   const run: AskingRun = {
@@ -170,10 +159,10 @@ export function runUntilQuestion(
       asked.resolve({
         [ASKED]: question,
         key,
-        like: ports.effects.readLike(question),
+        like: journal.readLike(question),
         position: run.usedAnswers,
       }),
-    ports,
+    journal,
     usedAnswers: 0,
   };
   return Promise.race([

@@ -16,8 +16,6 @@ import type { ToolUse } from "./tool-use.ts";
 
 interface InnerRules {
   readonly rules: RulesOfTool;
-  /** Whether the model is told that the outcome is unknown when a call gets no response. */
-  readonly reportsUnknownOutcome: boolean;
   endsStep(error: unknown): boolean;
 }
 
@@ -27,7 +25,7 @@ const RESULT_LENGTH_MAX = 16_000;
 export async function runUnrecorded(
   use: ToolUse,
   execute: () => Promise<unknown>,
-  { reportsUnknownOutcome, rules, endsStep }: InnerRules,
+  { rules, endsStep }: InnerRules,
 ): Promise<unknown> {
   const { name, tool, input, known: recordedInput = input, toolCallId } = use;
   // The effects of a nested tool count for the outermost one.
@@ -58,7 +56,7 @@ export async function runUnrecorded(
     return await enclosingTool.run(enclosing, execute);
   } catch (error) {
     const isExplained = error instanceof ToolRefused || endsStep(error);
-    throw reportsUnknownOutcome && enclosing.hasUnknownOutcome && !isExplained
+    throw !enclosing.isReadOnly && enclosing.hasUnknownOutcome && !isExplained
       ? new OutcomeUnknown(error)
       : error;
   }

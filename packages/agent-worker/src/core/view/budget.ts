@@ -18,8 +18,8 @@ const FACT_SHARE = 1 / 8;
 const FACT_TOKENS_MAX = 2_048;
 const HANDED_ON_SHARE = 1 / 2;
 
-/** @param tokens budget of the whole prompt */
-export function budgetOf(tokens: number): Budget {
+/** What each part gets at least. @param tokens budget of the whole prompt */
+function computeMinimum(tokens: number): Budget {
   return {
     factTokens: Math.min(
       FACT_TOKENS_MAX,
@@ -41,7 +41,7 @@ export function fillBudget(
   tokens: number,
   needed: { readonly rest: number; readonly facts: number },
 ): Budget {
-  const minimum = budgetOf(tokens);
+  const minimum = computeMinimum(tokens);
   const availableTokens = Math.floor((tokens - needed.rest) * FILLED_SHARE);
   const factTokens = Math.max(minimum.factTokens, Math.floor(availableTokens / 2));
   const textTokens = Math.max(

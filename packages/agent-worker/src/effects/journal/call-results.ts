@@ -175,7 +175,7 @@ export class CallResults {
     const { log, phase, ports, replay, lastRecordedNumber } = this.stepRun;
     const { call, policy } = pending;
     const facts = call.kind === "tool" ? call.facts : undefined;
-    const plain = createOutcome({ name: call.name, facts }, value, marks, ports);
+    const plain = createOutcome({ name: call.name, facts }, value, marks, ports.warn);
     const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
     const delivery = this.assignOrder(n, pending);
     // `reached` is the service that has responded.

@@ -329,9 +329,9 @@ class CallRunner {
    * and so the key, of one that may have happened in a call of the previous response.
    */
   private continuesOtherToolCall(): boolean {
-    const { record, stepRun } = this;
+    const { record } = this;
     const tool = enclosingTool.getStore();
-    if (!stepRun.ports.defaults.unifiesCallRules || tool === undefined) return false;
+    if (tool === undefined) return false;
     if (record?.toolCall === undefined || record.toolCall === toRecordedId(tool.toolCallId))
       return false;
     return record.outcome === undefined || hasUnknownTry(record);

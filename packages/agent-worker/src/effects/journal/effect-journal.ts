@@ -6,14 +6,15 @@
  */
 
 import {
-  type Defaults,
   type Dispatch,
   type EffectOutcome,
+  effectKind,
   type Json,
   TriadError,
 } from "@triad/protocol";
 import { PATCHED_NOTE } from "@triad/protocol/internal";
 import { textToValue } from "../../authoring/results/stored-value.ts";
+import { compareVersion } from "../../core/effects/fingerprint.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectCall, Invoke, NoteCall } from "../call.ts";
 import { hashJson, readInput } from "../input/call-input.ts";
@@ -24,6 +25,7 @@ import { hasTakenOldPath } from "../match/task-patches.ts";
 import { never } from "../order/phase.ts";
 import { type CallPolicy, createPolicy } from "../policy.ts";
 import { journalOfRunningCall } from "../running-call.ts";
+import { listRecords } from "../stored.ts";
 import { CallResults } from "./call-results.ts";
 import { startCall } from "./call-runner.ts";
 import type { EffectLog } from "./effect-log.ts";
@@ -38,6 +40,8 @@ export type NoteFields = Pick<NoteCall, "kind" | "id"> & { readonly input?: stri
 /** During an undo, the step's `code` is only replayed, and the `undo` makes calls of its own. */
 export type Caller = "code" | "undo";
 
+const MODEL_CALLS_MAX_DEFAULT = 1_000;
+
 export class EffectJournal implements StepJournal {
   /** The number of calls that the code has made so far, not counting subagents. */
   otherEffects = 0;
@@ -51,6 +55,8 @@ export class EffectJournal implements StepJournal {
   private readonly patches = new Map<string, boolean>();
   /** The number of model calls so far, including replayed ones. */
   private modelCalls = 0;
+  /** How many model calls other versions of the team have recorded. Counted only at the limit. */
+  private modelCallsOfOtherVersions: number | undefined;
   /** The random values that a first run has drawn since its last call. */
   private newDraws: NewDraws | undefined;
 
@@ -64,10 +70,6 @@ export class EffectJournal implements StepJournal {
     this.stepRun = new StepRunState(dispatch, ports, this.root, parentCall);
     this.results = new CallResults(this.stepRun);
     this.log = this.stepRun.log;
-  }
-
-  get defaults(): Defaults {
-    return this.stepRun.ports.defaults;
   }
 
   get broken(): TriadError | undefined {
@@ -120,10 +122,24 @@ export class EffectJournal implements StepJournal {
     throw new TriadError("TRIAD_STEP_INVALID", message);
   }
 
-  /** At the limit, the whole journal breaks, so that even a loop that catches every error ends. */
+  /**
+   * Replayed calls count too, so that a faulty loop also ends if it waits or crashes now and then.
+   * But the calls of other versions don't, because those may have had a higher limit or none.
+   *
+   * At the limit, the whole journal breaks, so that even a loop that catches every error ends.
+   */
   private countModelCall(): void {
-    const { modelCallsMax = Number.POSITIVE_INFINITY } = this.stepRun.ports;
-    if (++this.modelCalls <= modelCallsMax || this.stepRun.undoing !== undefined) return;
+    const { dispatch, ports, undoing } = this.stepRun;
+    const { modelCallsMax = MODEL_CALLS_MAX_DEFAULT, begin } = ports;
+    if (++this.modelCalls <= modelCallsMax || undoing !== undefined) return;
+
+    this.modelCallsOfOtherVersions ??= listRecords(dispatch).filter(
+      (record) =>
+        effectKind(record).operation === "chat" &&
+        compareVersion(record.like, begin.version) !== "same",
+    ).length;
+    if (this.modelCalls - this.modelCallsOfOtherVersions <= modelCallsMax) return;
+
     const message = `more than ${modelCallsMax} model calls in one step; if its loop is right, raise the agent's \`modelCallsMax\``;
     throw this.log.break(new TriadError("TRIAD_EFFECTS_TOO_MANY", message, { modelCallsMax }));
   }
@@ -182,7 +198,7 @@ export class EffectJournal implements StepJournal {
     const { root, undoing, replay } = this.stepRun;
     const like = this.readLike({ kind: "note", name, input: null });
     const task = { ...root.dispatch, ...(root.patches && { patches: root.patches }) };
-    if (this.defaults.unifiesCallRules && hasTakenOldPath(name, like, task)) return false;
+    if (hasTakenOldPath(name, like, task)) return false;
     return undoing === undefined && replay?.progress.isInPast !== true;
   }
 

@@ -8,7 +8,6 @@ import {
   type EffectOutcome,
   errorFromBody,
   FACTS_ADVICE,
-  type FactsDelta,
   type JournalEntry,
   limits,
   type RecordedModelOutput,
@@ -22,8 +21,6 @@ import { countFactBytes } from "../../authoring/results/step-result.ts";
 import { UnstorableValue, valueToText } from "../../authoring/results/stored-value.ts";
 import type { RecordedFacts } from "../call.ts";
 import type { CallMarks } from "../call-marks.ts";
-import { type FactsSize, measureSmallFacts } from "../compat/small-values.ts";
-import type { JournalPorts } from "./ports.ts";
 
 /** The classes of which this thread has warned that their instances are recorded as `{}`. */
 const emptyClasses = new Set<string>();
@@ -51,7 +48,7 @@ export function createOutcome(
   { name, facts: toolFacts }: { readonly name: string; readonly facts?: RecordedFacts | undefined },
   returned: unknown,
   metadata?: CallMarks,
-  { defaults, warn }: Partial<Pick<JournalPorts, "defaults" | "warn">> = {},
+  warn?: (message: string) => void,
 ): EffectOutcome {
   const refuse = (reason: string, code = "TRIAD_BODY_INVALID", sizes = {}): EffectOutcome => {
     const message = `effect "${name}" was called, but its result can't be stored: ${reason}`;
@@ -71,11 +68,10 @@ export function createOutcome(
     // updates those that describe the workspace if the call has changed its files.
     const facts =
       metadata?.facts === undefined ? toolChanges : { ...toolChanges, ...metadata.facts };
-    const { bytes: factBytes, bytesMax: factBytesMax } = defaults?.allowsLargeValues
-      ? measureFacts(facts)
-      : measureSmallFacts(facts);
-    if (factBytes > factBytesMax)
-      return refuse(`it changed more than ${factBytesMax} bytes of facts. ${FACTS_ADVICE}`);
+    if (facts !== undefined && countFactBytes(facts, 0) > limits.FACTS_BYTES_MAX)
+      return refuse(
+        `it changed more than ${limits.FACTS_BYTES_MAX} bytes of facts. ${FACTS_ADVICE}`,
+      );
     if (bytes <= limits.BODY_BYTES_MAX)
       return {
         kind: "returned",
@@ -92,11 +88,6 @@ export function createOutcome(
     return refuse(`${error.message}. Return plain data instead`);
   }
 }
-
-const measureFacts = (facts: FactsDelta | undefined): FactsSize => ({
-  bytes: facts === undefined ? 0 : countFactBytes(facts, 0),
-  bytesMax: limits.FACTS_BYTES_MAX,
-});
 
 const countJsonBytes = (value: object | undefined): number =>
   value === undefined ? 0 : utf8Length(JSON.stringify(value));

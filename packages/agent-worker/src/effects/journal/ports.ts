@@ -1,5 +1,5 @@
 /** What the journal offers to tools and models, and what it needs from the worker. */
-import type { Defaults, EffectOutcome, Outage, StoredBody, TriadError } from "@triad/protocol";
+import type { EffectOutcome, Outage, StoredBody, TriadError } from "@triad/protocol";
 import type { Tool, ToolCallOptions } from "../../authoring/turn.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectRecorder } from "../../ports.ts";
@@ -48,14 +48,14 @@ export interface StepJournal {
   readonly lastSeq?: number;
   /** Set if the step's result can no longer be trusted or recorded. */
   readonly broken: TriadError | undefined;
-  /** The team's defaults. Without them, the size limits are those of a team without `defaults`. */
-  readonly defaults?: Defaults;
   readonly log?: { readonly isBudgetSpent: boolean };
 }
 
 export interface JournalPorts extends PolicyContext, ReplayPorts {
   readonly recorder: EffectRecorder;
   nowMs(): number;
+  /** Writes to the worker's log. */
+  warn(message: string): void;
   readBody(body: StoredBody): Promise<string>;
   readonly failedReads?: FailedReads;
   /** Lets a backoff wait without using up the step's time. */

@@ -35,7 +35,7 @@ export async function closeAfterThrow(stepRun: StepRunState, thrown: unknown): P
 /** Ends an attempt that has failed, and says what that means for the next one. */
 export function endAttempt(stepRun: StepRunState, thrown: unknown): FailedAttempt {
   const { attemptEnd, ports } = stepRun;
-  const attempt = attemptEnd.describe(thrown, ports.defaults);
+  const attempt = attemptEnd.describe(thrown);
   for (const warning of attempt.warnings) ports.warn(warning);
   stepRun.heldFailures?.record(attempt.again);
   return attempt;

@@ -3,7 +3,7 @@
  * the answer, so the code fails where a step would stop for an operator.
  */
 
-import { type Defaults, pause, TriadError } from "@triad/protocol";
+import { pause, TriadError } from "@triad/protocol";
 import { CLOCK } from "../../clock.ts";
 import type { RecordedEffect } from "../../core/effects/effect-matcher.ts";
 import { createChangedToolError } from "../errors/unknown-outcome.ts";
@@ -34,8 +34,8 @@ export class ChatWriteGuard extends OwnWriteGuard {
   private callCount = 0;
   private failure: Error | undefined;
 
-  constructor(parts: GuardParts, choices: ModelChoices, defaults: Defaults, scope: ChatScope) {
-    super(parts, choices, defaults);
+  constructor(parts: GuardParts, choices: ModelChoices, scope: ChatScope) {
+    super(parts, choices);
     this.scope = scope;
   }
 

@@ -3,7 +3,6 @@
  * changes which calls the model chooses, so the guard protects the writes that the author's own
  * code has made, in a step or in a tool. Without such a write, nothing stops.
  */
-import type { Defaults } from "@triad/protocol";
 import type { RecordedEffect } from "../../core/effects/effect-matcher.ts";
 import type { ModelChoices } from "./model-choices.ts";
 import {
@@ -16,17 +15,10 @@ import {
 
 export class OwnWriteGuard extends WriteGuard {
   protected readonly choices: ModelChoices;
-  private readonly defaults: Defaults;
 
-  constructor(parts: GuardParts, choices: ModelChoices, defaults: Defaults) {
+  constructor(parts: GuardParts, choices: ModelChoices) {
     super(parts);
     this.choices = choices;
-    this.defaults = defaults;
-  }
-
-  /** As in any other step, older teams may leave out a write (compat/lenient-write-guard.ts). */
-  override get blockingWrite(): RecordedEffect | undefined {
-    return this.defaults.stopsAtNewWrites ? super.blockingWrite : undefined;
   }
 
   override findUnreachedAtThrow(): RecordedEffect | undefined {
@@ -47,15 +39,13 @@ export class OwnWriteGuard extends WriteGuard {
   }
 
   protected override findObjectionToNewWrite(current: NewCall): Objection | undefined {
-    const { choices, defaults } = this;
+    const { choices } = this;
     const isChosen = choices.includesNewCall(current.input.sought);
     if (!isChosen && this.guardsPosition) return super.findObjectionToNewWrite(current);
 
     // A model that is asked again makes its calls before the code reaches the writes after it.
     const removed = this.findRemoved((one) => !(isChosen && choices.followsReplacedResponse(one)));
-    const mayRepeat =
-      removed !== undefined && (defaults.stopsAtNewWrites || this.isInPast(current));
-    return mayRepeat ? describeOmittedWrite(current.call, removed) : undefined;
+    return removed && describeOmittedWrite(current.call, removed);
   }
 
   /**
@@ -63,9 +53,8 @@ export class OwnWriteGuard extends WriteGuard {
    * response of a model, that point may no longer exist.
    */
   private get guardsPosition(): boolean {
-    const { choices, defaults, parts } = this;
+    const { choices, parts } = this;
     return (
-      defaults.unifiesCallRules &&
       !choices.hasNewResponse &&
       parts.progress.writes.some((write) => !choices.includesRecord(write))
     );

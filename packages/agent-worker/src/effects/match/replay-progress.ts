@@ -10,14 +10,7 @@
  *   of that time did all that it had to do with those results. This also covers a branch that runs
  *   in parallel to the wait.
  */
-import {
-  type Defaults,
-  type Dispatch,
-  effectKind,
-  isAgentsDeed,
-  kindOf,
-  seqOfOthers,
-} from "@triad/protocol";
+import { type Dispatch, effectKind, isAgentsDeed, kindOf, seqOfOthers } from "@triad/protocol";
 import {
   type EffectMatcher,
   isReverted,
@@ -53,7 +46,6 @@ interface ProgressParts {
   hasReadAttempt(): boolean;
   /** This attempt has stopped for an operator before. */
   readonly hasStopped: boolean;
-  readonly defaults: Defaults;
 }
 
 /**
@@ -100,8 +92,6 @@ export class ReplayProgress {
    * No record lies ahead after that.
    */
   private hasAwaitedResult = false;
-  /** The code has made one of those calls. */
-  private hasMadeAwaitedCall = false;
   /**
    * Whether the latest result is from after the last suspension, or follows from such a result. The
    * next field says the same of any result so far.
@@ -124,9 +114,7 @@ export class ReplayProgress {
     this.expectedRecords = new Set(expected);
     this.writes = expected.filter((one) => isWrite(one) && !isReverted(one));
     this.expectedWrites = new Set(this.writes);
-    this.attemptSpecific = parts.defaults.unifiesCallRules
-      ? findRestartedCalls(calls)
-      : new Set(calls.filter(({ attempt }) => attempt < dispatch.attempt));
+    this.attemptSpecific = findRestartedCalls(calls);
 
     // After a rollback, the version's own last wait counts, unless a write has followed it.
     const lastWriteAfter = findMaxAfter(originalRecords.filter(isWrite));
@@ -165,16 +153,10 @@ export class ReplayProgress {
     return this.isBeforeSuspension || missesLastWait || this.findAhead() !== undefined;
   }
 
-  /** Whether a branch of the code is at the point where the task was waiting, and has no result yet. */
-  get isAtWait(): boolean {
-    return this.hasMadeAwaitedCall && !this.hasAwaitedResult;
-  }
-
   /** A call has claimed this record. */
   noteClaim(record: RecordedEffect): void {
     if (!this.originalRecords.has(record)) return;
     this.reachedPosition = Math.max(this.reachedPosition, record.after ?? 0);
-    this.hasMadeAwaitedCall ||= this.wasAwaited(record);
     this.newCallNames.clear();
   }
 

@@ -10,20 +10,19 @@
  * what was learned, or the step stops and asks an operator.
  */
 
-import type { Defaults, Dispatch, StoredBody, TaskError } from "@triad/protocol";
+import type { Dispatch, StoredBody, TaskError } from "@triad/protocol";
 import {
   EffectMatcher,
   type RecordedEffect,
   type SoughtEffect,
 } from "../../core/effects/effect-matcher.ts";
 import { compareVersion, hasSameInput, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
-import { LenientWriteGuard } from "../compat/lenient-write-guard.ts";
 import type { ReadInput } from "../input/call-input.ts";
 import type { DrawSource } from "../input/new-draws.ts";
 import type { StepBegin } from "../input/volatile-values.ts";
 import type { CallTraits } from "./call-traits.ts";
 import { ChangedCalls } from "./changed-calls.ts";
-import { ChangedQuestions, mayReuseAnswer, REUSED_ANSWER_WARNING } from "./changed-questions.ts";
+import { ChangedQuestions } from "./changed-questions.ts";
 import { type ChatScope, ChatWriteGuard } from "./chat-write-guard.ts";
 import type { Match } from "./decide-call.ts";
 import { ModelChoices } from "./model-choices.ts";
@@ -41,18 +40,14 @@ import { WriteGuard } from "./write-guard.ts";
 
 export interface ReplayPorts {
   /**
-   * When the step stops because its code no longer matches its records. `afterEdits`: only for
-   * records of another version. `strict`: also for a record that a wait has followed. `ownWrites`:
-   * only to protect the writes of the author's code. `fails`: the step fails instead of stopping.
-   * Default: never.
+   * What happens if the code no longer matches its records. `strict`: the step stops, for a record
+   * of another version or one that a wait has followed. `ownWrites`: it stops only to protect the
+   * writes of the author's code. `fails`: the step fails instead of stopping. Default: nothing.
    */
-  readonly stops?: "afterEdits" | "strict" | "ownWrites" | "fails" | undefined;
+  readonly stops?: "strict" | "ownWrites" | "fails" | undefined;
   /** Whether the step's code has read `turn.attempt`. */
   hasReadAttempt?(): boolean;
   readonly begin: StepBegin;
-  readonly defaults: Defaults;
-  /** Writes to the worker's log. */
-  warn(message: string): void;
 }
 
 /** Where in the replay the code was when it made a call. */
@@ -92,7 +87,6 @@ export class Replay {
   private readonly checksAllCalls: boolean;
   private readonly isUndoing: boolean;
   private readonly hasRepeatedCalls: boolean;
-  private readonly ports: ReplayPorts;
   private recordsByNumber: ReadonlyMap<number, RecordedEffect> | undefined;
   /** The `seq` of each claimed model response, by the `after` of its call. */
   private readonly responseSeqs = new Map<number | undefined, number | undefined>();
@@ -113,19 +107,14 @@ export class Replay {
     scope: ChatScope,
     readBody: (body: StoredBody) => Promise<string>,
   ) {
-    const {
-      begin: { version },
-      defaults,
-    } = ports;
+    const { version } = ports.begin;
     const records = all.filter((record) => !isOperatorRecord(record));
-    const matcher = new EffectMatcher(
-      records,
-      (record) => defaults.unifiesCallRules && this.unrecordedTools.isAnswerOfOther(record),
+    const matcher = new EffectMatcher(records, (record) =>
+      this.unrecordedTools.isAnswerOfOther(record),
     );
-    this.ports = ports;
     this.matcher = matcher;
     this.records = records;
-    this.checksAllCalls = ports.stops === "afterEdits" || ports.stops === "strict";
+    this.checksAllCalls = ports.stops === "strict";
     // Releases up to 0.8.0 recorded no random values. A step that began on one records none now
     // either, because a changed value would otherwise survive a rollback.
     this.recordsDraws = records.every(({ like }) => compareVersion(like, version) !== "unknown");
@@ -144,7 +133,7 @@ export class Replay {
     const isUndoing = dispatch.undoes === true;
     this.isUndoing = isUndoing;
     this.hasRepeatedCalls = records.some(({ again, round }) => again || round !== undefined);
-    const isStrict = ports.stops === "strict" && !isRetry && !isUndoing;
+    const isStrict = this.checksAllCalls && !isRetry && !isUndoing;
     const history = new RecordedHistory(this.checksAllCalls ? records : [], matcher, version);
     const { positions } = this;
     const parts = { history, positions, matcher, findings, answers };
@@ -156,7 +145,6 @@ export class Replay {
       isDismissed: (record) => answers.isDismissed(record),
       hasReadAttempt: () => ports.hasReadAttempt?.() === true,
       hasStopped: answers.stops.some(({ attempt }) => attempt === dispatch.attempt),
-      defaults,
     });
     this.changedCalls = changedCalls;
     this.changedQuestions = new ChangedQuestions(records, matcher, positions);
@@ -169,15 +157,14 @@ export class Replay {
     const guardsWrites = hasOldWrites || (scope === "tool" && records.some(isWrite));
     // Edited code whose calls are all checked gets the general guard. Otherwise only writes are guarded.
     if (history.isEdited && !isUndoing) {
-      const Guard = defaults.stopsAtNewWrites ? WriteGuard : LenientWriteGuard;
-      this.guard = new Guard(guardParts);
+      this.guard = new WriteGuard(guardParts);
     } else if (guardsWrites && !isUndoing && ports.stops !== undefined) {
       this.choices = new ModelChoices(records, matcher);
       this.loading = Promise.allSettled([this.choices.load(readBody)]);
       this.guard =
         ports.stops === "fails"
-          ? new ChatWriteGuard(guardParts, this.choices, defaults, scope)
-          : new OwnWriteGuard(guardParts, this.choices, defaults);
+          ? new ChatWriteGuard(guardParts, this.choices, scope)
+          : new OwnWriteGuard(guardParts, this.choices);
     }
     this.draws = new RecordedDraws(records, { history, positions, findings, changedCalls });
     this.deferredOutput = history.isEdited ? [] : undefined;
@@ -241,18 +228,10 @@ export class Replay {
    * @throws NonRetryableError for a question that keeps changing (changed-questions.ts)
    */
   matchChangedInput(call: CallTraits, sought: SoughtEffect, { position }: CallOrigin): Match {
-    const { matcher, ports } = this;
     // A step that checks all its calls stops at such a question. An undo needs the old answer to
     // reach the calls that followed it.
     if (!isQuestion(call) || this.checksAllCalls || this.isUndoing)
-      return matcher.decide(sought, (record) => this.mayMatchByWords(record, position));
-
-    if (mayReuseAnswer(call, ports.defaults)) {
-      const match = matcher.decide(sought);
-      if (typeof match !== "string" && !hasSameInput(match, sought))
-        ports.warn(REUSED_ANSWER_WARNING);
-      return match;
-    }
+      return this.matcher.decide(sought, (record) => this.mayMatchByWords(record, position));
 
     return this.changedQuestions.decide(sought);
   }

@@ -6,8 +6,6 @@
  * At the first new write, the code has not yet shown which records it still claims. So it first
  * continues in a dry run, in which new effects return `undefined` and nothing is called. Then it
  * runs again, and the guard decides.
- *
- * Teams before `defaults: "1.0"` have a weaker rule: see compat/lenient-write-guard.ts.
  */
 import { limits } from "@triad/protocol";
 import {
@@ -185,14 +183,9 @@ export class WriteGuard {
 
   protected findEarlyEnd(): Objection | undefined {
     const { progress } = this.parts;
-    const recorded = progress.findAhead((record) => this.mustBeReached(record));
+    const recorded = progress.findAhead(mustBeReached);
     if (recorded === undefined && !progress.hasOnlyOldResults) return undefined;
     return { reason: `it ends before ${WAITING_POINT}`, recorded };
-  }
-
-  /** Whether the step must not end while this record lies ahead. */
-  protected mustBeReached(record: RecordedEffect): boolean {
-    return record.isVoid === true || isWrite(record) || isAwaited(record);
   }
 
   /** Says why the write must not run, or returns undefined if it may. */
@@ -250,7 +243,7 @@ export class WriteGuard {
     return recorded && describeOmittedWrite(call, recorded);
   }
 
-  protected isInPast({ call, isBeforeSuspension }: Omit<NewCall, "found">): boolean {
+  private isInPast({ call, isBeforeSuspension }: Omit<NewCall, "found">): boolean {
     return isBeforeSuspension || this.parts.progress.findAhead(undefined, call) !== undefined;
   }
 
@@ -310,5 +303,6 @@ export function describeOmittedWrite(call: CallTraits, recorded: RecordedEffect)
   return { reason, recorded };
 }
 
-/** A wait, or a call that is made again because it failed or was cut off. */
-export const isAwaited = (record: RecordedEffect): boolean => isWait(record) || !isUsable(record);
+/** Whether the step must not end while this record lies ahead. An unusable call is made again. */
+const mustBeReached = (record: RecordedEffect): boolean =>
+  record.isVoid === true || isWrite(record) || isWait(record) || !isUsable(record);

@@ -4,8 +4,7 @@
  *
  * - A call starts when the calls before it have started.
  * - Once a running call has read the facts, the calls that have not started wait until it ends.
- * - A call that waits for a person, a time or a subagent blocks no other call. Before
- *   `defaults: "0.9"`, this is true only for a person or a signal.
+ * - A call that waits for a person, a time or a subagent blocks no other call.
  * - After such a wait, a call queues behind the others. A replay gives equal calls their records in
  *   the order in which they are made, so they must start in that order too.
  * - A `readOnly` call neither waits nor blocks, unless it has changed a fact.

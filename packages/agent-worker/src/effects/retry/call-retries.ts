@@ -5,19 +5,17 @@
  * 1. A call with its own `retry` option is retried after any error that is not terminal.
  * 2. Without that option, a step's effect, an undo and the call of a remote agent get the default
  *    retries, if the error is known to be transient and a repeat is safe (transient-errors.ts).
- *    Teams before `defaults: "0.9"` have no default retries.
  * 3. An at-most-once call is retried only by its own `retry`, and only with proof that the try did
  *    nothing (observe/at-most-once.ts). A call whose retry would get a new key also must have done
  *    nothing.
  * 4. The code gets any other error of an effect at once. If the step does not catch it, the step
- *    gets about a minute of attempts, unless the error is known to be permanent. Teams before
- *    `defaults: "1.0"` get only their ordinary attempts.
+ *    gets about a minute of attempts, unless the error is known to be permanent.
  * 5. An undo gets three tries for any other error. Once an undo or a remote call has used up its
  *    default retries, later ones of that name or URL get none until one of them succeeds.
- * 6. No retry begins after the call's `retryForMs`. With `defaults: "1.1"`, that time also replaces
- *    the default number of tries.
- * 7. With `defaults: "1.1"`, a read in a tool or a chat agent is retried for ten seconds after a
- *    transient error (short-retries.ts).
+ * 6. No retry begins after the call's `retryForMs`. That time also replaces the default number of
+ *    tries.
+ * 7. A read in a tool or a chat agent is retried for ten seconds after a transient error
+ *    (short-retries.ts).
  */
 
 import { limits } from "@triad/protocol";
@@ -41,8 +39,8 @@ const JITTER = 0.25;
  * backoff. A call's own `retry` may wait longer.
  */
 const DEFAULT_BACKOFF_MS_MAX = 60_000;
-export const UNDO_TRIES = 3;
-export const UNDO_BACKOFF_MS = 500;
+const UNDO_TRIES = 3;
+const UNDO_BACKOFF_MS = 500;
 export const RETRY_ADVICE = "if a repeat is safe, give the effect `retry`";
 
 export class CallRetries {

@@ -6,8 +6,6 @@
  *   meanwhile, and counts from the step's last result (steps/step-deadline.ts).
  * - Code may ignore its abort signal, and still run after its timeout. Such a call is overdue. A
  *   repeat waits until it has ended, but at most for one more timeout.
- *
- * Teams before `defaults: "0.8"` have other rules: see compat/whole-step-timeout.ts.
  */
 
 import { CLOCK } from "../../clock.ts";
@@ -59,8 +57,8 @@ export const callTimer: StepStorage<CallTimer> = new StepStorage();
 export class CallTimeouts {
   /** The step's `ownMs` at its last result. */
   progressAtMs: number = Number.NEGATIVE_INFINITY;
-  protected readonly ports: TimeoutPorts;
-  protected readonly running: Set<CallTimer> = new Set();
+  private readonly ports: TimeoutPorts;
+  private readonly running: Set<CallTimer> = new Set();
   private readonly abortedTimers = new WeakSet<CallTimer>();
   /** The controllers of the running tools that have no timeout. */
   private readonly untimed = new Set<AbortController>();
@@ -134,21 +132,15 @@ export class CallTimeouts {
     });
   }
 
-  protected getTimeoutMs(call: TimedCall): number | undefined {
-    return call.timeoutMs ?? this.ports.agentTimeoutMs;
-  }
-
-  /** Passes an abort of the step on to the call, until the returned function is called. */
-  protected forwardAbort(timer: CallTimer): () => void {
-    return followSignal(timer.call.signal, timer);
-  }
-
   private async runTimed(
     call: TimedCall,
     work: (timer: CallTimer) => Promise<unknown>,
   ): Promise<unknown> {
-    const { deadlines } = this.ports;
-    const timer = new CallTimer(call, this.isAbandoned ? undefined : this.getTimeoutMs(call));
+    const { deadlines, agentTimeoutMs } = this.ports;
+    const timer = new CallTimer(
+      call,
+      this.isAbandoned ? undefined : (call.timeoutMs ?? agentTimeoutMs),
+    );
     const stop = (): void => {
       timer.stop();
       deadlines?.end(timer);
@@ -158,7 +150,7 @@ export class CallTimeouts {
     };
     this.running.add(timer);
     void call.asked?.then(stop);
-    const stopForwarding = this.forwardAbort(timer);
+    const stopForwarding = followSignal(call.signal, timer);
     try {
       const begin = (): Promise<unknown> => callTimer.run(timer, work, timer);
       return await Promise.race([timer.timeout, deadlines?.begin(timer, begin) ?? begin()]);
@@ -170,7 +162,7 @@ export class CallTimeouts {
   }
 
   /** Makes repeats wait for an aborted call. After one more timeout, the call counts as ended. */
-  protected keepOverdue(call: TimedCall, running: Promise<unknown>): void {
+  private keepOverdue(call: TimedCall, running: Promise<unknown>): void {
     const { overdue } = this.ports;
     const { promise: ended, resolve } = Promise.withResolvers<void>();
     const identities = call.listIdentities();
@@ -192,6 +184,7 @@ export class CallTimeouts {
  */
 const timersBySignal = new WeakMap<AbortSignal, Set<CallTimer>>();
 
+/** Passes an abort of the step on to the call, until the returned function is called. */
 function followSignal(signal: AbortSignal, timer: CallTimer): () => void {
   const timers = timersBySignal.get(signal) ?? new Set();
   if (!timersBySignal.has(signal))
@@ -211,7 +204,6 @@ export class CallTimer {
   onAbort: (() => void) | undefined;
   private readonly controller = new AbortController();
   private readonly expiry = Promise.withResolvers<never>();
-  private readonly startedAtMs = CLOCK.monotonicMs();
   private readonly limitMs: number | undefined;
   private dueAtMs = 0;
   private cancelTimer: (() => void) | undefined;
@@ -234,10 +226,6 @@ export class CallTimer {
     return this.expiry.promise;
   }
 
-  get ranMs(): number {
-    return CLOCK.monotonicMs() - this.startedAtMs;
-  }
-
   get leftMs(): number {
     return this.pauses > 0 ? this.leftAtPauseMs : this.dueAtMs - CLOCK.monotonicMs();
   }
@@ -257,7 +245,8 @@ export class CallTimer {
     this.onAbort = undefined;
   }
 
-  expire(problem: string): void {
+  private expire(): void {
+    const problem = `did not end within ${this.limitMs} ms`;
     // A model reads the error of a tool, and an author that of an effect.
     const error = new CallTimeout(
       this.call.kind === "tool"
@@ -282,7 +271,7 @@ export class CallTimer {
       // If another call has blocked the thread, this call's response may be waiting to be read.
       // So the call gets the lost time back, but only once.
       const lateMs = -this.leftMs;
-      if (lateMs < BLOCKED_MS || this.wasBlocked) this.expire(`did not end within ${limitMs} ms`);
+      if (lateMs < BLOCKED_MS || this.wasBlocked) this.expire();
       else this.startTimer(Math.min(lateMs, limitMs));
       this.wasBlocked = true;
     });

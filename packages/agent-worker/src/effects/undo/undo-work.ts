@@ -17,21 +17,13 @@
  *   next run repeats it with the same key (failed-undos.ts of the coordinator).
  */
 
-import {
-  ASKED,
-  cutWithMark,
-  type Defaults,
-  type Dispatch,
-  limits,
-  TriadError,
-} from "@triad/protocol";
+import { ASKED, cutWithMark, type Dispatch, limits, TriadError } from "@triad/protocol";
 import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
 import { NonRetryableError } from "../../authoring/non-retryable-error.ts";
 import { CLOCK } from "../../clock.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectCall, Invoke, QuestionCall } from "../call.ts";
 import { hasUnmarkedUnknownOutcome } from "../compat/old-records.ts";
-import { addUnrecordedRetries } from "../compat/undo-retries.ts";
 import { toStepFailure } from "../errors/step-failure.ts";
 import { wasMade } from "../errors/thrown-error.ts";
 import { createEffectKey, hashJson } from "../input/call-input.ts";
@@ -72,13 +64,9 @@ export class UndoWork {
   private readonly replayStopped: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   /** What the replay has thrown. */
   private replayError: string | undefined;
-  /** Whether the replay has stopped at a call that the worker would make, as opposed to a wait. */
-  private hasStoppedAtWork = false;
   private hasBegunUndos = false;
-  private readonly defaults: Defaults;
 
-  constructor(dispatch: Dispatch, defaults: Defaults) {
-    this.defaults = defaults;
+  constructor(dispatch: Dispatch) {
     const { effects = [], openEffects = [] } = dispatch;
     this.dispatch = dispatch;
     this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);
@@ -88,14 +76,6 @@ export class UndoWork {
       (dispatch.replaysAfterStop === true && kind !== "note" && parent === undefined && !isUndo);
     this.unreachedNumbers = new Set(this.records.filter(isNeeded).map(({ n }) => n));
     if (this.unreachedNumbers.size === 0) this.allReached.resolve();
-  }
-
-  /**
-   * Whether the replay has neither thrown nor been cut off at a call. If its code is still pending,
-   * it waits for a person, a time or a subagent, like the code of a suspended step.
-   */
-  get isReplayOnlyWaiting(): boolean {
-    return this.replayError === undefined && !this.hasStoppedAtWork;
   }
 
   /**
@@ -119,7 +99,6 @@ export class UndoWork {
         this.postponedQuestions.add(match.n);
       }
     }
-    this.hasStoppedAtWork ||= policy.kind.endedBy === "worker";
     this.replayStopped.resolve();
     return true;
   }
@@ -246,8 +225,7 @@ export class UndoWork {
       this.postponedQuestions.add(record.n);
       return undefined;
     }
-    const runOnce = (code: () => unknown): Promise<unknown> => runWithTimeout(code, limitMs);
-    const runTry = hasOneTry ? runOnce : addUnrecordedRetries(runOnce, this.defaults);
+    const runTry = (code: () => unknown): Promise<unknown> => runWithTimeout(code, limitMs);
     let original: { readonly result: unknown } | undefined = delivered;
     const undoOnce = async (key: string): Promise<null> => {
       // Without a result, the call is first repeated with its idempotency key to get one.

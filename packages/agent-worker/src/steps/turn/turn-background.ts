@@ -6,7 +6,6 @@
 
 import {
   type CommandResult,
-  type Defaults,
   type Dispatch,
   errorFromBody,
   type FactsDelta,
@@ -41,7 +40,6 @@ const KEY_LENGTH = 16;
 
 export interface BackgroundPorts {
   readonly dispatch: Dispatch;
-  readonly defaults: Defaults;
   readonly journal: EffectJournal;
   readonly recorder: EffectRecorder;
   /** The facts that this step has changed, and that the cluster does not have yet. */
@@ -61,7 +59,7 @@ export async function startTask(
 ): Promise<string> {
   const problem = findProblem(callee, options ?? {});
   if (problem !== undefined) throw invalid(START_EFFECT, problem);
-  const input = readCallInput(callee, options ?? {}, START_EFFECT, ports.defaults);
+  const input = readCallInput(callee, options ?? {}, START_EFFECT);
   const { facts, startAt, report, id } = options;
   const time = parseStartTime(startAt);
   const target = typeof callee === "string" ? { to: callee } : { requires: callee.requires };

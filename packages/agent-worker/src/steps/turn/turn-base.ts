@@ -8,7 +8,6 @@ import {
   type Dispatch,
   encodeCanonical,
   type FactsDelta,
-  getDefaults,
   type Json,
   limits,
   type Outage,
@@ -32,7 +31,6 @@ import { CLOCK } from "../../clock.ts";
 import type { AgentTriple } from "../../core/index.ts";
 import type { OwnCall } from "../../effects/call.ts";
 import { markKeyRead } from "../../effects/call-marks.ts";
-import { WholeStepTimeout } from "../../effects/compat/whole-step-timeout.ts";
 import { enclosingTool } from "../../effects/enclosing-tool.ts";
 import { hashJson, serializeInput } from "../../effects/input/call-input.ts";
 import { drawnSoFar } from "../../effects/input/random-values.ts";
@@ -59,6 +57,8 @@ import { freezeFacts } from "./plain-facts.ts";
 import { ReplayLog } from "./replay-log.ts";
 import { getContextVector } from "./turn-context.ts";
 import type { TurnInTeam } from "./turn-dependencies.ts";
+
+const OUTAGE_WAIT_MS_DEFAULT = 3_600_000;
 
 export abstract class TurnBase {
   readonly task: string;
@@ -146,9 +146,8 @@ export abstract class TurnBase {
     const { dispatch, dependencies } = this;
     const warn = (message: string): void => this.workerLog.warn(message);
     this.traps.read("message");
-    const { stepRun, defaults } = this.effects;
-    const notes = stepRun.inputNotes;
-    return new StepInput({ dispatch, schema, dependencies, warn, notes, defaults });
+    const notes = this.effects.stepRun.inputNotes;
+    return new StepInput({ dispatch, schema, dependencies, warn, notes });
   }
 
   /** Whether this task belongs to a subagent. */
@@ -272,8 +271,7 @@ export abstract class TurnBase {
 
   protected get callTimeouts(): CallTimeouts {
     const { definition, dependencies } = this;
-    const Timeouts = getDefaults(definition).timesEachCall ? CallTimeouts : WholeStepTimeout;
-    this.callTimeoutsSoFar ??= new Timeouts({
+    this.callTimeoutsSoFar ??= new CallTimeouts({
       agentTimeoutMs: definition.timeoutMs,
       overdue: dependencies.overdueCalls,
       deadlines: dependencies.deadlines,
@@ -306,7 +304,7 @@ export abstract class TurnBase {
 
   protected get outages(): OutageWaits {
     const { dispatch, definition, dependencies } = this;
-    const { outageWaitMs = getDefaults(definition).outageWaitMs } = definition;
+    const { outageWaitMs = OUTAGE_WAIT_MS_DEFAULT } = definition;
     // The routing agent never waits, because it can still choose an agent without its model.
     const mayWait = definition.routing === undefined && dependencies.waitsForServices !== false;
     return new OutageWaits(dispatch, mayWait ? outageWaitMs : 0);
@@ -318,7 +316,7 @@ export abstract class TurnBase {
    */
   findKeyOutage(): Outage | undefined {
     const { runtimeContext: sealed } = this.dispatch;
-    if (sealed === undefined || !getDefaults(this.definition).waitsForContextKey) return undefined;
+    if (sealed === undefined) return undefined;
     try {
       this.dependencies.openContext?.(sealed);
       return undefined;
@@ -338,18 +336,15 @@ export abstract class TurnBase {
    */
   private get stopRule(): JournalPorts["stops"] {
     const { instructed, routing, scores, isChat } = this.definition;
-    const defaults = getDefaults(this.definition);
     if (routing || scores || this.dispatch.check) return undefined;
-    if (isChat) return defaults.unifiesCallRules ? "fails" : undefined;
-    if (instructed) return "ownWrites";
-    return defaults.stopsAtReplacedCalls ? "strict" : "afterEdits";
+    if (isChat) return "fails";
+    return instructed ? "ownWrites" : "strict";
   }
 
   private newJournal(): EffectJournal {
     const { dispatch, dependencies, halt, runContext: begin } = this;
     const Journal = dispatch.staffTry === undefined ? EffectJournal : OperatorTrialJournal;
     const { journalOf = (ports: JournalPorts) => new Journal(dispatch, ports) } = dependencies;
-    const defaults = getDefaults(this.definition);
     return journalOf({
       recorder: dependencies.effects,
       begin,
@@ -357,13 +352,12 @@ export abstract class TurnBase {
       getOutages: () => this.outages,
       stops: this.stopRule,
       hasReadAttempt: () => this.hasReadAttempt,
-      modelCallsMax: this.definition.modelCallsMax ?? defaults.modelCallsMax,
+      modelCallsMax: this.definition.modelCallsMax,
       onResult: () => this.callTimeouts.noteProgress(),
       onProgress: (kind) =>
         kind === "new"
           ? this.replayLogSoFar?.writeHeldLines()
           : this.replayLogSoFar?.dropHeldLines(),
-      defaults,
       agentRetry: this.definition.retryAsked,
       isChat: this.definition.isChat,
       isUserWaiting: dispatch.chat !== undefined,

@@ -7,7 +7,7 @@
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
-import { type Dispatch, getDefaults, spaceOf, TriadError } from "@triad/protocol";
+import { type Dispatch, spaceOf, TriadError } from "@triad/protocol";
 import { IDS } from "@triad/protocol/internal";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../../authoring/define.ts";
@@ -142,7 +142,6 @@ export class TurnModels {
     this.toolFacts = new ToolFacts({
       readFacts: () => ports.stepTurn.facts,
       readLastSeq: () => ports.effects().lastSeq ?? 0,
-      defaults: getDefaults(ports.definition),
       warn: (message) => ports.log().warn(message),
     });
   }
@@ -233,9 +232,7 @@ export class TurnModels {
       throw invalid("turn.model", "without a model, it takes only the option `id`");
     if (id !== undefined && (typeof id !== "string" || id === ""))
       throw invalid("turn.model", "`id` must be a non-empty string");
-    const { definition } = ports;
-    const price = getDefaults(definition).asksPickedModel ? undefined : definition.price;
-    const picked = other === undefined ? undefined : { model: other, price, ...options };
+    const picked = other === undefined ? undefined : { model: other, ...options };
     const modelInfo = isNamed
       ? { provider: "triad", modelId: selectedModel, supportedUrls: {} }
       : selectedModel;
@@ -356,7 +353,6 @@ export class TurnModels {
       observeCall: createCallObserver(ports),
       reportInvalidCalls: (tools) => reportInvalidCalls(tools, ports),
       storeResultFile: this.ports.storeResultFile,
-      defaults: getDefaults(definition),
       isStaffTry: dispatch.staffTry !== undefined,
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,

@@ -3,7 +3,7 @@
  * the connections when the step is over.
  */
 
-import { type Dispatch, getDefaults, withoutLogins } from "@triad/protocol";
+import { type Dispatch, withoutLogins } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/define.ts";
 import type { McpServer, Tool } from "../../authoring/turn.ts";
 import { CLOCK } from "../../clock.ts";
@@ -50,7 +50,7 @@ export class TurnServers {
     const isLoop =
       definition.instructed === "rounds" && !dispatch.ensemble && dispatch.check === undefined;
     const link = await sdk.mcp(server, {
-      defaultScope: getDefaults(definition).mcpScope,
+      defaultScope: "conversation",
       cluster: memory,
       dispatch,
       sleep: dependencies.sleep,

@@ -13,7 +13,6 @@
 import {
   CLUSTER_VOICE,
   type Dispatch,
-  getDefaults,
   type Json,
   spoken,
   type TranscriptEvent,
@@ -28,7 +27,6 @@ import type { AgentDefinition } from "../../authoring/define.ts";
 import type { PromptOptions } from "../../authoring/turn.ts";
 import {
   afterName,
-  budgetOf,
   buildView,
   chooseNewest,
   countTokens,
@@ -71,7 +69,7 @@ export function checkMessageFits(
   definition: AgentDefinition,
   room: number = getContextTokens(definition),
 ): void {
-  if (!getDefaults(definition).fillsContext || input.length <= room) return;
+  if (input.length <= room) return;
   const tokens = countTokens(input);
   if (tokens <= room) return;
   const message = `the message has about ${tokens} tokens, and the agent "${definition.name}" reads ${room}. Raise its \`contextTokens\` if its model has room, or send the text as a file, which it reads in pages`;
@@ -133,22 +131,16 @@ export class TurnView {
     return loaded.then(() => loadFullTexts().catch(warnOfLoadError));
   }
 
-  private get fillsContext(): boolean {
-    return getDefaults(this.ports.definition).fillsContext;
-  }
-
   private get eventsMax(): number {
     const fitting = Math.ceil(getContextTokens(this.ports.definition) / MESSAGE_TOKENS_MIN);
-    return this.fillsContext && !this.hasExplicitTextBudget({})
-      ? Math.max(VIEW_EVENTS_MAX, fitting)
-      : VIEW_EVENTS_MAX;
+    return this.hasExplicitTextBudget({}) ? VIEW_EVENTS_MAX : Math.max(VIEW_EVENTS_MAX, fitting);
   }
 
   /** What was handed on, and the newest messages as far as a prompt could show them. */
   private listEventsToShowInFull(): readonly TranscriptEvent[] {
     const wanted = new Set(this.handoffEvents);
     let bytesLeft = getContextTokens(this.ports.definition) * TOKEN_BYTES_MAX;
-    for (const event of this.fillsContext ? this.visibleEvents.toReversed() : []) {
+    for (const event of this.visibleEvents.toReversed()) {
       if (bytesLeft <= 0) break;
       wanted.add(event);
       bytesLeft -= event.body?.bytes ?? event.text.length;
@@ -311,9 +303,7 @@ export class TurnView {
   private computeBudget(values: Values, options: PromptOptions): Budget {
     const { viewAsked = {} } = this.ports.definition;
     const tokens = this.promptTokens(options);
-    const { factTokens, textTokens, handedOnTokens } = this.fillsContext
-      ? fillBudget(tokens, this.countNeeded(values))
-      : budgetOf(tokens);
+    const { factTokens, textTokens, handedOnTokens } = fillBudget(tokens, this.countNeeded(values));
     return {
       handedOnTokens,
       factTokens: options.factTokens ?? viewAsked.factTokens ?? factTokens,

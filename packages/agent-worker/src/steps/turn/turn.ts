@@ -9,7 +9,6 @@ import {
   type Dispatch,
   type FactsDelta,
   type FileView,
-  getDefaults,
   type Json,
   type RuntimeContext,
   type StoredBody,
@@ -151,10 +150,6 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     });
   }
 
-  get defaults(): LoopTurn["defaults"] {
-    return getDefaults(this.definition);
-  }
-
   /** Runs the input guardrails on a text that a person has typed during the step. */
   checkTyped(text: string): Promise<string> {
     const { teamGuardrails = [], guardrails = [] } = this.definition;
@@ -181,7 +176,6 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       journal: this.effects,
       recorder: dependencies.effects,
       calls,
-      defaults: this.defaults,
       listModels: calls.listModels,
       findMock: async (model) =>
         dependencies.hasModelScript ? (await dependencies.model(definition, model)).sdk : undefined,
@@ -497,7 +491,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const tools =
       workspace === undefined ? agentTools : withWorkspaceTools(agentTools ?? {}, this.definition);
     // With the agent's tools, the model inside a tool could call that same tool again.
-    const isInTool = this.defaults.unifiesCallRules && runOfTool.getStore() !== undefined;
+    const isInTool = runOfTool.getStore() !== undefined;
     const options = tools === undefined || isInTool ? callOptions : { tools, ...callOptions };
     return this.generateWith(
       this.withJudgeSchema(this.loop?.withDefaults(options) ?? options),
@@ -537,7 +531,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   emit(delta: string): void {
-    this.live.emitOwnText(delta);
+    this.live.emit(delta);
   }
 
   show(name: string, data: unknown, options: ShowOptions = {}): void {
@@ -606,10 +600,9 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private backgroundPorts(method: string): BackgroundPorts {
-    const { dispatch, defaults, dependencies } = this;
+    const { dispatch, dependencies } = this;
     return {
       dispatch,
-      defaults,
       journal: this.callEffects(method),
       recorder: dependencies.effects,
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
@@ -646,7 +639,6 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     this.callCount ??= { planned: 0 };
     return {
       callCount: this.callCount,
-      defaults: this.defaults,
       countOtherEffects: () => this.effects.otherEffects,
       journal: this.callEffects(method),
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),

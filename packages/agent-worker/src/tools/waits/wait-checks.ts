@@ -1,7 +1,7 @@
 /**
  * Detects two mistakes that would otherwise go unnoticed: a question that is never awaited, and a
- * wait that gets the same signal again, as if signals were a queue. Both log a warning, and with
- * `defaults: "1.1"` they are also errors.
+ * wait that gets the same signal again, as if signals were a queue. Both are errors, and also log a
+ * warning.
  */
 import { type Dispatch, TriadError } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
@@ -66,7 +66,7 @@ export class WaitChecks {
     const awaited = Promise.withResolvers<void>();
     // Such a question is asked only when it is awaited. Otherwise a person would be asked to approve
     // what the tool has meanwhile done.
-    const asked = endsRun && this.isStrict ? awaited.promise.then(ask) : ask();
+    const asked = endsRun ? awaited.promise.then(ask) : ask();
     const answer = new WatchedPromise((resolve, reject) => void asked.then(resolve, reject));
     unawaitedQuestions.add(answer);
     answer.onAwait = (): void => {
@@ -87,7 +87,7 @@ export class WaitChecks {
   /** The step's code has returned. @throws TriadError TRIAD_STEP_INVALID */
   checkStepEnd(): void {
     if (this.stepRun.unawaitedQuestions.size > 0)
-      this.failure ??= this.report(describeUnawaited("the step"), this.isStrict);
+      this.failure ??= this.report(describeUnawaited("the step"), true);
     if (this.failure !== undefined) throw this.failure;
   }
 
@@ -124,17 +124,13 @@ export class WaitChecks {
     return earlier === run || earlier.toolCall !== run.toolCall;
   }
 
-  private get isStrict(): boolean {
-    return this.ports.journal.defaults.unifiesCallRules;
-  }
-
   /**
-   * A task that has passed the mistake with older `defaults` must take the same path in a replay.
+   * A task whose records show that it has passed the mistake must take the same path in a replay.
    * So the decision is recorded, unless it becomes part of a recorded call's outcome.
    */
   private failsHere(): boolean {
     const { journal, dispatch } = this.ports;
-    if (!this.isStrict || journalOfRunningCall.getStore() !== undefined) return this.isStrict;
+    if (journalOfRunningCall.getStore() !== undefined) return true;
     return journal.note(
       CHECK_NOTE,
       () => !dispatch.undoes && !journal.stepRun.replay?.progress.isInPast,
