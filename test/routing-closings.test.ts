@@ -76,16 +76,14 @@ const AGENTS = Object.entries({
 }).map(([name, description]) => ({ name, description, instructions: "Be brief." }));
 
 it.each([
-  ["0.8", "Anything else?", "I can't log in.", "account"],
-  ["0.8", "May I be of further service?", "Package 4711 is late.", "shipping"],
-  ["0.8", "Anything else?", "No, thanks.", "billing"],
-  ["0.8", "Anything else?", "How long will it take?", "billing"],
-  ["0.8", "Why don't you download it?", "I can't log in.", "billing"],
-  ["0.7", "Anything else?", "I can't log in.", "billing"],
-] as const)("with %s, after %j, %j goes to %s", async (defaults, answer, message, agent) => {
+  ["Anything else?", "I can't log in.", "account"],
+  ["May I be of further service?", "Package 4711 is late.", "shipping"],
+  ["Anything else?", "No, thanks.", "billing"],
+  ["Anything else?", "How long will it take?", "billing"],
+  ["Why don't you download it?", "I can't log in.", "billing"],
+] as const)("after %j, %j goes to %s", async (answer, message, agent) => {
   const team = defineTeam({
     name: "shop",
-    defaults,
     model: "openai:simulated",
     agents: AGENTS,
   });

@@ -67,12 +67,6 @@ describe("short messages", () => {
       expect(await play(greeting, "4711", text)).toBe(await play(text));
   });
 
-  test("older defaults still give a greeting to the fallback", async () => {
-    expect(await openShop({ ...WITH_FALLBACK, defaults: "0.6" }).play("Good evening")).toBe(
-      "person",
-    );
-  });
-
   test("the fallback gets the replies to its questions, but no new subject", async () => {
     const { play } = openShop(WITH_FALLBACK);
     expect(await play(UNRELATED, "By phone", "555 0199")).toBe("person");

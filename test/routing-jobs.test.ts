@@ -198,8 +198,6 @@ describe("a hand-off or a call to a skill", () => {
     [{ agents: [TRIAGE, SHIPPING] }, "no agent has such a skill"],
     [{ agents: [{ ...TRIAGE, capabilities: { billing: 1 } }] }, "can't hand off to itself"],
     [{ entry: "billing", agents: [TRIAGE, ...createBilling({ internal: true })] }, "is internal"],
-    [{ defaults: "0.7", agents: [TRIAGE, ...createBilling()] }, "to name a skill, set `defaults"],
-    [{ defaults: "0.7", ratingWeight: 2, agents: [SHIPPING] }, "ratingWeight: it needs"],
   ])("is checked when the team is defined (%#)", (options, problem) => {
     expect(() => defineShop(options)).toThrow(problem);
   });
@@ -313,7 +311,6 @@ it.each([
 it.each<[Options, RegExp]>([
   [{ failover: true, agents: [TRIAGE, ...createBilling(), SHIPPING] }, /^$/],
   [{ agents: createBilling({ capabilities: {} }) }, /can't tell these agents apart.*main, spare/],
-  [{ defaults: "0.7", failover: true, agents: createBilling({ capabilities: {} }) }, /^$/],
   [{ failover: true, agents: [createBilling()[0]!, SHIPPING] }, /`failover` can reach nobody/],
   [
     { failover: true, agents: [createBilling()[0]!, createBilling({ internal: true })[1]!] },

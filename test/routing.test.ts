@@ -9,7 +9,6 @@ import { limits } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { teamWarnings } from "../packages/agent-worker/src/authoring/team-warnings.ts";
 import { RouterDesk } from "../research/shared/router-desk.ts";
-import { WITHOUT_DEFAULTS } from "./test-team.ts";
 
 const agent = (name: string, template: string, more: Partial<AgentConfig> = {}): AgentConfig => ({
   name,
@@ -157,13 +156,10 @@ test("learns from an agent that passes a task on, but never skips one that did i
 
 test("a conversation that was routed by letters at feature level 1 goes on by meaning", async () => {
   await using desk = new RouterDesk(
-    teamOf(
-      [
-        { ...MONEY, examples: ["my head office pays"] },
-        { ...HEALTH, examples: ["I feel sick"] },
-      ],
-      WITHOUT_DEFAULTS,
-    ),
+    teamOf([
+      { ...MONEY, examples: ["my head office pays"] },
+      { ...HEALTH, examples: ["I feel sick"] },
+    ]),
     1,
   );
   expect(desk.open("my head hurts")).toBe("a1");

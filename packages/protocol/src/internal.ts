@@ -36,7 +36,6 @@ export {
 export type { UncheckedAgent } from "./commands/team-commands.ts";
 export type { ChangedFacts, ToolEnded } from "./commands/tool-ended.ts";
 export type { UserFactHistory } from "./commands/user-memory.ts";
-export { guessSharedJobs } from "./compat/guessed-jobs.ts";
 export { createCallId, isUniqueCallId } from "./conversation/call-ids.ts";
 export { escapeAddedLinks } from "./conversation/file-lines.ts";
 export {

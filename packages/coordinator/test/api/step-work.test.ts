@@ -354,8 +354,7 @@ describe("the answer to a question", () => {
   });
 });
 
-it("shows a chat tool's chunks beside its result only if asked to", () => {
+it("shows a chat tool's result without its chunks", () => {
   const recorded = { output: { found: 1 }, "triad:chunks": [] };
   expect(shownValue(JSON.stringify(recorded))).toEqual({ found: 1 });
-  expect(shownValue(JSON.stringify(recorded), true)).toEqual(recorded);
 });

@@ -1,4 +1,4 @@
-/** Agents with one job under `defaults: "0.7"`, on a virtual clock. None declares a skill. */
+/** Agents with one job on a virtual clock. They declare the same skill and description. */
 import { SeededRandom } from "@triad/testkit";
 import { expect, it } from "vitest";
 import { chooseWithinJob, type ModelStates } from "../../src/leader/router/job-choice.ts";
@@ -23,17 +23,17 @@ function createOffice(seed = 1) {
     ...manifest().agents[0]!,
     name,
     description,
-    capabilities: {},
+    capabilities: { [name === "shipping" ? "b" : "a"]: 0.8 },
     models: [{ label: name }],
   }));
-  const team = manifest({ agents, defaults: "0.7" });
+  const team = manifest({ agents });
   state.apply([registerTeam(team), registerWorker("w1", "b1", team)], 0);
   let count = 0;
 
   const choose = (models = AT_REST, explore = random.unit()): string => {
     const candidates = Object.keys(JOBS).map((agent) => ({
       agent,
-      skills: {},
+      skills: state.tx.agent(agent)!.skills,
       inFlight: 0,
       capacity: 64,
       hasExamples: true,
@@ -44,16 +44,16 @@ function createOffice(seed = 1) {
     const routed = route(request, candidates) as RoutedAgent;
     return chooseWithinJob(state.tx, routed, request, candidates, {
       models,
-      buildCandidates: () => [],
+      buildCandidates: (names) => candidates.filter(({ agent }) => names.includes(agent)),
     }).agent;
   };
 
   const run = (agent: string, serviceMs: number | "fails", user = `user ${count}`): string => {
     const [task, at] = [`t-${++count}`, count * 1_000];
-    const assign = [pick(state, task, 1, agent, "w1", { requires: {} })];
-    expect(state.one(openTask(task, { to: agent, requires: {}, user, assign }), at).outcome).toBe(
-      "ok",
-    );
+    const assign = [pick(state, task, 1, agent, "w1", { requires: { a: 1 } })];
+    expect(
+      state.one(openTask(task, { to: agent, requires: { a: 1 }, user, assign }), at).outcome,
+    ).toBe("ok");
     const step = { task, step: 1, member: 0, fence: fenceOf(state, task), retryAt: 0, assign: [] };
     const error = { code: "TRIAD_STEP_FAILED", message: "No." };
     if (serviceMs === "fails")
@@ -90,7 +90,7 @@ it.each<[string, Partial<ModelStates>, string]>([
   expect(createOffice().choose({ ...AT_REST, ...models }, 1)).toBe(agent);
 });
 
-it("one user counts with five attempts and five ratings", () => {
+it("one user counts with at most five ratings", () => {
   const { state, run } = createOffice();
   run("first", 200);
   for (let n = 0; n < 40; n++)
@@ -98,7 +98,8 @@ it("one user counts with five attempts and five ratings", () => {
       { type: "Feedback", task: run("first", 9_000, "eve"), quality: 0, request: `${n}` },
       50_000,
     );
-  const { attempts, ownJob } = state.tx.agent("first") ?? {};
-  expect(attempts).toHaveLength(6);
-  expect(ownJob?.quality).toBeCloseTo((0.8 * 8) / 13, 1);
+  const { raters, skills } = state.tx.agent("first") ?? {};
+  expect(raters).toHaveLength(5);
+  expect(skills?.["a"]?.quality).toBeGreaterThanOrEqual((0.8 * 8) / 13 - 0.05);
+  expect(skills?.["a"]?.quality).toBeLessThan(0.8);
 });

@@ -2,7 +2,17 @@
 import type { Command } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { messageHandlers } from "../../src/api/requests/message-handlers.ts";
-import { manifest, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
+import { protectUnfinishedTasks } from "../../src/leader/duties/team-change.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import { hashManifest } from "../../src/rules/state/team/registry.ts";
+import {
+  MemoryState,
+  manifest,
+  openTask,
+  registerTeam,
+  registerWorker,
+  sha256,
+} from "../state/memory-state.ts";
 import { SingleCoordinator, TestState } from "../support/single-coordinator.ts";
 
 async function send(one: SingleCoordinator, from: string, command: Command): Promise<unknown> {
@@ -85,4 +95,23 @@ it("continues the unfinished tasks if only its name differs", async () => {
   await send(one, "w1", renamed);
   expect(await send(one, "w1", renamed)).toMatchObject({ outcome: "ok" });
   expect(one.state.task("a")?.status).not.toBe("failed");
+});
+
+it("returns to its earlier name without sending its manifest again", () => {
+  const state = new MemoryState();
+  const [first, renamed] = [manifest(), manifest({ name: "other" })];
+  const digest = hashManifest(first, sha256);
+  state.apply([registerTeam(first)], 1);
+  // The records of the first version would stay for as long as it has a worker.
+  const known = [...state.records].filter(([key]) => key === keys.version(digest));
+  const agents = first.agents.map(
+    (agent) => [keys.versionAgent(digest, agent.name), { manifest: agent }] as const,
+  );
+  state.apply([registerTeam(renamed)], 2);
+  for (const [key, record] of [...known, ...agents]) state.records.set(key, record);
+
+  expect(state.team()?.name).toBe("other");
+  expect(
+    protectUnfinishedTasks(state, { type: "RegisterTeam", digest }, 1, sha256),
+  ).toBeUndefined();
 });

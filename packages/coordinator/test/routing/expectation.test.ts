@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { RoutingCandidate } from "../../src/rules/routing/candidate.ts";
 import { computePoolMean, estimateStep } from "../../src/rules/routing/expectation.ts";
-import { ROUTER_DEFAULTS, route } from "../../src/rules/routing/router.ts";
+import { ROUTER_DEFAULTS } from "../../src/rules/routing/router.ts";
 import { createStatistics } from "../../src/rules/routing/statistics.ts";
 
 const { poolWeight } = ROUTER_DEFAULTS;
@@ -72,17 +72,4 @@ describe("the expected time of a step", () => {
     // Weighted by steps, it would be 818 ms.
     expect(timeOf(all[2]!, all)).toBeGreaterThan(1_500);
   });
-});
-
-test("an agent that is new to a skill is tried, unless it is much slower at its other skills", () => {
-  const veteran = agent("veteran", { write: row(200, 500) });
-  const chosen = (otherMs: number, steps = 200): string => {
-    const fresh = agent("fresh", { write: row(0, 0), check: row(steps, otherMs) });
-    const outcome = route(
-      { requires: { write: 1 }, hasText: false, incumbent: undefined, explore: 0 },
-      [veteran, fresh],
-    );
-    return "refused" in outcome ? outcome.refused : outcome.agent;
-  };
-  expect([chosen(600), chosen(4_000), chosen(4_000, 2)]).toEqual(["fresh", "veteran", "fresh"]);
 });

@@ -203,7 +203,7 @@ test("quality, reliability, speed and price each decide if everything else is eq
 });
 
 test("a long queue outweighs better quality, and an agent without free workers is chosen if it is the only one", () => {
-  const good = agent("good", { skills: { write: known({ quality: 0.95 }) }, inFlight: 64 });
+  const good = agent("good", { skills: { write: known({ quality: 0.95 }) }, inFlight: 128 });
   const fair = agent("fair", { skills: { write: known({ quality: 0.7 }) }, inFlight: 3 });
   expect(chosen(REQUEST, [good, fair])).toEqual(["fair", "best"]);
   expect(chosen(REQUEST, [{ ...good, inFlight: 3 }, fair])).toEqual(["good", "best"]);
@@ -216,7 +216,7 @@ test("a long queue outweighs better quality, and an agent without free workers i
 
 test("the least loaded agent within ten percent of the best score is chosen", () => {
   const best = agent("best", { skills: { write: known({ quality: 0.8 }) }, inFlight: 8 });
-  const near = agent("near", { skills: { write: known({ quality: 0.77 }) }, inFlight: 2 });
+  const near = agent("near", { skills: { write: known({ quality: 0.79 }) }, inFlight: 2 });
   const far = agent("far", { skills: { write: known({ quality: 0.6 }) }, inFlight: 0 });
   const { agent: name, decision } = decided(route(REQUEST, [far, near, best]));
   expect([name, decision.reason, decision.runnerUp]).toEqual(["near", "nearTie", "best"]);
@@ -227,15 +227,15 @@ test("the incumbent stays until another agent leads by the hysteresis and a stan
   const request = { ...REQUEST, incumbent: "incumbent" };
   const rival = (quality: number): RoutingCandidate =>
     agent("rival", { skills: { write: known({ quality }) } });
-  expect(chosen(request, [rival(0.83), incumbent])).toEqual(["incumbent", "incumbent"]);
+  expect(chosen(request, [rival(0.815), incumbent])).toEqual(["incumbent", "incumbent"]);
   expect(chosen(request, [rival(0.7), incumbent])).toEqual(["incumbent", "best"]);
   expect(chosen(request, [rival(0.99), incumbent])).toEqual(["rival", "best"]);
   // The less is known about the incumbent, the larger its standard error and the longer it stays.
   const unknown = agent("incumbent", {
     skills: { write: known({ quality: 0.8, qualityWeight: 8 }) },
   });
-  expect(chosen(request, [rival(0.95), unknown])).toEqual(["incumbent", "incumbent"]);
-  expect(chosen(request, [rival(0.95), incumbent])).toEqual(["rival", "best"]);
+  expect(chosen(request, [rival(0.97), unknown])).toEqual(["incumbent", "incumbent"]);
+  expect(chosen(request, [rival(0.97), incumbent])).toEqual(["rival", "best"]);
   // An agent without the required skill is not a candidate, even as the incumbent.
   expect(chosen(request, [rival(0.3), agent("incumbent", { skills: {} })])).toEqual([
     "rival",
@@ -296,7 +296,7 @@ test("routing by text lets a queue decide only between agents that fit about equ
   ]);
 });
 
-test("a new agent is tried in one of twenty decisions, but never instead of an incumbent", () => {
+test("another agent is tried in one of twenty decisions, but never instead of an incumbent", () => {
   const veteran = agent("veteran", { skills: { write: known({ quality: 0.95 }) } });
   const young = agent("young", { skills: { write: { ...createStatistics(0.5), samples: 4 } } });
   const newest = agent("newest", { skills: { write: createStatistics(0.5) } });
@@ -308,7 +308,7 @@ test("a new agent is tried in one of twenty decisions, but never instead of an i
   expect(draw(0.01, { incumbent: "veteran" })).toEqual(["veteran", "best"]);
   expect(chosen({ ...REQUEST, explore: 0 }, [young, newest])[1]).not.toBe("explore");
   const grown = { ...young, skills: { write: { ...createStatistics(0.5), samples: 5 } } };
-  expect(chosen({ ...REQUEST, explore: 0 }, [veteran, grown])).toEqual(["veteran", "best"]);
+  expect(chosen({ ...REQUEST, explore: 0 }, [veteran, grown])).toEqual(["young", "explore"]);
   // If the text decides, exploring would give a wrong answer.
   const [a, b] = [veteran, newest].map((c, i) => ({
     ...c,
@@ -321,7 +321,8 @@ test("a new agent is tried in one of twenty decisions, but never instead of an i
 test("an agent that is tried is listed among the candidates, even if eight others are better", () => {
   const veterans = Array.from({ length: 12 }, (_, i) => agent(`veteran-${i}`));
   const result = decided(
-    route({ ...REQUEST, explore: 0 }, [
+    // The highest number that explores draws the last agent.
+    route({ ...REQUEST, explore: 0.049999 }, [
       ...veterans,
       agent("newest", { skills: { write: createStatistics(0.1) } }),
     ]),

@@ -4,9 +4,7 @@
  */
 
 import { limits, SCORING_AGENT } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { describe, expect, it } from "vitest";
-import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import type { AdapterCall } from "../../src/api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/stored/chats-adapter.ts";
@@ -33,12 +31,11 @@ const valuesOf = (state: Chats, conversation: string): object =>
   );
 
 it.each([
-  [{ inChat: true }, { defaults: NEWEST_DEFAULTS }, true],
-  [{ answeredBy: "user" }, { defaults: NEWEST_DEFAULTS }, true],
-  [{ answeredBy: "staff" }, { defaults: NEWEST_DEFAULTS }, false],
-  [{ inChat: true }, WITHOUT_DEFAULTS, false],
-] as const)("a wait with %j in a team with %j ends with its chat: %s", (answer, team, ends) => {
-  const state = new Chats({ retentionMs: 10 * DAY_MS }, team);
+  [{ inChat: true }, true],
+  [{ answeredBy: "user" }, true],
+  [{ answeredBy: "staff" }, false],
+] as const)("a wait with %j ends with its chat: %s", (answer, ends) => {
+  const state = new Chats({ retentionMs: 10 * DAY_MS });
   state.begin("t1");
   state.pass(5 * DAY_MS);
   const step = { task: "t1", step: 1, member: 0, fence: fenceOf(state, "t1"), n: 1 };
@@ -123,17 +120,10 @@ describe("a branch", () => {
 });
 
 describe("retention", () => {
-  it.each([
-    [undefined, 7],
-    [30, 30],
-    [2, 2],
-  ])(
-    "of %s days keeps a chat whole for %i days after its last answer, and then leaves nothing",
-    async (own, days) => {
-      const state = new Chats(
-        own === undefined ? undefined : { retentionMs: own * DAY_MS },
-        own === undefined ? { defaults: "0.6" } : {},
-      );
+  it.each([30, 2])(
+    "of %i days keeps a chat whole for that long after its last answer, and then leaves nothing",
+    async (days) => {
+      const state = new Chats({ retentionMs: days * DAY_MS });
       state.begin("t1");
       state.call("t1");
       state.say("t2", "c", { a: 1 });
@@ -171,8 +161,11 @@ describe("retention", () => {
   });
 
   it("applies a longer time at once, and a shorter one only after a week", () => {
-    const state = new Chats(undefined, { defaults: "0.6" });
-    const set = (retentionMs: number): unknown => state.run({ type: "SetConfig", retentionMs });
+    const state = new Chats({ retentionMs: 7 * DAY_MS });
+    const set = (retentionMs: number): void => {
+      const team = manifest({ chats: { retentionMs } });
+      state.apply([registerTeam(team), registerWorker("w1", `b${retentionMs}`, team)], state.at);
+    };
     state.say("t1");
     set(100 * DAY_MS);
     state.pass(50 * DAY_MS);

@@ -2,11 +2,9 @@
  * The check of a message in a cluster with workers of two releases, and what it leaves in the
  * state.
  */
-import { type Command, encodeRound, FEATURE_LEVEL, type RegisterWorker } from "@triad/protocol";
+import { type Command, FEATURE_LEVEL, type RegisterWorker } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import type { TaskRecord } from "../../src/rules/state/records/records.ts";
-import { selectWorkers } from "../../src/rules/state/store/worker-selection.ts";
 import {
   fenceOf,
   finished,
@@ -34,29 +32,6 @@ function withWorkers(workers: readonly Command[], level: number = FEATURE_LEVEL)
   state.apply([registerTeam(), ...workers], 1_000);
   return state;
 }
-
-it("gives a check only to a worker that knows checks", () => {
-  const state = withWorkers([checking, released]);
-  state.one(openTask("t"), 2_000);
-  const { own, others } = selectWorkers(state, "alice", state.task("t") as TaskRecord, undefined);
-  expect([...own, ...others].map(({ id }) => id)).toEqual(["new"]);
-});
-
-it("gives a conversation whose rounds are messages only to a worker that can read them", () => {
-  const state = withWorkers([{ ...checking, checksMessages: false } as Command, released]);
-  const able = (): readonly string[] =>
-    selectWorkers(state, "alice", state.task("t") as TaskRecord, undefined).own.map(({ id }) => id);
-  state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "new")] }), 2_000);
-  expect(able()).toEqual(["new", "old"]);
-  const round = encodeRound([
-    { role: "assistant", by: "alice", parts: [{ type: "text", text: "Hm." }] },
-  ]);
-  state.one(
-    finished(state, "t", { next: { kind: "handoff", to: "alice" }, round, goesOn: "round" }),
-    2_100,
-  );
-  expect(able()).toEqual(["new"]);
-});
 
 it.each(["before", "after"])(
   "keeps a message in its check if an older worker comes %s the last newer one goes",

@@ -23,8 +23,8 @@ const listIds = (state: Chats): readonly string[] =>
   [...state.list(keys.chats).values()].map((chat) => (chat as ChatRecord).id).sort();
 
 /** Chats that are 100 and 10 days old, and one that has been open for 100 days. */
-function createOldChats(settings: Partial<TeamManifest> = {}): Chats {
-  const state = new Chats(undefined, settings);
+function createOldChats(): Chats {
+  const state = new Chats();
   state.begin("t0", "open");
   state.say("t1", "old");
   state.pass(90 * DAY_MS);
@@ -86,17 +86,6 @@ describe("a shorter retention", () => {
     state.pass(2 * DAY_MS);
     expect(listIds(state)).toEqual(["open"]);
   });
-
-  it("spares the resting chats of an older team, until a week after its defaults change", () => {
-    const state = createOldChats({ defaults: "0.7" });
-    deploy(state, { ...MONTH, defaults: "0.7" });
-    state.pass(100 * DAY_MS);
-    deploy(state, MONTH);
-    state.pass(6 * DAY_MS);
-    expect(listIds(state)).toHaveLength(3);
-    state.pass(2 * DAY_MS);
-    expect(listIds(state)).toEqual(["open"]);
-  });
 });
 
 it("a removal spares a chosen chat that is open, or was used since", () => {
@@ -130,6 +119,7 @@ it("the list of tasks has each message of each chat once, and keeps to a space",
 });
 
 it("the chats of level 6 are listed in pieces while they are used, and none is removed", () => {
+  // The frozen rules of level 6 keep chats only for a team that was stored with this value.
   const state = new Chats(undefined, { defaults: "0.7" }, 6);
   for (let n = 0; n < 300; n++) state.say(`t${n}`, `c${n}`);
   for (const [key, record] of new StateMachine(state, sha256).apply(encodeLevelEntry(7)).writes)

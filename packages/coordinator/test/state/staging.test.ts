@@ -2,7 +2,7 @@
  * Teams that arrive in parts: the result equals a team in one command, is installed completely or
  * not at all, and nothing remains of an incomplete one.
  */
-import { limits, type TeamManifest } from "@triad/protocol";
+import { limits, ROUTING_DIM, type TeamManifest } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { partsOf } from "../../../agent-worker/src/authoring/manifest-parts.ts";
@@ -111,4 +111,13 @@ describe("a team in parts", () => {
     expect(stagedIn(state)).toBe(0);
     expect(state.one(openTask("t"), 42_000).outcome).toBe("ok");
   });
+});
+
+it("stores neither the `defaults` of a manifest nor its routing vectors, and still knows the team", () => {
+  const state = new MemoryState();
+  const team = manifest({ defaults: "1.1", prototypes: { alice: [new Uint8Array(ROUTING_DIM)] } });
+  state.one(registerTeam(team), 1);
+  state.one(registerTeam(manifest({ description: "The next version." })), 2);
+  expect(JSON.stringify([...state.records.values()])).not.toMatch(/"(defaults|idf|prototypes)"/);
+  expect(state.one(registerTeam(team), 3).outcome).toBe("ok");
 });

@@ -1,17 +1,10 @@
 /** What one version of a team declares does not act on the tasks and the data of another one. */
-import {
-  type CommandResult,
-  getDefaults,
-  limits,
-  type OpenTask,
-  type TeamManifest,
-} from "@triad/protocol";
+import { type CommandResult, limits, type OpenTask, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
 import { readUserFactsAt } from "../../src/rules/state/features/memory/user-facts.ts";
 import { readUser } from "../../src/rules/state/features/memory/user-memory.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
-import { getRequestDefaults, getTaskDefaults } from "../../src/rules/state/store/task-defaults.ts";
 import { hashManifest } from "../../src/rules/state/team/registry.ts";
 import { finished, MemoryState, manifest, openTask, pick, sha256 } from "./memory-state.ts";
 
@@ -84,38 +77,6 @@ beforeEach(() => {
   [state, at, tasks] = [new MemoryState(), 1_000, 0];
   deploy("old", LONG);
   say("old", { facts: DOOR });
-});
-
-describe("the defaults of a canary", () => {
-  beforeEach(() => {
-    state = new MemoryState();
-    deploy("old", manifest({ defaults: "0.6" }));
-    say("old");
-    deploy("new", manifest({ defaults: "0.9" }), 0.5);
-    say("new");
-  });
-
-  it("apply to its own tasks and conversations, and to no others", () => {
-    const [ofOld, ofNew] = [getDefaults({ defaults: "0.6" }), getDefaults({ defaults: "0.9" })];
-    expect(getTaskDefaults(state, state.task("t2"))).toBe(ofOld);
-    expect(getTaskDefaults(state, state.task("t3"))).toBe(ofNew);
-    expect(getRequestDefaults(state, "old")).toBe(ofOld);
-    expect(getRequestDefaults(state, "new")).toBe(ofNew);
-    expect(getRequestDefaults(state, "unknown")).toBe(ofOld);
-
-    state.one({ type: "ShareVersion", version: "new", share: 1 }, at);
-    expect(getRequestDefaults(state, "old")).toBe(ofNew);
-  });
-
-  it("don't raise the size limit in a conversation of the old version", () => {
-    const input = "x".repeat(limits.INLINE_BODY_BYTES_MAX - 10);
-    const send = (conversation: string): CommandResult =>
-      state.one(
-        openTask(`in-${conversation}`, { conversation, input, facts: { note: "x".repeat(100) } }),
-        at,
-      );
-    expect([send("old").code, send("new").code]).toEqual(["TRIAD_BODY_TOO_LARGE", undefined]);
-  });
 });
 
 describe("a canary", () => {

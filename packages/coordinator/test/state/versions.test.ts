@@ -4,7 +4,6 @@
  */
 
 import { type CommandResult, limits, type RegisterTeam, type TeamManifest } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { versionScoreViews } from "../../src/api/views/score-view.ts";
 import { listVersionFaults } from "../../src/leader/cluster-status/version-faults.ts";
@@ -377,7 +376,7 @@ describe("a version whose steps fail at once", () => {
   });
 });
 
-it("a worker that registered without a version can add it later, and keeps its token", () => {
+it("a worker that registers without a version runs the one with its digest", () => {
   const team = manifest();
   const digest = hashManifest(team, sha256);
   const worker = {
@@ -391,13 +390,6 @@ it("a worker that registered without a version can add it later, and keeps its t
   } as const;
   state.one(worker, at);
   expect(takes("t")).toEqual(["old", "w1"]);
-  const { token } = state.tx.worker("old") ?? {};
-  expect(state.one({ ...worker, version: "other-code" }, at)).toMatchObject({
-    outcome: "ok",
-    token,
-  });
-  expect(takes("t")).toEqual(["w1"]);
-  expect(state.one({ ...worker, version: "other-code" }, at).outcome).toBe("duplicate");
 });
 
 describe("under an orchestrator", () => {
@@ -622,7 +614,7 @@ describe("the trial of each tool", () => {
     state.one({ ...finished(state, task), unrecordedTools: [calls] }, at);
   }
 
-  beforeEach(() => join("w2", "two", manifest({ defaults: NEWEST_DEFAULTS })));
+  beforeEach(() => join("w2", "two", manifest()));
 
   it("goes on after its agent has passed, and ends with the first call that returns", () => {
     callPay("a", "no x");

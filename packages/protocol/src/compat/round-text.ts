@@ -30,7 +30,7 @@ export function shownRoundText(text: string): string {
   return JSON.stringify({ ...releasedRound(messages), ...(beside.length === 0 ? {} : { beside }) });
 }
 
-/** The messages of a round in the API. A coordinator of 0.5.0 sends only its text. */
+/** The messages of a round in the API. Without `content`, they are read from its text. */
 export function getRoundMessages({
   by,
   text,

@@ -4,21 +4,14 @@
  */
 import { type ConversationMessage, findParts, TRANSFER } from "../conversation/message.ts";
 import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
-import { messagesOfRound, type ReleasedText, releasedRound } from "./released-round.ts";
-
-/** From this feature level on, a round is stored as messages. */
-export const MESSAGES_LEVEL = 4;
+import { messagesOfRound, type ReleasedText } from "./released-round.ts";
 
 /** The text of a `round` event. */
-export function encodeRound(
-  messages: readonly ConversationMessage[],
-  level: number = MESSAGES_LEVEL,
-): string {
-  return JSON.stringify(level >= MESSAGES_LEVEL ? { messages } : releasedRound(messages));
-}
+export const encodeRound = (messages: readonly ConversationMessage[]): string =>
+  JSON.stringify({ messages });
 
 /**
- * Whether the round is stored as messages, which a worker of feature level 3 can't read.
+ * Whether the round is stored as messages.
  * @param text the event's text, or only its beginning
  */
 export const holdsMessages = (text: string): boolean => text.startsWith('{"messages":');

@@ -12,7 +12,7 @@ export {
   releasedRound,
   releasedSummary,
 } from "../compat/released-round.ts";
-export { encodeRound, holdsMessages, MESSAGES_LEVEL } from "../compat/stored-round.ts";
+export { encodeRound } from "../compat/stored-round.ts";
 export {
   CLUSTER_VOICE,
   type DecodedEvent,

@@ -2,22 +2,9 @@
 import type { GoesOnView, TaskWait } from "../api/api-types.ts";
 import { describeOutage } from "./outage-text.ts";
 
-/** The most pressing reason. A coordinator of an older release sends only the single fields. */
-export function findMainWait({
-  waits,
-  outage,
-  awaitedSignals = [],
-  sleepsUntil,
-  startAt,
-}: GoesOnView): TaskWait | undefined {
-  // A task's own questions are shown in full elsewhere.
-  if (waits !== undefined)
-    return waits.find(({ kind, calledTask }) => kind !== "person" || calledTask !== undefined);
-  const [signal] = awaitedSignals;
-  if (outage !== undefined) return { kind: "outage", outage };
-  if (signal !== undefined) return { kind: "signal", signal };
-  if (sleepsUntil !== undefined) return { kind: "sleep", until: sleepsUntil };
-  return startAt === undefined ? undefined : { kind: "start", until: startAt };
+/** The most pressing reason. A task's own questions are shown in full elsewhere. */
+export function findMainWait({ waits }: GoesOnView): TaskWait | undefined {
+  return waits?.find(({ kind, calledTask }) => kind !== "person" || calledTask !== undefined);
 }
 
 /** As in "sleeps until 9:00", or "waits for an agent that waits for a person". */

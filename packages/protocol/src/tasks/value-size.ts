@@ -7,22 +7,14 @@ export const FACTS_ADVICE: string =
 
 /**
  * @param what the beginning of a sentence
- * @param bytesMax is below the default in a team with older `defaults`
  * @throws TriadError TRIAD_BODY_TOO_LARGE
  */
-export function checkValueSize(
-  what: string,
-  bytes: number,
-  bytesMax: number = VALUE_BYTES_MAX,
-): void {
+export function checkValueSize(what: string, bytes: number): void {
+  const bytesMax = VALUE_BYTES_MAX;
   if (bytes <= bytesMax) return;
-  const advice =
-    bytesMax === VALUE_BYTES_MAX
-      ? "Send more as a file."
-      : 'A team with `defaults: "0.8"` takes 4 MiB.';
   throw new TriadError(
     "TRIAD_BODY_TOO_LARGE",
-    `${what} ${bytes} bytes; at most ${bytesMax} are allowed. ${advice}`,
+    `${what} ${bytes} bytes; at most ${bytesMax} are allowed. Send more as a file.`,
     { bytes, bytesMax },
   );
 }

@@ -22,7 +22,6 @@ import {
   vectorOf,
   whole,
 } from "../wire/schema-parts.ts";
-import { DEFAULTS_VERSIONS } from "./defaults.ts";
 import { scoresSchema, variantsSchema } from "./scores.ts";
 
 /** The dimension of C, and of the evidence E that moves C. E has no unit, and ‖E‖ ≤ 1. */
@@ -208,8 +207,8 @@ export const manifestSchema = z.object({
   userRetentionMs: optional(whole.min(1)),
   /** The settings of the team's stored chats. */
   chats: optional(chatSettingsSchema),
-  /** The team's option `defaults`. `getDefaults` gives its settings. */
-  defaults: optional(z.enum(DEFAULTS_VERSIONS)),
+  /** Only the frozen rules up to level 10 read it. Their logs have every one of these values. */
+  defaults: optional(z.enum(["0.6", "0.7", "0.8", "0.9", "1.0", "1.1"])),
   /** The limit for all files of one user. */
   userFileMib: optional(z.number().min(0)),
   /** How much ratings count against time, among the agents of a job. */
@@ -229,8 +228,8 @@ export const manifestSchema = z.object({
   prototypes: table(nameKey, list(vectorOf(ROUTING_DIM), limits.PROTOTYPES_MAX), limits.AGENTS_MAX),
 });
 /**
- * Everything that `defineTeam` declares, and two derived values by which clusters below feature
- * level 2 route: idf and prototypes.
+ * Everything that `defineTeam` declares. `idf` and `prototypes` only count for the digest, and for
+ * the frozen rules.
  */
 export interface TeamManifest extends Shape<typeof manifestSchema> {}
 

@@ -124,10 +124,7 @@ export const dispatchBodySchema = z.object({
    * Set if the input comes from a hand-off: the step that has handed off. The input is then JSON.
    */
   inputFromStep: optional(whole),
-  /**
-   * What the same agent has recorded of this input in an earlier step. Releases up to 0.9.0 don't
-   * send it.
-   */
+  /** What the same agent has recorded of this input in an earlier step. */
   parsedInput: optional(outcomeSchema),
   requires: requirementsSchema,
   /**
@@ -177,7 +174,7 @@ export const dispatchBodySchema = z.object({
   /** The request for a chat agent. */
   chat: optional(chatDispatchSchema),
   keptSpans: optional(keptSpansSchema),
-  /** The chat UI is served through `client.streamChat`, with `defaults: "0.8"` or later. */
+  /** The chat UI is served through `client.streamChat`. */
   hasRoute: optional(z.literal(true)),
   /** The input is a note with the results of background tasks. From feature level 10. */
   isReport: optional(z.literal(true)),
@@ -475,23 +472,6 @@ export type StepReply =
   | Shape<typeof filePart>
   | Shape<typeof fileWritten>;
 
-/** With `waitMs`, the leader answers when the task has ended, at the latest after that time. */
-const readTask = z.object({ kind: z.literal("readTask"), task: id, waitMs: whole });
-/**
- * A follower of the third release may ask the leader for a task. If no answer comes, as from later
- * releases, it reads its own state.
- */
-export interface ReadTask extends Shape<typeof readTask> {}
-
-/**
- * `view` is the task as JSON. It is absent if the request has waited, and the task has not ended.
- */
-const taskRead = z.object({
-  kind: z.literal("task"),
-  view: optional(bytesMax(limits.FRAME_BYTES_MAX)),
-});
-export type TaskReply = Shape<typeof taskRead> | Shape<typeof refused>;
-
 /** `hash` is the SHA-256 of the bytes. The receiver checks it. */
 const chunk = { hash: hashSchema, bytes: bytesMax(limits.CHUNK_BYTES_MAX) };
 const chunkPut = z.object({ kind: z.literal("chunkPut"), ...chunk });
@@ -522,7 +502,7 @@ export type ChunkReply =
   | Shape<typeof chunkFound>
   | Shape<typeof refused>;
 
-/** Triad's own headers. The HTTP server limits their size. Releases before 0.9.0 ignore them. */
+/** Triad's own headers. The HTTP server limits their size. */
 const ownHeaders = z.record(name.regex(OWN_HEADER), text(limits.FRAME_BYTES_MAX));
 
 const apiRequest = z.object({
@@ -668,8 +648,6 @@ export const messageSchema = z.discriminatedUnion("kind", [
   filePart,
   writeFile,
   fileWritten,
-  readTask,
-  taskRead,
   chunkPut,
   chunkGet,
   chunkStored,

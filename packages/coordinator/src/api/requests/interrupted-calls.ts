@@ -12,7 +12,6 @@ import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { readChatAnswer } from "../views/chat-answer.ts";
 
 interface Ports {
@@ -57,11 +56,8 @@ function sharesKey(record: EffectRecord, effects: readonly EffectRecord[]): bool
 
 class EarlierAnswers {
   private readonly ports: Ports;
-  private readonly closesUnknownCalls: boolean;
   /** The tasks for each id of a request's last message, the newest first. */
   private readonly byMessage = new Map<string | undefined, TaskRecord[]>();
-  /** The earlier tasks that were stopped or have failed. */
-  private readonly incomplete: TaskRecord[] = [];
   private readonly effects = new Map<string, readonly EffectRecord[]>();
   private readonly shownCallIds = new Map<string, ReadonlySet<unknown>>();
 
@@ -69,7 +65,6 @@ class EarlierAnswers {
     const { state } = ports;
     const { id, conversation } = current;
     this.ports = ports;
-    this.closesUnknownCalls = getTaskDefaults(state, current).finishesStoppedChats;
     const newest = state.conversation(conversation)?.opened ?? 0;
     for (let position = Math.max(1, newest - TASKS_SEARCHED + 1); position <= newest; position++) {
       const listed = state.get(keys.conversationTask(conversation, position));
@@ -80,9 +75,6 @@ class EarlierAnswers {
       if (task !== undefined) {
         const { message } = readChatMessage(state, task.id);
         this.byMessage.set(message, [task, ...(this.byMessage.get(message) ?? [])]);
-      }
-      if (task !== undefined && task.status !== "completed") {
-        this.incomplete.push(task);
       }
     }
   }
@@ -105,10 +97,9 @@ class EarlierAnswers {
         return { isInterrupted: false };
       }
     }
-    // The answer is from another chat, or the application has changed its messages' ids. Some models
-    // reuse call ids, so the call's id alone is not enough to return a recorded result.
-    const hasBegun = (): boolean => this.incomplete.some((task) => this.findRecord(task, call));
-    return { isInterrupted: hasIncompleteAnswer || this.closesUnknownCalls || hasBegun() };
+    // The answer may be from another chat, or the application has changed its messages' ids. Some
+    // models reuse call ids, so the call's id alone is not enough to return a recorded result.
+    return { isInterrupted: true };
   }
 
   private readEffects({ id }: TaskRecord): readonly EffectRecord[] {

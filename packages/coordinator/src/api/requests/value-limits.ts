@@ -1,4 +1,4 @@
-/** The limits of the values in a request. They depend on the team's defaults. */
+/** The limits of the values in a request. */
 import {
   type Command,
   checkValueSize,
@@ -7,7 +7,6 @@ import {
   type TaskOrder,
   TriadError,
 } from "@triad/protocol";
-import type { SizeLimits } from "@triad/protocol/internal";
 import { countDeltaBytes } from "../../rules/state/conversations/facts.ts";
 import type { SubmitRequest } from "./api.ts";
 
@@ -16,13 +15,8 @@ export const countTextBytes = (messages: readonly { readonly text: string }[]): 
 
 type SizedOrder = Pick<SubmitRequest, "input" | "observations" | "facts">;
 
-/** @throws TriadError TRIAD_BODY_TOO_LARGE, TRIAD_BAD_REQUEST */
-export function checkOrderSize(order: SizedOrder, { combinedRequestBytesMax }: SizeLimits): void {
-  if (combinedRequestBytesMax === undefined) checkSeparateSizes(order);
-  else checkCombinedSize(order, combinedRequestBytesMax);
-}
-
-function checkSeparateSizes({ input, observations = [], facts = {} }: SizedOrder): void {
+/** @throws TriadError TRIAD_BODY_TOO_LARGE */
+export function checkOrderSize({ input, observations = [], facts = {} }: SizedOrder): void {
   checkValueSize("The input has", Buffer.byteLength(input));
   checkValueSize("The observations have", countTextBytes(observations));
   const [bytes, bytesMax] = [countDeltaBytes(facts), limits.FACTS_BYTES_MAX];
@@ -31,31 +25,13 @@ function checkSeparateSizes({ input, observations = [], facts = {} }: SizedOrder
   throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
 }
 
-/** For teams with `defaults` before "0.8", which also have a limit on the number of observations. */
-function checkCombinedSize(
-  { input, observations = [], facts = {} }: SizedOrder,
-  bytesMax: number,
-): void {
-  if (observations.length > limits.OBSERVATIONS_MAX) {
-    const message = `must have at most ${limits.OBSERVATIONS_MAX} items, unless the team has \`defaults: "0.8"\``;
-    throw new TriadError("TRIAD_BAD_REQUEST", `observations: ${message}`, [
-      { path: "observations", message },
-    ]);
-  }
-  const bytes =
-    Buffer.byteLength(input) +
-    countTextBytes(observations) +
-    Buffer.byteLength(JSON.stringify(facts));
-  checkValueSize("Input, facts and observations have", bytes, bytesMax);
-}
-
 /**
  * Returns the command with a history that has few enough parts.
- * @throws TriadError TRIAD_BODY_TOO_LARGE, TRIAD_BAD_REQUEST
+ * @throws TriadError TRIAD_BODY_TOO_LARGE
  */
-export function applyValueLimits(command: Command, sizeLimits: SizeLimits): Command {
+export function applyValueLimits(command: Command): Command {
   const limitOrder = <T extends TaskOrder>(order: T): T => {
-    checkOrderSize(order, sizeLimits);
+    checkOrderSize(order);
     const { observations } = order;
     return observations.length <= limits.HISTORY_PARTS_MAX
       ? order
@@ -64,29 +40,14 @@ export function applyValueLimits(command: Command, sizeLimits: SizeLimits): Comm
   if (command.type === "OpenTask") return limitOrder(command);
   if (command.type === "AddSchedule") return { ...command, order: limitOrder(command.order) };
   if (command.type === "SendSignal")
-    checkValueSize(
-      "The signal's data has",
-      Buffer.byteLength(command.data),
-      sizeLimits.signalBytesMax,
-    );
+    checkValueSize("The signal's data has", Buffer.byteLength(command.data));
   if (command.type === "ChangeChat")
-    checkValueSize(
-      "The answer has",
-      Buffer.byteLength(command.reply?.text ?? ""),
-      sizeLimits.chatReplyBytesMax,
-    );
+    checkValueSize("The answer has", Buffer.byteLength(command.reply?.text ?? ""));
   if (command.type === "EffectResolved" && command.verdict.kind === "done") {
     const { value } = command.verdict;
     // A text counts without the quotes and escapes of JSON, as long as it fits a body.
-    const isText =
-      !sizeLimits.countsTextAnswerAsJson &&
-      value.startsWith('"') &&
-      Buffer.byteLength(value) <= limits.BODY_BYTES_MAX;
-    checkValueSize(
-      "The answer has",
-      Buffer.byteLength(isText ? JSON.parse(value) : value),
-      sizeLimits.answerBytesMax,
-    );
+    const isText = value.startsWith('"') && Buffer.byteLength(value) <= limits.BODY_BYTES_MAX;
+    checkValueSize("The answer has", Buffer.byteLength(isText ? JSON.parse(value) : value));
   }
   return command;
 }
@@ -98,16 +59,13 @@ const PART_BYTES = 24 * 1024;
  * The newest messages stay as they are. The others are joined into parts of a few pages, with a
  * speaker's name before each message.
  */
-export function joinOldest(
-  messages: readonly Observation[],
-  partBytes: number = PART_BYTES,
-): readonly Observation[] {
+export function joinOldest(messages: readonly Observation[]): readonly Observation[] {
   const newest = messages.slice(1 - limits.OBSERVATIONS_MAX);
   const lines = messages
     .slice(0, messages.length - newest.length)
     .map(({ by, text }) => ({ text: `${by}: ${text}` }));
   const bytesMin = Math.max(
-    partBytes,
+    PART_BYTES,
     countTextBytes(lines) / (limits.HISTORY_PARTS_MAX - limits.OBSERVATIONS_MAX),
   );
   const parts: string[][] = [];

@@ -10,7 +10,6 @@
 import {
   type Command,
   type CommandResult,
-  type Defaults,
   limits,
   listLargeValues,
   moveLargeValues,
@@ -18,13 +17,11 @@ import {
   splitBody,
   TriadError,
 } from "@triad/protocol";
-import { getSizeLimits } from "@triad/protocol/internal";
 import { addFirstSlot } from "../../leader/duties/slots.ts";
 import { attachChatAnswer } from "../../leader/questions/chat-answer.ts";
 import type { Clock, Sha256 } from "../../ports.ts";
 import { rules } from "../../rules/state/rules.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { getRequestDefaults, getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { applyValueLimits } from "./value-limits.ts";
 
 export interface ValueProposerParts {
@@ -38,14 +35,6 @@ export interface ValueProposerParts {
   readonly storeChunks: (chunks: ReadonlyMap<string, Uint8Array>) => Promise<void>;
 }
 
-function getCommandDefaults(state: StateReader, command: Command): Defaults {
-  if (command.type === "OpenTask") return getRequestDefaults(state, command.conversation);
-  if (command.type === "EffectResolved") return getTaskDefaults(state, state.task(command.task));
-  if (command.type === "ChangeChat" && command.reply !== undefined)
-    return getTaskDefaults(state, state.task(command.reply.task));
-  return getRequestDefaults(state);
-}
-
 export class ValueProposer {
   private readonly parts: ValueProposerParts;
   private readonly storeSemaphore = new Semaphore(limits.VALUE_BYTES_MAX);
@@ -57,10 +46,9 @@ export class ValueProposer {
 
   /** @throws TriadError if a value is too large, or can't be stored now */
   async propose(originalCommand: Command): Promise<CommandResult> {
-    const { state, propose } = this.parts;
-    const defaults = getCommandDefaults(state, originalCommand);
-    const command = applyValueLimits(originalCommand, getSizeLimits(defaults));
-    const largeValues = defaults.allowsLargeValues ? listLargeValues(command) : [];
+    const { propose } = this.parts;
+    const command = applyValueLimits(originalCommand);
+    const largeValues = listLargeValues(command);
     const bytes = largeValues.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
     if (bytes === 0) return propose(command);
     if (this.waitingBytes + bytes > limits.VALUES_WAITING_BYTES_MAX)

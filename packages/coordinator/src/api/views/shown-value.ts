@@ -24,18 +24,17 @@ class TooLarge extends Error {}
 
 /**
  * Returns the value, or undefined if it can't be shown as JSON. An empty text means a call that
- * returned nothing, shown as null.
- * @param keepsChunks a tool that has written chunks to a chat is recorded as `output` beside these
- * chunks. This returns that whole object, as steps and exports do before `defaults: "1.0"`
+ * returned nothing, shown as null. Of a tool that has written chunks to a chat, only the result
+ * is shown.
  */
-export function shownValue(text: string, keepsChunks: boolean = false): Json | undefined {
+export function shownValue(text: string): Json | undefined {
   if (text === "") return null;
   try {
     const value: unknown = text.startsWith(DEVALUE)
       ? parse(text.slice(DEVALUE.length), REVIVERS)
       : JSON.parse(text);
     const { [TOOL_CHUNKS_FIELD]: chunks, output } = Object(value);
-    return new Writer().json(Array.isArray(chunks) && !keepsChunks ? output : value, 0);
+    return new Writer().json(Array.isArray(chunks) ? output : value, 0);
   } catch {
     return undefined;
   }

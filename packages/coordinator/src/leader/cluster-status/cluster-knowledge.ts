@@ -211,7 +211,6 @@ export class ClusterKnowledge {
       "";
     const { state } = this.ports;
     const team = state.team()?.name;
-    const defaults = state.version(state.rollout()?.current ?? "")?.team.defaults;
     const outages = this.ports.index.outages.summaries
       .slice(0, limits.MODEL_LINES_SHOWN)
       .map((line) => ({ ...line, since: new Date(line.since).toISOString() }));
@@ -226,7 +225,7 @@ export class ClusterKnowledge {
     const view: ClusterView = {
       cluster: this.ports.cluster,
       ...(team === undefined ? {} : { team }),
-      ...(defaults === undefined ? {} : { defaults }),
+      defaults: "1.1",
       level: this.ports.level(),
       leader: leader === "" ? null : leader,
       ...(leader === ""

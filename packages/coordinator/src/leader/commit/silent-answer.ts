@@ -5,7 +5,6 @@
  */
 import type { Command } from "@triad/protocol";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 
 export function markSilentAnswer(
   tx: StateReader,
@@ -20,6 +19,5 @@ export function markSilentAnswer(
   if (!task?.isForChatAgent || member?.state !== "assigned" || member.worker === null)
     return command;
 
-  const isSilent = getTaskDefaults(tx, task).finishesStoppedChats && !isWorkerAlive(member.worker);
-  return isSilent ? { ...command, isWorkerSilent: true } : command;
+  return isWorkerAlive(member.worker) ? command : { ...command, isWorkerSilent: true };
 }

@@ -140,7 +140,7 @@ export function buildTaskDispatch(
     ...(effects.length === 0 ? {} : { effects }),
     ...(openEffects.length === 0 ? {} : { openEffects }),
     level: tx.level(),
-    ...(patches && tx.level() >= 10 && { patches }),
+    ...(patches && { patches }),
     ...(task.undoing === undefined ? {} : buildUndoFields(tx, task, effects, openEffects)),
     ...(resumes && { resumes }),
     ...(undos === undefined ? {} : { undos }),

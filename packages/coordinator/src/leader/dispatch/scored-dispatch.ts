@@ -7,15 +7,14 @@ import {
   calledName,
   type DispatchBody,
   isAgentsDeed,
+  limits,
   SCORED_CALLS_MAX,
   type ScoredDispatch,
 } from "@triad/protocol";
-import { getSizeLimits, isQuestionOutcome } from "@triad/protocol/internal";
-import { truncateText } from "../../rules/state/conversations/notes.ts";
+import { isQuestionOutcome } from "@triad/protocol/internal";
 import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { buildInputFields } from "./dispatch-fields.ts";
 
 export function buildScoringFields(
@@ -50,8 +49,7 @@ export function buildScoringFields(
 function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
   const agents: string[] = [];
   const calls: ScoredDispatch["calls"][number][] = [];
-  const { scoredCallsLengthMax, scoredResultLengthMax } = getSizeLimits(getTaskDefaults(tx, task));
-  let remainingLength = task.strategy.kind === "single" ? scoredCallsLengthMax : 0;
+  let remainingLength = task.strategy.kind === "single" ? limits.VALUE_BYTES_MAX : 0;
   for (let n = task.steps + 1; n > Math.max(0, task.steps - SCORED_CALLS_MAX); n--) {
     const agent = n > task.steps ? task.failedStep?.members[0]?.agent : tx.step(task.id, n)?.agent;
     if (agent == null) continue;
@@ -60,7 +58,7 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
       // Lists only the agent's own calls of tools and services, without questions and undo calls.
       if (!isAgentsDeed(effect) || isQuestionOutcome(effect.outcome) || effect.undoes !== undefined)
         continue;
-      const call = describeCall(agent, effect, scoredResultLengthMax);
+      const call = describeCall(agent, effect);
       remainingLength -=
         call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
       if (remainingLength >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
@@ -69,22 +67,16 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
   return { agents, calls };
 }
 
-function describeCall(
-  agent: string,
-  effect: EffectRecord,
-  resultLengthMax: number | undefined,
-): ScoredDispatch["calls"][number] {
+function describeCall(agent: string, effect: EffectRecord): ScoredDispatch["calls"][number] {
   const { input = "", outcome } = effect;
   const call = { agent, name: calledName(effect), input };
   if (outcome?.kind !== "returned")
     return { ...call, error: outcome?.error.message ?? "it has no result" };
   const { value, body } = outcome;
-  const isUnlimited = resultLengthMax === undefined;
-  if (body === undefined)
-    return { ...call, result: isUnlimited ? value : truncateText(value, resultLengthMax) };
+  if (body === undefined) return { ...call, result: value };
   return {
     ...call,
     result: `${body.head}… [the beginning of ${body.bytes} bytes]`,
-    ...(isUnlimited && { body }),
+    body,
   };
 }

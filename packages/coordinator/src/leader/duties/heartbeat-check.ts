@@ -9,7 +9,6 @@
 
 import { type Command, type Heartbeat, limits } from "@triad/protocol";
 import type { WorkerRecord } from "../../rules/state/records/worker-records.ts";
-import { canRunGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { getWorkerVersion } from "../../rules/state/store/version-lookup.ts";
 import { isVersionFailing } from "../../rules/state/team/version-trial.ts";
@@ -61,7 +60,6 @@ export class HeartbeatCheck {
     const { state: tx, dispatcher } = this.ports;
     if (this.dismissIfOutdated(worker)) return;
     this.ports.noteAlive(worker.id);
-    this.completeRegistration(worker, message);
     if (worker.state === "draining") dispatcher.notifyWorker(worker.id, { kind: "drain" });
     const isFailing = isVersionFailing(tx, getWorkerVersion(tx, worker));
     if ((message.isVersionFailing ?? false) !== isFailing)
@@ -75,26 +73,5 @@ export class HeartbeatCheck {
     if (state === "down" || !this.ports.isOutdated(id)) return false;
     this.ports.send({ type: "WorkerLost", worker: id, token, reason: "left" });
     return true;
-  }
-
-  /**
-   * Registers what the worker could not register at an earlier feature level: its team's version,
-   * and whether it checks messages.
-   */
-  private completeRegistration(record: WorkerRecord, { version, checksMessages }: Heartbeat): void {
-    const { id: worker, bootId, digest, pid, threads, http } = record;
-    const addsGuardrails = checksMessages !== undefined && !canRunGuardrails(record);
-    if (version === undefined || (record.version !== undefined && !addsGuardrails)) return;
-    this.ports.send({
-      type: "RegisterWorker",
-      worker,
-      bootId,
-      digest,
-      pid,
-      threads,
-      http,
-      version,
-      ...(addsGuardrails ? { checksMessages } : {}),
-    });
   }
 }

@@ -55,10 +55,13 @@ export function protectUnfinishedTasks(
   if (unfinishedTasks === 0 || current === undefined || current.digest === digest) return undefined;
 
   const tx = new Transaction(state);
-  const manifest = sent ?? findManifestByDigest(tx, digest) ?? readStagedTeam({ tx }, digest);
+  const stored = sent === undefined ? findManifestByDigest(tx, digest) : undefined;
+  const manifest = sent ?? stored ?? readStagedTeam({ tx }, digest);
   if (manifest === undefined || manifest.name === current.name) return undefined;
-  if (hashManifest({ ...manifest, name: current.name }, sha256) === current.digest)
-    return undefined;
+  // A stored manifest lacks fields that the digest covers, so it is compared with a stored one.
+  const storedCurrent = stored && findManifestByDigest(tx, current.digest);
+  const currentHash = storedCurrent ? hashManifest(storedCurrent, sha256) : current.digest;
+  if (hashManifest({ ...manifest, name: current.name }, sha256) === currentHash) return undefined;
 
   const message =
     `the stored data belongs to the team "${current.name}", which has ${plural(unfinishedTasks, "unfinished task")}, and this is the team "${manifest.name}". ` +

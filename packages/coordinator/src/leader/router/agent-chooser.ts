@@ -24,13 +24,12 @@ import {
   routeEnsemble,
   routeNamed,
 } from "../../rules/routing/router.ts";
-import type { RouterSettings } from "../../rules/routing/router-settings.ts";
+import { getRouterSettings, type RouterSettings } from "../../rules/routing/router-settings.ts";
 import type { MatchResult, RoutedText } from "../../rules/routing/text-match.ts";
 import { getAsker, listRequiredSkills } from "../../rules/state/learning/candidates.ts";
 import { hashCustomer } from "../../rules/state/learning/customer-hash.ts";
 import { findFixedAgent, isForAnybody } from "../../rules/state/learning/first-agent.ts";
 import { readRoutingSettings } from "../../rules/state/learning/routing-feedback.ts";
-import { getRouterSettings } from "../../rules/state/learning/team-routing.ts";
 import type {
   ConversationRecord,
   Member,
@@ -38,7 +37,6 @@ import type {
   TaskRecord,
 } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { listAgentsWithoutWorkers } from "../../rules/state/store/version-lookup.ts";
 import { listAnswersToJoin } from "../../rules/state/tasks/ensembles/joined-answer.ts";
 import type { ModelGate } from "../model-limits/model-gate.ts";
@@ -304,7 +302,6 @@ export class AgentChooser {
       embedding,
       lastTurn: conversation?.lastTurn ?? null,
       incumbent: conversation?.lastAgent ?? null,
-      defaults: getTaskDefaults(tx, task),
     };
     return task.steps === 0
       ? addContext(tx, this.ports.index.texts, text, conversation, task.place)
@@ -401,7 +398,7 @@ function applyConfidence(
 ): RoutedAgent {
   if (textMatch?.assessChoice === undefined) return routed;
   const assessment = textMatch.assessChoice(routed.agent);
-  const textKind = classifyText(tx, text, assessment.confidence);
+  const textKind = classifyText(text, assessment.confidence);
   const decision = { ...routed.decision, ...assessment, ...(textKind && { textKind }) };
   const fallback = chooseFallbackAgent(tx, decision, text, mayHandOff);
   if (fallback === undefined) return { ...routed, decision };

@@ -8,7 +8,7 @@
  */
 import { gistOf } from "@triad/protocol/meaning";
 
-export const QUESTION_MARK: RegExp = /[?？؟]/;
+const QUESTION_MARK = /[?？؟]/;
 const AFTER_SENTENCE = /(?<=[.!?؟])(?<!\b(?:Mrs?|Ms|Dr)\.)[\s*_]+|(?<=[。！？])|\n/;
 /** "Your card is blocked, anything else?" and "Anything else, Mr Lee?" have a closing in a clause. */
 const CLAUSE_END = /[,;:–—]|\s-\s/;

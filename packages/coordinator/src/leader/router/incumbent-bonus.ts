@@ -8,9 +8,6 @@
  */
 import { CONFIDENCE_OF_CHANCE, type Readability, scaleToUnit } from "@triad/protocol/meaning";
 
-/** For a team without `defaults`. */
-export const FIXED_BONUS = 0.35;
-
 /** Applies if the agent has asked something. "My booking code is 7HD" then is no new subject. */
 const QUESTION_FACTOR = 1.5;
 

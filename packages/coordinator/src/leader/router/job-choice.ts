@@ -9,16 +9,15 @@
  */
 
 import { nameService } from "@triad/protocol/internal";
-import { drawWithinGuessedJob } from "../../rules/released/routing/guessed-job.ts";
 import {
   type RoutedAgent,
   type RoutingCandidate,
   type RoutingRequest,
   route,
 } from "../../rules/routing/router.ts";
+import { getRouterSettings } from "../../rules/routing/router-settings.ts";
 import { listRequiredSkills } from "../../rules/state/learning/candidates.ts";
 import { listSameJob } from "../../rules/state/learning/jobs.ts";
-import { getRouterSettings, getTeamRoutingRules } from "../../rules/state/learning/team-routing.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { ModelLoad } from "../model-limits/model-slots.ts";
 import { LOOKED_AT_MAX } from "./shortlist.ts";
@@ -43,12 +42,7 @@ export function chooseWithinJob(
   candidates: readonly RoutingCandidate[],
   { models, buildCandidates }: JobPorts,
 ): RoutedAgent {
-  const { choosesWithinJobBy } = getTeamRoutingRules(tx);
-  if (candidates.length < 2 || choosesWithinJobBy === "nothing") return routed;
-  if (choosesWithinJobBy === "recentAttempts")
-    return drawWithinGuessedJob(tx, routed, request, candidates, (one) =>
-      addModelLoad(tx, one, models),
-    );
+  if (candidates.length < 2) return routed;
 
   if (listRequiredSkills(request.requires ?? {}).length > 0) {
     const chosen = chooseByMatrix(tx, request, candidates, models);

@@ -17,7 +17,6 @@ import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
 import { readRoutingSettings } from "../../rules/state/learning/routing-feedback.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { computeIncumbentBonus } from "./incumbent-bonus.ts";
 import { VECTORS } from "./meaning-match.ts";
 import { isBareReply, needsNoDecision } from "./short-messages.ts";
@@ -89,8 +88,7 @@ export function describeChoice(
     ...(decision.textKind === "greeting" && { mayBeGreeting: true as const }),
   };
   const incumbent = decision.candidates.find(({ parts }) => parts.incumbent > 0);
-  const { adaptsIncumbentBonus } = getTaskDefaults(tx, tx.task(task));
-  if (incumbent === undefined || !adaptsIncumbentBonus) return { choice };
+  if (incumbent === undefined) return { choice };
   // How much of the text the built-in embedding can read. The bonus depends on that.
   const readability = VECTORS.measureReadability(input);
   // An embedding model's affinities may need a larger bonus. `bonus` above includes the one for the

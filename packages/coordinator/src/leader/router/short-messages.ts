@@ -6,14 +6,13 @@
  * They are recognised by their length and by `content`: how much their words say, according to the
  * word table of the built-in embedding. So no language needs a list of greetings.
  */
-import { type Defaults, getDefaults, type RoutingDecision } from "@triad/protocol";
+import type { RoutingDecision } from "@triad/protocol";
 import { CONFIDENCE_OF_CHANCE, gistOf } from "@triad/protocol/meaning";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
 import { listRecentTasks } from "../../rules/state/conversations/recent-tasks.ts";
-import { readRoutingSettings } from "../../rules/state/learning/routing-feedback.ts";
 import type { ConversationRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { classifyAnswer, QUESTION_MARK } from "./closings.ts";
+import { classifyAnswer } from "./closings.ts";
 import { isShortReply } from "./incumbent-bonus.ts";
 import { VECTORS } from "./meaning-match.ts";
 import type { TeamTexts } from "./team-texts.ts";
@@ -34,13 +33,6 @@ const BARE_GREETING_LETTERS_MAX = 9;
 const CHINESE_GREETING_LETTERS_MAX = 10;
 const WORDS = new Intl.Segmenter("en", { granularity: "word" });
 
-/**
- * If agents may transfer a misrouted message, detection is on whatever the `defaults`. The router
- * learns from transfers, and must not learn from a greeting.
- */
-const detectsShortMessages = (tx: StateReader, defaults: Defaults): boolean =>
-  defaults.detectsShortMessages || readRoutingSettings(tx)?.transfers === true;
-
 function countWords(text: string): number {
   const segments = WORDS.segment(gistOf(text).replace(/[-\p{N}]/gu, ""));
   return [...segments].filter(({ isWordLike }) => isWordLike).length;
@@ -53,11 +45,9 @@ function countWords(text: string): number {
  * @param confidence the router's confidence in the best agent for this message
  */
 export function classifyText(
-  tx: StateReader,
-  { input, incumbent, defaults = getDefaults(tx.team()) }: RoutedText,
+  { input, incumbent }: RoutedText,
   confidence: number,
 ): RoutingDecision["textKind"] {
-  if (!detectsShortMessages(tx, defaults)) return undefined;
   const readability = VECTORS.measureReadability(input);
   if (!isShortReply(readability)) return undefined;
   const words = countWords(input);
@@ -105,8 +95,6 @@ export function addContext(
   position: number = (conversation?.opened ?? 0) + 1,
 ): RoutedText {
   if (conversation === undefined || text.embedding === null) return text;
-  const { defaults = getDefaults(tx.team()) } = text;
-  if (!detectsShortMessages(tx, defaults)) return text;
   const earlierTasks = listRecentTasks(tx, conversation, position);
   if (earlierTasks.length === 0) return text;
   const nonReplyTasks = earlierTasks.filter(
@@ -119,12 +107,11 @@ export function addContext(
   }
   const answer = earlierTasks[0]?.output;
   if (typeof answer !== "string") return text;
-  if (defaults.readsClosings) return { ...text, follows: classifyAnswer(answer) };
-  return { ...text, follows: QUESTION_MARK.test(answer) ? "question" : "statement" };
+  return { ...text, follows: classifyAnswer(answer) };
 }
 
 function lacksSubject(tx: StateReader, texts: TeamTexts, text: RoutedText): boolean {
-  if (classifyText(tx, text, 0) !== "greeting") return false;
+  if (classifyText(text, 0) !== "greeting") return false;
   const textMatch = texts.getMatch(tx).match(text, [], 1);
   return [...(textMatch?.fits.keys() ?? [])].every(
     (agent) => (textMatch?.assessChoice?.(agent).confidence ?? 0) < CONFIDENCE_OF_CHANCE,

@@ -4,7 +4,7 @@
  * more than a guess. The warning begins when 20 of the last 100 routed messages were unread. Each
  * coordinator counts in its own memory.
  */
-import { type Assignment, type ClusterView, getDefaults } from "@triad/protocol";
+import type { Assignment, ClusterView } from "@triad/protocol";
 import { describeUnreadTexts } from "@triad/protocol/words";
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
 import { readRoutingSettings } from "../../rules/state/learning/routing-feedback.ts";
@@ -51,12 +51,7 @@ export class UnreadTexts {
  * `modelBelow`.
  */
 function isReadByModel(tx: StateReader): boolean {
-  const modelBelow = readRoutingSettings(tx)?.modelBelow ?? 0;
-  const readsEveryText = modelBelow === 1;
-  const readsUncertainTexts = modelBelow > 0;
-  // With older defaults, the model only chooses among the table's best guesses.
-  const choosesAmongAllAgents = getDefaults(tx.team()).routesByProbability;
-  return readsEveryText || (readsUncertainTexts && choosesAmongAllAgents);
+  return (readRoutingSettings(tx)?.modelBelow ?? 0) > 0;
 }
 
 function isUnread(tx: StateReader, { task, routing }: Assignment): boolean {

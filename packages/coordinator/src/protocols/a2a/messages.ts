@@ -4,13 +4,11 @@
  * idempotency key, so a retry is harmless.
  */
 
-import { isId, limits, utf8Length } from "@triad/protocol";
-import { getSizeLimits } from "@triad/protocol/internal";
+import { isId, limits } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf } from "../../api/access/owners.ts";
 import { anyJson } from "../../api/http/body-bounds.ts";
-import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { toObservations } from "../chats/history.ts";
 import { listAnswerIds, listOpenQuestions } from "../parts/questions.ts";
@@ -114,9 +112,7 @@ export async function handleA2aMessage(
   const facts = Object.keys(mergedMetadata).some(isFact) ? { metadata: mergedMetadata } : {};
   const observations = toObservations(
     await describeReferences(session, message.referenceTaskIds ?? [], contextId),
-    utf8Length(baseRequest.input) + utf8Length(JSON.stringify(facts)),
     [],
-    getSizeLimits(getRequestDefaults(state, target.conversation)),
   );
   // A message can answer an open `inChat` question only if it has no facts and no observations, so
   // both are left out while such a question is open.

@@ -2,13 +2,11 @@
  * An A2A message can refer to earlier tasks in `referenceTaskIds`. This file describes their
  * status, input and output as text for the agent.
  */
-import { type Body, isId, toBody } from "@triad/protocol";
-import { getSizeLimits } from "@triad/protocol/internal";
+import { type Body, isId, limits, toBody } from "@triad/protocol";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
 import { markBeginning } from "../../api/views/whole-texts.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
 import { isUnchecked } from "../../rules/state/store/guardrail-state.ts";
-import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import type { PlainChatMessage } from "../chats/chat-request.ts";
 import type { Session } from "../session/session.ts";
 
@@ -20,8 +18,8 @@ export async function describeReferences(
 ): Promise<readonly PlainChatMessage[]> {
   const { caller, ports } = session;
   const { state } = ports;
-  const defaults = getRequestDefaults(state, contextId ?? undefined);
-  let remainingBytes = getSizeLimits(defaults).referencedTextsBytesMax;
+  // The rest of the history's limit is left for the small texts.
+  let remainingBytes = limits.VALUE_BYTES_MAX - limits.INLINE_BODY_BYTES_MAX;
   async function readWithinLimit(body: Body): Promise<string> {
     if (typeof body === "string" || body.bytes > remainingBytes) return markBeginning(body);
     remainingBytes -= body.bytes;

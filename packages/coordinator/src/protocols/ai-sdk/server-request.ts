@@ -34,11 +34,9 @@ const schema = z.strictObject({
     .optional(),
 });
 
-/**
- * These fields are sent inside `page`, because a 0.7.0 coordinator ignores unknown fields there.
- */
+/** What a route sends inside `page`. */
 const detailsSchema = z.object({
-  routeDetails: z.object({ undefinedFacts: z.array(z.string()).default([]) }).optional(),
+  routeDetails: z.object({ undefinedFacts: z.array(z.string()).optional() }).optional(),
 });
 
 /** @throws TriadError TRIAD_FORBIDDEN */
@@ -56,14 +54,11 @@ export function readServerRequest(caller: Caller, body: unknown): ServerRequest 
   if (user !== undefined && names.some((name) => name.startsWith(limits.USER_FACT_PREFIX)))
     throw notForUsers("setting the facts of a user's memory");
   const { route, facts } = request;
-  const details = route && parseBody(detailsSchema, request.page).routeDetails;
-  if (route === undefined || details === undefined) return request;
-  const removed = details.undefinedFacts.filter(
-    (name) => !name.startsWith(limits.USER_FACT_PREFIX),
-  );
+  if (route === undefined) return request;
+  const { undefinedFacts = [] } = parseBody(detailsSchema, request.page).routeDetails ?? {};
+  const removed = undefinedFacts.filter((name) => !name.startsWith(limits.USER_FACT_PREFIX));
   return {
     ...request,
-    route: { ...route, wantsDetails: true },
     facts: facts ?? {},
     undefinedFacts: Object.fromEntries(removed.map((name) => [name, null])),
   };

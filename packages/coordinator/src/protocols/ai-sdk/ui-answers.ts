@@ -9,9 +9,7 @@ import { approvesTool } from "../../leader/questions/waiting-view.ts";
 import { waitsForOutsideEvent } from "../../rules/state/conversations/conversation-order.ts";
 import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { listQuestions } from "../chats/asked-before.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
 import type { Session } from "../session/session.ts";
@@ -239,12 +237,10 @@ function toAnswerValue(state: StateReader, question: Question, answer: GivenAnsw
 }
 
 /**
- * Whether the reason for a denial may be passed on. A model reads the reason, so it must not bypass
- * the team's input guardrails.
+ * Whether the reason for a denial may be passed on. A model reads the reason, and the team's input
+ * guardrails check it only for a tool's approval.
  */
 function mayPassReason(state: StateReader, { task, asked: step, member, n }: Question): boolean {
   const effect = state.effect(task, step, member, n);
-  const { checksReasons } = getTaskDefaults(state, state.task(task));
-  const isSafe = checksReasons || !hasInputGuardrails(state);
-  return isSafe && effect !== undefined && approvesTool(effect);
+  return effect !== undefined && approvesTool(effect);
 }

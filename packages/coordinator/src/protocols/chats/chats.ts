@@ -18,13 +18,11 @@
  *   So a client that shortens its history does not cause a payment to be made twice.
  */
 
-import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
-import { getSizeLimits } from "@triad/protocol/internal";
+import { type RequestSender, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import { skipLaterReports } from "../../rules/state/conversations/conversation-order.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
@@ -406,12 +404,7 @@ export class ChatMessage {
     const historyFiles = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
     const files = await storeFiles(this.ports, caller, caller.user ?? user, newFiles, historyFiles);
     const attached = [...historyFiles, ...newFiles].filter((file) => files.has(file));
-    const observations = toObservations(
-      history,
-      utf8Length(input),
-      attached,
-      getSizeLimits(getRequestDefaults(this.ports.state, target.conversation)),
-    );
+    const observations = toObservations(history, attached);
     const submitRequest = {
       input,
       ...target,

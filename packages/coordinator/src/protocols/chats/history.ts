@@ -10,7 +10,6 @@ import {
   type Observation,
   utf8Length,
 } from "@triad/protocol";
-import type { SizeLimits } from "@triad/protocol/internal";
 import { countTextBytes, joinOldest } from "../../api/requests/value-limits.ts";
 import { isReport } from "../../rules/state/records/background-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -122,20 +121,12 @@ function withFiles(
  */
 export function toObservations(
   history: readonly PlainChatMessage[],
-  inputBytes: number,
   attached: readonly ChatFile[],
-  { combinedRequestBytesMax }: SizeLimits,
 ): readonly Observation[] {
   const observations: Observation[] = [];
   const hashes = new Set(attached.map(({ hash }) => hash));
   const all = history.map((one) => withFiles(one, hashes)).filter(({ text }) => text !== "");
-  // Under a combined limit, the history gets what the input and the empty facts leave.
-  const combinedBytesMax =
-    combinedRequestBytesMax === undefined
-      ? undefined
-      : combinedRequestBytesMax - inputBytes - "{}".length;
-  const bytesMax = combinedBytesMax ?? limits.VALUE_BYTES_MAX;
-  let remainingBytes = bytesMax - NOTE_BYTES;
+  let remainingBytes = limits.VALUE_BYTES_MAX - NOTE_BYTES;
   for (const one of all.toReversed()) {
     remainingBytes -= utf8Length(one.text) + one.by.length + 3;
     if (remainingBytes < 0) break;
@@ -143,12 +134,12 @@ export function toObservations(
   }
   observations.reverse();
   const omittedCount = all.length - observations.length;
-  if (omittedCount > 0 && bytesMax > NOTE_BYTES)
+  if (omittedCount > 0)
     observations.unshift({
       by: "history",
       text: `[Earlier messages left out, because the chat is too long: ${omittedCount}]`,
     });
-  return joinOldest(observations, combinedBytesMax);
+  return joinOldest(observations);
 }
 
 /**

@@ -5,7 +5,7 @@
 import type { Emitted } from "./live-text.ts";
 import type { Recorded } from "./recorded-step.ts";
 import { type NonTextPart, type Scene, withLive } from "./shown-text.ts";
-import { INPUT_DATA, isLikeSdk, showProviderPart, type UiDetail, USAGE_DATA } from "./ui-parts.ts";
+import { INPUT_DATA, showProviderPart, type UiDetail, USAGE_DATA } from "./ui-parts.ts";
 
 export function buildLiveScene(
   { scene: recorded, callIds }: Recorded,
@@ -40,7 +40,7 @@ export function buildLiveScene(
   // Provider-executed calls are shown from the live output only until the model's response is
   // recorded, because the record has them at their correct positions.
   const providerCalls = (
-    isLikeSdk(uiDetail) && recorded.every((item) => Object(item).name === USAGE_DATA)
+    uiDetail !== undefined && recorded.every((item) => Object(item).name === USAGE_DATA)
       ? live.parts
       : []
   )

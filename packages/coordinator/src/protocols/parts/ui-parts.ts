@@ -10,10 +10,7 @@ import { type AnyPart, type Json, type MessagePart, textOf } from "@triad/protoc
  * runs, as `streamText` does. `route`, for `client.streamChat`, also adds usage, streamed tool
  * inputs, and the fields of errors.
  */
-export type UiDetail = "basic" | "sdk" | "route";
-
-export const isLikeSdk = (detail: UiDetail | undefined): boolean =>
-  detail === "sdk" || detail === "route";
+export type UiDetail = "sdk" | "route";
 
 interface FromProvider {
   /**

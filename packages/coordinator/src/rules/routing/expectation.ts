@@ -35,7 +35,7 @@ const NOTHING: Measurements = { steps: 0, serviceMs: 0, costUsd: 0 };
 const totalsCache = new WeakMap<RoutingCandidate["skills"], Measurements>();
 
 /** All measurements of the agent, over all skills. */
-export function sumMeasurements({ skills }: RoutingCandidate): Measurements {
+function sumMeasurements({ skills }: RoutingCandidate): Measurements {
   const cached = totalsCache.get(skills);
   if (cached !== undefined) return cached;
   let [steps, serviceMs, costUsd] = [0, 0, 0];

@@ -32,7 +32,7 @@ export interface Trend {
   readonly hasFallen: boolean;
 }
 
-/** Rows lack both fields in teams without `followsMatrix`, and if stored before feature level 7. */
+/** Rows lack both fields if they were stored before feature level 7. */
 export interface MatrixRow extends SkillStatistics {
   readonly trend?: Trend;
   /**

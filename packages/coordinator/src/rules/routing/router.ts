@@ -19,7 +19,6 @@
 
 import type { CandidateScore, Requirements, RouteReason, RoutingDecision } from "@triad/protocol";
 import { voteWeight } from "../aggregation/vote-weight.ts";
-import { pickNewcomer } from "../released/routing/newcomers.ts";
 import type { RoutingCandidate } from "./candidate.ts";
 import { computePoolMean } from "./expectation.ts";
 import { pickForExploration } from "./exploration.ts";
@@ -73,7 +72,7 @@ export function route(
 }
 
 /** The eligible candidates, best first. */
-export function rankCandidates(
+function rankCandidates(
   request: RoutingRequest,
   required: readonly SkillShare[],
   candidates: readonly RoutingCandidate[],
@@ -127,7 +126,7 @@ function listEligible(
 }
 
 /** Takes the best of the ranked candidates, with three exceptions. Null if there is none. */
-export function chooseCandidate(
+function chooseCandidate(
   request: RoutingRequest,
   ranked: readonly ScoredCandidate[],
   hasRequiredSkills: boolean,
@@ -141,8 +140,7 @@ export function chooseCandidate(
   // 1. Now and then another agent is tried. This does not happen if only the text decides: an agent
   //    for another subject would give a wrong answer, and nothing would be learned.
   const mayExplore = incumbent === undefined && hasRequiredSkills;
-  const pick = settings.ratingWeight === undefined ? pickNewcomer : pickForExploration;
-  const tried = mayExplore ? pick(request, ranked, settings) : undefined;
+  const tried = mayExplore ? pickForExploration(request, ranked, settings) : undefined;
   if (tried !== undefined) return { picked: tried, reason: tried === best ? "best" : "explore" };
 
   // 2. Among nearly equal scores, the load decides.
@@ -172,7 +170,7 @@ function findLeastLoaded(best: ScoredCandidate, near: readonly ScoredCandidate[]
 }
 
 /** Adds the scores and the reason, which are stored with the step to explain the choice. */
-export function describePick(
+function describePick(
   picked: ScoredCandidate,
   ranked: readonly ScoredCandidate[],
   reason: RouteReason,

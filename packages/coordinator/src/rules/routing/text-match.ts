@@ -2,7 +2,6 @@
  * The interface by which the router asks how well a message fits each agent. That fit is called
  * affinity. The router only uses the numbers, and need not know how texts are compared.
  */
-import type { Defaults } from "@triad/protocol";
 import type { StateReader } from "../state/store/state-reader.ts";
 
 export interface RoutedText {
@@ -14,8 +13,6 @@ export interface RoutedText {
   readonly incumbent: string | null;
   /** How the incumbent's last answer has ended. "Anything else?" is a closing. */
   readonly follows?: "question" | "closing" | "statement";
-  /** The defaults of the version that runs the text's task. Without a task, the team's apply. */
-  readonly defaults?: Defaults;
 }
 
 export interface TextAffinity {

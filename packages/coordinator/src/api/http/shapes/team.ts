@@ -324,7 +324,9 @@ export const clusterView = z
   .object({
     cluster: z.string(),
     team: optional(z.string()).describe("The name of its team."),
-    defaults: optional(z.string()).describe("The team's `defaults`."),
+    defaults: optional(z.string()).describe(
+      "Always `1.1`. The CLI of 1.1.0 assumes lower size limits without it.",
+    ),
     refuses: optional(
       z.array(z.object({ feature: z.string(), reason: z.string() })).readonly(),
     ).describe(

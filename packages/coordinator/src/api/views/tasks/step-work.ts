@@ -24,7 +24,6 @@ import { listJournalSteps } from "../../../rules/state/store/guardrail-state.ts"
 import type { JournalAddress } from "../../../rules/state/store/journal.ts";
 import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
-import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
 import {
   listCalls,
   readStepState,
@@ -105,7 +104,6 @@ export async function stepWork(
   const budget: PageBudget = { bytes: VALUES_BYTES_MAX, isWhole };
   // If the step or the task is over, a question without an answer is no longer waiting.
   const isOver = step <= task.steps || task.phase === "ended";
-  const keepsChunks = !getTaskDefaults(history, task).resumesChatWork;
   let last = after + limit;
   for (const { effect, member, inCheck, callState } of listed) {
     if (effect.n > last) break;
@@ -114,7 +112,6 @@ export async function stepWork(
       member,
       budget,
       readBody,
-      keepsChunks,
     );
     const request = hasRequests
       ? await requestView(history, task.conversation, effect, readBody)
@@ -255,7 +252,6 @@ async function effectView(
   member: number,
   budget: PageBudget,
   readBody: ReadBody,
-  keepsChunks: boolean,
 ): Promise<EffectView> {
   const { n, name, attempt, input, question, answer, by, who, startedAt, endedAt } = effect;
   const outcome = effect.decidedOutcome ?? effect.outcome;
@@ -264,7 +260,7 @@ async function effectView(
   const outcomeFields =
     outcome === null
       ? { ...(effect.error && { error: effect.error }) }
-      : await outcomeView(outcome, budget, readBody, keepsChunks);
+      : await outcomeView(outcome, budget, readBody);
   return {
     n,
     member,
@@ -293,14 +289,13 @@ async function outcomeView(
   outcome: EffectOutcome,
   budget: PageBudget,
   readBody: ReadBody,
-  keepsChunks: boolean,
 ): Promise<Pick<EffectView, "output" | "outputBytes" | "error" | "usage">> {
   if (outcome.kind === "threw") return { error: outcome.error };
   const bytes = outcome.body?.bytes ?? utf8Length(outcome.value);
   if (budget.isWhole) {
     budget.bytes -= bytes;
     const text = outcome.body === undefined ? outcome.value : await readBody(outcome.body);
-    const output = shownValue(text, keepsChunks);
+    const output = shownValue(text);
     return output === undefined ? { output: text } : { output, ...usageOf(output) };
   }
   if (bytes <= Math.min(VALUE_BYTES_MAX, budget.bytes)) {
@@ -309,7 +304,7 @@ async function outcomeView(
       outcome.body === undefined
         ? outcome.value
         : await readBody(outcome.body).catch(() => undefined);
-    const output = text === undefined ? undefined : shownValue(text, keepsChunks);
+    const output = text === undefined ? undefined : shownValue(text);
     if (output !== undefined) return { output, ...usageOf(output) };
   }
   return { output: outcome.body?.head ?? bodyHead(outcome.value), outputBytes: bytes };

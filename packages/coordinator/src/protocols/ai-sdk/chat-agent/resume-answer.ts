@@ -5,7 +5,6 @@
 import type { AdapterCall } from "../../../api/http/routes/protocol-routes.ts";
 import { readMessagesBackwards } from "../../../api/views/request-messages.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
-import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { PartPorts } from "../../parts/task-parts.ts";
 import type { StoredChat } from "../stored/stored-chat.ts";
 import { sendAnswer } from "./answer-events.ts";
@@ -55,17 +54,14 @@ export async function resumeAnswer(
   task: TaskRecord,
   hasAnswerTo: boolean,
 ): Promise<void> {
-  const { resumesChatWork } = getTaskDefaults(ports.state, task);
   // Without `answerTo`, the browser may already show this finished answer, or be waiting for a
   // later one.
-  const isUnwanted = resumesChatWork && task.phase === "ended" && !hasAnswerTo;
+  const isUnwanted = task.phase === "ended" && !hasAnswerTo;
   // A stopped answer has no record of its chunks.
   if (isUnwanted || task.status === "cancelled" || task.replaysAfterStop) {
     await call.reply.code(204).send();
     return;
   }
-  if (resumesChatWork) {
-    call.reply.raw.setHeader("triad-whole-message", "true");
-  }
+  call.reply.raw.setHeader("triad-whole-message", "true");
   await sendAnswer(ports, call, task.id, await replayContinuedMessage(ports, task));
 }

@@ -12,9 +12,7 @@
 
 import type { UIMessageChunk } from "ai";
 import { parseQuestionTime } from "../../../rules/state/records/question-id.ts";
-import type { StateReader } from "../../../rules/state/store/state-reader.ts";
-import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
-import type { SharedId, UiDetail, UiPart } from "../../parts/ui-parts.ts";
+import type { SharedId, UiPart } from "../../parts/ui-parts.ts";
 import { INPUT_DATA } from "../../parts/ui-parts.ts";
 import { type FileAddress, withAddress } from "../stored/file-address.ts";
 import type { RouteRequest, SentMessage } from "../ui-messages.ts";
@@ -49,11 +47,10 @@ export interface UiReader extends QuestionRules {
   /** Set in a stored chat: returns the URL from which the browser loads a file. */
   readonly files?: FileAddress | undefined;
   /** Set for `client.streamChat`. Without `answerId`, the route's own stream creates the id. */
-  readonly route?: Pick<RouteRequest, "answerId" | "wantsDetails"> | undefined;
+  readonly route?: Pick<RouteRequest, "answerId"> | undefined;
+  /** Leaves out the fields of errors, which a route otherwise gets. */
+  readonly omitsErrorFields?: boolean;
 }
-
-export const chooseUiDetail = (state: StateReader, task: string, isRoute = false): UiDetail =>
-  isRoute || getTaskDefaults(state, state.task(task)).showsSdkParts ? "sdk" : "basic";
 
 /** Returns a test for the answer at which the message begins. Call it with each part, in order. */
 export function createStartTest(message: AnswerMessage): (part: UiPart) => boolean {
@@ -134,7 +131,7 @@ class MessageWriter {
     this.chunks = new UiChunks({
       messageId:
         route === undefined ? createAnswerId(message) : (message.continued?.id ?? route.answerId),
-      describesErrors: route?.wantsDetails === true,
+      describesErrors: route !== undefined && !reader.omitsErrorFields,
       marksCalls: route === undefined,
       sendsDecisions,
     });

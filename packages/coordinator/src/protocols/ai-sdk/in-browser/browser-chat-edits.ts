@@ -58,10 +58,11 @@ export class BrowserChatEdits {
   async findOtherVersions(tasks: readonly TaskRecord[]): ReturnType<typeof chooseOtherVersions> {
     const from = this.findFirstReplaced(tasks);
     if (from === undefined) return undefined;
-    return chooseOtherVersions(this.ports.state, tasks.toReversed(), {
-      conversation: tasks.at(-1)?.conversation,
-      isReplaced: (task) => tasks.indexOf(task) >= from,
-    });
+    return chooseOtherVersions(
+      this.ports.state,
+      tasks.toReversed(),
+      (task) => tasks.indexOf(task) >= from,
+    );
   }
 
   /**

@@ -75,8 +75,8 @@ export class ChatEvents {
     else if (isNoteEvent(event)) this.notes.push(event);
     // A long result comes before the note of its report.
     else if (type === "observed" && step === 0 && isReportTask(task)) this.notes.push(event);
-    // Skips the history that was imported under older `defaults`. It has no import key, so it is
-    // imported once more.
+    // Skips the history that an older chat has stored without an import key. It is imported once
+    // more.
     else if (type !== "observed" || step > 0) {
       const taskEvents = this.byTask.get(task) ?? { message: [], answer: [] };
       const isGuardrailVerdict =

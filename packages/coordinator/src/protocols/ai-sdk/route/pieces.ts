@@ -9,7 +9,6 @@
  */
 import { hash } from "node:crypto";
 import { CLUSTER_VOICE, type ImportedMessage, limits } from "@triad/protocol";
-import { CURRENT_SIZE_LIMITS } from "@triad/protocol/internal";
 import { isLinkedFile } from "../../../rules/state/features/chats/linked-files.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import { importMessages } from "../stored/imported-chat.ts";
@@ -85,7 +84,6 @@ export function importPieces(
   // The filter removes the truncation note that `importMessages` may put first.
   const importedMessages = importMessages(messages, {
     isFromRoute: true,
-    sizeLimits: CURRENT_SIZE_LIMITS,
   }).filter(({ shown }, n) => n > 0 || JSON.parse(shown).id === messages[0]?.id);
   const droppedCount = newPieces.length - importedMessages.length;
   if (droppedCount > 0)

@@ -50,7 +50,12 @@ export async function readRecordedAnswer(
   task: string,
 ): Promise<RecordedAnswer> {
   const parts = hideReviewerQuestions(readTaskParts(task, ports, "sdk"));
-  const reader = { route: {}, mayAnswer: () => false, isWithdrawn: () => false };
+  const reader = {
+    route: {},
+    omitsErrorFields: true,
+    mayAnswer: () => false,
+    isWithdrawn: () => false,
+  };
   const calls = new Map<string, Part>();
   const thoughts: string[] = [];
   let text = "";

@@ -1,7 +1,6 @@
 /**
  * A new message that a route has passed to `client.streamChat`, and the steps that find or open its
- * task. take-message.ts combines these steps, and so does compat/take-message.ts for teams with
- * older `defaults`.
+ * task. take-message.ts combines these steps.
  *
  * The client may retry a call of `streamChat`, and each retry must get the same task. But if the same
  * message comes in another call, the user wants another answer.
@@ -124,12 +123,12 @@ export class RouteMessage extends StoredMessage {
 
   /** Opens a new task. Only an edit or a repeated message cancels the tasks that it replaces. */
   openTask(
-    { after, repeated, isEdit }: HistoryMatch,
-    history: Pick<Position, "history" | "route">,
+    route: HistoryMatch & NonNullable<Position["route"]>,
     notice: string | undefined,
   ): Promise<Taken> {
+    const { after, repeated, isEdit } = route;
     const keepsOthers = !isEdit && repeated === undefined;
-    return this.open({ after, ...history, keepsOthers }, this.call.request, notice);
+    return this.open({ after, history: [], route, keepsOthers }, this.call.request, notice);
   }
 
   private createUiAnswers(task: TaskRecord): UiAnswers {

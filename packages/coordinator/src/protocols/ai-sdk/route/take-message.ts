@@ -32,5 +32,5 @@ export async function takeWithRouteHistory(message: RouteMessage): Promise<Route
     if (answered !== undefined) return answered;
     await message.declineOpenCalls(match);
   }
-  return message.openTask(match, { history: [], route: match }, notice);
+  return message.openTask(match, notice);
 }

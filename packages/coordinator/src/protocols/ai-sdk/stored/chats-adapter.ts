@@ -243,8 +243,6 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
       await cancelAll(current.filter(({ id }) => !cancelled.includes(id)));
     }
   }
-  const { deletedChatKeepsSignals } = chat.defaults();
-  const scope = deletedChatKeepsSignals ? { keepsSignals: true as const } : {};
   const listUndoing = () =>
     cancelled.flatMap((id) => state.task(id) ?? []).filter(({ phase }) => phase !== "ended");
   await waitUntil(
@@ -260,7 +258,9 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
       "The chat is stopped, and its work is still being undone. Delete it again later.",
       { task: undoing.id },
     );
-  await files.garbage.after(conversation, () => commands.forget(conversation, who, scope));
+  await files.garbage.after(conversation, () =>
+    commands.forget(conversation, who, { keepsSignals: true }),
+  );
   return { id: chat.id };
 }
 

@@ -14,7 +14,6 @@ import {
   truncateText,
   utf8Length,
 } from "@triad/protocol";
-import type { SizeLimits } from "@triad/protocol/internal";
 import {
   encodeLinkedFiles,
   isLinkedFile,
@@ -27,6 +26,9 @@ type ImportedEvent = ImportedMessage["events"][number];
 
 /** A longer text or value is cut to this many bytes of JSON, so that three fit into one event. */
 const VALUE_BYTES_MAX = 40_000;
+
+/** A message counts twice: as the chat UI shows it, and as a model gets it. Both are JSON in JSON. */
+const IMPORT_BYTES_MAX = 3 * limits.VALUE_BYTES_MAX;
 
 const REPLACED_CALLS_HEADING =
   "An earlier version of this chat has made these calls, and they were not undone:\n";
@@ -50,15 +52,14 @@ const SIZES: readonly Sizes[] = [
   { shown: 4_000, heard: 4_000 },
 ];
 
-/** With `importsWholeValues`, nothing is cut as long as the whole history fits. */
+/** Nothing is cut as long as the whole history fits. */
 const UNTRUNCATED: Sizes = { shown: Number.POSITIVE_INFINITY, heard: limits.VALUE_BYTES_MAX };
 
 interface ImportOptions {
-  readonly sizeLimits: SizeLimits;
+  /** The messages only become a note of their calls, so their long values are always cut. */
+  readonly isForNote?: boolean;
   /** A route sends the messages again with each request, and a browser may have written them. */
   readonly isFromRoute?: boolean;
-  /** The most user messages to import. */
-  readonly userMessagesMax?: number | undefined;
 }
 
 function takeNewest(
@@ -66,10 +67,10 @@ function takeNewest(
   sizes: Sizes,
   options: ImportOptions,
 ): readonly ImportedMessage[] {
-  const { isFromRoute = false, userMessagesMax = Number.POSITIVE_INFINITY } = options;
-  const bytesMax = options.sizeLimits.chatImportBytesMax;
+  const { isFromRoute = false, isForNote } = options;
+  const bytesMax = isForNote ? limits.CHAT_IMPORT_BYTES_MAX : IMPORT_BYTES_MAX;
   const newest: ImportedMessage[] = [];
-  let [bytes, events, userMessages] = [0, 0, 0];
+  let [bytes, events] = [0, 0];
   for (const message of messages.toReversed()) {
     let imported = importMessage(message, sizes, isFromRoute);
     const isHuge =
@@ -83,7 +84,6 @@ function takeNewest(
     bytes += countBytes(imported);
     events += Math.max(1, imported.events.length);
     if (bytes > bytesMax || events >= limits.CHAT_IMPORT_EVENTS_MAX) break;
-    if (message.role === "user" && ++userMessages > userMessagesMax) break;
     newest.unshift(imported);
   }
   return newest;
@@ -91,10 +91,10 @@ function takeNewest(
 
 export function importMessages(
   messages: readonly SentMessage[],
-  options: ImportOptions,
+  options: ImportOptions = {},
 ): readonly ImportedMessage[] {
   let best: readonly ImportedMessage[] = [];
-  for (const sizes of options.sizeLimits.importsWholeValues ? [UNTRUNCATED, ...SIZES] : SIZES) {
+  for (const sizes of options.isForNote ? SIZES : [UNTRUNCATED, ...SIZES]) {
     if (best.length === messages.length) break;
     const candidate = takeNewest(messages, sizes, options);
     if (candidate.length > best.length) best = candidate;

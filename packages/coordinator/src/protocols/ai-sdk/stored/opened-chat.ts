@@ -19,7 +19,6 @@ import { hideReviewerQuestions, waitsForReviewer } from "../../parts/reviewer-qu
 import { readTaskParts } from "../../parts/task-parts.ts";
 import {
   type AnswerMessage,
-  chooseUiDetail,
   createStartTest,
   streamMessageChunks,
   type UiReader,
@@ -146,7 +145,7 @@ async function readExchange(
 ): Promise<RebuiltMessages & { readonly waitsForStaff: boolean }> {
   const { id } = task;
   const { notice, replies = [] } = readChatMessage(ports.state, id);
-  const taskParts = await collectItems(readTaskParts(id, ports, chooseUiDetail(ports.state, id)));
+  const taskParts = await collectItems(readTaskParts(id, ports, "sdk"));
   const parts = [
     ...createNoticeParts(notice),
     ...(await collectItems(hideReviewerQuestions(taskParts))).map(withoutIsOver),

@@ -8,15 +8,7 @@ import { Pace } from "../../../api/views/pace.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
-import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
 import { hasActed } from "../../chats/regenerated.ts";
-
-interface Choice {
-  /** The conversation of the chat's latest task, if it has one. */
-  readonly conversation: string | undefined;
-  /** Whether the new message cancels this task. */
-  isReplaced(task: TaskRecord): boolean;
-}
 
 /** After the edit of a typed reply, a route's history also has the task's calls that were undone. */
 const mayNeedNote = (state: StateReader, task: TaskRecord): boolean =>
@@ -24,13 +16,15 @@ const mayNeedNote = (state: StateReader, task: TaskRecord): boolean =>
   hasActed(state, task) ||
   readChatMessage(state, task.id).replies !== undefined;
 
-/** @param others the newest first */
+/**
+ * @param others the newest first
+ * @param isReplaced whether the new message cancels this task
+ */
 export async function chooseOtherVersions(
   state: StateReader,
   others: Iterable<TaskRecord>,
-  { conversation, isReplaced }: Choice,
+  isReplaced: (task: TaskRecord) => boolean,
 ): Promise<RequestSender["otherVersions"]> {
-  if (!getRequestDefaults(state, conversation).editReplacesTasks) return undefined;
   const replaced: string[] = [];
   const reported: string[] = [];
   const pace = new Pace();

@@ -4,13 +4,7 @@
  * rules that write the tree are in rules/state/features/chats/chats.ts.
  */
 
-import {
-  type ChatReply,
-  chatTitleOf,
-  type Defaults,
-  encodeCanonical,
-  TriadError,
-} from "@triad/protocol";
+import { type ChatReply, chatTitleOf, encodeCanonical, TriadError } from "@triad/protocol";
 import type { Caller } from "../../../api/access/guard.ts";
 import { reaches } from "../../../api/access/owners.ts";
 import { listOtherVersions } from "../../../rules/state/features/chats/chat-branches.ts";
@@ -23,7 +17,6 @@ import {
 import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
-import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { identifyOwner } from "../../chats/chat-request.ts";
 import type { AnswerMessage } from "../chunks/answer-message.ts";
@@ -137,11 +130,6 @@ export class StoredChat {
   head(): TaskRecord | undefined {
     const head = this.record()?.head;
     return head === undefined ? undefined : this.ports.state.task(head);
-  }
-
-  /** The defaults for the chat's next request. During a canary, they depend on the chat. */
-  defaults(): Defaults {
-    return getRequestDefaults(this.ports.state, this.head()?.conversation);
   }
 
   /** Undefined if it is a task of another chat. */

@@ -17,7 +17,6 @@
  */
 
 import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
-import { getSizeLimits, OLDER_SIZE_LIMITS } from "@triad/protocol/internal";
 import { checkSpeakers } from "../../../api/access/chat-rules.ts";
 import { skipLaterReports } from "../../../rules/state/conversations/conversation-order.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
@@ -255,14 +254,10 @@ export class StoredMessage {
       this.caller,
       retainedMessages.map(({ role }) => ({ by: role })),
     );
-    // The replaced messages only become a note of their calls, so every team has the lower limits here.
     const replaced = importMessages(oldMessages.slice(retainedMessages.length), {
-      sizeLimits: OLDER_SIZE_LIMITS,
+      isForNote: true,
     });
-    const imported = [
-      ...importMessages(retainedMessages, { sizeLimits: getSizeLimits(this.chat.defaults()) }),
-      ...noteReplacedCalls(replaced),
-    ];
+    const imported = [...importMessages(retainedMessages), ...noteReplacedCalls(replaced)];
     return [...imported.map(wrapImported), ...sent.filter(({ by }) => by === "system")];
   }
 
@@ -293,7 +288,7 @@ export class StoredMessage {
   protected async repeat(task: TaskRecord, earlierTasks: readonly TaskRecord[]): Promise<Taken> {
     const { notice } = readChatMessage(this.ports.state, task.id);
     const isEdit = this.replacedMessage !== undefined && this.head?.id !== task.id;
-    if (isEdit && this.chat.defaults().editReplacesTasks) {
+    if (isEdit) {
       if (task.status === "cancelled" || task.undoing !== undefined)
         return this.open(this.choosePosition(), earlierTasks.map(({ id }) => id).join());
       for (const id of this.chat.listOpenOnOtherBranches(task))
@@ -386,10 +381,11 @@ export class StoredMessage {
         .filter((one) => this.questionOf(one) !== undefined)
         .map((one) => [one.id, listOpenAsked(state, one)]),
     );
-    const otherVersions = await chooseOtherVersions(state, chat.otherVersions(after), {
-      conversation: this.head?.conversation,
-      isReplaced: ({ phase }) => !continuesBranch && !keepsOthers && phase !== "ended",
-    });
+    const otherVersions = await chooseOtherVersions(
+      state,
+      chat.otherVersions(after),
+      ({ phase }) => !continuesBranch && !keepsOthers && phase !== "ended",
+    );
     const task = await this.request(digestSalt, position, otherVersions).submit(
       target,
       after === undefined || plan ? history : [...this.listContextAfter(after), ...history],

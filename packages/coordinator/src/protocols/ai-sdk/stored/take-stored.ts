@@ -7,7 +7,6 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 import type { ChatRequest } from "../../chats/chat-request.ts";
 import { parseAnswerId } from "../chunks/ui-ids.ts";
 import { BrowserChat } from "../in-browser/browser-chat.ts";
-import { takeWithTriadHistory } from "../route/compat/take-message.ts";
 import { RouteMessage } from "../route/route-message.ts";
 import { takeWithRouteHistory } from "../route/take-message.ts";
 import type { RouteRequest, UiRequest } from "../ui-messages.ts";
@@ -37,10 +36,7 @@ async function takeFromRoute(
   request: UiRequest & { readonly route: RouteRequest },
 ): Promise<Taken> {
   const message = new RouteMessage(ports, caller, chat, request);
-  const resolveTask = chat.defaults().routeOwnsHistory
-    ? takeWithRouteHistory
-    : takeWithTriadHistory;
-  const result = await resolveTask(message);
+  const result = await takeWithRouteHistory(message);
   return result === "startOver" ? takeFromRoute(ports, caller, chat, request) : result;
 }
 

@@ -12,7 +12,6 @@ import type { WatchedTask } from "../records/effect-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { hasDetachedQuestions } from "../store/detached-questions.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { getTaskDefaults } from "../store/task-defaults.ts";
 import {
   type CallSearch,
   type FoundCall,
@@ -55,7 +54,7 @@ export function compareCalls(
   const needed = new Set(changed.filter((call) => needsReport(tx, storedEntry, call)));
   // A tool that is named as done would otherwise hide that a part of it is undone.
   const isPartOfNeeded = ({ partOf }: FoundCall): boolean =>
-    partOf !== undefined && needed.has(partOf) && getTaskDefaults(tx, task).unifiesCallRules;
+    partOf !== undefined && needed.has(partOf);
   const toReport = changed.filter((call) => needed.has(call) || isPartOfNeeded(call));
   // A call that was never reported is not remembered. It is compared again next time, because its
   // caller may be undone later.
@@ -113,7 +112,7 @@ function needsReport(
 /** Like `needsReport`, for a task of this conversation, whose history may show the call already. */
 function needsOwnReport(tx: StateReader, call: FoundCall, wasReported: boolean): boolean {
   const outermostCall = getOutermostCall(call);
-  if (!reportsItsCalls(tx, outermostCall.task, findAgent(tx, outermostCall))) return wasReported;
+  if (!reportsItsCalls(tx, findAgent(tx, outermostCall))) return wasReported;
   // A committed step has put its calls into the history itself.
   const isCommitted = outermostCall.step <= outermostCall.task.steps;
   if (outermostCall === call) {

@@ -26,7 +26,6 @@ import {
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { getTaskDefaults } from "../store/task-defaults.ts";
 import { listEarlierTasks } from "./acting-tasks.ts";
 import { appendCopies, inheritFilesAndAuthors, type SeenEvents } from "./copied-events.ts";
 import { reportCallChanges } from "./reported-calls.ts";
@@ -94,8 +93,7 @@ function listVersionsBesideReport(
   conversation: ConversationRecord,
   task: TaskRecord,
 ): readonly string[] {
-  const reportsOthers = isReport(task) && getTaskDefaults(tx, task).unifiesCallRules;
-  const chat = reportsOthers ? findConversationChat(tx, conversation) : undefined;
+  const chat = isReport(task) ? findConversationChat(tx, conversation) : undefined;
   const others: string[] = [];
   for (const other of chat === undefined ? [] : listOtherVersions(tx, chat, task)) {
     if (others.length === limits.OTHER_VERSIONS_MAX) break;

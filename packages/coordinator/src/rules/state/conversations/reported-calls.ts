@@ -125,7 +125,7 @@ export function reportOpenStep(
 
   let conversation = before;
   for (const { member, agent } of step.members) {
-    if (agent === null || !reportsItsCalls(app.tx, task, agent)) continue;
+    if (agent === null || !reportsItsCalls(app.tx, agent)) continue;
     const calls = new CallSearch(app.tx)
       .findInStep(taskAfterStep, step.n, member, isWaiting ? "active" : "stopped")
       .filter(needsReport);

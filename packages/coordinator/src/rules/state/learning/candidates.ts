@@ -3,7 +3,7 @@
  * agent can ever take must fail instead of waiting for ever.
  */
 
-import type { Defaults, Requirements, TaskError } from "@triad/protocol";
+import type { Requirements, TaskError } from "@triad/protocol";
 import { suggestAgent } from "@triad/protocol/internal";
 import { checkChatAgent } from "../features/chats/chat-agents.ts";
 import type { TaskRecord } from "../records/records.ts";
@@ -58,8 +58,8 @@ export function checkReachable(tx: StateReader, agent: string, asker: Asker): st
 }
 
 /** The end of the error for a hand-off or a call to a misspelt agent. It may be empty. */
-export function suggestReachable(tx: StateReader, name: string, defaults: Defaults): string {
-  if (!defaults.suggestsAgentNames || tx.agent(name) !== undefined) return "";
+export function suggestReachable(tx: StateReader, name: string): string {
+  if (tx.agent(name) !== undefined) return "";
   const agents = tx.team()?.agents ?? [];
   return suggestAgent(
     name,

@@ -1,7 +1,7 @@
 /**
  * Updates the statistics by which the router chooses agents: for each agent and skill, the success
  * rate, latency, cost and quality (the capability matrix). A step that requires `billing` changes
- * only its agent's row for `billing`. An agent without skills may have one row for all its work,
+ * only its agent's row for `billing`. An agent without skills has one row for all its work,
  * `ownJob`.
  *
  * Committed steps, failed attempts and ratings count. A lost worker, a cancelled task and a missed
@@ -14,7 +14,7 @@ import {
   type Requirements,
   type SkillStatistics,
 } from "@triad/protocol";
-import type { RowLearner } from "../../routing/row-learner.ts";
+import { createRowLearner, type RowLearner } from "../../routing/row-learner.ts";
 import { type StepMeasure, toSkillShares } from "../../routing/statistics.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord, TaskRecord, TeamRecord } from "../records/records.ts";
@@ -23,7 +23,7 @@ import { sortedKeys } from "../sorted-fields.ts";
 import type { Application } from "../store/application.ts";
 import { hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
 import { hashCustomer } from "./customer-hash.ts";
-import { getTeamRoutingRules } from "./team-routing.ts";
+import { acceptRating } from "./rating-limits.ts";
 import { countOutcome } from "./work-counts.ts";
 
 function updateSkills(
@@ -40,7 +40,7 @@ function updateSkills(
     const stats = Object.hasOwn(skills, skill) ? skills[skill] : undefined;
     if (stats !== undefined) skills[skill] = update(stats, share);
   }
-  const ownJob = hasOwnJob(app.tx, skills) ? readMatrixRows(app.tx, agent)[OWN_JOB] : undefined;
+  const ownJob = hasOwnJob(skills) ? readMatrixRows(agent)[OWN_JOB] : undefined;
   app.tx.put(keys.agent(name), {
     ...agent,
     ...otherFields,
@@ -49,23 +49,8 @@ function updateSkills(
   });
 }
 
-function getLearner({ tx, at }: Application, task: TaskRecord): RowLearner {
-  return getTeamRoutingRules(tx).createRowLearner(at, hashCustomer(task));
-}
-
-/**
- * Returns the agent's field `attempts` with this attempt added, if the routing rules track them.
- * @param measure absent if the attempt has failed
- */
-function recordAttempt(
-  { tx, at }: Application,
-  task: TaskRecord,
-  name: string,
-  requires: Requirements,
-  measure?: StepMeasure,
-): Pick<AgentRecord, "attempts"> {
-  const attempt = { at, customer: hashCustomer(task), requires, measure };
-  return getTeamRoutingRules(tx).recordAttempt?.(tx.agent(name), attempt) ?? {};
+function getLearner({ at }: Application, task: TaskRecord): RowLearner {
+  return createRowLearner(at, hashCustomer(task));
 }
 
 /**
@@ -100,7 +85,6 @@ export function learnCommitted(
   updateSkills(app, name, requires, update, {
     steps,
     ...latest,
-    ...recordAttempt(app, task, name, requires, measure),
     ...addVersionFigures(app, name, version, figures),
   });
 }
@@ -118,7 +102,6 @@ export function learnFailed(
   const failures = (app.tx.agent(name)?.failures ?? 0) + 1;
   updateSkills(app, name, requires, getLearner(app, task).observeFailed, {
     failures,
-    ...recordAttempt(app, task, name, requires),
     ...addVersionFigures(app, name, version, { failures: 1 }),
   });
 }
@@ -135,7 +118,7 @@ export function learnQuality(
   if (task.isStaffTry) return;
   countOutcome(app, name, requires, toQualityFigures(quality));
   const versionFigures = addVersionFigures(app, name, version, toQualityFigures(quality));
-  const acceptedRating = getTeamRoutingRules(app.tx).acceptRating({
+  const acceptedRating = acceptRating({
     agent: app.tx.agent(name),
     customer: hashCustomer(task),
     at: app.at,

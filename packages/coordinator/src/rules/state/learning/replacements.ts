@@ -1,6 +1,6 @@
 /** Finds the agents that can take over the step of an agent that has failed (failover.ts). */
 
-import { type AgentManifest, type RoutingDecision, withoutTexts } from "@triad/protocol";
+import { type AgentManifest, withoutTexts } from "@triad/protocol";
 import type { Member, OpenStep } from "../records/records.ts";
 import { sortedKeys } from "../sorted-fields.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -13,8 +13,6 @@ export interface FailedStep {
   readonly step: OpenStep;
   /** The agent that has just failed. */
   readonly agent: AgentManifest;
-  /** The router's decision by which that agent got the task. */
-  readonly choice: RoutingDecision;
   /** All agents that have failed at this step, including that one. */
   readonly tried: readonly string[];
 }
@@ -43,15 +41,7 @@ export function findAgentsWithSameSkills(
 }
 
 /** The agents that the router never chooses by the text of a message. */
-export function listUnroutableAgents(tx: StateReader): readonly string[] {
+function listUnroutableAgents(tx: StateReader): readonly string[] {
   const team = (tx.team()?.agents ?? []).flatMap((name) => tx.agent(name)?.manifest ?? []);
   return withoutTexts(team).map(({ name }) => name);
-}
-
-export function sharesDescription(
-  tx: StateReader,
-  { description }: AgentManifest,
-  other: string,
-): boolean {
-  return description !== undefined && description === tx.agent(other)?.manifest.description;
 }

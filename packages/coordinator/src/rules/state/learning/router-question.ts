@@ -8,13 +8,11 @@ import { listRecentTasks } from "../conversations/recent-tasks.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { listOpenWaits } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { getRequestDefaults } from "../store/task-defaults.ts";
 import { readRoutingSettings } from "./routing-feedback.ts";
 
 /** The tasks whose question this message ends. */
 export function listIgnoredQuestions(tx: StateReader, message: OpenTask): readonly TaskRecord[] {
-  const { endsRouterQuestion } = getRequestDefaults(tx, message.conversation);
-  if (!endsRouterQuestion || readRoutingSettings(tx) === undefined) return [];
+  if (readRoutingSettings(tx) === undefined) return [];
   const conversation = tx.conversation(message.conversation);
   if (conversation === undefined || message.startAt !== undefined) return [];
   return listRecentTasks(tx, conversation).filter(

@@ -1,7 +1,7 @@
 /**
  * Estimates how many bytes the state needs for the team's agents. An agent's state is called its
  * triple: prompt, context vector (`profile`) and capability matrix. The vectors by which messages
- * are routed to it (prototypes and routing feedback) count too.
+ * are routed to it (routing feedback) count too.
  */
 import { utf8Length } from "@triad/protocol";
 import type { StateReader } from "../store/state-reader.ts";
@@ -20,8 +20,7 @@ export function countTripleBytes(state: StateReader): number {
       utf8Length(agent.manifest.prompt.template) +
       agent.profile.length +
       ROW_BYTES * Object.keys(agent.skills).length;
-    const texts = listTexts(readFeedback(tx, name));
-    for (const vector of [...agent.prototypes, ...texts]) bytes += vector.length;
+    for (const vector of listTexts(readFeedback(tx, name))) bytes += vector.length;
   }
   return bytes;
 }

@@ -88,6 +88,9 @@ export interface TrialMarks {
   };
 }
 
+/** A manifest without the fields that the rules ignore, and never store. */
+export type TeamDeclarations = Omit<TeamManifest, "defaults" | "idf" | "prototypes">;
+
 /** A version that has workers, or had some recently. */
 export interface VersionRecord {
   readonly id: string;
@@ -95,7 +98,7 @@ export interface VersionRecord {
   readonly at: number;
   readonly digest: string;
   /** Its declarations without the agents. */
-  readonly team: Omit<TeamManifest, "agents" | "prototypes">;
+  readonly team: Omit<TeamDeclarations, "agents">;
   readonly agents: readonly string[];
   /** Its agent with `isEntry`, or null. From level 4 on. */
   readonly entry?: string | null;
@@ -129,7 +132,6 @@ export interface VersionToolRecord {
 
 export interface VersionAgentRecord {
   readonly manifest: AgentManifest;
-  readonly prototypes: readonly Uint8Array[];
 }
 
 /**

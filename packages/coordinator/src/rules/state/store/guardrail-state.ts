@@ -5,12 +5,7 @@
  */
 import { CHECK_STEP } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
-import type { WorkerRecord } from "../records/worker-records.ts";
 import type { StateReader } from "./state-reader.ts";
-
-/** Stored data may list a worker of level 3, which would mistake a check for the agent's step. */
-export const canRunGuardrails = ({ checksMessages }: WorkerRecord): boolean =>
-  checksMessages !== undefined;
 
 /** Whether the team has input guardrails. While no worker is up, the newest worker decides. */
 export function hasInputGuardrails(tx: StateReader): boolean {

@@ -31,7 +31,7 @@ export function findVersionByWorkerId(tx: StateReader, id: string): string | und
 export function readTeamSettings(
   tx: StateReader,
   version: string | undefined,
-): Pick<TeamRecord, "entry" | "userRetentionMs" | "chats" | "defaults"> {
+): Pick<TeamRecord, "entry" | "userRetentionMs" | "chats"> {
   const team = tx.team() ?? {};
   const other =
     version === undefined || version === tx.rollout()?.current ? undefined : tx.version(version);

@@ -6,8 +6,6 @@
 import { getPool, servesPool } from "@triad/protocol";
 import type { Member, TaskRecord } from "../records/records.ts";
 import type { WorkerRecord } from "../records/worker-records.ts";
-import { canRunGuardrails, isInGuardrailStep } from "./guardrail-state.ts";
-import { readRuntimeContext } from "./runtime-context.ts";
 import type { StateReader } from "./state-reader.ts";
 import { chooseRolloutSide } from "./version-choice.ts";
 import { getWorkerVersion, hasAgent, readAgentManifest } from "./version-lookup.ts";
@@ -31,20 +29,11 @@ export function selectWorkers(
   task: TaskRecord,
   member: Member | undefined,
 ): WorkerSelection {
-  // A worker of level 3 knows no checks, and can read neither a round that is stored as messages
-  // nor a `runtimeContext`.
-  const canReadStep = (worker: WorkerRecord): boolean =>
-    canRunGuardrails(worker) ||
-    !(
-      isInGuardrailStep(task) ||
-      tx.conversation(task.conversation)?.hasMessages ||
-      readRuntimeContext(tx, task) !== undefined
-    );
   const isInPool = (worker: WorkerRecord): boolean =>
     servesPool(worker, getPool(readAgentManifest(tx, getWorkerVersion(tx, worker), agent)));
   const eligibleWorkers = tx
     .workers()
-    .filter((worker) => worker.state === "up" && canReadStep(worker) && isInPool(worker));
+    .filter((worker) => worker.state === "up" && isInPool(worker));
   const rollout = tx.rollout();
   if (rollout === undefined) return { own: eligibleWorkers, others: [] };
   const withAgent = eligibleWorkers.filter((worker) =>

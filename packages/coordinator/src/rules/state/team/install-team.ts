@@ -9,7 +9,6 @@ import {
   listPools,
   SCORING_AGENT,
   type SkillStatistics,
-  type TeamManifest,
 } from "@triad/protocol";
 import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
 import { createStatistics } from "../../routing/statistics.ts";
@@ -17,26 +16,21 @@ import { forgetVariants } from "../features/scores/arms.ts";
 import { forgetFeedback } from "../learning/feedback-store.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord } from "../records/records.ts";
+import type { TeamDeclarations } from "../records/version-records.ts";
 import { sortedEntries, sortedKeys } from "../sorted-fields.ts";
 import type { Application } from "../store/application.ts";
 import { beginGoneAgentScan } from "./gone-agents.ts";
 
-/** An agent that exists only in another version whose workers are still running. */
-export interface ExtraAgent {
-  readonly manifest: AgentManifest;
-  /** The vectors by which clusters below feature level 2 route to it. */
-  readonly prototypes: readonly Uint8Array[];
-}
-
 /**
  * @param manifest the caller must have checked its `alpha`, the step size with which the agents'
  *   context vectors approach each other
+ * @param extras the agents that exist only in other versions, whose workers are still running
  */
 export function installTeam(
   app: Application,
-  manifest: TeamManifest,
+  manifest: TeamDeclarations,
   digest: string,
-  extras: readonly ExtraAgent[] = [],
+  extras: readonly AgentManifest[] = [],
 ): void {
   const { tx } = app;
   // The scoring agent has a record, but is not among the team's agents. Only the current version
@@ -44,28 +38,19 @@ export function installTeam(
   const hadScores = tx.agent(SCORING_AGENT)?.manifest.scores !== undefined;
   const previousNames = [...(tx.team()?.agents ?? []), ...(hadScores ? [SCORING_AGENT] : [])];
   const names = manifest.agents.flatMap(({ name, scores }) => (scores === undefined ? [name] : []));
-  for (const agent of manifest.agents) {
-    const prototypes = Object.hasOwn(manifest.prototypes, agent.name)
-      ? (manifest.prototypes[agent.name] ?? [])
-      : [];
-    tx.put(keys.agent(agent.name), buildAgentRecord(agent, prototypes, tx.agent(agent.name)));
-  }
-  for (const extra of extras) {
-    const existingAgent = tx.agent(extra.manifest.name);
-    if (existingAgent === undefined)
-      tx.put(
-        keys.agent(extra.manifest.name),
-        buildAgentRecord(extra.manifest, extra.prototypes, undefined),
-      );
-  }
-  const extraNames = extras.map((extra) => extra.manifest.name);
+  for (const agent of manifest.agents)
+    tx.put(keys.agent(agent.name), buildAgentRecord(agent, tx.agent(agent.name)));
+  for (const extra of extras)
+    if (tx.agent(extra.name) === undefined)
+      tx.put(keys.agent(extra.name), buildAgentRecord(extra, undefined));
+  const extraNames = extras.map(({ name }) => name);
   const { lambda, beta, experiment } = manifest.negotiation;
   const alpha = resolveAlpha(manifest.negotiation);
   if (!alpha.ok)
     throw new Error(`team ${manifest.name}: alpha was not looked at before it was installed`);
   const hasOwnGraph = experiment !== undefined && experiment.edges.length > 0;
   const entry = manifest.agents.find(({ isEntry }) => isEntry === true)?.name;
-  const pools = listPools([...manifest.agents, ...extras.map((extra) => extra.manifest)]);
+  const pools = listPools([...manifest.agents, ...extras]);
   tx.put(keys.team, {
     name: manifest.name,
     digest,
@@ -73,7 +58,6 @@ export function installTeam(
     negotiation: manifest.negotiation,
     alpha: alpha.alpha,
     lipschitzBound: hasOwnGraph ? declaredBound(experiment.edges, lambda, beta) : 2 * lambda + beta,
-    idf: manifest.idf,
     agents: [...names, ...extraNames],
     ...(extraNames.length === 0 ? {} : { extras: extraNames }),
     ...(entry === undefined ? {} : { entry }),
@@ -82,7 +66,6 @@ export function installTeam(
       ? {}
       : { userRetentionMs: manifest.userRetentionMs }),
     ...(manifest.chats === undefined ? {} : { chats: manifest.chats }),
-    ...(manifest.defaults === undefined ? {} : { defaults: manifest.defaults }),
     ...(manifest.userFileMib === undefined ? {} : { userFileMib: manifest.userFileMib }),
     ...(manifest.ratingWeight === undefined ? {} : { ratingWeight: manifest.ratingWeight }),
   });
@@ -124,11 +107,7 @@ const FORMER_SKILLS_MAX = 64;
  * Keeps what was learned, by agent and skill, also for a return to an earlier version. A new skill
  * starts with its declared quality.
  */
-function buildAgentRecord(
-  manifest: AgentManifest,
-  newPrototypes: readonly Uint8Array[],
-  before: AgentRecord | undefined,
-): AgentRecord {
+function buildAgentRecord(manifest: AgentManifest, before: AgentRecord | undefined): AgentRecord {
   const skills: Record<string, SkillStatistics> = {};
   const learned = new Map([
     ...sortedEntries(before?.formerSkills ?? {}),
@@ -139,18 +118,13 @@ function buildAgentRecord(
     learned.delete(skill);
   }
   const former = [...learned].filter(([, { samples }]) => samples > 0).slice(-FORMER_SKILLS_MAX);
-  const sameExamples =
-    before !== undefined &&
-    JSON.stringify(before.manifest.examples) === JSON.stringify(manifest.examples);
   return {
     manifest,
     skills,
     ...(former.length === 0 ? {} : { formerSkills: Object.fromEntries(former) }),
-    prototypes: sameExamples && before.prototypes.length > 0 ? before.prototypes : newPrototypes,
     profile: before?.profile ?? new Uint8Array(0),
     steps: before?.steps ?? 0,
     ...(before?.ownJob && { ownJob: before.ownJob }),
-    ...(before?.attempts && { attempts: before.attempts }),
     ...(before?.raters && { raters: before.raters }),
     ...(before?.latest === undefined ? {} : { latest: before.latest }),
     ...(before?.failures === undefined ? {} : { failures: before.failures }),

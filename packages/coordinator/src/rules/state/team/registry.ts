@@ -14,16 +14,15 @@ import {
   type RegisterTeam,
   type RegisterWorker,
   type ShareVersion,
-  type TeamManifest,
   type WorkerLost,
 } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
 import { describeDelayedRetention } from "../features/memory/memory-retention.ts";
 import { formatNames } from "../format-names.ts";
 import { keys } from "../records/keys.ts";
+import type { TeamDeclarations } from "../records/version-records.ts";
 import type { WorkerRecord } from "../records/worker-records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
-import { canRunGuardrails } from "../store/guardrail-state.ts";
 import { appendClusterHistory } from "../store/history.ts";
 import { dropStaged, readStagedTeam } from "../store/staging.ts";
 import { findVersionByDigest, getWorkerVersion } from "../store/version-lookup.ts";
@@ -43,7 +42,7 @@ import {
 
 /** The digest that identifies a team: SHA-256 of the canonical manifest. */
 export function hashManifest(
-  manifest: TeamManifest,
+  manifest: TeamDeclarations,
   sha256: (bytes: Uint8Array) => string,
 ): string {
   return sha256(encodeCanonical(manifest as never));
@@ -68,7 +67,9 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   const knownManifest =
     command.manifest === undefined ? findManifestByDigest(tx, digest) : undefined;
   // A manifest that is too large for one command was sent in parts (staged) before.
-  const manifest = command.manifest ?? knownManifest ?? readStagedTeam(app, digest);
+  const sentManifest =
+    knownManifest === undefined ? (command.manifest ?? readStagedTeam(app, digest)) : undefined;
+  const manifest = knownManifest ?? sentManifest;
   if (manifest === undefined)
     return refuseCommand("TRIAD_TEAM_INCOMPLETE", "the cluster has not received the whole team");
   // The leader's dry run stops here. Installing thousands of agents on its copy as well would be
@@ -76,7 +77,7 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   if (command.manifest === undefined && app.isDryRun) return ok;
   if (manifest.agents.length > limits.AGENTS_MAX)
     return refuseCommand("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
-  if (knownManifest === undefined && hashManifest(manifest, app.sha256) !== digest)
+  if (sentManifest !== undefined && hashManifest(sentManifest, app.sha256) !== digest)
     return refuseCommand("TRIAD_TEAM_INVALID", "the digest does not match the manifest");
   const fallback = manifest.agents.find(({ routing }) => routing !== undefined)?.routing?.fallback;
   if (manifest.agents.some(({ name, internal }) => name === fallback && internal === true))
@@ -119,7 +120,10 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
  * A new version of the same team may take over while workers run. A team with another name is
  * probably a mistake, so it must wait until they have stopped.
  */
-function refuseOtherTeam({ tx }: Application, { name }: TeamManifest): CommandResult | undefined {
+function refuseOtherTeam(
+  { tx }: Application,
+  { name }: TeamDeclarations,
+): CommandResult | undefined {
   const current = tx.team();
   if (
     current === undefined ||
@@ -135,7 +139,7 @@ function refuseOtherTeam({ tx }: Application, { name }: TeamManifest): CommandRe
  * Warns if a prompt's text has changed but its version number has not. The author sets these
  * numbers, and 0 means none.
  */
-function checkPromptVersions(app: Application, manifest: TeamManifest): string | undefined {
+function checkPromptVersions(app: Application, manifest: TeamDeclarations): string | undefined {
   const changed = manifest.agents.filter(({ name, prompt }) => {
     const before = app.tx.agent(name)?.manifest.prompt;
     return (
@@ -155,7 +159,7 @@ function checkPromptVersions(app: Application, manifest: TeamManifest): string |
  */
 function checkStepPolicy(
   app: Application,
-  { negotiation }: TeamManifest,
+  { negotiation }: TeamDeclarations,
 ): CommandResult | undefined {
   const { stepPolicy, experiment, lambda, beta } = negotiation;
   if (stepPolicy === "unsafe" && app.tx.config().experiment !== true) {
@@ -175,28 +179,16 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   const { tx } = app;
   const team = tx.team();
   if (team === undefined) return refuseCommand("TRIAD_NO_TEAM", "register the team first");
-  const { worker: id, bootId, digest, pid, threads, http } = command;
+  const { worker: id, bootId, digest, pid, threads, http, checksMessages } = command;
   const version = command.version ?? findVersionByDigest(tx, digest);
   const before = tx.worker(id);
   const isSameProcess = before !== undefined && before.state !== "down" && before.bootId === bootId;
-  const { checksMessages } = command;
-  const checks = checksMessages === undefined ? {} : { checksMessages };
-  // A worker that registered at a lower feature level could not give these fields then.
-  const addsDetails =
-    isSameProcess &&
-    ((before.version === undefined && command.version !== undefined) ||
-      (!canRunGuardrails(before) && checksMessages !== undefined));
-  if (isSameProcess && !addsDetails) return { outcome: "duplicate", token: before.token };
+  if (isSameProcess) return { outcome: "duplicate", token: before.token };
   if (!adoptVersion(app, version, digest))
     return refuseCommand(
       "TRIAD_TEAM_VERSION",
       `the cluster does not know this version of the team "${team.name}"`,
     );
-  if (addsDetails) {
-    tx.put(keys.worker(id), { ...before, version, ...checks });
-    reconcileVersions(app);
-    return { outcome: "ok", token: before.token };
-  }
   const replacedVersion =
     before === undefined || before.state === "down" ? undefined : getWorkerVersion(tx, before);
   tx.put(keys.worker(id), {
@@ -210,7 +202,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     state: "up",
     ...(command.pools && { pools: command.pools }),
     ...(command.version === undefined ? {} : { version }),
-    ...checks,
+    ...(checksMessages === undefined ? {} : { checksMessages }),
   });
   if (before !== undefined && before.state !== "down")
     appendClusterHistory(app, { kind: "workerLost", of: id });

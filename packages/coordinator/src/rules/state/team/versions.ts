@@ -14,20 +14,20 @@
  * - V3: The agents of the current version are stored under `agent/`, those of the others under
  *   `vagent/`.
  */
-import { limits, type TeamManifest } from "@triad/protocol";
+import { type AgentManifest, limits, type TeamManifest } from "@triad/protocol";
 import { holdRetention } from "../features/memory/memory-retention.ts";
 import { keys } from "../records/keys.ts";
-import type { VersionRecord } from "../records/version-records.ts";
+import type { TeamDeclarations, VersionRecord } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 import { recordRolloutInHistory } from "../store/history.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { getWorkerVersion } from "../store/version-lookup.ts";
-import { dropExtras, type ExtraAgent, installTeam } from "./install-team.ts";
+import { dropExtras, installTeam } from "./install-team.ts";
 
 export interface NewVersion {
   readonly id: string;
   readonly digest: string;
-  readonly manifest: TeamManifest;
+  readonly manifest: TeamDeclarations;
   readonly warning?: string;
 }
 
@@ -56,7 +56,14 @@ function toVersionRecord(
   app: Application,
   { id, digest, manifest, warning }: NewVersion,
 ): VersionRecord {
-  const { agents, prototypes: _prototypes, ...team } = manifest;
+  // A manifest that has come in a command also has the fields that are not stored.
+  const {
+    agents,
+    defaults: _defaults,
+    idf: _idf,
+    prototypes: _prototypes,
+    ...team
+  }: TeamDeclarations & Partial<TeamManifest> = manifest;
   const names = agents.map(({ name }) => name);
   const entry = agents.find(({ isEntry }) => isEntry === true)?.name ?? null;
   const { at = app.at, models, uncheckedAgents } = app.tx.version(id) ?? {};
@@ -78,12 +85,12 @@ export function recordFirstVersion(app: Application, id: string): void {
   const { tx } = app;
   const team = tx.team();
   if (team === undefined || tx.rollout() !== undefined) return;
-  const { name, skills, negotiation, idf, digest, agents } = team;
+  const { name, skills, negotiation, digest, agents } = team;
   tx.put(keys.version(id), {
     id,
     at: app.at,
     digest,
-    team: { name, skills, negotiation, idf },
+    team: { name, skills, negotiation },
     agents,
   });
   tx.put(keys.rollout, { current: id, share: 1, since: app.at, known: [id] });
@@ -93,11 +100,7 @@ export function recordFirstVersion(app: Application, id: string): void {
 function saveAgents(app: Application, id: string, names: readonly string[]): void {
   for (const name of names) {
     const agent = app.tx.agent(name);
-    if (agent !== undefined)
-      app.tx.put(keys.versionAgent(id, name), {
-        manifest: agent.manifest,
-        prototypes: agent.prototypes,
-      });
+    if (agent !== undefined) app.tx.put(keys.versionAgent(id, name), { manifest: agent.manifest });
   }
 }
 
@@ -105,30 +108,27 @@ function saveAgents(app: Application, id: string, names: readonly string[]): voi
 function readSavedManifest(
   tx: Transaction,
   id: string,
-): { readonly manifest: TeamManifest; readonly digest: string } | undefined {
+): { readonly manifest: TeamDeclarations; readonly digest: string } | undefined {
   const version = tx.version(id);
   if (version === undefined) return undefined;
   const agents = version.agents.flatMap((name) => tx.versionAgent(id, name) ?? []);
-  const prototypes = Object.fromEntries(
-    agents.map((agent) => [agent.manifest.name, agent.prototypes]),
-  );
   return {
     digest: version.digest,
-    manifest: { ...version.team, agents: agents.map(({ manifest }) => manifest), prototypes },
+    manifest: { ...version.team, agents: agents.map(({ manifest }) => manifest) },
   };
 }
 
 /** The manifest of any version with this digest, whatever its code. */
-export function findManifestByDigest(tx: Transaction, digest: string): TeamManifest | undefined {
+export function findManifestByDigest(
+  tx: Transaction,
+  digest: string,
+): TeamDeclarations | undefined {
   const sameDigest = tx.versions().find((version) => version.digest === digest);
   if (sameDigest === undefined) return undefined;
   if (sameDigest.id !== tx.rollout()?.current)
     return readSavedManifest(tx, sameDigest.id)?.manifest;
   const agents = sameDigest.agents.flatMap((name) => tx.agent(name) ?? []);
-  const prototypes = Object.fromEntries(
-    agents.map((agent) => [agent.manifest.name, agent.prototypes]),
-  );
-  return { ...sameDigest.team, agents: agents.map(({ manifest }) => manifest), prototypes };
+  return { ...sameDigest.team, agents: agents.map(({ manifest }) => manifest) };
 }
 
 /**
@@ -174,12 +174,8 @@ export function addVersion(app: Application, version: NewVersion, share: number)
     return;
   }
   tx.put(keys.version(version.id), toVersionRecord(app, version));
-  for (const manifest of version.manifest.agents) {
-    const prototypes = Object.hasOwn(version.manifest.prototypes, manifest.name)
-      ? (version.manifest.prototypes[manifest.name] ?? [])
-      : [];
-    tx.put(keys.versionAgent(version.id, manifest.name), { manifest, prototypes });
-  }
+  for (const manifest of version.manifest.agents)
+    tx.put(keys.versionAgent(version.id, manifest.name), { manifest });
 }
 
 /** Makes a known version the current one again, if no worker runs at all (V1). */
@@ -289,15 +285,16 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
 }
 
 /** The agents that only other versions have. They stay in the team for now (V2). */
-function listExtraAgents(tx: Transaction, { id, manifest }: NewVersion): readonly ExtraAgent[] {
+function listExtraAgents(tx: Transaction, { id, manifest }: NewVersion): readonly AgentManifest[] {
   const declaredNames = new Set(manifest.agents.map(({ name }) => name));
-  const extras = new Map<string, ExtraAgent>();
+  const extras = new Map<string, AgentManifest>();
   for (const other of tx.versions()) {
     if (other.id === id) continue;
     for (const name of other.agents) {
       const agent =
         declaredNames.has(name) || extras.has(name) ? undefined : tx.versionAgent(other.id, name);
-      if (agent !== undefined && agent.manifest.scores === undefined) extras.set(name, agent);
+      if (agent !== undefined && agent.manifest.scores === undefined)
+        extras.set(name, agent.manifest);
     }
   }
   return [...extras.values()];

@@ -187,7 +187,6 @@ function createBranch(
     factBytes: facts.reduce((sum, [name, { value }]) => sum + countFactBytes(name, value), 0),
     lastAgent: after.lastAgent ?? null,
     lastTurn: tx.input(task.id)?.embedding ?? null,
-    ...(source.hasMessages === undefined ? {} : { hasMessages: true }),
   };
 }
 

@@ -8,7 +8,6 @@ import type { EndStatus } from "@triad/protocol";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { OpenStep, TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { createMember } from "../../tasks/execution/members.ts";
 
 /**
@@ -27,7 +26,6 @@ export function planReplayAfterStop(
   }
   const [member] = task.step?.members ?? [];
   if (status !== "cancelled" || !task.isForChatAgent || member === undefined) return task;
-  if (!getTaskDefaults(tx, task).finishesStoppedChats) return task;
 
   const effects = tx.effects(task.id, 1, 0);
   // A run that has recorded nothing has not caught up with the earlier ones.

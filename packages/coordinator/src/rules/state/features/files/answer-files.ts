@@ -6,7 +6,7 @@
  * A report.pdf of step 3 replaces the report.pdf of step 1. The files of one step all stay, because
  * two tools or subagents may have chosen the same name.
  */
-import { type FileView, kindOf, limits, type StepFinished, type TaskError } from "@triad/protocol";
+import { type FileView, kindOf, limits, type TaskError } from "@triad/protocol";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -28,22 +28,6 @@ export function buildFilesField(all: readonly FileView[]): {
 } {
   const files = all.filter((file, at) => all.findIndex((other) => isSameFile(other, file)) === at);
   return files.length === 0 ? {} : { files };
-}
-
-/**
- * The files of a finished step. A worker of feature level 3 does not report them, so they are then
- * read from the step's recorded results.
- */
-export function listStepFiles(
-  tx: StateReader,
-  { task, step, member, files }: StepFinished,
-): readonly FileView[] {
-  return (
-    files ??
-    tx
-      .effects(task, step, member)
-      .flatMap((effect) => (effect.undone === true ? [] : listEffectFiles(effect)))
-  );
 }
 
 /**

@@ -34,10 +34,11 @@ import { type Application, ok, refuseCommand } from "../../store/application.ts"
 import { listOrigins } from "../../store/callers.ts";
 import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getRequestDefaults } from "../../store/task-defaults.ts";
 import { TOO_MANY_FILES } from "./answer-files.ts";
 
 const MIB = 1024 * 1024;
+/** Without `userFileMib`, one user's files may take this share of the tenant's limit. */
+const USER_SHARE = 0.25;
 
 export const readFileRecord = (tx: StateReader, id: string): FileRecord | undefined =>
   tx.get(keys.file(id));
@@ -82,10 +83,7 @@ function getSpaceLimit(tx: StateReader, space: string): number {
 function getUserLimit(tx: StateReader, space: string): number {
   const team = tx.team();
   if (team?.userFileMib !== undefined) return team.userFileMib * MIB;
-  const { userFileShare } = getRequestDefaults(tx);
-  return userFileShare === undefined
-    ? Number.POSITIVE_INFINITY
-    : userFileShare * getSpaceLimit(tx, space);
+  return USER_SHARE * getSpaceLimit(tx, space);
 }
 
 function checkUserQuota(

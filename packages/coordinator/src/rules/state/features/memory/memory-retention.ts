@@ -54,7 +54,7 @@ export function holdRetention(app: Application): void {
 /** The warning for a new version whose retention does not apply at once. */
 export function describeDelayedRetention(
   app: Application,
-  { userRetentionMs }: TeamManifest,
+  { userRetentionMs }: Pick<TeamManifest, "userRetentionMs">,
 ): string | undefined {
   if (userRetentionMs === undefined || userRetentionMs >= computeMinimumRetention(app))
     return undefined;

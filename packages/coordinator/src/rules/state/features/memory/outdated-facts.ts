@@ -17,7 +17,6 @@ import { keys } from "../../records/keys.ts";
 import type { Member, OpenStep, PartialRecord, TaskRecord } from "../../records/records.ts";
 import type { ChangeTime, ReplacedFacts, UserFact } from "../../records/user-records.ts";
 import type { Application } from "../../store/application.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { getChangeTime, readChanges } from "./earlier-values.ts";
 import { addNote, createUserFact, listUserFactNames } from "./user-facts.ts";
 import { findTaskPerson, readUser } from "./user-memory.ts";
@@ -61,7 +60,6 @@ export function reviewUserFacts(
     .flatMap(({ effects }) => effects)
     .map((effect) => ({ effect, facts: readSetFacts(effect) }));
   const { start } = runs.find(({ isOwn }) => isOwn)!;
-  const { unifiesCallRules } = getTaskDefaults(tx, task);
   for (const name of names) {
     const value = delta[name] ?? null;
     const setters = calls.filter(
@@ -78,8 +76,7 @@ export function reviewUserFacts(
 
     const current = readUser(tx, person)?.facts[name];
     // The step still sees the deleted facts, so even a later change may contain them.
-    const deletionsCountFrom: ChangeTime = unifiesCallRules ? start : time;
-    if (value !== null && isFactDeletedAfter(app, person, name, deletionsCountFrom))
+    if (value !== null && isFactDeletedAfter(app, person, name, start))
       outdated.set(name, "deleted");
     else if (current && isChangedAfter(current, time)) outdated.set(name, "set");
   }

@@ -41,7 +41,6 @@ import type { Application } from "../../store/application.ts";
 import { listCallChain } from "../../store/callers.ts";
 import { isInGuardrailStep } from "../../store/guardrail-state.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { chooseVersion } from "../../store/version-choice.ts";
 import { findVersionByWorkerId } from "../../store/version-lookup.ts";
 import { type StepFilter, skipUndoneValues } from "./earlier-values.ts";
@@ -103,12 +102,7 @@ export function pinUserFacts(app: Application, task: TaskRecord, worker: string)
     return task;
   const person = findTaskPerson(app.tx, task, findVersionByWorkerId(app.tx, worker));
   const user = person === undefined ? undefined : readUser(app.tx, person);
-  if (
-    person !== undefined &&
-    !isInGuardrailStep(task) &&
-    getTaskDefaults(app.tx, task).notesChangedMemory
-  )
-    noteMemoryRead(app, task, user);
+  if (person !== undefined && !isInGuardrailStep(task)) noteMemoryRead(app, task, user);
   const { facts = {}, version = 0 } = user ?? {};
   if (version === (task.known?.version ?? 0)) return task;
   const seen = Object.fromEntries(sortedEntries(facts).map(([name, { value }]) => [name, value]));
@@ -137,7 +131,7 @@ export function readUserFactHistory(
 ): UserFactHistory | undefined {
   const person = findTaskPerson(tx, task);
   const conversation = tx.conversation(task.conversation);
-  if (person === undefined || !getTaskDefaults(tx, task).notesChangedMemory) return undefined;
+  if (person === undefined) return undefined;
   return conversation && readFactHistory(conversation, readUser(tx, person), sees);
 }
 

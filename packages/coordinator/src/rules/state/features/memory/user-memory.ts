@@ -34,7 +34,6 @@ import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { chooseVersion } from "../../store/version-choice.ts";
 import { readTeamSettings } from "../../store/version-lookup.ts";
 import { addChanges } from "./fact-history.ts";
@@ -235,9 +234,7 @@ export function changeUserFacts(
   task?: TaskRecord,
 ): void {
   const touched = touchUser(app, person, task);
-  const user = getTaskDefaults(app.tx, task).notesChangedMemory
-    ? { ...touched, changes: addChanges(touched, changes, app.seq) }
-    : touched;
+  const user = { ...touched, changes: addChanges(touched, changes, app.seq) };
   putFacts(app, person, applyFactChanges(app, user, changes));
 }
 
@@ -263,7 +260,7 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
 /** Whether the task's request must stay out of the memory, because that was deleted afterwards. */
 export function precedesDeletion(tx: StateReader, task: TaskRecord, person: string): boolean {
   const [deletedAt = 0] = readDeletions(tx, person).all ?? [];
-  return task.openedAt < deletedAt && getTaskDefaults(tx, task).unifiesCallRules;
+  return task.openedAt < deletedAt;
 }
 
 /** Stores the exchange in the memory of the user who sent this task's message. */

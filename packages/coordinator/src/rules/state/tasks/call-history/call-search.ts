@@ -12,7 +12,6 @@ import { CALL_REPORT_START } from "@triad/protocol/internal";
 import { readKey } from "../../records/effects/stored.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { listUndoableSteps } from "../../store/undo-index.ts";
 import { countMembers } from "../execution/members.ts";
 import { findMember } from "../undo/undoable.ts";
@@ -225,7 +224,7 @@ export function reportToCaller(tx: StateReader, called: TaskRecord): string {
 
   const report = `${CALL_REPORT_START} ${summary}.`;
   const parts = calls.filter(({ partOf, state }) => partOf !== undefined && state === "undone");
-  return parts.length > 0 && getTaskDefaults(tx, called).unifiesCallRules
+  return parts.length > 0
     ? `${report} Only these parts of them are undone: ${summarizeCalls(parts, true)}.`
     : report;
 }

@@ -37,7 +37,7 @@ import { compareWithEqualCalls } from "../repeats/equal-calls.ts";
 import { inheritStepKey } from "../repeats/repeated-effects.ts";
 import { openCall } from "../subagents/calls.ts";
 import { describeFailedUndo, isFailedUndo } from "../undo/failed-undos.ts";
-import { addressRepairQuestion } from "../undo/undo-by-hand.ts";
+import { FOR_OPERATOR } from "../undo/undo-by-hand.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
 import { parkStep } from "../waits/park-step.ts";
 import { awaitSignal } from "../waits/signal-waits.ts";
@@ -211,7 +211,7 @@ function createEffectRecord(
     outcome: null,
     startedAt: app.at,
     ...(undoes === undefined ? {} : { undoes }),
-    ...(mayNeedRepair && addressRepairQuestion(app, command.task)),
+    ...(mayNeedRepair && FOR_OPERATOR),
     ...(like === undefined ? {} : { like }),
     ...(input === undefined ? {} : { input }),
     ...(answer === undefined ? {} : { answer }),

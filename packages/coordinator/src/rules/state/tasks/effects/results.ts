@@ -17,7 +17,6 @@ import {
   utf8Bytes,
   utf8Length,
 } from "@triad/protocol";
-import { getSizeLimits } from "@triad/protocol/internal";
 import type { EffectRecord, JournalRecord } from "../../records/effect-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { Application } from "../../store/application.ts";
@@ -29,7 +28,9 @@ import {
 } from "../../store/journal.ts";
 import { noteResult } from "../../store/journal-index.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
+
+/** A subagent's result without its output. It consists mainly of the subagent's facts, as JSON. */
+const SUBAGENT_RESULT_BYTES_MAX = 2 * limits.FACTS_BYTES_MAX;
 
 /**
  * A result in two forms. `whole` is stored inline if it fits. Otherwise only `value` stays inline,
@@ -72,8 +73,7 @@ export function writeResult(
 ): void {
   const { task, step, member } = address;
   const journal = readJournal(app.tx, address);
-  const outcome =
-    "kind" in result ? result : storeInlineOrAsChunk(app, task, effect, result, journal);
+  const outcome = "kind" in result ? result : storeInlineOrAsChunk(app, effect, result, journal);
   const openStep = app.tx.task(task)?.step;
   // The sequence number depends on the step's latest run. If the step's undo was postponed
   // (undo-passes.ts), another step may be open when a subagent's result arrives. The journal's
@@ -113,7 +113,6 @@ function chooseSeq(
 
 function storeInlineOrAsChunk(
   app: Application,
-  task: string,
   { name, n, approves }: EffectRecord,
   { whole, value, apart, marks = {} }: EffectResult,
   journal: JournalRecord,
@@ -129,8 +128,7 @@ function storeInlineOrAsChunk(
   if (utf8Length(whole) <= Math.min(inlineBytesMax, bytesLeft))
     return { kind: "returned", value: whole, ...marks };
   const bytes = utf8Length(value);
-  const { subagentResultBytesMax } = getSizeLimits(getTaskDefaults(app.tx, app.tx.task(task)));
-  const bytesMax = Math.min(bytesLeft, subagentResultBytesMax);
+  const bytesMax = Math.min(bytesLeft, SUBAGENT_RESULT_BYTES_MAX);
   if (bytes > bytesMax) {
     const message = `the facts that "${name}" (effect ${n}) returned have ${bytes} bytes; there is room for ${bytesMax} among the results of this step. Return large data as the output`;
     return { kind: "threw", error: { code: "TRIAD_EFFECTS_TOO_LARGE", message } };

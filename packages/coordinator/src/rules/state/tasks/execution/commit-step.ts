@@ -8,13 +8,7 @@
  * for the next step.
  */
 
-import {
-  type FactsDelta,
-  holdsMessages,
-  type NextMove,
-  type RoutingDecision,
-  type TranscriptEvent,
-} from "@triad/protocol";
+import type { FactsDelta, NextMove, RoutingDecision, TranscriptEvent } from "@triad/protocol";
 import { mergeConcurrentFacts } from "../../conversations/concurrent-facts.ts";
 import { reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
@@ -201,7 +195,7 @@ function appendStepEvents(
       shareTexts(app.tx, before.id, sharedEvent, app.tx.effects(task.id, step, 0));
   }
 
-  return holdsMessages(roundEvent.text) ? { ...conversation, hasMessages: true } : conversation;
+  return conversation;
 }
 
 /** The rounds of a tool loop are summed up, and count as one step in the agent's statistics. */

@@ -15,7 +15,7 @@ import {
 } from "@triad/protocol";
 import { addUsageOfStep } from "../../accounts/usage-sums.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
-import { buildFilesField, listStepFiles } from "../../features/files/answer-files.ts";
+import { buildFilesField } from "../../features/files/answer-files.ts";
 import { chargeVariant } from "../../features/scores/draws.ts";
 import { keys } from "../../records/keys.ts";
 import type { PartialRecord, TaskRecord } from "../../records/records.ts";
@@ -89,7 +89,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     output: command.output,
     facts: command.facts,
     ...(command.unrecordedFacts && { unrecordedFacts: command.unrecordedFacts }),
-    ...buildFilesField(listStepFiles(app.tx, command)),
+    ...buildFilesField(command.files ?? []),
     quality: command.quality ?? null,
     usage: command.usage,
     serviceMs: command.serviceMs,

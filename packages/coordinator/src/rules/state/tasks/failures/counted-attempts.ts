@@ -13,7 +13,6 @@ import type { Member } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { writeEffect } from "../../store/journal.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 
 /** The numbers of the effects that have ended an attempt. */
 type Causes = readonly number[];
@@ -84,11 +83,7 @@ export function listCauses(
   tx: StateReader,
   { task, step, member, again = [] }: StepFailed,
 ): Causes {
-  if (again.some((n) => tx.effect(task, step, member, n)?.wasHandled)) return [];
-  if (getTaskDefaults(tx, tx.task(task)).keepsRejectedAnswer) return again;
-  // With older `defaults`, a step asks the model again for each verdict that it rejects. Such
-  // attempts must keep counting, or the step would get more of them than before.
-  return again.filter((n) => tx.effect(task, step, member, n)?.state !== "done");
+  return again.some((n) => tx.effect(task, step, member, n)?.wasHandled) ? [] : again;
 }
 
 /** Marks the causes of earlier attempts that have settled with an error. */

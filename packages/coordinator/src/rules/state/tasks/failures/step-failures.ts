@@ -28,7 +28,6 @@ import {
   readJournal,
   writeEffect,
 } from "../../store/journal.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { findVersionByWorkerId, getWorkerVersion } from "../../store/version-lookup.ts";
 import { selectWorkers } from "../../store/worker-selection.ts";
 import { recordRegression } from "../../team/regressions.ts";
@@ -204,8 +203,7 @@ function failMember(
   const failedStep = replaceMember(task, failed).step;
   // A missing key for `runtimeContext` is the operator's fault. Nothing is undone, so that a retry
   // can continue when the key is back.
-  const lacksKey =
-    error.code === "TRIAD_CONTEXT_KEY" && getTaskDefaults(app.tx, task).waitsForContextKey;
+  const lacksKey = error.code === "TRIAD_CONTEXT_KEY";
   endTask(app, task, conversation, "failed", {
     error,
     picks,

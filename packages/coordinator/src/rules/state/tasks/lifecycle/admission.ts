@@ -7,13 +7,11 @@
 import {
   aggregationOf,
   type CommandResult,
-  type Defaults,
   limits,
   type OpenTask,
   type TaskOrder,
   utf8Length,
 } from "@triad/protocol";
-import { getSizeLimits } from "@triad/protocol/internal";
 import { checkOverload } from "../../accounts/shares.ts";
 import { isFree } from "../../conversations/conversation-order.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
@@ -36,7 +34,6 @@ import { refuseCommand } from "../../store/application.ts";
 import { sumBodyBytes } from "../../store/bodies.ts";
 import { getSkillIndex } from "../../store/skill-index.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getRequestDefaults, getTaskDefaults } from "../../store/task-defaults.ts";
 
 /** The answer to a request that was seen before, by its task id or its idempotency key. */
 export function findDuplicate(
@@ -99,7 +96,6 @@ export function validateTaskOrder(
   app: { readonly tx: StateReader },
   command: TaskOrder & Pick<OpenTask, "chatRequest" | "staffTry">,
   sender: Asker = "user",
-  defaults: Defaults = getRequestDefaults(app.tx),
 ): CommandResult | undefined {
   const asker = command.staffTry ? "agent" : sender;
   const team = app.tx.team();
@@ -129,7 +125,7 @@ export function validateTaskOrder(
   if (to !== undefined && whyUnreachable !== undefined) {
     const isSkill = app.tx.agent(to) === undefined && team.skills.includes(to);
     // The HTTP API adds the likely name for its callers, because it knows who may learn it.
-    const likely = sender === "agent" ? suggestReachable(app.tx, to, defaults) : "";
+    const likely = sender === "agent" ? suggestReachable(app.tx, to) : "";
     const advice = isSkill ? "; that is a skill, so name it in `requires`" : likely;
     return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable + advice);
   }
@@ -142,10 +138,8 @@ export function validateTaskOrder(
     return refuseCommand(USER_MISSING.code, USER_MISSING.message);
   if (countDeltaBytes(command.facts) > limits.FACTS_BYTES_MAX)
     return refuseCommand("TRIAD_BODY_TOO_LARGE", FACTS_TOO_LARGE.message);
-  // An imported chat has its own size limit. So do the facts, unless the team's `defaults` have a
-  // combined limit.
-  const facts = getSizeLimits(defaults).combinedRequestBytesMax === undefined ? {} : command.facts;
-  const bytes = countRequestBytes({ ...command, facts, imported: [] });
+  // An imported chat and the facts have their own size limits.
+  const bytes = countRequestBytes({ ...command, facts: {}, imported: [] });
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return refuseCommand(
       "TRIAD_BODY_TOO_LARGE",
@@ -165,13 +159,8 @@ export function checkAdmission(
   caller: string | undefined,
 ): CommandResult | undefined {
   const asker = caller === undefined ? "user" : "agent";
-  const defaults =
-    caller === undefined
-      ? getRequestDefaults(app.tx, command.conversation)
-      : getTaskDefaults(app.tx, app.tx.task(caller));
   // An operator's trial run (`staffTry`) may reach internal agents, as an agent may.
-  const refusal =
-    validateTaskOrder(app, command, asker, defaults) ?? checkRequestFiles(app.tx, command);
+  const refusal = validateTaskOrder(app, command, asker) ?? checkRequestFiles(app.tx, command);
   if (refusal !== undefined) return refusal;
   const { whenBusy } = command;
   const storedBytes = countStoredBytes(command, asker);

@@ -18,7 +18,7 @@ import { CHECK_STEP, type StepFinished } from "@triad/protocol";
 import { addUsageOfStep } from "../../accounts/usage-sums.ts";
 import { putInput } from "../../conversations/input-store.ts";
 import { applyImportVerdicts } from "../../features/chats/imported-checks.ts";
-import { addAnswerFiles, listStepFiles } from "../../features/files/answer-files.ts";
+import { addAnswerFiles } from "../../features/files/answer-files.ts";
 import type { InputRecord } from "../../records/input-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
@@ -59,7 +59,7 @@ export function finishCheck(
     app,
     task,
     {
-      ...(addAnswerFiles(chargedTask, listStepFiles(app.tx, command)) ?? chargedTask),
+      ...(addAnswerFiles(chargedTask, command.files) ?? chargedTask),
       check: {
         ...task.check,
         state: "passed",

@@ -22,7 +22,6 @@ import { findRootTask } from "../../store/callers.ts";
 import { removeCancelMark } from "../../store/cancel-marks.ts";
 import { removeEndedTask } from "../../store/ended-tasks.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { NO_USAGE, refundTask, sumStepUsage } from "../../store/usage.ts";
 import { clearWaits } from "../execution/assignment.ts";
 import { clearDeaths } from "../failures/suspects.ts";
@@ -70,8 +69,7 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   // If none of the task's calls was in effect when the chat was edited, the new branch does not
   // watch the task yet. It must now, because the retry may make calls.
   const conversation = tx.conversation(task.conversation);
-  if (conversation !== undefined && getTaskDefaults(tx, task).editReplacesTasks)
-    announceToOtherBranches(app, conversation, task);
+  if (conversation !== undefined) announceToOtherBranches(app, conversation, task);
 
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   return {

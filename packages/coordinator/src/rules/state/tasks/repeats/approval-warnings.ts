@@ -20,7 +20,6 @@ import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import {
   isSameEffect,
   isSameToolCall,
@@ -206,11 +205,6 @@ function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEff
   ];
   if (calls.length === 0) return approval;
 
-  // `isInQuestion` says whether the question's text lists the recent calls. With older `defaults`
-  // it does so only for a proposed edit, or if something could otherwise be paid twice unnoticed.
-  const { listsRecentCalls } = getTaskDefaults(tx, openApproval.task);
-  const isRisky = ({ state, effect }: ListedCall): boolean =>
-    state === "unknown" || (state === "failed" && effect.writes !== undefined);
   return {
     ...approval,
     ...(keys.length > 0 && { promisedKeys: [...new Set(keys)] }),
@@ -219,7 +213,7 @@ function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEff
       calls: calls.map((call) =>
         toRecentCall(call, call === callWithSameKey, earlierCalls.includes(call)),
       ),
-      isInQuestion: listsRecentCalls || approval.edit !== undefined || calls.some(isRisky),
+      isInQuestion: true,
     },
   };
 }

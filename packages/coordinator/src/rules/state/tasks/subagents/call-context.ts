@@ -6,7 +6,7 @@
  * asked for.
  */
 
-import { type CallOrder, type FactsDelta, type Heard, limits, utf8Length } from "@triad/protocol";
+import { type CallOrder, type FactsDelta, type Heard, limits } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../../accounts/budget.ts";
 import { countDeltaBytes, countFactBytes } from "../../conversations/facts.ts";
 import { truncateText } from "../../conversations/notes.ts";
@@ -20,8 +20,6 @@ import { sortedEntries } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import type { JournalAddress } from "../../store/journal.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
-import { collectCallerMessages } from "./copied-context.ts";
 import { findEarlierCalls, recallEvents, recallFacts } from "./earlier-calls.ts";
 
 /** Facts up to this total size are copied, because that takes fewer records than sharing them. */
@@ -46,23 +44,6 @@ export function collectCallContext(
   const { tx } = app;
   const view = getPinnedView(tx, caller, address.member);
   const earlierCalls = findEarlierCalls(tx, caller, address, view, order);
-  // With older `defaults`, the subagent gets truncated copies. Otherwise it shares the caller's
-  // records.
-  if (!getTaskDefaults(tx, caller).sharesCallerContext) {
-    const recalledFacts = omitCallerFacts(tx, caller, view, recallFacts(tx, earlierCalls));
-    const { facts, notes } = fitFacts(
-      order.facts,
-      [readCallerFacts(tx, caller, view), recalledFacts],
-      limits.CALL_FACT_BYTES_MAX,
-    );
-    const remainingBytes =
-      limits.INLINE_BODY_BYTES_MAX - utf8Length(order.input) - countDeltaBytes(facts) - NOTE_BYTES;
-    return {
-      facts,
-      observations: [...collectCallerMessages(app, caller, view, remainingBytes), ...notes],
-      inherit: (empty) => recallEvents(app, empty, earlierCalls),
-    };
-  }
   return shareCallerContext(app, caller, address, view, order, earlierCalls);
 }
 

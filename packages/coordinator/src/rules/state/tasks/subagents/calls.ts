@@ -25,7 +25,6 @@ import {
 import { blamesCustomer } from "@triad/protocol/internal";
 import { storeSpentTotal } from "../../accounts/budget.ts";
 import { chargeCallers } from "../../accounts/paid-calls.ts";
-import { reportsAllCalls } from "../../conversations/call-notes.ts";
 import { buildFilesField } from "../../features/files/answer-files.ts";
 import { findTaskPerson, readUser } from "../../features/memory/user-memory.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
@@ -259,7 +258,7 @@ function createCallResult(app: Application, calledTask: TaskRecord): EffectResul
     };
   const facts = readCalledTaskFacts(app.tx, calledTask);
   const agent = app.tx.step(id, calledTask.steps)?.agent ?? "";
-  const callReport = reportsAllCalls(app.tx, calledTask) ? reportToCaller(app.tx, calledTask) : "";
+  const callReport = reportToCaller(app.tx, calledTask);
   const metadata = {
     task: id,
     agent,

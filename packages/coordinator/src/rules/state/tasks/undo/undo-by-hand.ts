@@ -10,7 +10,6 @@ import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { putJournal, readJournal } from "../../store/journal.ts";
 import { indexOpenWait } from "../../store/journal-index.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { abortOtherMembers, replaceMember } from "../execution/assignment.ts";
 import { continueUndo, freeConversation } from "../lifecycle/task-lifecycle.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
@@ -20,17 +19,10 @@ import { canUndo } from "./undoable.ts";
 const WHY_LENGTH_MAX = 500;
 
 /**
- * Addresses a question about repairing a call to an operator (`staff`), if the team's `defaults`
- * say so. A customer can neither undo a call nor know its outcome, and must not read the service's
- * error.
+ * Addresses a question about repairing a call to an operator (`staff`). A customer can neither undo
+ * a call nor know its outcome, and must not read the service's error.
  */
-export function addressRepairQuestion(
-  { tx }: Application,
-  task: string,
-): Pick<EffectRecord, "answer"> {
-  const { staffRepairsCalls } = getTaskDefaults(tx, tx.task(task));
-  return staffRepairsCalls ? { answer: { answeredBy: "staff" } } : {};
-}
+export const FOR_OPERATOR: Pick<EffectRecord, "answer"> = { answer: { answeredBy: "staff" } };
 
 export function askIfAgentIsGone(app: Application, id: string): void {
   const task = app.tx.task(id);
@@ -106,7 +98,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     outcome: null,
     startedAt: app.at,
     undoes: "step",
-    ...addressRepairQuestion(app, task.id),
+    ...FOR_OPERATOR,
   };
   app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
   indexOpenWait(app, address, record.n);
