@@ -6,22 +6,20 @@ import { type EffectOptions, NonRetryableError, type Turn } from "triad";
 import { describe, expect, test } from "vitest";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { buildWaitingView } from "../../packages/coordinator/src/leader/questions/waiting-view.ts";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { failAtFirst, runEffect, runJob, runTool } from "./failing-calls.ts";
 import { HttpBank } from "./http-bank.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 const ASK = { onDoubt: "ask" } as const;
-const OLDER_TEAMS = [{ defaults: "0.9" }, { defaults: "0.6" }, WITHOUT_DEFAULTS];
 const withFields = (message: string, fields: object): Error =>
   Object.assign(new Error(message), fields);
 const RESET = withFields("read ECONNRESET", { code: "ESOCKET", syscall: "read" });
 const REFUSED = withFields("connect ECONNREFUSED", { code: "ECONNREFUSED", syscall: "connect" });
 const DECLINED = withFields("declined", { statusCode: 402 });
 
-function openJob(work: (turn: Turn) => Promise<unknown>, team: object = {}): SmallCluster {
+function openJob(work: (turn: Turn) => Promise<unknown>): SmallCluster {
   const step = async (turn: Turn) => turn.finish({ output: JSON.stringify(await work(turn)) });
-  const cluster = new SmallCluster(teamOf(["job"], step, {}, team));
+  const cluster = new SmallCluster(teamOf(["job"], step));
   cluster.open("task", "Go.");
   return cluster;
 }
@@ -34,23 +32,18 @@ describe('an effect with "ask"', () => {
     withFields("busy", { status: 429 }),
     withFields("in use", { status: 409 }),
     "a string",
-  ])("runs once after %s, in any team and also with `retry`", async (error) => {
-    for (const team of [{}, ...OLDER_TEAMS]) {
-      for (const options of [ASK, { ...ASK, retry: {} }]) {
-        const { call, keys } = failAtFirst(error);
-        const { status } = await runEffect(call, options, {}, team);
-        expect([status, keys.length], JSON.stringify([team, options])).toEqual(["waiting", 1]);
-      }
+  ])("runs once after %s, also with `retry`", async (error) => {
+    for (const options of [ASK, { ...ASK, retry: {} }]) {
+      const { call, keys } = failAtFirst(error);
+      const { status } = await runEffect(call, options);
+      expect([status, keys.length], JSON.stringify(options)).toEqual(["waiting", 1]);
     }
   });
 
-  test.each([
-    [{}, "waiting"],
-    [{ defaults: "0.9" }, "completed"],
-  ])("with a `catch`, in the team %j, leaves the task %s", async (team, status) => {
+  test("with a `catch` leaves the task waiting", async () => {
     const work = (turn: Turn) =>
       turn.effect("mail", {}, failAtFirst(RESET).call, ASK).catch(String);
-    expect((await runJob(work, {}, team)).status).toBe(status);
+    expect((await runJob(work)).status).toBe("waiting");
   });
 
   test.each<[unknown, EffectOptions]>([
@@ -65,20 +58,11 @@ describe('an effect with "ask"', () => {
     expect([(await chat.retry()).status, keys.length]).toEqual(["completed", 2]);
   });
 
-  test.each([
-    ["0.9", "waiting"],
-    ["0.8", "completed"],
-  ])(
-    "with a `catch` and defaults %s is sent once after a 429, and the task is %s",
-    async (defaults, status) => {
-      const bank = await HttpBank.start(429);
-      const work = (turn: Turn) => turn.effect("mail", {}, () => bank.pay(""), ASK).catch(String);
-      expect([(await runJob(work, {}, { defaults })).status, bank.keys.length]).toEqual([
-        status,
-        1,
-      ]);
-    },
-  );
+  test("with a `catch` is sent once after a 429, and the task waits", async () => {
+    const bank = await HttpBank.start(429);
+    const work = (turn: Turn) => turn.effect("mail", {}, () => bank.pay(""), ASK).catch(String);
+    expect([(await runJob(work)).status, bank.keys.length]).toEqual(["waiting", 1]);
+  });
 
   test("gets a warning if the option is misspelt", async () => {
     const cluster = openJob((turn) => turn.effect("mail", {}, String, { ondoubt: "ask" } as never));
@@ -167,19 +151,16 @@ describe("the question", () => {
       cluster.state.effect("task", 1, 0, 1)!,
     );
 
-  test.each([{}, { defaults: "0.9" }])(
-    'shows the error, and "it failed" ends the step with it, in the team %j',
-    async (team) => {
-      const { call, keys } = failAtFirst(RESET);
-      const cluster = openJob((turn) => turn.effect("mail", { to: "ada" }, call, ASK), team);
-      await cluster.settle("task");
-      expect(readView(cluster)).toMatchObject({ input: '{"to":"ada"}', error: "read ECONNRESET" });
+  test('shows the error, and "it failed" ends the step with it', async () => {
+    const { call, keys } = failAtFirst(RESET);
+    const cluster = openJob((turn) => turn.effect("mail", { to: "ada" }, call, ASK));
+    await cluster.settle("task");
+    expect(readView(cluster)).toMatchObject({ input: '{"to":"ada"}', error: "read ECONNRESET" });
 
-      cluster.decide(cluster.questions()[0]!, FAILED_VERDICT);
-      await cluster.settle("task");
-      expect([cluster.task("task").error?.message, keys.length]).toEqual(["read ECONNRESET", 1]);
-    },
-  );
+    cluster.decide(cluster.questions()[0]!, FAILED_VERDICT);
+    await cluster.settle("task");
+    expect([cluster.task("task").error?.message, keys.length]).toEqual(["read ECONNRESET", 1]);
+  });
 
   test('gives `catch` the fields of the error after "it failed", and nothing is undone', async () => {
     let undos = 0;
@@ -249,21 +230,14 @@ describe("the question", () => {
 });
 
 describe("an approved call", () => {
-  test.each([{}, ...OLDER_TEAMS])(
-    "needs another approval for the next attempt, in the team %j",
-    async (team) => {
-      for (const error of [RESET, new DOMException("too slow", "TimeoutError")]) {
-        const { call, keys } = failAtFirst(error, 1);
-        const { status, chat } = await runTool(
-          call,
-          { needsApproval: true, onError: "fail" },
-          team,
-        );
-        expect([status, keys.length]).toEqual(["waiting", 1]);
-        expect([(await chat.answer("yes")).status, keys.length]).toEqual(["completed", 2]);
-      }
-    },
-  );
+  test("needs another approval for the next attempt", async () => {
+    for (const error of [RESET, new DOMException("too slow", "TimeoutError")]) {
+      const { call, keys } = failAtFirst(error, 1);
+      const { status, chat } = await runTool(call, { needsApproval: true, onError: "fail" });
+      expect([status, keys.length]).toEqual(["waiting", 1]);
+      expect([(await chat.answer("yes")).status, keys.length]).toEqual(["completed", 2]);
+    }
+  });
 
   test("gives the model its error, also with `retry`", async () => {
     const { call, keys } = failAtFirst(REFUSED);

@@ -4,7 +4,6 @@ import { testConversation } from "triad/testing";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 
 const SECOND = 1_000;
 const BUILD = { calls: [{ name: "build", input: {} }] };
@@ -12,7 +11,7 @@ const pause = (ms: number): Promise<string> =>
   new Promise((resolve) => setTimeout(() => resolve("built"), ms));
 
 /** The tool ignores its signal. The model calls it once for each of these times. */
-async function runBuilds(seconds: readonly number[], tool: object = {}, team: object = {}) {
+async function runBuilds(seconds: readonly number[], tool: object = {}) {
   using _time = virtualTime();
   const log: string[] = [];
   const times = [...seconds];
@@ -31,7 +30,7 @@ async function runBuilds(seconds: readonly number[], tool: object = {}, team: ob
     }),
   ];
   const chat = testConversation(
-    defineTeam({ name: "ci", model: "openai:simulated", agents, ...team }),
+    defineTeam({ name: "ci", model: "openai:simulated", agents }),
     { model: [...seconds.map(() => BUILD), "Done."] },
   );
   expect((await chat.say("Build it.")).output).toBe("Done.");
@@ -69,13 +68,10 @@ test("a tool runs until its own limit, beyond its agent's", async () => {
   expect([log, result]).toEqual(["start end", expect.stringContaining("built")]);
 });
 
-test.each([{}, { defaults: "0.7" }, WITHOUT_DEFAULTS])(
-  "a tool that its agent's limit cuts off is not repeated, with %j",
-  async (team) => {
-    const { log, result } = await runBuilds([7], {}, team);
-    expect([log, result]).toEqual(["start abort", expect.stringContaining("outcome is unknown")]);
-  },
-);
+test("a tool that its agent's limit cuts off is not repeated", async () => {
+  const { log, result } = await runBuilds([7]);
+  expect([log, result]).toEqual(["start abort", expect.stringContaining("outcome is unknown")]);
+});
 
 test("a repeat waits for a call that still runs, for one more time limit", async () => {
   expect((await runBuilds([7, 1])).log).toBe("start abort end start end");

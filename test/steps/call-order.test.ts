@@ -9,7 +9,7 @@ import { z } from "zod";
 type Run = (call: ToolCallContext, name: string) => unknown;
 
 /** One round calls each tool once. */
-async function playRound(tools: Record<string, readonly [Run, object?]>, options: object = {}) {
+async function playRound(tools: Record<string, readonly [Run, object?]>) {
   const defined = Object.entries(tools).map(([name, [run, options]]) => {
     const execute = async (_input: object, call: ToolCallContext) =>
       (await run(call, name)) ?? "ok";
@@ -28,7 +28,6 @@ async function playRound(tools: Record<string, readonly [Run, object?]>, options
     model: "openai:simulated",
     entry: "desk",
     agents,
-    ...options,
   });
   const chat = testConversation(team, { model: [{ calls }, "Done."] });
   const { status } = await chat.say("Go.");
@@ -57,15 +56,12 @@ function createBarrier(count: number): () => Promise<void> {
 }
 
 test("each call sees the changes of those before it, whatever its options", async () => {
-  const { chat, isTold } = await playRound(
-    {
-      a: [append, { needsApproval: () => pause(20, false) }],
-      b: [append, { once: true }],
-      c: [appendAfter(({ turn }) => turn.call("clerk", { input: "Help." })), { effect: false }],
-      d: [append],
-    },
-    { defaults: "0.8" },
-  );
+  const { chat, isTold } = await playRound({
+    a: [append, { needsApproval: () => pause(20, false) }],
+    b: [append, { once: true }],
+    c: [appendAfter(({ turn }) => turn.effect("look", {}, () => pause(20))), { effect: false }],
+    d: [append],
+  });
   expect([chat.facts, isTold()]).toEqual([{ log: "abcd" }, false]);
 });
 

@@ -67,13 +67,6 @@ test("an open approval warns of an equal call while that is running", async () =
   expect(texts).toEqual([expect.stringContaining("begun")]);
 });
 
-test("with older defaults, an approved call is repeated after a crash", async () => {
-  const shop = new Shop({ pay: { ...APPROVED, faults: ["crash"] } }, { defaults: "0.6" });
-  await shop.order([["pay"]]);
-  await shop.answer("pay");
-  expect(shop.payments).toHaveLength(2);
-});
-
 test("a lost answer inside a tool reads as unknown, and its repeat keeps the key", async () => {
   const shop = new Shop({ pay: { effect: false, faults: ["timeout", "timeout"] } });
   await shop.order([["pay"], ["pay"]]);

@@ -8,7 +8,7 @@ class CardError extends Error {
   readonly at = new Date(0);
 }
 
-async function collectErrors(team: object): Promise<readonly unknown[]> {
+async function collectErrors(): Promise<readonly unknown[]> {
   const caught: unknown[] = [];
   const till = defineAgent({
     name: "till",
@@ -19,19 +19,14 @@ async function collectErrors(team: object): Promise<readonly unknown[]> {
       return turn.finish({ output: await turn.ask("Is it packed?") });
     },
   });
-  const chat = testConversation(defineTeam({ name: "shop", agents: [till], ...team }));
+  const chat = testConversation(defineTeam({ name: "shop", agents: [till] }));
   await chat.say("A kettle, please.");
   await chat.answer("yes");
   return caught;
 }
 
 test("both get the same error, with its code", async () => {
-  const [first, replayed] = await collectErrors({});
+  const [first, replayed] = await collectErrors();
   expect(first).toStrictEqual(replayed);
   expect(first).toMatchObject({ message: "Declined.", code: "card_declined" });
-});
-
-test("with older defaults, the first start gets the original", async () => {
-  const [first] = await collectErrors({ defaults: "0.6" });
-  expect(first).toBeInstanceOf(CardError);
 });

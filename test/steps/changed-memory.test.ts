@@ -130,14 +130,6 @@ test("each change is a note that stays at its position", async () => {
   expect(await replayTask(team, await recorded(chat, task))).toMatchObject(EXACT);
 });
 
-test("with older defaults, a change rewrites the first message, and no old value is kept", async () => {
-  const { set, say, readStored } = openChat({ team: { defaults: "1.0" } });
-  await say("one");
-  set({ city: "Oslo" });
-  expect(await say("two")).toEqual([`${top({ city: "Oslo" })}one`, "Fine.", "two"]);
-  expect(readStored()).not.toContain("Rome");
-});
-
 test("a user's first fact is a note too, and its text stays text", async () => {
   const { set, say, expectOnlyGrowth } = openChat();
   set({ city: null });

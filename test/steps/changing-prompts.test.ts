@@ -1,6 +1,6 @@
 /**
  * A tool loop pays once, although its prompt has a value that differs from one replay to the next.
- * The team has old `defaults`, because newer ones stop the step at such a prompt.
+ * The step stops at such a prompt, and an operator answers "redo".
  */
 import { generateText, isStepCount, tool } from "ai";
 import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
@@ -47,15 +47,15 @@ describe.each(Object.entries(LOOPS))("%s", (_, loop) => {
           return turn.finish({ output: text });
         },
       });
-      const chat = testConversation(
-        defineTeam({ name: "bank", agents: [clerk], defaults: "0.7" }),
-        {
-          model: (request) =>
-            JSON.stringify(request).includes("paid") ? "Done." : { calls: [{ name: "pay" }] },
-        },
-      );
+      const chat = testConversation(defineTeam({ name: "bank", agents: [clerk] }), {
+        model: (request) =>
+          JSON.stringify(request).includes("paid") ? "Done." : { calls: [{ name: "pay" }] },
+      });
       let reply = await chat.say("Pay.");
-      while (reply.status === "waiting") reply = await chat.answer("yes");
+      while (reply.status === "waiting")
+        reply = await chat.answer(
+          reply.question?.startsWith("The code no longer fits") ? "redo" : "yes",
+        );
       expect([reply.output, pay.mock.calls.length]).toEqual(["Done.", 1]);
     },
   );

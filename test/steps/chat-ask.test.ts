@@ -10,7 +10,7 @@ import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memo
 const inputSchema = z.object({});
 
 /** Each answer pays twice. The very first payment meets the fault. */
-function open(place: string, fault: string, team: object = {}) {
+function open(place: string, fault: string) {
   const stopped = Promise.withResolvers<string>();
   const pay = vi
     .fn(async () => "paid")
@@ -43,7 +43,7 @@ function open(place: string, fault: string, team: object = {}) {
     }).toUIMessageStream({ onError: String });
   };
   const agents = [defineChatAgent({ name: "assistant", chat })];
-  const conversation = testConversation(defineTeam({ name: "shop", agents, ...team }), {
+  const conversation = testConversation(defineTeam({ name: "shop", agents }), {
     model: () => ({ calls: [{ name: "pay" }] }),
   });
   const cluster: MemoryCluster = Reflect.get(conversation, "cluster");
@@ -80,11 +80,4 @@ describe.each(["chat", "tool", "inner"])("a call in the place %s", (place) => {
       expect(await say()).toEqual(["paid", "paid"]);
     },
   );
-});
-
-it("with older defaults, a tool asks nobody, and an effect is rejected", async () => {
-  const { say, listQuestions } = open("tool", "an error", { defaults: "1.0" });
-  expect([await say(), listQuestions()]).toEqual([["Error: The line broke.", "paid"], []]);
-  const { conversation } = open("chat", "an error", { defaults: "1.0" });
-  expect((await conversation.say("Pay.")).error?.message).toContain("defineAgent");
 });

@@ -9,11 +9,10 @@ interface Change {
   readonly settings?: () => object;
 }
 
-function open(version: 6 | 7, change: Change, defaults?: "1.0") {
+function open(version: 6 | 7, change: Change) {
   const execute = vi.fn(() => "created");
   const scene = openScene({
     version,
-    ...(defaults && { defaults }),
     model: [calling("ticket"), calling("crash"), "Done."],
     tools({ count, crash }) {
       const ticket = { inputSchema, execute };
@@ -32,18 +31,16 @@ const CHANGES: Readonly<Record<string, Change>> = {
 };
 
 describe.each([6, 7] as const)("with `ai` %i", (version) => {
-  describe.each([undefined, "1.0"] as const)("and the defaults %s", (defaults) => {
-    it.each(Object.entries(CHANGES))("the answer fails if %s", async (_name, change) => {
-      const { conversation, saved, execute } = open(version, change, defaults);
-      const { error, chunks = [] } = await conversation.say("Hello");
-      expect(error).toMatchObject({
-        code: "TRIAD_EFFECT_MISMATCH",
-        message: expect.stringContaining('"ticket"'),
-      });
-      expect(chunks.filter(({ type }) => type.endsWith("error"))).toEqual([]);
-      expect([saved, execute.mock.calls.length]).toEqual([[], 1]);
-      expect(conversation.modelRequests).toHaveLength(2);
+  it.each(Object.entries(CHANGES))("the answer fails if %s", async (_name, change) => {
+    const { conversation, saved, execute } = open(version, change);
+    const { error, chunks = [] } = await conversation.say("Hello");
+    expect(error).toMatchObject({
+      code: "TRIAD_EFFECT_MISMATCH",
+      message: expect.stringContaining('"ticket"'),
     });
+    expect(chunks.filter(({ type }) => type.endsWith("error"))).toEqual([]);
+    expect([saved, execute.mock.calls.length]).toEqual([[], 1]);
+    expect(conversation.modelRequests).toHaveLength(2);
   });
 
   it("nothing is saved if a model call does not match its record", async () => {

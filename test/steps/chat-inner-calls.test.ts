@@ -35,13 +35,12 @@ interface Scene {
 interface Given {
   /** The outer model's answers. Default: it calls `outer` once. */
   readonly script?: readonly object[];
-  readonly defaults?: "0.9" | "1.0";
   readonly agent?: Partial<ChatAgentOptions>;
   readonly loop?: object;
 }
 
 function open(createTools: (scene: Scene) => object, given: Given = {}) {
-  const { script = [calling("outer")], defaults, agent, loop } = given;
+  const { script = [calling("outer")], agent, loop } = given;
   const answers = [...script];
   const asked: string[] = [];
   let starts = 0;
@@ -74,7 +73,6 @@ function open(createTools: (scene: Scene) => object, given: Given = {}) {
   const team = defineTeam({
     name: "shop",
     agents: [defineChatAgent({ name: "assistant", chat, ...agent })],
-    ...(defaults && { defaults }),
   });
   const conversation = testConversation(team, {
     model({ prompt }) {
@@ -125,56 +123,46 @@ describe("after a crash", () => {
   });
 
   it("prompts that differ only in a time code get their own responses", async () => {
-    const { run, asked } = open(
-      ({ start, ask, crash }) => ({
-        outer: {
-          inputSchema,
-          async execute() {
-            const codes = ["At 70:01:10.", "At 70:45:00."];
-            const answers = await Promise.all((start === 1 ? codes : codes.toReversed()).map(ask));
-            await crash();
-            return answers.join(" ");
-          },
+    const { run, asked } = open(({ start, ask, crash }) => ({
+      outer: {
+        inputSchema,
+        async execute() {
+          const codes = ["At 70:01:10.", "At 70:45:00."];
+          const answers = await Promise.all((start === 1 ? codes : codes.toReversed()).map(ask));
+          await crash();
+          return answers.join(" ");
         },
-      }),
-      { defaults: "1.0" },
-    );
+      },
+    }));
     expect([await run(), asked.length]).toEqual([["At 70:45:00. At 70:01:10."], 2]);
   });
 
   it("equal inputs with different ids are different calls, with different keys", async () => {
     const { pay, keys } = createPayment();
-    const { run } = open(
-      ({ start, call, crash }) => ({
-        outer: {
-          inputSchema,
-          execute: () => call("pay", { ...pay, id: `order ${start}` }).then(crash),
-        },
-      }),
-      { defaults: "1.0" },
-    );
+    const { run } = open(({ start, call, crash }) => ({
+      outer: {
+        inputSchema,
+        execute: () => call("pay", { ...pay, id: `order ${start}` }).then(crash),
+      },
+    }));
     await run();
     expect(new Set(keys).size).toBe(2);
   });
 
-  it("an error has the same text in both runs, and keeps its class with older defaults", async () => {
-    class Declined extends Error {}
+  it("an error has the same text in both runs", async () => {
     const errors: unknown[] = [];
-    const { pay } = createPayment(() => Promise.reject(new Declined("No. ".repeat(5_000))));
-    const { run } = open(
-      ({ call, crash }) => ({
-        outer: {
-          inputSchema,
-          execute: () =>
-            call("pay", pay)
-              .catch((error) => errors.push(error))
-              .then(crash),
-        },
-      }),
-      { defaults: "1.0" },
-    );
+    const { pay } = createPayment(() => Promise.reject(new Error("No. ".repeat(5_000))));
+    const { run } = open(({ call, crash }) => ({
+      outer: {
+        inputSchema,
+        execute: () =>
+          call("pay", pay)
+            .catch((error) => errors.push(error))
+            .then(crash),
+      },
+    }));
     await run();
-    expect(errors[0]).toBeInstanceOf(Declined);
+    expect(errors).toHaveLength(2);
     expect(String(errors[0])).toBe(String(errors[1]));
   });
 
@@ -279,29 +267,24 @@ describe("after a crash", () => {
   });
 });
 
-describe.each([undefined, "0.9"] as const)("with the defaults %s", (defaults) => {
-  const given = defaults && { defaults };
-
+describe("idempotency keys and random values", () => {
   it("each inner call has its own key, which survives a crash", async () => {
     const { pay, keys } = createPayment();
-    const { run } = open(
-      ({ call, crash }) => ({
-        outer: {
-          inputSchema,
-          async execute() {
-            await call("pay", pay);
-            const execute: typeof pay.execute = (...all) => pay.execute(...all).then(crash);
-            await call("pay", { execute });
-          },
+    const { run } = open(({ call, crash }) => ({
+      outer: {
+        inputSchema,
+        async execute() {
+          await call("pay", pay);
+          const execute: typeof pay.execute = (...all) => pay.execute(...all).then(crash);
+          await call("pay", { execute });
         },
-      }),
-      given,
-    );
+      },
+    }));
     await run();
     const [first, second] = keys;
     expect(first).toMatch(/^[\da-f]{64}$/);
     expect(first).not.toBe(second);
-    expect(keys).toEqual(defaults ? [first, second, first, second] : [first, second, second]);
+    expect(keys).toEqual([first, second, second]);
   });
 
   it("an inner call keeps its key when it or its outer tool is repeated after an error", async () => {
@@ -318,7 +301,7 @@ describe.each([undefined, "0.9"] as const)("with the defaults %s", (defaults) =>
           },
         },
       }),
-      { ...given, script: [calling("outer"), calling("outer"), calling("outer")] },
+      { script: [calling("outer"), calling("outer"), calling("outer")] },
     );
     await run();
     // The third outer call follows a success, so it is a new order.
@@ -332,7 +315,7 @@ describe.each([undefined, "0.9"] as const)("with the defaults %s", (defaults) =>
         const outer = { inputSchema, execute: () => call("pay", pay) };
         return { tea: outer, coffee: outer };
       },
-      { ...given, script: [calling("tea"), calling("coffee")] },
+      { script: [calling("tea"), calling("coffee")] },
     );
     await run();
     expect(new Set(keys).size).toBe(2);
@@ -358,10 +341,10 @@ describe.each([undefined, "0.9"] as const)("with the defaults %s", (defaults) =>
           outer: { inputSchema, execute },
         };
       },
-      { ...given, script: [calling("first", "outer")] },
+      { script: [calling("first", "outer")] },
     );
     await run();
-    expect(drawn).toHaveLength(defaults ? 7 : 5);
+    expect(drawn).toHaveLength(5);
     expect(new Set(drawn).size).toBe(4);
     expect(new Set(drawn.map((one) => one.split(" ")[1])).size).toBe(4);
   });
@@ -383,7 +366,6 @@ describe.each([undefined, "0.9"] as const)("with the defaults %s", (defaults) =>
         later: { inputSchema, execute: crash },
       }),
       {
-        ...given,
         script: [calling("outer"), calling("later")],
         loop: { experimental_toolCallers: { pay: ["outer"] } },
       },

@@ -32,7 +32,6 @@ export interface Run {
 
 interface Given extends Pick<ConversationGiven, "model"> {
   readonly version?: 6 | 7;
-  readonly defaults?: "1.0";
   /** The run in which `crash` loses the worker. Default: 1. */
   readonly crashingRun?: number;
   tools?(run: Run): object;
@@ -51,7 +50,7 @@ const expert = defineAgent({
 });
 
 export function openScene(options: Given) {
-  const { version = 7, crashingRun = 1, defaults, tools, settings, ...given } = options;
+  const { version = 7, crashingRun = 1, tools, settings, ...given } = options;
   const sdk = SDKS[version];
   const saved: UIMessage[] = [];
   const bills: ReturnType<ChatTurn["usage"]>[] = [];
@@ -87,7 +86,7 @@ export function openScene(options: Given) {
       });
   };
   const agents = [defineChatAgent({ name: "assistant", chat }), expert];
-  const team = defineTeam({ name: "shop", agents, ...(defaults && { defaults }) });
+  const team = defineTeam({ name: "shop", agents });
   const conversation = testConversation(team, given);
   const cluster: MemoryCluster = Reflect.get(conversation, "cluster");
   return { conversation, cluster, saved, bills };

@@ -9,9 +9,7 @@ const NOTE = /An earlier equal call .* so the two count as one/;
 const paying = (id: string) => ({ calls: [{ id, name: "pay" }] });
 
 /** The second payment repeats the first. The third is new, but has the id of the second. */
-async function payThreeTimes(
-  options: Pick<Parameters<typeof openScene>[0], "version" | "defaults">,
-) {
+async function payThreeTimes(options: Pick<Parameters<typeof openScene>[0], "version">) {
   const bank = await HttpBank.start();
   bank.next.push(504);
   const { conversation, saved } = openScene({
@@ -40,8 +38,3 @@ it.each([6, 7] as const)(
     expect(JSON.stringify(saved)).not.toMatch(NOTE);
   },
 );
-
-it("with older defaults, the model gets each result unchanged", async () => {
-  const { notes } = await payThreeTimes({ defaults: "1.0" });
-  expect(notes).toEqual([[], [], [], [], []]);
-});

@@ -38,16 +38,11 @@ const clerk = defineAgent({
   },
 });
 
-interface Setup extends Pick<ConversationGiven, "model"> {
-  readonly defaults?: "0.9" | "1.0" | "1.1";
-}
+type Setup = Pick<ConversationGiven, "model">;
 
-function open(chat: ChatAgentOptions["chat"], { defaults, ...given }: Setup = {}) {
+function open(chat: ChatAgentOptions["chat"], given: Setup = {}) {
   const agents = [defineChatAgent({ name: "assistant", chat }), clerk];
-  return testConversation(
-    defineTeam({ name: "shop", agents, ...(defaults && { defaults }) }),
-    given,
-  );
+  return testConversation(defineTeam({ name: "shop", agents }), given);
 }
 
 /** Runs `code` as a chat agent, and returns its result. `stop` resolves when the signal has fired. */
@@ -103,7 +98,7 @@ describe("after Stop, an effect", () => {
   });
 
   const retry = { attempts: 3, backoffMs: 1 };
-  it.each<[string, number, EffectOptions, Error?, Setup?]>([
+  it.each<[string, number, EffectOptions, Error?]>([
     ["with `retry`", 3, { retry }],
     ["without `retry`", 1, {}],
     ["with a permanent error", 1, { retry }, new NonRetryableError("No credit.")],
@@ -112,15 +107,14 @@ describe("after Stop, an effect", () => {
       2,
       { retry: { attempts: 3, backoffMs: 30_000 } },
     ],
-    ['with `defaults: "1.0"`', 1, { retry }, new Error("No credit."), { defaults: "1.0" }],
-  ])("%s is called %i times with one key", async (_what, count, options, error, setup) => {
+  ])("%s is called %i times with one key", async (_what, count, options, error) => {
     const bill = vi.fn((_key: string) => Promise.reject(error ?? new Error("No credit.")));
     const { result, warnings } = await runUntilStop(async (turn, stop) => {
       await stop();
       return turn.effect("bill", {}, bill, options).catch(({ message }) => message);
-    }, setup);
+    });
     expect(result).toBe("No credit.");
-    expect(warnings.join().includes("has failed after Stop")).toBe(setup === undefined);
+    expect(warnings.join()).toContain("has failed after Stop");
     expect(bill.mock.calls).toEqual(Array(count).fill(bill.mock.calls[0]));
   });
 
@@ -233,31 +227,17 @@ describe("after Stop, an effect", () => {
     expect(result).toContain("already called before a restart");
     expect(bill).toHaveBeenCalledOnce();
   });
-
-  it('throws with `defaults: "0.9"`, and the log warns', async () => {
-    const bill = vi.fn();
-    const { result, warnings } = await runUntilStop(
-      async (turn, stop) => {
-        await stop();
-        return turn.effect("bill", {}, bill).catch(({ code }) => code);
-      },
-      { defaults: "0.9" },
-    );
-    expect([result, bill.mock.calls.length]).toEqual(["TRIAD_CANCELLED", 0]);
-    expect(warnings.join()).toContain('the effect "bill" throws');
-  });
 });
 
 describe("after Stop, a model call", () => {
   const tools = { search: { inputSchema: z.object({}) } };
-  it.each<[string, string, (turn: ChatTurn) => object, Setup?]>([
+  it.each<[string, string, (turn: ChatTurn) => object]>([
     ["with an id is finished", "Holiday", () => ({ id: "title" })],
     ["with its own timeout is finished", "Holiday", () => ({ id: "title", timeout: 60_000 })],
     ["with `turn.signal` ends", "AbortError", (turn) => ({ id: "a", abortSignal: turn.signal })],
     ["with tools ends", "AbortError", () => ({ id: "planner", tools })],
     ["without an id ends", "AbortError", () => ({})],
-    ['ends with "0.9"', "AbortError", () => ({ id: "title" }), { defaults: "0.9" }],
-  ])("%s", async (_what, expected, describeCall, setup) => {
+  ])("%s", async (_what, expected, describeCall) => {
     for (const beginsAfterStop of [false, true]) {
       const slow = createSlowModel();
       const { result } = await runUntilStop(async (turn, stop) => {
@@ -268,7 +248,7 @@ describe("after Stop, a model call", () => {
         if (!beginsAfterStop) await slow.asked.then(stop);
         slow.answer("Holiday");
         return outcome;
-      }, setup);
+      });
       expect(result).toBe(expected);
       expect(slow.model.doGenerateCalls.length).toBeLessThan(2);
     }
@@ -306,7 +286,7 @@ describe("`turn.signal.reason.isRestart`", () => {
   });
 });
 
-it('with `defaults: "1.0"`, tells the model only about a call that Stop has interrupted', async () => {
+it("tells the model about the calls without a result, and a repeat keeps its key", async () => {
   const keys: string[] = [];
   const inputSchema = z.object({});
   const chat = open(
@@ -324,7 +304,7 @@ it('with `defaults: "1.0"`, tells the model only about a call that Stop has inte
         abortSignal: turn.signal,
       }).toUIMessageStream();
     },
-    { defaults: "1.0", model: () => ({ calls: [{ id: "call_1", name: "pay" }] }) },
+    { model: () => ({ calls: [{ id: "call_1", name: "pay" }] }) },
   );
   expect((await chat.say("Pay.")).status).toBe("cancelled");
 
@@ -337,15 +317,12 @@ it('with `defaults: "1.0"`, tells the model only about a call that Stop has inte
   await chat.say("Did it work?", { messages });
   const prompt = JSON.stringify(chat.modelRequests.at(-1));
   expect(prompt).toContain("the call may have happened");
-  expect(prompt).not.toContain("askUser");
+  expect(prompt).toContain("askUser");
   // If the model repeats the payment, the service can tell that it is the same one.
   expect(keys).toEqual([keys[0], keys[0]]);
 });
 
-it.each([
-  ["1.1", ["user", "user"]],
-  ["1.0", ["user", "assistant", "user"]],
-] as const)("with defaults %s, a text that broke off at once gives %j", async (defaults, roles) => {
+it("a text that broke off at once does not reach the model", async () => {
   let seen: readonly string[] = [];
   const chat = open(
     async ({ turn, messages }) => {
@@ -354,12 +331,12 @@ it.each([
       const model = turn.model(new MockLanguageModelV3());
       return streamText({ model, messages: history }).toUIMessageStream();
     },
-    { defaults, model: () => "Hi." },
+    { model: () => "Hi." },
   );
   const messages: UIMessage[] = [
     { id: "1", role: "user", parts: [{ type: "text", text: "Hello." }] },
     { id: "2", role: "assistant", parts: [{ type: "text", text: "", state: "streaming" }] },
   ];
   await chat.say("Are you there?", { messages });
-  expect(seen).toEqual(roles);
+  expect(seen).toEqual(["user", "user"]);
 });

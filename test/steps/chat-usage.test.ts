@@ -130,13 +130,9 @@ describe("Stop", () => {
     await expect.poll(() => bills).toEqual([{ ...spent, other: { tokensIn: 1, tokensOut: 0 } }]);
   });
 
-  async function stopDuringSubagent(
-    input: string,
-    { failsReplay, ...given }: { defaults?: "1.0"; failsReplay?: true } = {},
-  ) {
+  async function stopDuringSubagent(input: string, { failsReplay }: { failsReplay?: true } = {}) {
     let task = "";
     const scene = openScene({
-      ...given,
       model: createScript(calling("work"), calling("delegate")),
       tools: ({ turn }) => ({
         work: tool(() => ask(turn, "cheap", "3")),
@@ -178,9 +174,5 @@ describe("Stop", () => {
   it("ends the task without a question if the replay fails", async () => {
     const { conversation } = await stopDuringSubagent("wait", { failsReplay: true });
     expect((await conversation.say("Again.")).status).toBe("completed");
-  });
-
-  it('does not replay the answer with `defaults: "1.0"`', async () => {
-    expect((await stopDuringSubagent("wait", { defaults: "1.0" })).saved).toEqual([]);
   });
 });

@@ -14,9 +14,8 @@ class Job {
   approved = "";
   private latest = "";
 
-  static async approve(work: Work, team: object = {}): Promise<Job> {
+  static async approve(work: Work): Promise<Job> {
     const job = new Job();
-    job.starts.team = team;
     job.starts.answer = () => `answer ${job.starts.requests.length}`;
     await job.run(work, "1111");
     job.approved = job.latest;
@@ -46,8 +45,6 @@ class Job {
 }
 
 const STOPPED = /^The code no longer fits/;
-/** Such a team makes a write that an edit has added before the wait. */
-const OLDER = { defaults: "0.9" };
 const SUMMARY = "Write a short summary of the article for our readers.";
 const BRITISH = `${SUMMARY} Use British English.`;
 
@@ -59,6 +56,7 @@ const act =
   (name: string): Work =>
   (turn) =>
     turn.effect(name, {}, () => name);
+const look: Work = (turn) => turn.effect("look", {}, () => 1, { readOnly: true });
 const link =
   (name: string): Work =>
   async (turn) => {
@@ -116,7 +114,7 @@ describe("a changed prompt", () => {
   });
 });
 
-it.each<[string, Work, Work, object?]>([
+it.each<[string, Work, Work]>([
   ["a prompt with an id", write(SUMMARY, { id: "a" }), write("Sing.", { id: "a" })],
   ["a reworded prompt", write(SUMMARY), write(SUMMARY.replace("short", "brief"))],
   [
@@ -124,10 +122,10 @@ it.each<[string, Work, Work, object?]>([
     write(SUMMARY),
     inOrder(write(SUMMARY.replace("short", "long")), write(SUMMARY)),
   ],
-  ["an added call before an id", link("mail"), inOrder(act("audit"), link("mail")), OLDER],
+  ["an added read before an id", link("mail"), inOrder(look, link("mail"))],
   ["a removed call before an id", inOrder(act("audit"), link("mail")), link("mail")],
-])("%s keeps the approved value", async (_, before, after, team = {}) => {
-  const job = await Job.approve(before, team);
+])("%s keeps the approved value", async (_, before, after) => {
+  const job = await Job.approve(before);
   expect([await job.run(after), await job.run(after)]).toEqual([job.approved, job.approved]);
 });
 
@@ -145,14 +143,14 @@ it.each<[string, Work, Work]>([
   expect(await job.run(before, "1111")).toBe(job.approved);
 });
 
-it("a renamed effect stops, and an added one runs after an added read", async () => {
-  const run = async (edited: Work): Promise<string> => {
-    const job = await Job.approve(act("book"), OLDER);
-    return job.run(edited);
-  };
-  const look: Work = (turn) => turn.effect("look", {}, () => 1, { readOnly: true });
-  expect(await run(inOrder(look, act("reserve")))).toMatch(STOPPED);
-  expect(await run(inOrder(look, act("audit"), act("book")))).toBe('"book"');
+it("after an added read, a renamed effect stops, and an added one runs after redo", async () => {
+  const [renamed, added] = [await Job.approve(act("book")), await Job.approve(act("book"))];
+  expect(await renamed.run(inOrder(look, act("reserve")))).toMatch(STOPPED);
+
+  const edited = inOrder(look, act("audit"), act("book"));
+  expect(await added.run(edited)).toMatch(STOPPED);
+  added.answer("redo");
+  expect(await added.run(edited)).toBe('"book"');
 });
 
 it("a step reports that it has caught up", async () => {
@@ -160,11 +158,9 @@ it("a step reports that it has caught up", async () => {
   expect(await starts.start()).toMatchObject({ kind: "waits", hasCaughtUp: true });
 });
 
-it("a prompt that differs within one version stops only a team with the new defaults", async () => {
-  const run = async (team: object): Promise<string> =>
-    (await Job.approve(write("Write to Ada."), team)).run(write("Write to Ben."), "1111");
-  expect(await run({})).toMatch(STOPPED);
-  expect(await run({ defaults: "0.8" })).toBe('"answer 2"');
+it("a prompt that differs within one version stops the task", async () => {
+  const job = await Job.approve(write("Write to Ada."));
+  expect(await job.run(write("Write to Ben."), "1111")).toMatch(STOPPED);
 });
 
 it("an id that is drawn inside an effect shifts no later one", async () => {
@@ -185,13 +181,14 @@ describe.each([false, true])("a call that is added to a loop (parallel: %s)", (i
     };
 
   it.each<[string, (name: string, row: number) => Work]>([
-    ["an effect", (name, row) => (turn) => turn.effect(name, row, () => Math.random())],
+    [
+      "an effect",
+      (name, row) => (turn) =>
+        turn.effect(name, row, () => Math.random(), { readOnly: name === "check" }),
+    ],
     ["a model", (name, row) => write(`${SUMMARY} Then ${name} row ${row}.`)],
   ])("as %s keeps all results, and loses no start", async (_, call) => {
-    const job = await Job.approve(
-      loop((row) => call("send", row)),
-      OLDER,
-    );
+    const job = await Job.approve(loop((row) => call("send", row)));
     const edited = loop((row) => inOrder(call("check", row), call("send", row)));
     expect(await job.run(edited)).toBe(job.approved);
     expect(job.starts.journal.effects).toHaveLength(2 * ROWS.length + 1);
@@ -200,8 +197,8 @@ describe.each([false, true])("a call that is added to a loop (parallel: %s)", (i
 
 it("an added call keeps thousands of random values", async () => {
   const draw: Work = async (turn) => Array.from({ length: 3_000 }, () => turn.random());
-  const job = await Job.approve(draw, OLDER);
-  expect(await job.run(inOrder(act("audit"), draw))).toBe(job.approved);
+  const job = await Job.approve(draw);
+  expect(await job.run(inOrder(look, draw))).toBe(job.approved);
 });
 
 it.each(Array.from({ length: 40 }, (_, seed) => seed + 1))(
@@ -232,7 +229,7 @@ it.each(Array.from({ length: 40 }, (_, seed) => seed + 1))(
       [...before.toSpliced(at, 1), before[at]!],
     ]);
 
-    const job = await Job.approve(toWork(before), seed % 2 === 0 ? OLDER : {});
+    const job = await Job.approve(toWork(before));
     expect(await job.run(toWork(before), "3333")).toBe(job.approved);
     let output = await job.run(toWork(after));
     if (STOPPED.test(output)) {

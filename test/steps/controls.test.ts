@@ -24,7 +24,6 @@ import {
 } from "../../packages/agent-worker/test/support/replays.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import team, { digestOf, RECIPES, TOKEN } from "../integration/teams/controls.ts";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 
 const seats = (fields: object): ReturnType<typeof airline> =>
   airline({}, fields as Partial<AgentConfig>);
@@ -272,13 +271,6 @@ describe("rounds without progress", () => {
     test("may go on while the errors differ otherwise", async () => {
       expect(await countRounds("pay", (tries) => `Only ${tries} % is done.`)).toBe(12);
     });
-  });
-
-  test("without defaults and repeatsMax, an agent may poll", async () => {
-    const chat = testConversation(airline(WITHOUT_DEFAULTS).team, {
-      model: [...Array.from({ length: 12 }, () => call("findTrip")), "It is there."],
-    });
-    expect((await chat.say("Go.")).output).toBe("It is there.");
   });
 
   test("a call that was cut off never runs, and is asked for five times", async () => {

@@ -7,7 +7,6 @@ import { virtualTime } from "../../packages/agent-worker/test/support/virtual-ti
 import { Inbox } from "../../packages/coordinator/src/api/reads/inbox.ts";
 import { readWaitingFor } from "../../packages/coordinator/src/api/views/tasks/task-summary.ts";
 import { LiveIndex } from "../../packages/coordinator/src/leader/live/live-index.ts";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { failAtFirst } from "./failing-calls.ts";
 import { Shop } from "./shop.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
@@ -17,17 +16,16 @@ beforeEach(() => virtualTime()[Symbol.dispose]);
 const LOST = Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
 const DONE: EffectVerdict = { kind: "done", value: '"by hand"' };
 const REPEAT: EffectVerdict = { kind: "repeat" };
-const TEAMS = [{}, { defaults: "1.0" }, WITHOUT_DEFAULTS];
 
 /** The input is the order. An order that begins with "sub " goes to a subagent. */
-function openShop(pay: (key: string) => unknown, team: object = {}, input = "7"): SmallCluster {
+function openShop(pay: (key: string) => unknown, input = "7"): SmallCluster {
   const step = async (turn: Turn) => {
     const output = turn.input.startsWith("sub ")
       ? (await turn.call("shop", { input: turn.input.slice(4) })).output
       : await turn.effect("pay", { order: turn.input }, pay, { onDoubt: "ask" });
     return turn.finish({ output: String(output) });
   };
-  const cluster = new SmallCluster(teamOf(["shop"], step, {}, team));
+  const cluster = new SmallCluster(teamOf(["shop"], step));
   cluster.open("task", input, { conversation: "chat" });
   return cluster;
 }
@@ -76,43 +74,35 @@ async function order(
 }
 
 describe("after a cancellation", () => {
-  test.each([DONE, REPEAT, FAILED_VERDICT])("%j is only recorded, in any team", async (verdict) => {
-    for (const team of TEAMS) {
-      const { call, keys } = failAtFirst(LOST, 1);
-      const cluster = openShop(call, team);
-      await end(cluster);
-      expect(readWaitingFor(cluster.state, cluster.task("task"))).toMatchObject([
-        { name: "pay", detached: true, answeredBy: "staff", error: LOST.message },
-      ]);
-      await decide(cluster, verdict);
-      expect([cluster.task("task").status, keys.length]).toEqual(["cancelled", 1]);
-      expect(cluster.state.effect("task", 1, 0, 1)?.state).toBe(
-        verdict === DONE ? "done" : "failed",
-      );
-    }
+  test.each([DONE, REPEAT, FAILED_VERDICT])("%j is only recorded", async (verdict) => {
+    const { call, keys } = failAtFirst(LOST, 1);
+    const cluster = openShop(call);
+    await end(cluster);
+    expect(readWaitingFor(cluster.state, cluster.task("task"))).toMatchObject([
+      { name: "pay", detached: true, answeredBy: "staff", error: LOST.message },
+    ]);
+    await decide(cluster, verdict);
+    expect([cluster.task("task").status, keys.length]).toEqual(["cancelled", 1]);
+    expect(cluster.state.effect("task", 1, 0, 1)?.state).toBe(verdict === DONE ? "done" : "failed");
   });
 
-  test.each([
-    [{}, 1],
-    [{ defaults: "1.0" }, 0],
-  ])("a running call of the team %j gets %i questions", async (team, count) => {
-    const cluster: SmallCluster = openShop(
-      () => cluster.apply({ type: "EndTask", task: "task", status: "cancelled", assign: [] }),
-      team,
+  test("a running call gets a question", async () => {
+    const cluster: SmallCluster = openShop(() =>
+      cluster.apply({ type: "EndTask", task: "task", status: "cancelled", assign: [] }),
     );
     await cluster.rest();
-    expect(await listDetached(cluster)).toHaveLength(count);
+    expect(await listDetached(cluster)).toHaveLength(1);
   });
 
   test("a subagent's question is listed with its caller, and for no other tenant", async () => {
-    const cluster = openShop(failAtFirst(LOST).call, {}, "sub sub 7");
+    const cluster = openShop(failAtFirst(LOST).call, "sub sub 7");
     await end(cluster);
     expect(await listDetached(cluster, { task: "task" })).toMatchObject([{ input: "7" }]);
     expect(await listDetached(cluster, { space: "other" })).toEqual([]);
   });
 
   test.each(["answer", "deletion"])("retention keeps all callers until the %s", async (cause) => {
-    const cluster = openShop(failAtFirst(LOST).call, {}, "sub sub 7");
+    const cluster = openShop(failAtFirst(LOST).call, "sub sub 7");
     await end(cluster);
     cluster.apply({ type: "SetConfig", retentionMs: 1_000 });
     cluster.atMs += 60_000;
@@ -162,7 +152,7 @@ describe.each(["7", "sub 7"])("a retry of the order %s", (input) => {
     [FAILED_VERDICT, "paid", 2],
   ])("follows the answer %j", async (verdict, output, calls) => {
     const { call, keys } = failAtFirst(LOST, 1);
-    const cluster = openShop(call, {}, input);
+    const cluster = openShop(call, input);
     await end(cluster, "failed");
     await decide(cluster, verdict);
     await retry(cluster);
@@ -175,7 +165,7 @@ describe.each(["7", "sub 7"])("a retry of the order %s", (input) => {
 
   test("waits for the open question, which is listed once", async () => {
     const { call, keys } = failAtFirst(LOST, 1);
-    const cluster = openShop(call, {}, input);
+    const cluster = openShop(call, input);
     await end(cluster, "failed");
     await retry(cluster);
     expect(await listDetached(cluster)).toEqual([]);
@@ -202,15 +192,9 @@ describe("an equal call", () => {
     await decide(cluster, FAILED_VERDICT);
     expect(await order(cluster, "7")).toBe("paid");
   });
-
-  test("is made with older defaults", async () => {
-    const cluster = openShop(failAtFirst(LOST, 1).call, { defaults: "1.0" });
-    await end(cluster);
-    expect(await order(cluster, "7")).toBe("paid");
-  });
 });
 
-describe.each(TEAMS)('in the team %j, the undo of a call with "ask"', (team) => {
+describe('the undo of a call with "ask"', () => {
   test.each(["an error", "a crash"])("waits for an operator after %s", async (fault) => {
     const release = vi.fn();
     const refund = vi.fn().mockImplementationOnce(() => {
@@ -223,7 +207,7 @@ describe.each(TEAMS)('in the team %j, the undo of a call with "ask"', (team) => 
       await turn.effect("pay", {}, () => "paid", options);
       throw new NonRetryableError("Sold out.");
     };
-    const cluster = new SmallCluster(teamOf(["shop"], step, {}, team));
+    const cluster = new SmallCluster(teamOf(["shop"], step));
     cluster.open("task", "7");
     expect(await cluster.settle("task")).toBe(false);
     expect([refund.mock.calls.length, release.mock.calls.length]).toEqual([1, 1]);

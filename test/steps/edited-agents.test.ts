@@ -25,11 +25,6 @@ class Desk {
   readonly done: string[] = [];
   cluster!: SmallCluster;
   modelCalls = 0;
-  private readonly team: object;
-
-  constructor(team: object = {}) {
-    this.team = team;
-  }
 
   pay = (): string => `receipt ${this.done.push("pay")}`;
 
@@ -83,23 +78,21 @@ class Desk {
       step: async (turn) => turn.finish({ output: await turn.effect("pay", {}, this.pay) }),
     });
     const agents = [defineAgent({ name: "desk", instructions: "Sell.", ...agent }), clerk];
-    return defineTeam({ name: "shop", model: "openai:simulated", agents, ...this.team });
+    return defineTeam({ name: "shop", model: "openai:simulated", agents });
   }
 }
 
 const STOPPED = /^The code no longer fits/;
-const OLDER = { defaults: "1.0" };
 const generating = {
   step: async (turn: Turn) => turn.finish({ output: (await turn.generate()).text }),
 };
 
 describe.each([
-  ["a round", {}, {}],
-  ["a round with older defaults", {}, OLDER],
-  ["a step", generating, {}],
-])("in %s", (_, agent, team) => {
+  ["a round", {}],
+  ["a step", generating],
+])("in %s", (_, agent) => {
   async function edit(createTools: (desk: Desk) => [object, object]): Promise<Desk> {
-    const desk = new Desk(team);
+    const desk = new Desk();
     const [before, after] = createTools(desk);
     await desk.begin({ ...agent, tools: before });
     await desk.deploy({
@@ -170,14 +163,12 @@ describe.each([
     },
   );
 
-  it("an added write stops only with the newest defaults", async () => {
+  it("an added write stops", async () => {
     const desk = await edit((one) => [
       { sell: one.sell("charge") },
       { sell: one.sell("audit", "charge") },
     ]);
-    expect([STOPPED.test(desk.state), desk.done]).toEqual(
-      team === OLDER ? [false, ["charge", "audit"]] : [true, ["charge"]],
-    );
+    expect([STOPPED.test(desk.state), desk.done]).toEqual([true, ["charge"]]);
   });
 
   it("a tool that gets `effect: false` does not pay again", async () => {
@@ -218,29 +209,20 @@ it("an operator is asked to undo the call of a removed tool", async () => {
   expect(desk.state).toContain("could not be undone");
 });
 
-describe("with older defaults, a changed text", () => {
-  it("keeps the answer to a tool's question, with a warning", async () => {
-    const desk = new Desk(OLDER);
-    await desk.begin({ tools: { ask: toolOf(({ turn }) => turn.ask(`Is ${desk.pay()} right?`)) } });
-    expect(await desk.answer("yes")).toMatch(/^completed/);
-    expect(desk.cluster.warnings.join()).toContain("given to another text");
-  });
-
-  it("never keeps an approval", async () => {
-    const desk = new Desk(OLDER);
-    let euros = 100;
-    const buy = ({ turn }: ToolContext): unknown => {
-      const { pay } = turn.tools({ pay: toolOf(desk.pay, { needsApproval: true }) });
-      return Object(pay).execute({ euros: euros++ }, { toolCallId: "pay", messages: [] });
-    };
-    await desk.begin({ tools: { buy: toolOf(buy, { effect: false }) } });
-    expect(await desk.answer("yes")).toContain("101");
-    expect(await desk.answer("yes")).toContain("102");
-    expect([await desk.answer("yes"), desk.done]).toEqual([
-      expect.stringContaining("none of them counts"),
-      [],
-    ]);
-  });
+it("an approval does not count for a changed text", async () => {
+  const desk = new Desk();
+  let euros = 100;
+  const buy = ({ turn }: ToolContext): unknown => {
+    const { pay } = turn.tools({ pay: toolOf(desk.pay, { needsApproval: true }) });
+    return Object(pay).execute({ euros: euros++ }, { toolCallId: "pay", messages: [] });
+  };
+  await desk.begin({ tools: { buy: toolOf(buy, { effect: false }) } });
+  expect(await desk.answer("yes")).toContain("101");
+  expect(await desk.answer("yes")).toContain("102");
+  expect([await desk.answer("yes"), desk.done]).toEqual([
+    expect.stringContaining("none of them counts"),
+    [],
+  ]);
 });
 
 it("warns once of a class whose instances are recorded as {}", async () => {

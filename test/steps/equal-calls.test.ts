@@ -5,7 +5,6 @@ import { defineAgent, defineTeam, defineTool } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 
 const SEVEN = { name: "refund", input: { order: 7, euros: 40 } };
 const REFUND = { calls: [SEVEN] };
@@ -16,14 +15,13 @@ const timeOut = (): never => {
 
 interface Setup {
   readonly tool?: object;
-  readonly team?: object;
   /** What the first calls do. Later ones return a receipt. */
   readonly outcomes?: readonly ((signal: AbortSignal) => unknown)[];
 }
 
 function openShop(
   model: NonNullable<NonNullable<Parameters<typeof testConversation>[1]>["model"]>,
-  { tool, team = {}, outcomes = [] }: Setup,
+  { tool, outcomes = [] }: Setup,
 ) {
   const keys: string[] = [];
   const refund = defineTool({
@@ -49,7 +47,7 @@ function openShop(
     defineAgent({ name: "clerk", instructions: "Clerk.", tools: { refund, confirm } }),
   ];
   const chat = testConversation(
-    defineTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents, ...team }),
+    defineTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents }),
     { model, user: "ada" },
   );
   const readLast = (): string => JSON.stringify(chat.modelRequests.at(-1)?.messages?.at(-1));
@@ -57,7 +55,7 @@ function openShop(
 }
 
 describe("an approval", () => {
-  const setup = { tool: { needsApproval: true }, team: WITHOUT_DEFAULTS };
+  const setup = { tool: { needsApproval: true } };
 
   test("shows this user's equal calls of earlier tasks, and not those of others", async () => {
     const { chat } = openShop([REFUND, "Paid.", REFUND, REFUND], setup);
@@ -69,7 +67,7 @@ describe("an approval", () => {
     );
   });
 
-  test("shows no refused, failed or undone call", async () => {
+  test("shows no refused, failed or undone call as one that has run", async () => {
     const outcomes = [() => Promise.reject(new Error("closed"))];
     const { chat, keys } = openShop(() => REFUND, {
       ...setup,
@@ -77,10 +75,14 @@ describe("an approval", () => {
       outcomes,
     });
     const { question } = await chat.say("Refund it.");
-    for (const answer of ["no", "yes"]) expect((await chat.answer(answer)).question).toBe(question);
+    expect((await chat.answer("no")).question).toBe(question);
+    const { question: afterFailure } = await chat.answer("yes");
+    expect(afterFailure).toMatch(/Recent calls.*: failed/s);
+    expect(afterFailure).not.toContain("already run");
     expect((await chat.answer("yes")).question).toContain("receipt 2");
     await chat.cancel();
-    expect([(await chat.say("Again.")).question, keys.length]).toEqual([question, 2]);
+    expect((await chat.say("Again.")).question).not.toMatch(/already run|: done/);
+    expect(keys).toHaveLength(2);
   });
 });
 
@@ -151,18 +153,20 @@ describe("a tool that gets no answer", () => {
     expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3]);
   });
 
-  test.each([
-    { team: WITHOUT_DEFAULTS },
-    { tool: { onDoubt: "sameKey" } },
-    { tool: { readOnly: true } },
-  ])("is called again at once with %j", async (setup) => {
-    const { chat, keys, readLast } = openShop([REFUND, "Paid."], {
-      ...setup,
-      outcomes: [timeOut],
-    });
-    await chat.say("Refund it.");
-    expect([keys, readLast()]).toEqual([[keys[0], keys[0]], expect.stringContaining("receipt 2")]);
-  });
+  test.each([{ tool: { onDoubt: "sameKey" } }, { tool: { readOnly: true } }])(
+    "is called again at once with %j",
+    async (setup) => {
+      const { chat, keys, readLast } = openShop([REFUND, "Paid."], {
+        ...setup,
+        outcomes: [timeOut],
+      });
+      await chat.say("Refund it.");
+      expect([keys, readLast()]).toEqual([
+        [keys[0], keys[0]],
+        expect.stringContaining("receipt 2"),
+      ]);
+    },
+  );
 
   test("ends at its own `timeoutMs`, although it ignores its signal", async () => {
     let signal: AbortSignal | undefined;
@@ -171,7 +175,6 @@ describe("a tool that gets no answer", () => {
         signal = given;
       });
     const { chat, keys, readLast } = openShop([REFUND, "Sorry."], {
-      team: WITHOUT_DEFAULTS,
       tool: { timeoutMs: 1 },
       outcomes: [hang],
     });
@@ -200,7 +203,7 @@ test("a called agent gets the results of its cancelled task, but only for the sa
   const again = [{ calls: [DELEGATE] }, "Done.", "Done."];
   const { chat } = openShop(
     [{ calls: [DELEGATE] }, REFUND, { calls: [{ name: "confirm" }] }, ...again, ...again],
-    { team: WITHOUT_DEFAULTS },
+    {},
   );
   await chat.say("Refund it.");
   await chat.cancel();
@@ -230,7 +233,6 @@ test.each([
   [{ tool: { answeredBy: "staff" } }, "no `needsApproval`"],
   [{ tool: { once: true, effect: false } }, "not recorded"],
   [{ tool: { timeoutMs: "5s" } }, "not a whole number"],
-  [{ team: { defaults: "0.1" } }, 'knows "0.6"'],
 ])("a team with %j is refused", (setup, message) => {
   expect(() => openShop([], setup)).toThrow(message);
 });

@@ -31,27 +31,11 @@ const usual = (more: Partial<AgentConfig> = {}) =>
 const spare = agent("spare", { translate: 0.3 });
 const teamOf = (agents: AnyTeamConfig["agents"], more: Partial<AnyTeamConfig> = {}) =>
   defineTeam({ name: "desk", failover: true, agents, ...more });
-const BY_SIMILARITY = { defaults: "0.7" } as const;
 const TRANSLATE = { requires: { translate: 1 } };
-
-it("with 0.7, gives the step to the agent whose capabilities are most alike, and then to the next", async () => {
-  const alike = agent("alike", { translate: 0.2, law: 0.2 });
-  const run = (agents: AnyTeamConfig["agents"]) =>
-    testConversation(teamOf(agents, BY_SIMILARITY)).say("Good day", TRANSLATE);
-  expect(await run([usual(), spare, alike, agent("lawyer", { law: 0.9 })])).toMatchObject({
-    status: "completed",
-    output: "alike",
-  });
-  expect(await run([usual(), spare, { ...alike, step: fails }])).toMatchObject({
-    status: "completed",
-    output: "spare",
-  });
-  expect(await run([usual(), { ...spare, step: fails }])).toMatchObject({ status: "failed" });
-});
 
 it("gives no other agent a step that has thrown a NonRetryableError", async () => {
   const step = (): Promise<never> => Promise.reject(new NonRetryableError("not allowed"));
-  const chat = testConversation(teamOf([usual({ step }), spare], BY_SIMILARITY));
+  const chat = testConversation(teamOf([usual({ step }), spare]));
   expect((await chat.say("Good day", TRANSLATE)).error?.message).toBe("not allowed");
 });
 
@@ -110,16 +94,22 @@ const instructed = (output?: z.ZodType) =>
       defineAgent({
         name: "usual",
         instructions: "A",
+        capabilities: { orders: 0.8 },
         examples: ["Refund my order"],
         tools: { refund },
         ...(output && { output }),
       }),
-      defineAgent({ name: "spare", instructions: "B", examples: ["Where is my order"] }),
+      defineAgent({
+        name: "spare",
+        instructions: "B",
+        capabilities: { orders: 0.8 },
+        examples: ["Where is my order"],
+      }),
     ],
-    { model: "openai:any", ...BY_SIMILARITY },
+    { model: "openai:any" },
   );
 
-it("with 0.7, takes the router's next choice for a text, also after rounds without tools, and asks its model anew", async () => {
+it("takes another agent of the job for a text, also after rounds without tools, and asks its model anew", async () => {
   const chat = testConversation(instructed(z.object({ ok: z.boolean() })), {
     model: (_request, { agent: name }) => `words of ${name}`,
   });
@@ -128,21 +118,6 @@ it("with 0.7, takes the router's next choice for a text, also after rounds witho
     output: "words of spare",
     agents: ["usual", "spare"],
   });
-});
-
-it("with 0.7, keeps the job that the routing model has chosen against the router", async () => {
-  const description = "Handles refunds.";
-  const agents = [
-    agent("shipping", {}, { description: "Tracks parcels." }),
-    agent("billing", {}, { description, step: fails }),
-    agent("twin", {}, { description }),
-  ];
-  const team = teamOf(agents, {
-    ...BY_SIMILARITY,
-    routing: { model: "openai:simulated", modelBelow: 1 },
-  });
-  const chat = testConversation(team, { model: ["billing"] });
-  expect((await chat.say("The parcel was not worth it.")).output).toBe("twin");
 });
 
 it("does not replace an agent that has called a tool in an earlier round", async () => {

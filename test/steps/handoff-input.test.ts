@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { defineTeam } from "@triad/agent-worker";
-import type { DefaultsVersion, Json } from "@triad/protocol";
+import type { Json } from "@triad/protocol";
 import { asSchema } from "ai";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
@@ -153,7 +153,6 @@ describe("a model's transfer of a task with a submitted input", () => {
   });
 
   async function transfer(
-    defaults: DefaultsVersion,
     submitted: string | object,
     args: Json,
     inputSchema?: z.ZodType,
@@ -168,39 +167,22 @@ describe("a model's transfer of a task with a submitted input", () => {
         step: (turn, got) => turn.finish({ output: JSON.stringify(got) }),
       }),
     ];
-    const chat = testConversation(
-      defineTeam({ name: "shop", model: "openai:m", defaults, agents }),
-      {
-        model: [{ calls: [{ name: "transfer_to_pay", input: args }] }],
-      },
-    );
+    const chat = testConversation(defineTeam({ name: "shop", model: "openai:m", agents }), {
+      model: [{ calls: [{ name: "transfer_to_pay", input: args }] }],
+    });
     const { output } = await chat.say(submitted, { to: "desk" });
     const shown = await asSchema(chat.modelRequests[0]?.tools?.[0]?.inputSchema as never)
       .jsonSchema;
     return { got: JSON.parse(String(output)), shown };
   }
 
-  it('has no arguments before "1.0", unless that input does not fit', async () => {
-    const { got, shown } = await transfer("0.9", order, { order: 8 });
-    expect([got, shown.properties]).toEqual([order, {}]);
-    expect((await transfer("0.9", "Refund 8.", { order: 8 })).got.order).toBe(8);
-  });
-
-  it.each([
-    ["0.9", 20],
-    ["1.0", 100],
-    ["1.1", 20],
-  ] as const)("with %s gives a field that is left out the value %i", async (defaults, percent) => {
+  it("keeps the submitted value of a field that is left out", async () => {
     for (const declared of [undefined, z.object({ order: z.number() })])
-      expect((await transfer(defaults, order, { order: 7 }, declared)).got.percent).toBe(percent);
+      expect((await transfer(order, { order: 7 }, declared)).got.percent).toBe(20);
   });
 
   it("changes only what the model passes, and drops what a strict receiver would reject", async () => {
-    const { got, shown } = await transfer(
-      "1.1",
-      { ...order, note: "Late." },
-      { to: { city: "Beuel" } },
-    );
+    const { got, shown } = await transfer({ ...order, note: "Late." }, { to: { city: "Beuel" } });
     expect(got).toEqual({ ...order, to: { city: "Beuel", zip: "53111" } });
     expect([shown.required, shown.properties?.percent]).toEqual([[], { type: "number" }]);
   });
@@ -211,7 +193,6 @@ describe("a model's transfer of a task with a submitted input", () => {
       z.strictObject({ by: z.literal("voucher"), order: z.number() }),
     ]);
     const { got } = await transfer(
-      "1.1",
       { by: "card", order: 7, card: "1" },
       { input: { by: "voucher" } },
       undefined,

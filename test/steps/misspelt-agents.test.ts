@@ -12,10 +12,8 @@ const USES: Readonly<Record<string, Use>> = {
 };
 
 describe.each(Object.entries(USES))("%s", (_name, use) => {
-  async function readError(to: string, team: object = {}): Promise<string | undefined> {
-    const cluster = new SmallCluster(
-      teamOf(["desk", "billing"], (turn) => use(turn, to), {}, team),
-    );
+  async function readError(to: string): Promise<string | undefined> {
+    const cluster = new SmallCluster(teamOf(["desk", "billing"], (turn) => use(turn, to)));
     cluster.open("t", "x", { to: "desk" });
     await cluster.settle("t");
     return cluster.task("t").error?.message;
@@ -27,9 +25,5 @@ describe.each(Object.entries(USES))("%s", (_name, use) => {
 
   it("suggests nothing if no name is similar", async () => {
     expect(await readError("shipping")).toMatch(/no agent "shipping"[^?]*$/);
-  });
-
-  it("keeps its text with older defaults, because a model may read it", async () => {
-    expect(await readError("biling", { defaults: "1.0" })).toMatch(/no agent "biling"[^?]*$/);
   });
 });

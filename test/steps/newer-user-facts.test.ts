@@ -82,7 +82,7 @@ const agents = [
   }),
 ];
 
-function openShop(team: object = {}): SmallCluster {
+function openShop(): SmallCluster {
   const model = fakeModel("simulated", async (request) => {
     const names = JSON.stringify(request).includes("Ordered.") ? [] : ["save", "order"];
     return {
@@ -93,7 +93,7 @@ function openShop(team: object = {}): SmallCluster {
     };
   });
   return new SmallCluster(
-    defineTeam({ name: "shop", memory: true, model: "openai:simulated", agents, ...team }),
+    defineTeam({ name: "shop", memory: true, model: "openai:simulated", agents }),
     async () => model,
   );
 }
@@ -130,13 +130,11 @@ describe.each([
     ["yields to a deleted memory", "first", [FORGET], undefined],
     ["yields to a deleted memory that was empty", null, [FORGET], undefined],
   ])("%s", async (_name, initial, commands, expected) => {
-    for (const team of [{}, { defaults: "1.0" }, { defaults: "0.7" }]) {
-      const cluster = openShop(team);
-      cluster.apply(set(initial));
-      await begin(cluster, agent, "old");
-      for (const command of commands) cluster.apply(command);
-      expect(await approve(cluster, "old"), JSON.stringify(team)).toBe(expected);
-    }
+    const cluster = openShop();
+    cluster.apply(set(initial));
+    await begin(cluster, agent, "old");
+    for (const command of commands) cluster.apply(command);
+    expect(await approve(cluster, "old")).toBe(expected);
   });
 
   test.each([
@@ -160,11 +158,10 @@ test("a step's own value counts from its end, although a tool had set the fact b
 
 describe.each(["approved", "step"])("a change after a wait in %s", (agent) => {
   test.each([
-    [set("other"), {}, "late"],
-    [FORGET, {}, undefined],
-    [FORGET, { defaults: "1.0" }, "late"],
-  ])("after %j in the team %j leaves %s", async (command, team, expected) => {
-    const cluster = openShop(team);
+    [set("other"), "late"],
+    [FORGET, undefined],
+  ])("after %j leaves %s", async (command, expected) => {
+    const cluster = openShop();
     await begin(cluster, agent, "late");
     cluster.apply(command);
     expect(await approve(cluster, "late")).toBe(expected);

@@ -14,14 +14,13 @@ import { testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { recorded } from "../../packages/agent-worker/test/support/replays.ts";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { HttpBank } from "./http-bank.ts";
 import { CLIENTS } from "./http-clients.ts";
 
 type Pay = (call: ToolCallContext, euros: number) => unknown;
 
 /** Its model calls `refund` once for each message, which names the euros. */
-function openShop(pay: Pay, tool: object = {}, team: object = {}) {
+function openShop(pay: Pay, tool: object = {}) {
   const refund = defineTool({
     description: "Pays an order back.",
     inputSchema: z.object({ euros: z.number() }),
@@ -31,7 +30,7 @@ function openShop(pay: Pay, tool: object = {}, team: object = {}) {
   const agents = [defineAgent({ name: "desk", instructions: "Refund.", tools: { refund } })];
   const wanted: number[] = [];
   const chat = testConversation(
-    defineTeam({ name: "shop", model: "openai:simulated", agents, ...team }),
+    defineTeam({ name: "shop", model: "openai:simulated", agents }),
     {
       user: "ada",
       model: () =>
@@ -88,16 +87,15 @@ describe.each(Object.entries(CLIENTS))("%s, with its errors wrapped,", (_name, c
 
 describe("a key", () => {
   test.each([
-    ["a tool", {}, {}],
-    ["a tool with `effect: false`", { effect: false }, {}],
-    ["an older team", {}, WITHOUT_DEFAULTS],
-  ])("stays if %s pays and then has a bug", async (_name, tool, team) => {
+    ["a tool", {}],
+    ["a tool with `effect: false`", { effect: false }],
+  ])("stays if %s pays and then has a bug", async (_name, tool) => {
     const bank = await HttpBank.start();
     const pay: Pay = async ({ key, turn }) => {
       await ("effect" in tool ? turn.effect("pay", {}, (own) => bank.pay(own)) : bank.pay(key));
       throw new TypeError("a bug");
     };
-    await openShop(pay, tool, team).order([650, 650, 650]);
+    await openShop(pay, tool).order([650, 650, 650]);
     expect([bank.keys.length, bank.payments.length]).toEqual([3, 1]);
   });
 

@@ -1,6 +1,4 @@
 /** No change of a fact is lost in silence. */
-import type { Json } from "@triad/protocol";
-import { mergeFact } from "@triad/protocol/internal";
 import { expect, test } from "vitest";
 import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
 import { Shop, type ToolTraits } from "./shop.ts";
@@ -21,20 +19,6 @@ const paint: ToolTraits = {
   },
 };
 
-test.each<[Json, Json, Json, Json | undefined]>([
-  [["a"], [], ["a", "b"], ["b"]],
-  [["a"], ["a", "b"], [], ["b"]],
-  [{ items: ["a"] }, { items: ["a", "b"] }, { items: ["a", "c"] }, { items: ["a", "b", "c"] }],
-  [{ a: 1 }, {}, { a: 1, b: null }, { b: null }],
-  [null, "paid", "paid", "paid"],
-  [null, ["a"], ["a"], undefined],
-  [["a"], ["b"], ["c"], undefined],
-  [["a"], null, ["a", "b"], undefined],
-  [{ order: 1, euros: 5 }, { order: 1, euros: 9 }, { order: 2, euros: 5 }, undefined],
-])("%j, changed to %j and to %j, gives %j", (base, earlier, later, merged) => {
-  expect(mergeFact({ base, earlier, later })).toEqual(merged);
-});
-
 test("parallel additions all count, also after a crash", async () => {
   const shop = new Shop({ add, other: { faults: ["crash"] } });
   await shop.order([["add lamp", "add lamp", "add sofa", "other"]]);
@@ -42,28 +26,18 @@ test("parallel additions all count, also after a crash", async () => {
   expect(shop.lastRequest).not.toContain("could not be joined");
 });
 
-test("with merges, a lost increment is told with the result, and no call runs again", async () => {
-  const shop = new Shop({ count }, { defaults: "0.7" });
-  await shop.order([["count a", "count b"]]);
-  expect(shop.payments).toHaveLength(2);
-  expect(shop.lastRequest).toMatch(/could not be joined.*count.*receipt of count/);
-  expect(shop.cluster.warnings.join()).toContain("changed the same facts");
-});
-
-test("with older defaults the later call wins, and the log says so", async () => {
-  const shop = new Shop({ add }, { defaults: "0.6" });
-  await shop.order([["add lamp", "add sofa"]]);
-  expect(shop.cluster.facts("chat")).toEqual({ cart: ["sofa"] });
-  expect(shop.cluster.warnings.join()).toContain("changed the same facts");
-});
-
-test("with merges, a round that has waited keeps what another message has added, and tells what it replaces", async () => {
-  const shop = new Shop({ add, count, confirm: { needsApproval: true } }, { defaults: "0.7" });
+test("a waiting round whose records have no call order keeps its changes, and repeats no call", async () => {
+  const shop = new Shop({ add, count, confirm: { needsApproval: true } });
+  shop.cluster.asSent = (command) => {
+    if (command.type !== "EffectDone" || command.outcome.kind !== "returned") return command;
+    const { overwritten: _, ...outcome } = command.outcome;
+    return { ...command, outcome };
+  };
   await shop.order([["add lamp", "count", "confirm"]]);
-  await shop.order([["add sofa", "count"]]);
+  shop.cluster.asSent = (command) => command;
   await shop.answer("confirm");
-  expect(shop.cluster.facts("chat")).toEqual({ cart: ["sofa", "lamp"], count: 1 });
-  expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*count/);
+  expect(shop.cluster.facts("chat")).toEqual({ cart: ["lamp"], count: 1 });
+  expect(shop.payments).toHaveLength(3);
 });
 
 test("between two messages, the call that ends last wins, and the model is told", async () => {

@@ -59,12 +59,7 @@ export function jobsOf(random: Random, message: number): readonly Job[] {
  */
 export const partOf = (label: string): string => label.replace("job", "part");
 
-/** @param defaults an object with the team's option `defaults` */
-export function teamOf(
-  defaults: object,
-  jobs: readonly (readonly Job[])[],
-  outside: Outside,
-): TeamDefinition {
+export function teamOf(jobs: readonly (readonly Job[])[], outside: Outside): TeamDefinition {
   const byLabel = new Map(
     jobs
       .flat()
@@ -86,7 +81,6 @@ export function teamOf(
   };
   const retry = { attempts: 2 };
   return defineTeam({
-    ...defaults,
     name: "test",
     model: "openai:simulated",
     entry: "desk",

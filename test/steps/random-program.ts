@@ -162,7 +162,7 @@ async function perform(
         return turn.effect("deed", { label }, (key) => outside.does(label, key, part), undo);
       const execute = (_input: object, { key }: { readonly key: string }): Promise<string> =>
         outside.does(label, key, part);
-      // With `defaults`, a tool makes up for a lost answer only if it has this option. Otherwise
+      // A tool makes up for a lost answer only if it has this option. Otherwise
       // the code gets an error, and a `catch` takes another way than in a run without faults.
       const repeat = part.losses === 1 ? ({ onDoubt: "sameKey" } as const) : {};
       const { deed } = turn.tools({ deed: { inputSchema: {}, execute, ...undo, ...repeat } });

@@ -5,7 +5,6 @@
 import { type ModelAnswer, TriadError } from "@triad/protocol";
 import type { Model, ModelRequest } from "../../packages/agent-worker/src/model.ts";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
-import { drawDefaults } from "../test-team.ts";
 import { Outside } from "./outside.ts";
 import {
   answerOf,
@@ -55,7 +54,7 @@ class Play {
     };
     this.losesWorkers = this.faults.loss > 0;
     this.cluster = new SmallCluster(
-      teamOf(drawDefaults(seed), this.jobs, this.outside),
+      teamOf(this.jobs, this.outside),
       async (agent) => this.modelOf(agent),
       drawCache(seed),
     );

@@ -8,7 +8,7 @@ import { z } from "zod";
 import { failAtFirst, runEffect, runJob, runTool } from "./failing-calls.ts";
 
 type Call = (key: string) => unknown;
-type Place = (call: Call, options: object, team?: object) => Promise<unknown>;
+type Place = (call: Call, options: object) => Promise<unknown>;
 
 const READ = { readOnly: true };
 const createError = (fields: object): Error => Object.assign(new Error("it is down"), fields);
@@ -29,10 +29,7 @@ const callTool = async (turn: Turn, call: Call, options: object, input = ""): Pr
   wrapTool(turn, call, options).find.execute(input, { toolCallId: "c" } as never);
 
 /** Its model calls the tool that `prepare` returns. */
-function runChat(
-  prepare: (turn: Turn) => object | Promise<object>,
-  team?: object,
-): Promise<unknown> {
+function runChat(prepare: (turn: Turn) => object | Promise<object>): Promise<unknown> {
   const agent = defineChatAgent({
     name: "chat",
     async chat({ turn }) {
@@ -44,55 +41,46 @@ function runChat(
       }).toUIMessageStream();
     },
   });
-  return testConversation(defineTeam({ name: "shop", agents: [agent], ...team }), {
+  return testConversation(defineTeam({ name: "shop", agents: [agent] }), {
     model: [{ calls: [{ name: "find" }] }],
   }).say("Go.", { to: "chat" });
 }
 
 const PLACES: Readonly<Record<string, Place>> = {
   "a tool": runTool,
-  "an effect of a tool": (call, options, team) =>
+  "an effect of a tool": (call, options) =>
     runTool(
       String,
       {
         effect: false,
         execute: (_: unknown, { turn }: { turn: Turn }) => turn.effect("find", {}, call, options),
       },
-      team,
     ),
-  "a chat agent": (call, options, team) =>
+  "a chat agent": (call, options) =>
     runChat(
       (turn) => turn.effect("find", {}, call, options).then(() => wrapTool(turn, String, {})),
-      team,
     ),
-  "a chat agent's tool": (call, options, team) =>
-    runChat((turn) => wrapTool(turn, call, options), team),
-  "an inner tool": (call, options, team) =>
-    runChat((turn) => wrapTool(turn, () => callTool(turn, call, options), {}), team),
+  "a chat agent's tool": (call, options) => runChat((turn) => wrapTool(turn, call, options)),
+  "an inner tool": (call, options) =>
+    runChat((turn) => wrapTool(turn, () => callTool(turn, call, options), {})),
 };
 
-async function countTries(
-  place: Place,
-  error: Error,
-  options: object,
-  team?: object,
-): Promise<number> {
+async function countTries(place: Place, error: Error, options: object): Promise<number> {
   const { call, keys } = failAtFirst(error, 20);
-  await place(call, options, team);
+  await place(call, options);
   return keys.length;
 }
 
 describe.each(Object.entries(PLACES))("in %s", (_name, place) => {
-  test.each<[string, number, Error, object, object]>([
-    ["a read", 6, BUSY, READ, {}],
-    ["a read of a database", 6, STARTING, READ, {}],
-    ["a read with `retryForMs`", 21, BUSY, { ...READ, retryForMs: 3_600_000 }, {}],
-    ["a read without time", 1, BUSY, { ...READ, retryForMs: 0 }, {}],
-    ["a read with another error", 1, createError({ code: "42601" }), READ, {}],
-    ["a write", 1, BUSY, {}, {}],
-    ["a read with older defaults", 1, BUSY, READ, { defaults: "1.0" }],
-  ])("%s gets %i tries", async (_what, tries, error, options, team) => {
-    expect(await countTries(place, error, options, team)).toBe(tries);
+  test.each<[string, number, Error, object]>([
+    ["a read", 6, BUSY, READ],
+    ["a read of a database", 6, STARTING, READ],
+    ["a read with `retryForMs`", 21, BUSY, { ...READ, retryForMs: 3_600_000 }],
+    ["a read without time", 1, BUSY, { ...READ, retryForMs: 0 }],
+    ["a read with another error", 1, createError({ code: "42601" }), READ],
+    ["a write", 1, BUSY, {}],
+  ])("%s gets %i tries", async (_what, tries, error, options) => {
+    expect(await countTries(place, error, options)).toBe(tries);
   });
 });
 
@@ -111,12 +99,11 @@ test.each<[Error, number]>([
   expect(await countTries(runTool, error, READ)).toBe(tries);
 });
 
-test("a step catches the restart of a database only for a write, or with older defaults", async () => {
-  const caught: Place = (call, options, team) =>
-    runJob((turn) => turn.effect("find", {}, call, options).catch(String), {}, team);
+test("a step catches the restart of a database only for a write", async () => {
+  const caught: Place = (call, options) =>
+    runJob((turn) => turn.effect("find", {}, call, options).catch(String));
   expect(await countTries(caught, STARTING, READ)).toBe(9);
   expect(await countTries(caught, STARTING, {})).toBe(1);
-  expect(await countTries(caught, STARTING, READ, { defaults: "1.0" })).toBe(1);
 });
 
 test("a task's rounds wait for a dead service only once, and the next task waits again", async () => {
@@ -147,15 +134,13 @@ test("only the success of a failed call brings a tool's retries back", async () 
   expect(tries).toEqual([6, 1, 1, 1, 6]);
 });
 
-test.each<[object, object, number]>([
-  [{}, {}, 21],
-  [{ retry: {} }, {}, 21],
-  [{ retry: { attempts: 4 } }, {}, 4],
-  [{}, { defaults: "1.0" }, 9],
-  [{ retry: {} }, { defaults: "1.0" }, 9],
-])("an hour of retries with %j, in the team %j, has %i tries", async (options, team, tries) => {
+test.each<[object, number]>([
+  [{}, 21],
+  [{ retry: {} }, 21],
+  [{ retry: { attempts: 4 } }, 4],
+])("an hour of retries with %j has %i tries", async (options, tries) => {
   const { call, keys } = failAtFirst(BUSY, 20);
-  await runEffect(call, { ...options, retryForMs: 3_600_000 }, {}, team);
+  await runEffect(call, { ...options, retryForMs: 3_600_000 });
   expect(keys).toHaveLength(tries);
 });
 
@@ -169,10 +154,9 @@ test("a day of retries has a growing backoff, and ends with the call's own error
 
 test("`retryForMs` also lasts for an unrecognized error, unless the step catches it", async () => {
   const [error, options] = [new Error("no space left"), { retryForMs: 3_600_000 }];
-  const thrown: Place = (call, given, team) => runEffect(call, given, {}, team);
+  const thrown: Place = (call, given) => runEffect(call, given);
   const caught: Place = (call, given) =>
     runJob((turn) => turn.effect("store", {}, call, given).catch(String));
   expect(await countTries(thrown, error, options)).toBe(21);
-  expect(await countTries(thrown, error, options, { defaults: "1.0" })).toBe(9);
   expect(await countTries(caught, error, options)).toBe(1);
 });

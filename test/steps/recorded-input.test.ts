@@ -16,7 +16,6 @@ type Schema = AnswerSchema<unknown>;
 type Code = (turn: Turn, input: unknown) => Promise<StepResult>;
 
 const TASK = "t";
-const OLDER = { defaults: "1.0" };
 const id = z.string().default(() => randomUUID());
 
 const orderAndWait: Code = async (turn) => {
@@ -33,10 +32,8 @@ class Job {
   readonly cluster: SmallCluster;
   private code: Code;
   private versions = 0;
-  private readonly team: object;
 
-  constructor(schema: Schema, code: Code = orderAndWait, team: object = {}) {
-    this.team = team;
+  constructor(schema: Schema, code: Code = orderAndWait) {
     this.code = code;
     this.cluster = new SmallCluster(this.createTeam(schema));
     this.cluster.versionOf = () => String(this.versions).padStart(4, "0");
@@ -87,7 +84,6 @@ class Job {
     return defineTeam({
       name: "shop",
       agents: [defineAgent({ name: "job", input, step })],
-      ...this.team,
     });
   }
 }
@@ -157,29 +153,26 @@ describe("every start gets the same value", () => {
   });
 });
 
-it.each(["0.9", "1.1"])(
-  "a task that has paid with an unrecorded default completes with %s",
-  async (defaults) => {
-    const schema = z.object({ id });
-    let charges = 0;
-    const pay: Code = async (turn, input) => {
-      await turn.effect("charge", input, () => ++charges);
-      return orderAndWait(turn, input);
-    };
-    const job = new Job(schema, pay, { defaults });
-    // Release 0.9.0 parsed the input in each run, as this step does.
-    const agents = [defineAgent({ name: "job", step: (turn) => pay(turn, schema.parse({})) })];
-    job.cluster.deployed = defineTeam({ name: "shop", agents });
-    await job.begin({});
-    job.deploy(schema);
-    expect([await job.signal("packed", "delivered"), charges]).toEqual(["completed", 1]);
-  },
-);
+it("a task that has paid with an unrecorded default completes", async () => {
+  const schema = z.object({ id });
+  let charges = 0;
+  const pay: Code = async (turn, input) => {
+    await turn.effect("charge", input, () => ++charges);
+    return orderAndWait(turn, input);
+  };
+  const job = new Job(schema, pay);
+  // Release 0.9.0 parsed the input in each run, as this step does.
+  const agents = [defineAgent({ name: "job", step: (turn) => pay(turn, schema.parse({})) })];
+  job.cluster.deployed = defineTeam({ name: "shop", agents });
+  await job.begin({});
+  job.deploy(schema);
+  expect([await job.signal("packed", "delivered"), charges]).toEqual(["completed", 1]);
+});
 
 describe("after a deployment", () => {
   const first = z.object({ id, euros: z.number(), lines: z.array(z.object({ id })) });
-  const begin = (team?: object) =>
-    new Job(first, orderAndWait, team).begin({ euros: 5, lines: [{}] });
+  const begin = () =>
+    new Job(first).begin({ euros: 5, lines: [{}] });
 
   it("a new default is added once, and the others stay", async () => {
     const job = await begin();
@@ -265,12 +258,9 @@ describe("after a deployment", () => {
     expect(job.seen[2]).toEqual(job.seen[1]);
   });
 
-  it.each<[string, Schema, object]>([
-    ["with older defaults", transformed, OLDER],
-    ["that throws", convert(() => new URL("")), {}],
-  ])("a new transform %s does not reach the task", async (_name, schema, team) => {
-    const job = await begin(team);
-    job.deploy(schema);
+  it("a new transform that throws does not reach the task", async () => {
+    const job = await begin();
+    job.deploy(convert(() => new URL("")));
     expect(await job.signal("packed", "delivered")).toBe("completed");
     expect(job.seen[2]).toEqual(job.seen[0]);
   });
@@ -322,15 +312,15 @@ describe("after a deployment", () => {
     expect(await job.signal("packed")).toContain('the new call "mail"');
   });
 
-  it("with older defaults, a schema without a JSON Schema keeps its value, and adds or demands new fields", async () => {
-    const job = await new Job(opaque(z.object({ id, at: z.string() })), orderAndWait, OLDER).begin({
+  it("a schema without a JSON Schema keeps its value, and adds or demands new fields", async () => {
+    const job = await new Job(opaque(z.object({ id, at: z.string() }))).begin({
       at: "soon",
     });
     job.deploy(opaque(z.object({ id, at: z.string().refine(() => false) })));
     await job.signal("packed");
     job.deploy(opaque(z.object({ id, at: z.string(), currency: z.string() })));
     expect(await job.signal("delivered")).toContain("currency:");
-    job.deploy(opaque(z.object({ id, at: z.string().toUpperCase(), n: z.number().default(1) })));
+    job.deploy(opaque(z.object({ id, at: z.string(), n: z.number().default(1) })));
     expect(await job.answer("retry")).toBe("completed");
     expect(job.seen[1]).toEqual(job.seen[0]);
     expect(job.seen[2]).toEqual({ ...Object(job.seen[0]), n: 1 });

@@ -18,7 +18,6 @@ import {
   write,
 } from "./waiting-order.ts";
 
-const OLDER = { defaults: "0.9" };
 const NEW_WRITE = /^it makes the new call "\w+" before the point where this task was waiting$/;
 const EARLY_END = "it ends before the point where this task was waiting";
 
@@ -84,9 +83,7 @@ describe.each<Edit>([
   ["a return right before the wait", [charge, packed, ship], [charge, finish]],
   ["a hand-off before the wait", [charge, packed, ship], [charge, handOff]],
 ])("%s", (...edit) => {
-  it.each([{}, OLDER, { defaults: "0.8" }])("stops the team %j until a rollback", (team) =>
-    expectStopAndRollback(new WaitingOrder(team), edit),
-  );
+  it("stops the task until a rollback", () => expectStopAndRollback(new WaitingOrder(), edit));
   it("stops a task that an older worker has suspended", () =>
     expectStopAndRollback(withoutSuspensions(new WaitingOrder()), edit));
 });
@@ -110,11 +107,6 @@ describe.each<Edit>([
   it("stops the task until a rollback", () => expectStopAndRollback(new WaitingOrder(), edit));
   it("stops a task that an older worker has suspended", () =>
     expectStopAndRollback(withoutSuspensions(new WaitingOrder()), edit));
-  it("goes on with older defaults", async () => {
-    const order = await new WaitingOrder(OLDER).begin(...edit[1]);
-    order.deploy(...edit[2]);
-    expect([await order.signal(), order.done.at(-1)]).toEqual(["completed", "ship"]);
-  });
 });
 
 it.each<Edit>([
@@ -219,12 +211,6 @@ describe("after a failed attempt", () => {
   const failsFirst: Part = (turn, order) => (turn.attempt > 1 ? ship : failing)(turn, order);
   const restarted = ["completed", ["hold", "hold", "ship"]];
 
-  it("code with an id for each attempt starts from scratch with older defaults", async () => {
-    const order = await new WaitingOrder({ defaults: "1.0" }).begin(hold, failsFirst);
-    order.redeploy();
-    expect([await order.settle(), order.done]).toEqual(restarted);
-  });
-
   it("such code stops once if the deployment comes between two attempts", async () => {
     const order = await begin(hold, failsFirst);
     order.redeploy();
@@ -251,13 +237,13 @@ describe("after a failed attempt", () => {
     expect([order.stop !== undefined, order.done]).toEqual([true, ["charge", "ship"]]);
   });
 
-  it.each([{}, OLDER])("also if that call fails once more, for the team %j", async (team) => {
+  it("also if that call fails once more", async () => {
     let tries = 0;
     const failingTwice: Part = (turn) =>
       turn.effect("ship", {}, () =>
         ++tries > 2 ? "" : Promise.reject(new TypeError("a mistake")),
       );
-    const order = await new WaitingOrder(team).begin(inParallel(failingTwice, charge));
+    const order = await new WaitingOrder().begin(inParallel(failingTwice, charge));
     order.deploy(inParallel(failingTwice, renamed));
     await order.settle();
     expect([order.stop !== undefined, order.done]).toEqual([true, ["charge"]]);
@@ -333,17 +319,14 @@ describe("an operator's answer", () => {
     expect(await order.answer(answer)).toContain('the new call "charge"');
   });
 
-  it.each([{}, OLDER])(
-    "skip does not cover a renamed write beside the wait, for %j",
-    async (team) => {
-      const waiting = inOrder(read("stock"), packed);
-      const order = await new WaitingOrder(team).begin(mail, inParallel(waiting, charge));
-      order.deploy(audit, mail, inParallel(waiting, renamed));
-      await order.signal();
-      expect(await order.answer("skip")).toContain('the new call "pay"');
-      expect([await order.answer("keep"), order.done]).toEqual(["completed", ["mail", "charge"]]);
-    },
-  );
+  it("skip does not cover a renamed write beside the wait", async () => {
+    const waiting = inOrder(read("stock"), packed);
+    const order = await new WaitingOrder().begin(mail, inParallel(waiting, charge));
+    order.deploy(audit, mail, inParallel(waiting, renamed));
+    await order.signal();
+    expect(await order.answer("skip")).toContain('the new call "pay"');
+    expect([await order.answer("keep"), order.done]).toEqual(["completed", ["mail", "charge"]]);
+  });
 
   it("keep does not cover a second change of the call", async () => {
     const order = await begin(mail, ...twoWaits);
@@ -392,8 +375,8 @@ describe("an answer of a person", () => {
     write("refund", { does: [currency] }),
   ];
 
-  it.each([{}, OLDER])("counts only for the exact question in the team %j", async (team) => {
-    const order = await new WaitingOrder(team).begin(...refund("euros"));
+  it("counts only for the exact question", async () => {
+    const order = await new WaitingOrder().begin(...refund("euros"));
     order.deploy(...refund("pounds"));
     await order.answer("yes");
     expect([order.cluster.questions().map(({ text }) => text), order.done]).toEqual([

@@ -8,8 +8,8 @@ import { HttpBank } from "./http-bank.ts";
 import { CLIENTS } from "./http-clients.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
-const OLDER = { defaults: "0.8" };
-
+/** An agent whose effects get no default retries. */
+const ONE_TRY = { retry: { attempts: 1 } };
 const BUSY = Object.assign(new Error("busy"), { status: 503 });
 const BUG = new TypeError("no such column");
 const DEADLOCK = new Error("deadlock");
@@ -101,13 +101,12 @@ describe("default tries", () => {
   });
 
   test.each([
-    ["a bug", new TypeError("a bug"), {}, {}, 3],
-    ["an older team", BUSY, {}, OLDER, 3],
-    ["an agent with two attempts", BUSY, { retry: { attempts: 2 } }, {}, 2],
-    ["an agent with one attempt", BUSY, { retry: { attempts: 1 } }, {}, 1],
-  ])("add nothing for %s", async (_what, error, agent, team, count) => {
+    ["a bug", new TypeError("a bug"), {}, 3],
+    ["an agent with two attempts", BUSY, { retry: { attempts: 2 } }, 2],
+    ["an agent with one attempt", BUSY, { retry: { attempts: 1 } }, 1],
+  ])("add nothing for %s", async (_what, error, agent, count) => {
     const { call, keys } = failAtFirst(error);
-    await runEffect(call, {}, agent, team);
+    await runEffect(call, {}, agent);
     expect(keys).toHaveLength(count);
   });
 
@@ -117,7 +116,7 @@ describe("default tries", () => {
     [{ attempts: 12 }, 12],
   ])("last at least a minute if the agent has the `retry` %j", async (retry, count) => {
     const { call, keys } = failAtFirst(BUSY);
-    const { tries } = await runEffect(call, {}, { retry }, { defaults: "0.9" });
+    const { tries } = await runEffect(call, {}, { retry });
     expect(keys).toHaveLength(count);
     expect(sumBackoffs(tries)).toBeGreaterThanOrEqual(61_750);
   });
@@ -125,7 +124,7 @@ describe("default tries", () => {
   test("hold for the 529 of an overloaded provider, without a key", async () => {
     const bank = await HttpBank.start();
     bank.next.push(529, 529, 529, 529);
-    const { status } = await runEffect(() => bank.pay("none"), {}, {}, { defaults: "0.9" });
+    const { status } = await runEffect(() => bank.pay("none"));
     expect([status, bank.payments.length]).toEqual(["completed", 1]);
   });
 
@@ -174,9 +173,9 @@ describe("default tries", () => {
 });
 
 describe("`retry`", () => {
-  test.each([DEADLOCK, TIMEOUT])("gives exactly its tries after %s, in any team", async (error) => {
+  test.each([DEADLOCK, TIMEOUT])("gives exactly its tries after %s", async (error) => {
     const { call, keys } = failAtFirst(error);
-    await runEffect(call, { retry: { attempts: 4 } }, {}, OLDER);
+    await runEffect(call, { retry: { attempts: 4 } });
     expect([keys.length, new Set(keys).size]).toEqual([4, 1]);
   });
 
@@ -255,14 +254,14 @@ describe("a NonRetryableError", () => {
 
 describe("a step's attempts", () => {
   test.each([
-    [DEADLOCK, {}],
+    [new TypeError("a bug"), {}],
     [TIMEOUT, { onDoubt: "repeat" }],
   ] as const)("hold for each call by itself, with %s", async (error, options) => {
     const rows = Array.from({ length: 6 }, () => failAtFirst(error, 2));
     const work = async (turn: Turn): Promise<void> => {
       for (const [i, { call }] of rows.entries()) await turn.effect("row", i, call, options);
     };
-    const { status, chat } = await runJob(work, {}, OLDER);
+    const { status, chat } = await runJob(work);
     expect(status).toBe("completed");
     expect(clusterOf(chat).leader.skippedMs).toBeLessThan(5_000);
   });
@@ -304,13 +303,12 @@ describe("a step's attempts", () => {
   });
 
   test.each([
-    [new Error("not verified"), {}, 1],
-    [new SyntaxError("no JSON"), {}, 3],
-    [new Error("not verified"), OLDER, 3],
-  ])("ask the model again only for an unusable answer: %s, %j", async (error, team, count) => {
+    [new Error("not verified"), 1],
+    [new SyntaxError("no JSON"), 3],
+  ])("ask the model again only for an unusable answer: %s", async (error, count) => {
     const work = (turn: Turn) =>
       turn.generate({ prompt: "Is it true?" }).then(() => Promise.reject(error));
-    expect((await runJob(work, {}, team)).chat.modelRequests).toHaveLength(count);
+    expect((await runJob(work)).chat.modelRequests).toHaveLength(count);
   });
 });
 
@@ -331,14 +329,14 @@ describe("a step's own loop", () => {
 
   test.each([
     [{ id: "order 7" }, [504, 429], 1],
-    [{ id: "order 7" }, [504, 504, 504, 504], 1],
+    [{ id: "order 7", retry: { attempts: 2 } }, [504, 504, 504, 504], 1],
     [{ id: "order 7" }, [402], 2],
     [{ id: "order 7", onDoubt: "repeat" }, [504], 2],
     [{}, [504], 2],
   ] as const)("with %j, after %j, has %i keys", async (options, faults, count) => {
     const bank = await HttpBank.start();
     bank.next.push(...faults);
-    const { status } = await runJob((turn) => payInLoop(turn, bank, options), {}, OLDER);
+    const { status } = await runJob((turn) => payInLoop(turn, bank, options), ONE_TRY);
     expect([status, new Set(bank.keys).size]).toEqual(["completed", count]);
   });
 
@@ -350,7 +348,7 @@ describe("a step's own loop", () => {
       await payInLoop(turn, bank, { id: "order 7", undo: () => undos++ });
       if (undos === 0) throw new NonRetryableError("no stock");
     };
-    const { status, chat } = await runJob(work, {}, OLDER);
+    const { status, chat } = await runJob(work, ONE_TRY);
     expect([status, undos]).toEqual(["failed", 1]);
     expect([(await chat.retry()).status, bank.payments.length]).toEqual(["completed", 2]);
   });

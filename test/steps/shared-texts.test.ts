@@ -17,7 +17,6 @@ import { TextSharer } from "../../packages/agent-worker/src/process/cluster/text
 import { packRequest } from "../../packages/coordinator/src/api/requests/chat-pieces.ts";
 import { buildDispatch } from "../../packages/coordinator/src/leader/dispatch/dispatch-body.ts";
 import type { SentChat } from "../../packages/coordinator/src/leader/dispatch/dispatched-chat.ts";
-import { tooEarly } from "../../packages/coordinator/src/rules/released/older-levels.ts";
 import {
   readSentText,
   readWholeInput,
@@ -41,7 +40,7 @@ class Cluster {
   diesAt: (command: Command) => boolean = () => false;
 
   constructor() {
-    this.state = new Chats(undefined, { defaults: "0.9" });
+    this.state = new Chats();
   }
 
   startWorker(): TextSharer {
@@ -51,10 +50,7 @@ class Cluster {
   private async apply(command: Command): Promise<CommandResult> {
     await new Promise(setImmediate);
     if (this.diesAt(command)) return new Promise(() => undefined);
-    expect([checkCommand(command), tooEarly(command, this.state.level())]).toEqual([
-      command,
-      undefined,
-    ]);
+    expect(checkCommand(command)).toEqual(command);
     this.log.push(command);
     if (this.losesReplies) this.state.one(command, ++this.state.at);
     const reply = this.state.one(command, ++this.state.at);

@@ -82,13 +82,6 @@ describe("large values", () => {
     await cluster.settle(say("ann"));
   });
 
-  test("are refused for an older team, with the way to allow them", () => {
-    const cluster = new SmallCluster(
-      teamOf(["desk"], (turn) => turn.finish(), {}, { defaults: "0.7" }),
-    );
-    expect(() => cluster.say("c", "x".repeat(200_000))).toThrow(/at most 131072.*"0.8"/);
-  });
-
   test("reach an approver and a waiting tool, beside 240 KB of facts that a replay restores", async () => {
     const [diff, rows, report] = [
       writeText("Line", 1_000),
@@ -130,7 +123,7 @@ describe("large values", () => {
 describe("a model", () => {
   const askLawyer = { calls: [{ name: "ask_lawyer", input: { input: "Check it." } }] };
 
-  function openDesk(team: object = {}, contextTokens = 200_000) {
+  function openDesk(contextTokens = 200_000) {
     const lookUp = defineTool({
       description: "Looks up.",
       inputSchema: z.object({}),
@@ -152,7 +145,7 @@ describe("a model", () => {
       | { calls: { name: string; input: Record<string, string> }[] }
     )[] = [];
     const chat = testConversation(
-      defineTeam({ name: "t", model: "openai:any", entry: "desk", agents, ...team }),
+      defineTeam({ name: "t", model: "openai:any", entry: "desk", agents }),
       { model: () => moves.shift() ?? "Fine." },
     );
     const readBy = (name: string): string =>
@@ -174,16 +167,8 @@ describe("a model", () => {
     expect(readBy("lawyer")).not.toContain("secret");
   });
 
-  test("of an older team's subagent is told which messages and facts it lacks", async () => {
-    const { chat, moves, readBy } = openDesk({ defaults: "0.7" });
-    for (let n = 0; n < 10; n++) await chat.say(`Detail ${n}.`);
-    moves.push(askLawyer);
-    await chat.say("Can I sue?", { facts: { rows: writeText("Row", 1_000) } });
-    expect(readBy("lawyer")).toMatch(/Earlier messages .* are left out.*too large: rows/);
-  });
-
   test("is not asked about a message above its contextTokens, and the chat goes on", async () => {
-    const { chat, readBy } = openDesk({}, 8_000);
+    const { chat, readBy } = openDesk(8_000);
     await chat.say("I am Ann.");
     const { error } = await chat.say(writeText("Clause", 40_000));
     expect(error).toMatchObject({

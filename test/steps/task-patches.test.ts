@@ -19,8 +19,7 @@ beforeEach(() => virtualTime()[Symbol.dispose]);
 async function run(
   script: string,
   versions: readonly number[],
-  team: object = {},
-): Promise<{ charges: string[]; cluster: SmallCluster }> {
+  ): Promise<{ charges: string[]; cluster: SmallCluster }> {
   const charges: string[] = [];
   let version = 0;
   async function step(turn: Turn): Promise<StepResult> {
@@ -35,7 +34,7 @@ async function run(
     }
     return turn.step < steps.length ? turn.handoff({ to: "shop" }) : turn.finish({ output: "" });
   }
-  const cluster = new SmallCluster(teamOf(["shop"], step, {}, team));
+  const cluster = new SmallCluster(teamOf(["shop"], step));
   cluster.versionOf = () => `000${version}`;
   cluster.open("task", script, { maxTransitions: 50 });
   for (version of versions) {
@@ -73,13 +72,6 @@ test("a task takes the new path if its first step has not reached the patch", as
 
 test("a step that ran during a rollback counts", async () => {
   expect((await run("wait > old > wait > read > new", [2, 1, 2])).charges).toEqual(["old"]);
-});
-
-test("with older defaults, each step decides for itself", async () => {
-  expect((await run("old wait > new", [1, 2], { defaults: "1.0" })).charges).toEqual([
-    "old",
-    "new",
-  ]);
 });
 
 test("a task from before level 10 keeps its results", async () => {

@@ -79,16 +79,15 @@ it("a team of such agents needs `to`, unless it has only one", async () => {
   await expect(begin(card, sum).say(ORDER)).rejects.toThrow("`to`");
 });
 
-it.each([
-  ["1.0", undefined],
-  ["1.1", expect.stringContaining('"description":"In cents"')],
-])('with defaults "%s", a question of Zod 3 has the JSON Schema %s', async (defaults, expected) => {
+it("a question of Zod 3 has its JSON Schema", async () => {
   const schema = z3.object({ amount: z3.number().describe("In cents") });
   const step: AgentConfig["step"] = async (turn) =>
     turn.finish({ output: await turn.ask("How much?", { schema }) });
-  const cluster = new SmallCluster(teamOf(["a"], step, {}, { defaults }));
+  const cluster = new SmallCluster(teamOf(["a"], step));
   cluster.open("t", "Refund.");
   await cluster.rest();
 
-  expect(cluster.state.effects("t", 1, 0).map(({ answer }) => answer?.schema)).toEqual([expected]);
+  expect(cluster.state.effects("t", 1, 0).map(({ answer }) => answer?.schema)).toEqual([
+    expect.stringContaining('"description":"In cents"'),
+  ]);
 });

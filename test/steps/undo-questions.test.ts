@@ -2,7 +2,6 @@
 import { defineAgent, defineTeam, NonRetryableError } from "triad";
 import { beforeEach, expect, test } from "vitest";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
@@ -19,16 +18,13 @@ const clerk = defineAgent({
   },
 });
 
-test.each([
-  [{}, "staff"],
-  [WITHOUT_DEFAULTS, undefined],
-] as const)("with %o, the question is for %s", async (settings, addressee) => {
-  const cluster = new SmallCluster(defineTeam({ name: "hotel", ...settings, agents: [clerk] }));
+test("the question is for an operator", async () => {
+  const cluster = new SmallCluster(defineTeam({ name: "hotel", agents: [clerk] }));
   const task = cluster.say("chat", "A room, please.", { to: "clerk", user: "ada" });
   await cluster.rest();
   const asked = cluster.state.effects(task, 1, 0).find(({ state }) => state === "asked");
   expect(asked?.question).toContain("the database is down");
-  expect(asked?.answer?.answeredBy).toBe(addressee);
+  expect(asked?.answer?.answeredBy).toBe("staff");
 
   for (const question of cluster.questions()) cluster.answer(question, "null");
   await cluster.rest();

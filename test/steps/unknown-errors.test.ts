@@ -28,13 +28,12 @@ describe("an unrecognized error", () => {
   });
 
   test.each([
-    ["an older team", {}, { defaults: "0.9" }, 3],
-    ["an agent with two attempts", { retry: { attempts: 2 } }, {}, 2],
-    ["an agent with five attempts", { retry: { attempts: 5 } }, {}, 9],
-    ["an agent with twelve attempts", { retry: { attempts: 12 } }, {}, 12],
-  ])("in %s", async (_what, agent, team, count) => {
+    ["an agent with two attempts", { retry: { attempts: 2 } }, 2],
+    ["an agent with five attempts", { retry: { attempts: 5 } }, 9],
+    ["an agent with twelve attempts", { retry: { attempts: 12 } }, 12],
+  ])("in %s", async (_what, agent, count) => {
     const { call, keys } = failAtFirst(STARTING);
-    await runEffect(call, {}, agent, team);
+    await runEffect(call, {}, agent);
     expect(keys).toHaveLength(count);
   });
 
@@ -216,7 +215,6 @@ async function playJob(seed: number): Promise<void> {
     Array.from({ length: 1 + below(random, max) }, make);
   const groups = draw(3, () => draw(2, () => new UnseenCall(random)));
   const calls = groups.flat();
-  const isOlder = random() < 0.25;
   const caughtAfterMs = new Map<UnseenCall, number>();
 
   const make = (turn: Turn, call: UnseenCall): Promise<unknown> => {
@@ -229,7 +227,7 @@ async function playJob(seed: number): Promise<void> {
     for (const group of groups) await Promise.all(group.map((call) => make(turn, call)));
     return turn.finish({ output: "done" });
   };
-  const cluster = new SmallCluster(teamOf(["job"], step, {}, isOlder ? { defaults: "0.9" } : {}));
+  const cluster = new SmallCluster(teamOf(["job"], step));
   const kills = new Set(draw(3, () => below(random, 40)));
   let commands = 0;
   cluster.onCommand = () => kills.has(++commands) && cluster.lose();
@@ -256,7 +254,7 @@ async function playJob(seed: number): Promise<void> {
   for (const { asks, runs, repeats } of calls)
     if (asks) expect(runs).toBeLessThanOrEqual(1 + repeats);
   for (const [call, ms] of caughtAfterMs) if (!call.asks) expect(ms).toBe(0);
-  if (!isOlder) expect(cluster.task("task").status).toBe(isGivenUp ? "failed" : "completed");
+  expect(cluster.task("task").status).toBe(isGivenUp ? "failed" : "completed");
 }
 
 test("random jobs with kills run no `ask` call twice, and outlive outages of 30 seconds", async () => {

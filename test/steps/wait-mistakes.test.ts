@@ -1,7 +1,8 @@
 /** A signal that is received twice, and a question that is never awaited. Also a model inside a tool. */
 import { defineTool, type Turn } from "triad";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
+import { WaitChecks } from "../../packages/agent-worker/src/tools/waits/wait-checks.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
 import { runTool } from "./failing-calls.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
@@ -10,7 +11,6 @@ beforeEach(() => virtualTime()[Symbol.dispose]);
 
 type Work = (turn: Turn) => Promise<unknown>;
 
-const OLDER = { defaults: "1.0" };
 const REPEATED = expect.stringContaining('already received the signal "order"');
 const UNAWAITED = expect.stringContaining("without awaiting `turn.ask`");
 
@@ -26,22 +26,17 @@ const inTool =
     return turn.tools({ sell }).sell.execute({}, { toolCallId: "c" } as never);
   };
 
-const createTeam = (work: Work, team?: object) =>
-  teamOf(
-    ["job"],
-    async (turn) => {
-      const result = await work(turn);
-      return result === "again"
-        ? turn.handoff({ to: "job" })
-        : turn.finish({ output: String(result) });
-    },
-    {},
-    team,
-  );
+const createTeam = (work: Work) =>
+  teamOf(["job"], async (turn) => {
+    const result = await work(turn);
+    return result === "again"
+      ? turn.handoff({ to: "job" })
+      : turn.finish({ output: String(result) });
+  });
 
 /** The signals "order" and "paid" have come, and each question gets a yes. */
-async function run(work: Work, team?: object) {
-  const cluster = new SmallCluster(createTeam(work, team));
+async function run(work: Work) {
+  const cluster = new SmallCluster(createTeam(work));
   for (const name of ["order", "paid"]) cluster.signal(name);
   cluster.open("t", "Go.");
   await cluster.settle(
@@ -63,15 +58,11 @@ describe.each<[string, (work: Work) => Work]>([
   test.each([
     ["a second wait", waitTwice, REPEATED],
     ["an unawaited question", forgetAwait, UNAWAITED],
-  ])("%s fails at once, and only warns with older defaults", async (_what, work, message) => {
+  ])("%s fails at once", async (_what, work, message) => {
     const { error, warnings } = await run(place(work));
     expect(error).toMatchObject({ code: "TRIAD_STEP_INVALID", message });
     expect(error?.details).toEqual({ isNonRetryable: true });
     expect(warnings).toContainEqual(message);
-    expect(await run(place(work), OLDER)).toMatchObject({
-      status: "completed",
-      warnings: [message],
-    });
   });
 
   test("parallel waits for one signal only warn", async () => {
@@ -122,14 +113,17 @@ test("a tool with an unawaited question runs once and is undone, even if its err
 });
 
 test.each([waitTwice, inTool(forgetAwait, { effect: false })])(
-  "a task that has passed a mistake with older defaults goes on (%#)",
+  "a task that has passed a mistake under an earlier release goes on (%#)",
   async (mistake) => {
     const work: Work = async (turn) => [
       await mistake(turn),
       await turn.waitFor("packed"),
       await turn.waitFor("sent"),
     ];
-    const { cluster } = await run(work, OLDER);
+    // Such a release let the mistake pass, and recorded no decision about it.
+    const check = vi.spyOn(Object(WaitChecks.prototype), "failsHere").mockReturnValue(false);
+    const { cluster, status } = await run(work).finally(() => check.mockRestore());
+    expect(status).toBe("waiting");
     cluster.deployed = createTeam(work);
     cluster.versionOf = () => "0002";
     for (const name of ["packed", "sent"]) {
@@ -140,13 +134,10 @@ test.each([waitTwice, inTool(forgetAwait, { effect: false })])(
   },
 );
 
-test.each([
-  [{}, []],
-  [OLDER, ["pay"]],
-])("`turn.generate` inside a tool, in the team %j, has the tools %j", async (team, names) => {
+test("`turn.generate` inside a tool does not get the agent's tools", async () => {
   const execute = async (_: unknown, { turn }: { turn: Turn }) =>
     (await turn.generate({ prompt: "Sum it up." })).text;
   const script = [{ calls: [{ name: "pay", input: {} }] }, "Short.", "Done."];
-  const { chat } = await runTool(String, { effect: false, execute }, team, script);
-  expect((chat.modelRequests[1]?.tools ?? []).map(({ name }) => name)).toEqual(names);
+  const { chat } = await runTool(String, { effect: false, execute }, {}, script);
+  expect((chat.modelRequests[1]?.tools ?? []).map(({ name }) => name)).toEqual([]);
 });

@@ -19,7 +19,7 @@ export class WaitingOrder {
   private readonly versions: Part[] = [];
   private version = 0;
 
-  constructor(team: object = {}) {
+  constructor() {
     const step = async (turn: Turn): Promise<StepResult> => {
       if (turn.agent === "helper") {
         await turn.effect("help", {}, (key) => this.perform(key, [turn.input]));
@@ -28,7 +28,7 @@ export class WaitingOrder {
       const result = await this.versions[this.version]!(turn, this);
       return isResult(result) ? result : turn.finish({ output: "done" });
     };
-    this.cluster = new SmallCluster(teamOf(["seller", "helper"], step, {}, team));
+    this.cluster = new SmallCluster(teamOf(["seller", "helper"], step));
     this.cluster.versionOf = () => String(this.version).padStart(4, "0");
   }
 

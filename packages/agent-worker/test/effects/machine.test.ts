@@ -1,6 +1,5 @@
 /** The state machine of a call: every state with every event, and the decisions about money. */
-import { getDefaults, type Outage } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
+import type { Outage } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import type { RecordedEffect } from "../../src/core/index.ts";
 import type { ActionOptions, OwnCall, RulesOfTool } from "../../src/effects/call.ts";
@@ -14,7 +13,6 @@ import {
 } from "../../src/effects/machine.ts";
 import { type CallPolicy, createPolicy } from "../../src/effects/policy.ts";
 
-const defaults = getDefaults({ defaults: NEWEST_DEFAULTS });
 const APPROVED: RulesOfTool = {
   isReadOnly: false,
   hasOnDoubt: false,
@@ -25,7 +23,6 @@ function policyOf(options: ActionOptions, place: "step" | "approved tool" | "cha
   const call: OwnCall = { kind: "effect", name: "pay", input: null, options };
   const isChat = place === "chat";
   return createPolicy(place === "approved tool" ? { ...call, rules: APPROVED } : call, {
-    defaults,
     isChat,
     isUserWaiting: isChat,
   });

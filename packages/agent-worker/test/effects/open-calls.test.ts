@@ -8,7 +8,7 @@ import { StepStarts } from "../support/step-starts.ts";
 type Code = (turn: Turn, noteRejection: (error: unknown) => never) => Promise<unknown>;
 
 /** Runs a booking and then `code` as a worker does. Returns what happens during the step's undo. */
-async function undoStep(defaults: string, code: Code, answer?: string): Promise<readonly string[]> {
+async function undoStep(code: Code, answer?: string): Promise<readonly string[]> {
   const events: string[] = [];
   const starts = new StepStarts(async (turn) => {
     await turn.effect("book", {}, () => 1, { undo: () => void events.push("undone") });
@@ -18,7 +18,6 @@ async function undoStep(defaults: string, code: Code, answer?: string): Promise<
     });
     return turn.finish();
   });
-  starts.team = { defaults };
   starts.starter = (team, dispatch, ports) =>
     startStep(team, dispatch, { ...ports, releasesCalls: true });
 
@@ -42,22 +41,18 @@ describe.each<[string, (turn: Turn) => Promise<unknown>]>([
       .then(() => wait(turn))
       .catch(noteRejection);
 
-  test('runs no catch with defaults "0.8"', async () => {
-    expect(await undoStep("0.8", code)).toEqual(["undone"]);
-  });
-
-  test('runs its catch with defaults "0.9"', async () => {
-    expect(await undoStep("0.9", code)).toEqual(["undone", "rejected"]);
+  test("runs its catch", async () => {
+    expect(await undoStep(code)).toEqual(["undone", "rejected"]);
   });
 });
 
-describe.each(["0.8", "0.9"])("with defaults %j, an undo frees a lock", (defaults) => {
+describe("an undo frees a lock", () => {
   test("around an effect that its replay must not make", async () => {
     const code: Code = async (turn, noteRejection) => {
       await turn.ask("Ship it?");
       await turn.effect("ship", {}, () => 3).catch(noteRejection);
     };
-    expect(await undoStep(defaults, code, "yes")).toEqual(["undone", "rejected"]);
+    expect(await undoStep(code, "yes")).toEqual(["undone", "rejected"]);
   });
 
   test("around a wait, if another branch has thrown", async () => {
@@ -66,6 +61,6 @@ describe.each(["0.8", "0.9"])("with defaults %j, an undo frees a lock", (default
         turn.sleep("1h").catch(noteRejection),
         turn.effect("check", {}, () => 4).then(() => Promise.reject(new Error("a bad row"))),
       ]);
-    expect(await undoStep(defaults, code)).toEqual(["undone", "rejected"]);
+    expect(await undoStep(code)).toEqual(["undone", "rejected"]);
   });
 });

@@ -1,4 +1,3 @@
-import { getDefaults } from "@triad/protocol";
 import { FREE } from "../../src/authoring/models/price.ts";
 import { OutageWaits } from "../../src/effects/retry/outages.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
@@ -11,7 +10,6 @@ export function askByPolicy<T>(
   given: Partial<ModelPorts> = {},
 ): Promise<T> {
   const ports: Partial<ModelPorts> = {
-    defaults: getDefaults(undefined),
     clock: new ModelClock(() => 0),
     outages: new OutageWaits({}, 0),
     effects: {
