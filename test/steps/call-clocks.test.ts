@@ -29,10 +29,9 @@ async function runBuilds(seconds: readonly number[], tool: object = {}) {
       tools: { build },
     }),
   ];
-  const chat = testConversation(
-    defineTeam({ name: "ci", model: "openai:simulated", agents }),
-    { model: [...seconds.map(() => BUILD), "Done."] },
-  );
+  const chat = testConversation(defineTeam({ name: "ci", model: "openai:simulated", agents }), {
+    model: [...seconds.map(() => BUILD), "Done."],
+  });
   expect((await chat.say("Build it.")).output).toBe("Done.");
   return {
     log: log.join(" "),

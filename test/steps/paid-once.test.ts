@@ -29,16 +29,13 @@ function openShop(pay: Pay, tool: object = {}) {
   });
   const agents = [defineAgent({ name: "desk", instructions: "Refund.", tools: { refund } })];
   const wanted: number[] = [];
-  const chat = testConversation(
-    defineTeam({ name: "shop", model: "openai:simulated", agents }),
-    {
-      user: "ada",
-      model: () =>
-        wanted.length === 0
-          ? "Done."
-          : { calls: [{ name: "refund", input: { euros: wanted.shift()! } }] },
-    },
-  );
+  const chat = testConversation(defineTeam({ name: "shop", model: "openai:simulated", agents }), {
+    user: "ada",
+    model: () =>
+      wanted.length === 0
+        ? "Done."
+        : { calls: [{ name: "refund", input: { euros: wanted.shift()! } }] },
+  });
   return {
     chat,
     /** Each amount is one round. */

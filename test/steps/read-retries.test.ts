@@ -49,16 +49,13 @@ function runChat(prepare: (turn: Turn) => object | Promise<object>): Promise<unk
 const PLACES: Readonly<Record<string, Place>> = {
   "a tool": runTool,
   "an effect of a tool": (call, options) =>
-    runTool(
-      String,
-      {
-        effect: false,
-        execute: (_: unknown, { turn }: { turn: Turn }) => turn.effect("find", {}, call, options),
-      },
-    ),
+    runTool(String, {
+      effect: false,
+      execute: (_: unknown, { turn }: { turn: Turn }) => turn.effect("find", {}, call, options),
+    }),
   "a chat agent": (call, options) =>
-    runChat(
-      (turn) => turn.effect("find", {}, call, options).then(() => wrapTool(turn, String, {})),
+    runChat((turn) =>
+      turn.effect("find", {}, call, options).then(() => wrapTool(turn, String, {})),
     ),
   "a chat agent's tool": (call, options) => runChat((turn) => wrapTool(turn, call, options)),
   "an inner tool": (call, options) =>

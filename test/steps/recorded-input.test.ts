@@ -171,8 +171,7 @@ it("a task that has paid with an unrecorded default completes", async () => {
 
 describe("after a deployment", () => {
   const first = z.object({ id, euros: z.number(), lines: z.array(z.object({ id })) });
-  const begin = () =>
-    new Job(first).begin({ euros: 5, lines: [{}] });
+  const begin = () => new Job(first).begin({ euros: 5, lines: [{}] });
 
   it("a new default is added once, and the others stay", async () => {
     const job = await begin();

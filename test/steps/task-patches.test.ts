@@ -19,7 +19,7 @@ beforeEach(() => virtualTime()[Symbol.dispose]);
 async function run(
   script: string,
   versions: readonly number[],
-  ): Promise<{ charges: string[]; cluster: SmallCluster }> {
+): Promise<{ charges: string[]; cluster: SmallCluster }> {
   const charges: string[] = [];
   let version = 0;
   async function step(turn: Turn): Promise<StepResult> {

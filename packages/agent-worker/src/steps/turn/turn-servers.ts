@@ -50,7 +50,6 @@ export class TurnServers {
     const isLoop =
       definition.instructed === "rounds" && !dispatch.ensemble && dispatch.check === undefined;
     const link = await sdk.mcp(server, {
-      defaultScope: "conversation",
       cluster: memory,
       dispatch,
       sleep: dependencies.sleep,
