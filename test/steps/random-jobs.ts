@@ -59,7 +59,12 @@ export function jobsOf(random: Random, message: number): readonly Job[] {
  */
 export const partOf = (label: string): string => label.replace("job", "part");
 
-export function teamOf(jobs: readonly (readonly Job[])[], outside: Outside): TeamDefinition {
+/** @param fields further options of the team */
+export function teamOf(
+  fields: object,
+  jobs: readonly (readonly Job[])[],
+  outside: Outside,
+): TeamDefinition {
   const byLabel = new Map(
     jobs
       .flat()
@@ -81,6 +86,7 @@ export function teamOf(jobs: readonly (readonly Job[])[], outside: Outside): Tea
   };
   const retry = { attempts: 2 };
   return defineTeam({
+    ...fields,
     name: "test",
     model: "openai:simulated",
     entry: "desk",
