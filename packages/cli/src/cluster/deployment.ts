@@ -96,7 +96,7 @@ export async function removeCanary(context: DeployContext, plan: ClusterPlan): P
   await drainVersion(context, next.version);
 }
 
-function findRunningVersion(
+export function findRunningVersion(
   { workers }: ClusterView,
   children: readonly ChildState[],
 ): string | undefined {

@@ -3,6 +3,7 @@ import { TriadError } from "@triad/protocol/words";
 import { connectCluster } from "../connection/connect.ts";
 import { note } from "../terminal/output.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
+import { findRunningVersion } from "./deployment.ts";
 import {
   addTentativeVersion,
   listVersionHistory,
@@ -40,7 +41,7 @@ export async function launchTeam(
     const launched = asksCluster
       ? await launch(plan, files, { ...options, choosePlan })
       : await launch(choose(), files, options);
-    if (asksCluster) await endInterruptedCanary(files, chosen.version);
+    if (asksCluster) await endInterruptedCanary(files, launched);
     recordCurrentVersion(files, chosen.version);
     if (chosen.version !== file.version) note(describeKeptRollback(file, chosen));
     return { ...launched, plan: chosenPlan };
@@ -53,9 +54,12 @@ export async function launchTeam(
 }
 
 /** Only one version runs now, but the cluster would still wait for the workers of the other. */
-async function endInterruptedCanary({ dataDir }: ClusterFiles, version: string): Promise<void> {
+async function endInterruptedCanary({ dataDir }: ClusterFiles, { state }: Launched): Promise<void> {
   const client = await connectCluster({ dataDir });
   try {
+    // Saved code without a `defaults` line has another version than an earlier release gave it.
+    const version = findRunningVersion(await client.cluster(), state.children);
+    if (version === undefined) return;
     const { share = 1 } = (await client.versions()).find((one) => one.version === version) ?? {};
     if (share < 1) await client.shareVersion(version, 1);
   } finally {

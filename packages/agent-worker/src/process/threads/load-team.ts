@@ -20,6 +20,8 @@ export async function loadTeam(teamUrl: string, isKept = false): Promise<TeamDef
   try {
     module = (await import(teamUrl)) as Record<string, unknown>;
   } catch (cause) {
+    if (isKept && isTriadError(cause) && hasOlderDefaults(cause))
+      throw new TriadError(cause.code, describeOlderSavedCode(path), cause.details, { cause });
     if (isTriadError(cause))
       throw new TriadError(cause.code, `${path}: ${cause.message}`, cause.details, { cause });
     throw new TriadError(
@@ -36,6 +38,13 @@ export async function loadTeam(teamUrl: string, isKept = false): Promise<TeamDef
     `the team file ${path} must \`export default defineTeam({…})\``,
   );
 }
+
+const hasOlderDefaults = ({ details }: TriadError): boolean =>
+  Object(details).problems?.some((problem: string) => problem.startsWith("defaults:")) === true;
+
+/** `defineTeam` advises to delete the line, but the file may have lost it long ago. */
+const describeOlderSavedCode = (path: string): string =>
+  `this version runs a saved copy of ${path}, whose older \`defaults\` is no longer supported. Put the code that should run into the team file, without a \`defaults\` line, and check what changes under "Older defaults" (docs/production/upgrading.md). Then run \`triad up\`, or \`triad deploy\` if the cluster is running`;
 
 /** In a file that was compiled to CommonJS, the exports are fields of the default export. */
 export function findTeam(module: Readonly<Record<string, unknown>>): TeamDefinition | undefined {

@@ -16,6 +16,7 @@ import { isAlive, type ProcessIdentity, signal } from "../../processes/process-i
 import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { extendByLoadTimeout } from "../../settings/load-timeout.ts";
 import { dataDir, drain, team } from "../../settings/settings.ts";
+import { readLastError } from "../../supervisor/log-file.ts";
 import { type ChildState, readState } from "../../supervisor/state-file.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json } from "../../terminal/output.ts";
@@ -140,8 +141,9 @@ async function replace(
   drainOptions: Draining,
 ): Promise<Restarted> {
   const { files, say } = drainOptions;
+  const before = listRestartable(files);
   const workers = new Set(
-    listRestartable(files).flatMap(({ kind, process }) =>
+    before.flatMap(({ kind, process }) =>
       kind === "worker" && process !== undefined ? [process.pid] : [],
     ),
   );
@@ -156,6 +158,7 @@ async function replace(
     const successor = findSuccessor(child, listRestartable(files), workers);
     if (successor?.process !== undefined && (await isReady(child, successor.process, plan)))
       return { name: successor.name, pid: successor.process.pid, cut };
+    if (child.kind === "worker") assertWorkersCanStart(child, before, listRestartable(files));
     if (performance.now() > until && !isSendingSnapshot(files, plan.identity.coordinators)) {
       const message = `${child.name} was not replaced within ${waitMs / 1_000} s; the remaining processes were not restarted (log: ${child.logFile})`;
       throw new TriadError("TRIAD_UP_FAILED", message);
@@ -163,6 +166,23 @@ async function replace(
     say(successor === undefined ? `stopping ${child.name}` : `starting ${successor.name}`);
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
+}
+
+/** Waiting does not help a worker that reports its error as final, such as an invalid team. */
+function assertWorkersCanStart(
+  { group }: ChildState,
+  before: readonly ChildState[],
+  children: readonly ChildState[],
+): void {
+  const hasDiedSince = ({ name, deaths }: ChildState): boolean =>
+    deaths > (before.find((one) => one.name === name)?.deaths ?? 0);
+  const broken = children
+    .filter((child) => child.kind === "worker" && child.group === group)
+    .find((child) => child.lastDeath === "final" && hasDiedSince(child));
+  if (broken === undefined) return;
+
+  const message = `${broken.name} cannot start: ${readLastError(broken.logFile) ?? broken.lastExit}; the remaining processes were not restarted (log: ${broken.logFile})`;
+  throw new TriadError("TRIAD_UP_FAILED", message);
 }
 
 /**
