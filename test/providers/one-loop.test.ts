@@ -5,7 +5,6 @@ import { hasToolCall, isStepCount } from "ai";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 import { type Body, claude, type Move } from "./simulated-providers.ts";
 
 const CALLERS = ["an agent", "a member", "turn.generate"] as const;
@@ -194,12 +193,6 @@ describe.each(CALLERS)("%s", (caller) => {
 });
 
 describe("a member", () => {
-  it("runs without hooks in a team without `defaults`, and warns", async () => {
-    const { chat, run } = start("a member", { ...HIDDEN, team: WITHOUT_DEFAULTS });
-    expect(await run()).toMatchObject({ refunds: 1, last: has("cache_control") });
-    expect(chat.warnings).toEqual([has("without `prepareStep`")]);
-  });
-
   it("sums up its own rounds, and commits none of them", async () => {
     let pages = 0;
     const read = defineTool({
@@ -244,7 +237,6 @@ describe("a member", () => {
     const { chat } = start("a member", {
       moves: [REFUND, REFUND],
       agent: { tools },
-      team: WITHOUT_DEFAULTS,
     });
     await chat.say("Hello.", ENSEMBLE);
     await chat.answer("yes");

@@ -2,17 +2,18 @@
  * No request ends a conversation: a simulated provider refuses by a hidden rule, fails at
  * summaries, or gives answers that are of no use.
  */
+import { ReadableStream } from "node:stream/web";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type AnyModel, defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { type TestConversation, testConversation } from "@triad/agent-worker/testing";
 import { roundWords } from "@triad/protocol/words";
-import { APICallError, simulateReadableStream } from "ai";
+import { APICallError } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { oneOf, randomOf } from "../steps/random-program.ts";
-import { WITHOUT_DEFAULTS } from "../test-team.ts";
 
 type Options = Parameters<MockLanguageModelV4["doGenerate"]>[0];
 type Said = { readonly text?: string; readonly call?: object; readonly isCut?: true };
@@ -59,13 +60,17 @@ const RESULTS = {
   word: [{ type: "text", text: "a page with BANNED words" }],
   picture: [{ type: "file", mediaType: "image/png", data: { type: "data", data: "iVBORw0KGgo=" } }],
 } as const;
+/** A result with audio is not stored, so the provider gets the tool's own bytes. */
+const WITH_AUDIO = [
+  ...RESULTS.picture,
+  { type: "file", mediaType: "audio/ogg", data: { type: "data", data: "T2dnUw==" } },
+];
 type Kind = keyof typeof RESULTS;
 
 function chatWith(
   model: AnyModel | readonly object[],
   execute: (job: string, key: string) => unknown = () => 1,
   more: object = {},
-  team: object = {},
 ): TestConversation {
   const work = {
     ...defineTool({
@@ -73,15 +78,13 @@ function chatWith(
       inputSchema: z.object({ job: z.string(), kind: z.string() }),
       execute: async ({ job }, { key }) => execute(job, key),
     }),
-    toModelOutput: ({ input }: { readonly input: { readonly kind: Kind } }) => ({
+    toModelOutput: ({ input }: { readonly input: { readonly kind: Kind | "withAudio" } }) => ({
       type: "content",
-      value: RESULTS[input.kind],
+      value: input.kind === "withAudio" ? WITH_AUDIO : RESULTS[input.kind],
     }),
   };
   const agent = defineAgent({ name: "clerk", instructions: "Help.", tools: { work }, ...more });
-  return testConversation(
-    defineTeam({ name: "desk", model: model as AnyModel, agents: [agent], ...team }),
-  );
+  return testConversation(defineTeam({ name: "desk", model: model as AnyModel, agents: [agent] }));
 }
 
 const RULES: readonly ((sent: string) => Error | undefined)[] = [
@@ -145,13 +148,12 @@ test("a refused picture is left out for good, the rest stays, and people are tol
       all.push(sent);
       if (sent.includes("image/png")) throw refusal("The image is too large.");
       return sent.includes("Look.") && !sent.includes("shot")
-        ? { call: { job: "shot", kind: "picture" } }
+        ? { call: { job: "shot", kind: "withAudio" } }
         : { text: "Fine." };
     }),
     undefined,
-    {},
-    // So the provider gets these bytes, although they are no real picture.
-    WITHOUT_DEFAULTS,
+    // Otherwise the refusal may be an outage, and the request is repeated more often.
+    { outageWaitMs: 0 },
   );
   for (const input of ["I am Ada.", "Look.", "Thanks."])
     expect((await chat.say(input)).output).toBe("Fine.");
@@ -216,18 +218,9 @@ test("a single result may have the whole third of its round", async () => {
 describe("a list of models", () => {
   const spare = (): MockLanguageModelV4 =>
     simulated(() => ({ text: "The spare answers." }), "spare");
-  const streaming = (
-    chunks: readonly object[],
-    chunkDelayInMs: number | null = null,
-  ): MockLanguageModelV4 =>
+  const streaming = (chunks: Iterable<object> | AsyncIterable<object>): MockLanguageModelV4 =>
     new MockLanguageModelV4({
-      doStream: async () => ({
-        stream: simulateReadableStream({
-          chunks: chunks as never[],
-          initialDelayInMs: null,
-          chunkDelayInMs,
-        }),
-      }),
+      doStream: async () => ({ stream: ReadableStream.from(chunks) as never }),
     });
   const word = (delta: string): object => ({ type: "text-delta", id: "t", delta });
 
@@ -242,22 +235,18 @@ describe("a list of models", () => {
     expect((await chatWith([first, spare()]).say("Hello.")).output).toBe("The spare answers.");
   });
 
-  test("without defaults, waits beyond withinMs for a typed answer that has begun with a thought", async () => {
-    const chunks = [
-      { type: "reasoning-start", id: "r" },
-      word('{"is":1}'),
-      { type: "finish", finishReason: { unified: "stop", raw: "stop" }, usage },
-    ];
+  test("waits beyond withinMs for a typed answer that has begun with a thought", async () => {
     // The first piece needs no timer, so it comes before that of `withinMs`, however busy the
     // machine is.
-    const chat = chatWith(
-      [{ model: streaming(chunks, 300), withinMs: 250 }, spare()],
-      undefined,
-      {
-        output: z.object({ is: z.number() }),
-      },
-      WITHOUT_DEFAULTS,
-    );
+    async function* answer(): AsyncGenerator<object> {
+      yield { type: "reasoning-start", id: "r" };
+      await sleep(300);
+      yield word('{"is":1}');
+      yield { type: "finish", finishReason: { unified: "stop", raw: "stop" }, usage };
+    }
+    const chat = chatWith([{ model: streaming(answer()), withinMs: 250 }, spare()], undefined, {
+      output: z.object({ is: z.number() }),
+    });
     expect((await chat.say("Hello.")).output).toBe('{"is":1}');
   });
 });

@@ -9,7 +9,6 @@ import {
   DEFAULT_POOL,
   DRAIN_MS,
   errorFromBody,
-  getDefaults,
   getPool,
   limits,
   listPools,
@@ -209,7 +208,6 @@ async function start(
     log,
     soon: (run) => CLOCK.soon(run),
     cluster: directory.cluster,
-    storesFacts: () => getDefaults(loaded.manifest).allowsLargeValues,
     settled: (fence) => pool.settled(fence),
   });
   const pool = createPool(options, threads, loaded.manifest, sink, metrics, log, () =>
@@ -476,16 +474,15 @@ interface SessionParts {
 function createSession(options: WorkerOptions, parts: SessionParts): WorkerSession {
   const { loaded, threads, lag, ...rest } = parts;
   const pools = choosePools(options, loaded.manifest, parts.log);
-  const { checksNewModels } = getDefaults(loaded.manifest);
   const checkModels: CheckModels = (labels) =>
     threads.checkModels({ labels, ...(pools && { pools }) });
 
   return new WorkerSession({
     ...rest,
     pools,
-    models: checksNewModels ? loaded.models : undefined,
+    models: loaded.models,
     uncheckableAgents: loaded.uncheckableAgents,
-    checkModels: checksNewModels && !options.skipModelCheck ? checkModels : undefined,
+    checkModels: options.skipModelCheck ? undefined : checkModels,
     worker: options.id,
     bootId: mintId("boot", IDS.bytes),
     pid: process.pid,

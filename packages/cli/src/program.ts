@@ -679,7 +679,6 @@ function addProcessCommands(program: Command, done: Done): void {
         LOG_LEVELS,
       ),
     )
-    .addOption(new Option("--json", "no effect: the log is always JSON").hideHelp())
     .action(async (options) =>
       done(await (await import("./commands/cluster/worker.ts")).runWorker(options)),
     );
@@ -721,7 +720,6 @@ function addProcessCommands(program: Command, done: Done): void {
         LOG_LEVELS,
       ),
     )
-    .addOption(new Option("--json", "no effect: the log is always JSON").hideHelp())
     .action(async (options) =>
       done(await (await import("./commands/cluster/coordinator.ts")).runCoordinator(options)),
     );

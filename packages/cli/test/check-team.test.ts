@@ -6,7 +6,6 @@
 import { mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { freePorts } from "@triad/testkit";
 import { expect, it } from "vitest";
 import { checkTeam } from "../src/cluster/check-team.ts";
@@ -31,7 +30,7 @@ it("check-team warns about every agent whose model can't answer", async () => {
     const team = join(folder, "team.ts");
     writeFileSync(
       team,
-      `import { defineAgent, defineTeam } from "@triad/agent-worker";\nexport default defineTeam({ name: "x", defaults: "${NEWEST_DEFAULTS}", agents: [${agents.join()}] });`,
+      `import { defineAgent, defineTeam } from "@triad/agent-worker";\nexport default defineTeam({ name: "x", agents: [${agents.join()}] });`,
     );
     const ran = await runTriad(["check-team", team], { env: { OPENAI_API_KEY: "" } });
     expect([ran.code, ran.out]).toEqual([0, ""]);
@@ -66,7 +65,7 @@ it.each([
   const agent = 'defineAgent({ name: "a", instructions: "Help.", model: "openai:any" })';
   writeFileSync(
     team,
-    `import { defineAgent, defineTeam } from "@triad/agent-worker";\n${code}\nexport default defineTeam({ name: "x", defaults: "${NEWEST_DEFAULTS}", agents: [${agent}] });`,
+    `import { defineAgent, defineTeam } from "@triad/agent-worker";\n${code}\nexport default defineTeam({ name: "x", agents: [${agent}] });`,
   );
   const { code: exit, err } = await runTriad(
     ["check-team", team, "--worker-variables", ["PATH", ...names].join(",")],
@@ -120,7 +119,7 @@ it("checkTeam returns the complete code of a large team", async () => {
     const team = join(folder, "team.ts");
     writeFileSync(
       team,
-      `import { defineAgent, defineTeam } from "@triad/agent-worker";\nimport { words } from "./words.ts";\nexport default defineTeam({ name: "x", defaults: "${NEWEST_DEFAULTS}", agents: [${agent}] });`,
+      `import { defineAgent, defineTeam } from "@triad/agent-worker";\nimport { words } from "./words.ts";\nexport default defineTeam({ name: "x", agents: [${agent}] });`,
     );
     const { code } = await checkTeam(team);
     expect(JSON.stringify(code).length).toBeGreaterThan(4_000_000);

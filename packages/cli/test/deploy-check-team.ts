@@ -1,5 +1,4 @@
 /** The team of deploy-check.test.ts, before and after an edit. Each agent waits in another way. */
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 /** @param outside the address of the model, and of the service that each effect calls */
 export function writeTeam(outside: string, side: "before" | "after"): string {
@@ -25,7 +24,6 @@ const member = (name, effect) =>
 
 export default defineTeam({
   name: "shop",
-  defaults: "${NEWEST_DEFAULTS}",
   model: "openai-compatible:${outside}/v1#m",
   agents: [
     job("unchanged", async (turn) => {

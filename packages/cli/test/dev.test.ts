@@ -9,7 +9,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import type { TaskView } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { freePorts, runCli } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { taskLines } from "../src/tasks/dev-lines.ts";
@@ -58,7 +57,7 @@ function write(greeting: string): void {
   const walker = `{ name: "walker", prompt: { template: "x", version: 1 }, capabilities: { walking: 1 }, step: ${walk} }`;
   writeFileSync(
     team,
-    `import { defineTeam } from "@triad/agent-worker";\nimport { greeting } from "./words/greeting.ts";\nexport default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", agents: [${agent}, ${walker}] });\n`,
+    `import { defineTeam } from "@triad/agent-worker";\nimport { greeting } from "./words/greeting.ts";\nexport default defineTeam({ name: "t", agents: [${agent}, ${walker}] });\n`,
   );
 }
 

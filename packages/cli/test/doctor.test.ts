@@ -338,9 +338,8 @@ describe("the doctor's check of a cluster", () => {
       else
         response
           .setHeader("content-type", "application/json")
-          .end(
-            JSON.stringify(request.url === "/v1/cluster" ? view() : { info: { version: "1.0.0" } }),
-          );
+          .setHeader("triad-api-version", "1.0.0")
+          .end(JSON.stringify(view()));
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { defineTeam } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { generateText } from "ai";
 import { expect, onTestFinished, test } from "vitest";
 import { simulatedModel } from "../template/simulated-model.ts";
@@ -33,7 +32,7 @@ const model = {
   },
 };
 const agent = (name, description) => ({ name, description, instructions: "Help." });
-export default defineTeam({ defaults: "${NEWEST_DEFAULTS}", name: "shop", model, routing: { fallback: "person" }, agents: [
+export default defineTeam({ name: "shop", model, routing: { fallback: "person" }, agents: [
   ...["billing", "spare"].map((name) => ({ ...agent(name, "Handles invoices and refunds."), capabilities: { billing: 0.8 } })),
   agent("shipping", "Tracks parcels."), agent("person", "Asks the staff."),
   { ...agent("vault", "Pays out."), internal: true },

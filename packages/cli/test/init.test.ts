@@ -16,7 +16,6 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { testConversation } from "triad/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
@@ -252,9 +251,7 @@ describe("triad init", () => {
     const read = (name: string): string => readFileSync(join(app, name), "utf8");
     expect(read("package.json")).toContain('\n\t"name"');
     expect(read(".gitignore")).toBe("# mine\n.triad/\n");
-    expect(read("src/agents/team.ts")).toMatch(
-      new RegExp(`name: "web-app",\\s+defaults: "${NEWEST_DEFAULTS}"`),
-    );
+    expect(read("src/agents/team.ts")).toContain('name: "web-app"');
     const ran = await runTriad(scripts["triad:test"].split(" ").slice(1), { cwd: app });
     expect(ran.code, ran.out + ran.err).toBe(0);
     expect(await refusal("app")).toContain("does not overwrite");

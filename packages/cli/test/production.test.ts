@@ -6,7 +6,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { freePorts } from "@triad/testkit";
 import { afterAll, expect, it } from "vitest";
 import { startTriad } from "../src/start.ts";
@@ -19,7 +18,6 @@ const token = "a-token-for-this-test-0123456789abcdef";
 const team = join(folder, "team.ts");
 const readEvents = (): string => readFileSync(join(folder, "events"), "utf8");
 
-// The team has no `defaults`, so that the doctor recommends them.
 writeFileSync(
   team,
   `import { appendFileSync, existsSync } from "node:fs";
@@ -57,9 +55,8 @@ it("triad start takes its settings, logs JSON, drains, and then closes the team"
     "triad_worker_",
   );
   const doctor = await runTriad(["doctor"], { cwd: folder, env: { TRIAD_API_TOKEN: token } });
-  expect(doctor.out.match(/defaults: "[\d.]+"|refused by|^fail +ports/gm)).toEqual([
-    `defaults: "${NEWEST_DEFAULTS}"`,
-  ]);
+  expect(doctor.out).toMatch(/^ok +workers/m);
+  expect(doctor.out).not.toMatch(/refused by|^fail +ports/m);
 
   const client = await TriadClient.connect({ url, token });
   await client.submit({ input: "go", runtimeContext: { word: "begun" } });
@@ -97,29 +94,23 @@ it("startTriad takes a token and a drain, and keeps the key in its own folder", 
   expect(process.env["TRIAD_CONTEXT_KEY_FILE"] ?? "").not.toContain(folder);
 });
 
-it.each([
-  [NEWEST_DEFAULTS, 401, false],
-  ["0.6", 200, true],
-])(
-  "triad start with a token in .env and the defaults %s answers %i",
-  async (defaults, status, warns) => {
-    const cwd = mkdtempSync(join(folder, "project"));
-    const port = await freePorts(2);
-    writeFileSync(join(cwd, ".env"), `TRIAD_API_TOKEN=${token}\nSHOP_DEFAULTS=${defaults}`);
-    writeFileSync(
-      join(cwd, "team.ts"),
-      `import { defineTeam } from "triad";
-    export default defineTeam({ name: "shop", defaults: process.env.SHOP_DEFAULTS, agents: [{ name: "desk", step() {} }] });`,
-    );
-    const env = cleanEnvironment({ TRIAD_WORKER_PORT: `${port + 1}` });
-    using child = spawn(process.execPath, [ENTRY, "start", "--http", `${port}`], { cwd, env });
-    let log = "";
-    child.stderr.on("data", (text) => (log += text));
-    await expect.poll(() => log).toContain('"msg":"ready"');
-    expect((await fetch(`http://127.0.0.1:${port}/v1/tasks`)).status).toBe(status);
-    expect(/"level":40.*TRIAD_API_TOKEN/.test(log)).toBe(warns);
-    expect(log).not.toContain(token);
-    child.kill();
-    await once(child, "close");
-  },
-);
+it("triad start uses the token in .env", async () => {
+  const cwd = mkdtempSync(join(folder, "project"));
+  const port = await freePorts(2);
+  writeFileSync(join(cwd, ".env"), `TRIAD_API_TOKEN=${token}`);
+  writeFileSync(
+    join(cwd, "team.ts"),
+    `import { defineTeam } from "triad";
+    export default defineTeam({ name: "shop", agents: [{ name: "desk", step() {} }] });`,
+  );
+  const env = cleanEnvironment({ TRIAD_WORKER_PORT: `${port + 1}` });
+  using child = spawn(process.execPath, [ENTRY, "start", "--http", `${port}`], { cwd, env });
+  let log = "";
+  child.stderr.on("data", (text) => (log += text));
+  await expect.poll(() => log).toContain('"msg":"ready"');
+  expect((await fetch(`http://127.0.0.1:${port}/v1/tasks`)).status).toBe(401);
+  expect(log).not.toMatch(/"level":40.*TRIAD_API_TOKEN/);
+  expect(log).not.toContain(token);
+  child.kill();
+  await once(child, "close");
+});

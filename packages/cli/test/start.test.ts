@@ -6,7 +6,6 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { runUp } from "../src/commands/cluster/up.ts";
 import { type StartOptions, startTriad } from "../src/start.ts";
@@ -29,7 +28,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function teamOf(step: string): string {
   const agent = `{ name: "hello", prompt: { template: "x", version: 1 }, step: (turn) => ${step} }`;
-  return `import { defineTeam } from "@triad/agent-worker";\nexport default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", agents: [${agent}] });\n`;
+  return `import { defineTeam } from "@triad/agent-worker";\nexport default defineTeam({ name: "t", agents: [${agent}] });\n`;
 }
 
 it("startTriad runs several teams in one process, keeps their data, and removes its listeners", async () => {

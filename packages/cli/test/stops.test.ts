@@ -3,7 +3,6 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, expect, it } from "vitest";
 import { startTriad, type Triad } from "../src/start.ts";
 import { cleanEnvironment, ENTRY, runTriad } from "./run-triad.ts";
@@ -31,7 +30,7 @@ async function step(turn, order) {
   return turn.finish({ output: room });
 }
 const input = z.object({ guests: z.number().max(${guestsMax}) });
-export default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", agents: [{ name: "a", input, step }] });`,
+export default defineTeam({ name: "t", agents: [{ name: "a", input, step }] });`,
   );
   triad = await startTriad({ team, folder: join(folder, "data"), threads: 1, log: "error" });
   return triad;

@@ -1,5 +1,4 @@
 /** What `triad deploy --check` needs of a worker: a team with its version, and the check itself. */
-import { type Defaults, getDefaults } from "@triad/protocol";
 import type { WaitingStep } from "@triad/protocol/internal";
 import { digestOf, manifestOf } from "../authoring/manifest.ts";
 import { checkTasks, type TaskForecast } from "../check/check-tasks.ts";
@@ -14,7 +13,6 @@ import { openContext } from "./open-context.ts";
 
 export interface TeamCheck {
   readonly version: string;
-  readonly defaults: Defaults;
   check(steps: readonly WaitingStep[]): Promise<readonly TaskForecast[]>;
 }
 
@@ -34,5 +32,5 @@ export async function loadForCheck(teamUrl: string, read: ReadForStep): Promise<
     sdk: LAZY_SDK,
     openContext,
   };
-  return { version, defaults: getDefaults(team), check: (steps) => checkTasks(steps, ports) };
+  return { version, check: (steps) => checkTasks(steps, ports) };
 }

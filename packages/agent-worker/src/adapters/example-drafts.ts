@@ -1,6 +1,6 @@
 /** What `triad examples` needs of a worker: a team with its real models. */
 
-import { getCutShort, getDefaults, TriadError } from "@triad/protocol";
+import { getCutShort, TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import { type DraftPlan, type Drafts, draftExamples } from "../authoring/routing/draft-examples.ts";
 import { CLOCK } from "../clock.ts";
@@ -33,5 +33,5 @@ export async function draftTeamExamples(
       );
     return response.text;
   };
-  return draftExamples(team.agents, plan, ask, VECTORS.of, getDefaults(team));
+  return draftExamples(team.agents, plan, ask, VECTORS.of);
 }

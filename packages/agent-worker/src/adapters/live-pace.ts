@@ -25,8 +25,6 @@ export const FIRST_PIECES = 3;
 type Stage = "parse" | "send";
 
 export class LivePace {
-  /** Whether the pause grows with the number of streams. */
-  slowsDown = false;
   private readonly holding: Readonly<Record<Stage, Set<() => void>>> = {
     parse: new Set(),
     send: new Set(),
@@ -56,7 +54,7 @@ export class LivePace {
 
   private startTimer(): () => void {
     const { least, perStream, most } = PAUSE_MS;
-    const wantedMs = this.slowsDown ? this.countStreams() * perStream : least;
+    const wantedMs = this.countStreams() * perStream;
     return CLOCK.schedule(Math.min(most, Math.max(least, wantedMs)), () => this.tick());
   }
 

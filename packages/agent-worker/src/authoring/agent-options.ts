@@ -61,8 +61,7 @@ export interface CommonAgentOptions {
   readonly contextTokens?: number;
   /**
    * How long a step may go without a result, and the timeout of each call that has none of its own.
-   * Waits for people, subagents and rate limits don't count. Before `defaults: "0.8"`, it limits
-   * the whole step. Default: 300,000.
+   * Waits for people, subagents and rate limits don't count. Default: 300,000.
    */
   readonly timeoutMs?: number;
   /** The most model calls in one step, so that a faulty loop ends. Default: 1,000. */

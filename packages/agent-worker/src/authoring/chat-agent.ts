@@ -1,7 +1,7 @@
 /** `defineChatAgent`: an agent that runs an application's own loop of the AI SDK. */
 // biome-ignore-all lint/suspicious/noExplicitAny: each application has its own version of `ai`, and its own types
 
-import { type DefaultsVersion, getDefaults, limits, TriadError } from "@triad/protocol";
+import { limits, TriadError } from "@triad/protocol";
 import type { CommonAgentOptions, StepAgentOptions } from "./agent-options.ts";
 import type { Guardrails } from "./guardrails.ts";
 import type { PickOptions } from "./models/model-pick.ts";
@@ -213,7 +213,6 @@ interface CheckedAgent extends Guardrails {
 
 interface CheckedTeam extends Guardrails {
   readonly agents: readonly CheckedAgent[];
-  readonly defaults?: DefaultsVersion;
   readonly entry?: string;
   readonly routing?: { readonly fallback?: string };
 }
@@ -236,9 +235,6 @@ export function findChatAgentProblems(team: CheckedTeam): readonly string[] {
     }
     if (targets.has(agent.name)) {
       report(describeUnoffered("being named in `entry`, `fallback`, `handoffs` or `calls`"));
-    }
-    if (!getDefaults(team).allowsLargeValues) {
-      report('a chat agent needs a team with `defaults: "0.8"` or newer');
     }
   }
   return problems;

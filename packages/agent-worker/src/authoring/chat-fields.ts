@@ -9,7 +9,7 @@ import type { ScoreFunction } from "./scores/score-types.ts";
 export interface ChatsConfig {
   /**
    * How long a stored chat is kept after its last answer, such as "365d". Default: until it is
-   * deleted. Before `defaults: "0.7"`, the cluster's `--retention`.
+   * deleted.
    */
   readonly retention?: number | string;
   /**

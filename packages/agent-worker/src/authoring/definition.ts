@@ -55,7 +55,6 @@ export interface TeamDefinition
     | "cancelOnDisconnect"
     | "userRetentionMs"
     | "chats"
-    | "defaults"
     | "userFileMib"
     | "ratingWeight"
   > {

@@ -26,8 +26,6 @@ export interface LoopTurn extends Turn {
    * @param message replaces that of the task
    */
   forGuardrails(message?: Message): Turn;
-  // biome-ignore lint/suspicious/noExplicitAny: goes with its last reader
-  readonly defaults?: any;
   /** Runs the input guardrails on what a user has typed while the step waited. */
   checkTyped(text: string): Promise<string>;
   /** For an agent with an `input` schema. */

@@ -4,8 +4,7 @@ import type { Json } from "@triad/protocol";
 export interface McpSessionOptions {
   /**
    * `conversation`: the session lasts over rounds and messages, and no other conversation shares
-   * it. `step`: each round has a new one. Default: `conversation`, or `step` in a team without
-   * `defaults`.
+   * it. `step`: each round has a new one. Default: `conversation`.
    */
   readonly scope?: "step" | "conversation";
   /**

@@ -1,11 +1,6 @@
 /** The options of `defineTeam`. Like those of an agent, they may only be extended. */
 
-import type {
-  ClientProtocol,
-  DefaultsVersion,
-  ModelLimits,
-  NegotiationManifest,
-} from "@triad/protocol";
+import type { ClientProtocol, ModelLimits, NegotiationManifest } from "@triad/protocol";
 import type { AgentOptions, StepAgentOptions } from "./agent-options.ts";
 import type { ChatsConfig } from "./chat-fields.ts";
 import type {
@@ -27,11 +22,8 @@ export interface TeamOptions {
   readonly name: string;
   /** The team's agents, as `defineAgent` returns them or as plain options. */
   readonly agents: readonly (AgentOptions | StepAgentOptions)[];
-  /**
-   * Gives the team the defaults of this release. Set the newest value: the comments of all options
-   * assume it. Default: the team behaves as in 0.5.0.
-   */
-  readonly defaults?: DefaultsVersion;
+  /** Has no effect, because all teams behave alike. You can delete the line. */
+  readonly defaults?: "1.1";
   /** What the team is for. Clients of MCP and A2A show it to their models. Default: none. */
   readonly description?: string;
   /**

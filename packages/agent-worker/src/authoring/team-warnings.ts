@@ -2,7 +2,6 @@
  * Lists the warnings about a team that is valid, but may not do what its author expects. They are
  * logged when the team starts.
  */
-import { getDefaults } from "@triad/protocol";
 import { type Described, withoutTexts } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "./define.ts";
 import { FREE, isFree, type Price } from "./models/price.ts";
@@ -12,7 +11,7 @@ import { type AgentSchemas, listSchemaWarnings } from "./schemas/schema-warnings
 
 type Agent = JobAgent &
   AgentSchemas &
-  Partial<Pick<AgentDefinition, "price" | "changes" | "defaults" | "ignoresTelemetry">>;
+  Partial<Pick<AgentDefinition, "price" | "changes" | "ignoresTelemetry">>;
 
 export function teamWarnings(team: SkilledTeam<Agent>): readonly string[] {
   const { agents } = team;
@@ -28,22 +27,7 @@ export function teamWarnings(team: SkilledTeam<Agent>): readonly string[] {
 /** A manifest has no tools or schemas, so a worker's thread asks for these itself. */
 export function agentWarnings(agent: Agent): readonly string[] {
   const telemetry = `\`telemetry\` of agent "${agent.name}" has no effect. Triad makes its own traces: set OTEL_EXPORTER_OTLP_ENDPOINT`;
-  return [
-    ...editWarnings(agent),
-    ...listSchemaWarnings(agent),
-    ...(agent.ignoresTelemetry ? [telemetry] : []),
-  ];
-}
-
-function editWarnings(agent: Agent): readonly string[] {
-  const { name, tools = {} } = agent;
-  if (!getDefaults(agent).usersEditCalls) return [];
-  return Object.entries(tools)
-    .filter(([, { answeredBy, userMayEdit }]) => answeredBy === "user" && userMayEdit !== true)
-    .map(
-      ([tool]) =>
-        `the tool "${tool}" of agent "${name}" has \`answeredBy: "user"\`, so a user can approve it with other arguments, such as another amount. Set \`defaults: "0.7"\` to prevent that, or \`userMayEdit: true\` if you want it`,
-    );
+  return [...listSchemaWarnings(agent), ...(agent.ignoresTelemetry ? [telemetry] : [])];
 }
 
 const hasPrice = (price: Price | undefined): boolean => price !== undefined && !isFree(price);

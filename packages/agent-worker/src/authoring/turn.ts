@@ -669,8 +669,8 @@ export interface Turn extends TurnFiles {
   /**
    * Asks the agent's model. The answer is recorded as an effect, so later attempts and starts get
    * it back and do not pay again. One exception: if the step's code throws right after an answer,
-   * that answer counts as unusable, and the next attempt asks again. With `defaults: "0.9"`, a
-   * plain `Error` without a `cause` leaves the answer recorded.
+   * that answer counts as unusable, and the next attempt asks again. But a plain `Error` without a
+   * `cause` leaves the answer recorded.
    * @example
    * const { output } = await turn.generate({
    *   prompt: `Is this urgent? ${turn.input}`,
@@ -718,8 +718,8 @@ export interface Turn extends TurnFiles {
   /**
    * Sends live text to everyone who watches the task. It is not stored. Text beyond the maximum
    * size of an output (16 MiB) is dropped. After a wait, the step starts again and sends all of its
-   * text again. So a reader of events begins anew at each `started`. With `defaults: "0.8"`, texts
-   * that follow closely are sent as one.
+   * text again. So a reader of events begins anew at each `started`. Texts that follow closely are
+   * sent as one.
    * @example turn.emit("I am looking for your order. ");
    */
   emit(delta: string): void;

@@ -6,7 +6,6 @@
 import {
   ASK,
   type Dispatch,
-  getDefaults,
   hasPrivateCalls,
   type Json,
   type ToolCall,
@@ -64,7 +63,7 @@ export function createHandoffTools(
  * @param getEffectId returns the id of a call within its step, given the model's id for it
  */
 export function createAgentTools(
-  agent: Pick<AgentDefinition, "calls" | "backgroundCalls" | "callSkills" | "defaults">,
+  agent: Pick<AgentDefinition, "calls" | "backgroundCalls" | "callSkills">,
   team: Team,
   turn: Turn,
   getEffectId: (toolCallId: string) => string | undefined,
@@ -94,7 +93,7 @@ export function createAgentTools(
       description: `${action} ${describeAgent(team, to, agent.callSkills)}`.trim(),
       inputSchema: request.schema,
       effect: false,
-      ...(getDefaults(agent).reportsAllCalls && { toModelOutput }),
+      toModelOutput,
       async execute(args: unknown, { toolCallId }) {
         const input = request.readInput(args);
         const id = getEffectId(toolCallId);

@@ -7,7 +7,6 @@ import { hash } from "node:crypto";
 import {
   findLeftOutParts,
   findParts,
-  getDefaults,
   isShared,
   type Json,
   joinTextParts,
@@ -151,7 +150,7 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
       Math.floor(tokens * HISTORY_SHARE_MIN),
     );
 
-  const { complete, cached } = layOutUserFacts(dispatch, history, getDefaults(agent));
+  const { complete, cached } = layOutUserFacts(dispatch, history);
 
   let hookResult: Changes | undefined;
   const getChanges = async (messages: readonly object[]): Promise<Changes> => {
@@ -225,10 +224,7 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     // The hook has replaced the messages, so build the request again with all user facts.
     if (cached && changes.messages && !hasHookRun) return build(model, omitted);
     // A summary must use the same model and API key that `prepareStep` chooses for other requests.
-    const { picked } =
-      isSummary && getDefaults(agent).asksPickedModel
-        ? await getChanges(fitWithoutSummary(model))
-        : changes;
+    const { picked } = isSummary ? await getChanges(fitWithoutSummary(model)) : changes;
     // A summary ignores `outputTokensMax`, which would cut it off.
     const { outputTokensMax: _, ...unlimited } = agent.settings ?? {};
     const settings = isSummary ? unlimited : agent.settings;

@@ -1,6 +1,6 @@
 /** Calls the author's `prepareStep` and `stopWhen`, and checks what they return. */
 
-import { type ConversationMessage, getDefaults, type Json, TriadError } from "@triad/protocol";
+import { type ConversationMessage, type Json, TriadError } from "@triad/protocol";
 import { escapeAddedLinks } from "@triad/protocol/internal";
 import type { ModelMessage } from "ai";
 import { z } from "zod";
@@ -133,17 +133,14 @@ export async function runPrepareStep(
   };
 }
 
-/** The agents of whose replaced model this thread has warned. */
-const warned = new WeakSet<object>();
-
 /**
  * Finds the hook's model in the agent's list, by identity or else by name. Returns its index as
- * `model`. If `picked` is set, the hook's own model is called instead of the listed one.
+ * `model`. The hook's own model, `picked`, is called instead of the listed one.
  */
 function chooseModel(
   requestedModel: AnyModel,
   options: object | undefined,
-  { agent, situation }: RequestInput,
+  { agent }: RequestInput,
 ): Pick<Changes, "model" | "picked"> {
   const list = [agent, ...(agent.fallbacks ?? [])];
   const label = getModelLabel(requestedModel);
@@ -155,17 +152,7 @@ function chooseModel(
       ? list.findIndex(({ model = "" }) => getModelLabel(model) === label)
       : exactIndex;
   const picked = options === undefined ? [requestedModel] : { ...options, model: requestedModel };
-  if (position === -1) return { picked };
-  if (getDefaults(agent).asksPickedModel || options || agent.pickModel)
-    return { model: position, picked };
-
-  if (exactIndex === -1 && !warned.has(agent)) {
-    warned.add(agent);
-    situation[TURN].log.warn(
-      `\`prepareStep\` has returned its own ${label}, but the listed model of that name is asked, with its key. To ask yours, set \`defaults: "0.8"\``,
-    );
-  }
-  return { model: position };
+  return position === -1 ? { picked } : { model: position, picked };
 }
 
 export const hasHooks = ({ prepareStep, stopWhen }: LoopHooks): boolean =>

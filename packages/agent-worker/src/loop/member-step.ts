@@ -11,18 +11,16 @@ import {
   encodeRound,
   type FactsDelta,
   findNewestSummary,
-  getDefaults,
 } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import { createRefusalResult } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
-import type { StepResult, Turn } from "../authoring/turn.ts";
+import type { StepResult } from "../authoring/turn.ts";
 import type { EffectJournal } from "../effects/journal/effect-journal.ts";
 import { loadOwnTools, omitBrowserTools } from "./agent-tools.ts";
 import { isReleasedMemberStep, runReleasedMemberStep } from "./compat/released-member.ts";
 import { countOverflow, EVENT_SHARE } from "./fit.ts";
 import { createEntry, type History } from "./history.ts";
-import { hasHooks } from "./hooks.ts";
 import { runInputGuardrails } from "./input-guardrails.ts";
 import { runRound } from "./round.ts";
 import type { RoundContext } from "./round-context.ts";
@@ -47,7 +45,8 @@ export async function runMemberStep(
   );
   if (typeof refusal === "string") return createRefusalResult(refusal);
 
-  const agent = toMember(context.agent, turn.log);
+  // A member can't hand off.
+  const agent: AgentDefinition = { ...context.agent, handoffs: [] };
   let tools = await loadOwnTools(agent, turn);
   if (isReleasedMemberStep(ports.journal.stepRun.replay?.matcher.left ?? []))
     return runReleasedMemberStep(turn, agent, context.team, tools);
@@ -78,23 +77,12 @@ export async function runMemberStep(
     history = appendRound(history, messages, dispatch);
 
     const { changed } = generation.toolFacts;
-    if (getDefaults(agent).memberHooks && !isDeepStrictEqual(changed, changedFacts)) {
+    if (!isDeepStrictEqual(changed, changedFacts)) {
       changedFacts = changed;
       ports.applyFacts(changed);
       tools = await loadOwnTools(agent, turn);
     }
   }
-}
-
-/** A member can't hand off. */
-function toMember(agent: AgentDefinition, log: Turn["log"]): AgentDefinition {
-  const member = { ...agent, handoffs: [] };
-  if (!hasHooks(agent) || getDefaults(agent).memberHooks) return member;
-  log.warn(
-    'in an ensemble, this agent runs without `prepareStep` and `stopWhen`; to run them, give the team `defaults: "0.6"`',
-  );
-  const { prepareStep: _prepareStep, stopWhen: _stopWhen, ...withoutHooks } = member;
-  return withoutHooks;
 }
 
 /**

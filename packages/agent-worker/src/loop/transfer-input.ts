@@ -1,5 +1,5 @@
 /** What a model passes to the tool `transfer_to_NAME`, and what the next agent gets of it. */
-import { type Dispatch, getDefaults, type Json } from "@triad/protocol";
+import type { Dispatch, Json } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import { describeInputSchema } from "../authoring/input/input-schema.ts";
 import { parseInput } from "../authoring/input/parse-input.ts";
@@ -11,10 +11,7 @@ import type { AnswerSchema, HandoffOptions } from "../authoring/turn.ts";
 import { describeRequest } from "./subagent-request.ts";
 
 export interface TransferContext {
-  readonly agent: Pick<
-    AgentDefinition,
-    "defaults" | "handoffs" | "handoffInputs" | "handoffSkills"
-  >;
+  readonly agent: Pick<AgentDefinition, "handoffs" | "handoffInputs" | "handoffSkills">;
   readonly team: ReadonlyMap<string, Pick<AgentDefinition, "description" | "input">>;
   readonly dispatch: Pick<Dispatch, "input">;
 }
@@ -50,21 +47,16 @@ async function describeTransfer(context: TransferContext, to: string): Promise<T
       ? { schema: declared, read: async (output) => ({ output }) }
       : WITHOUT_ARGUMENTS;
 
-  // Before `defaults: "1.0"`, the model is asked for an input only if the task has none that fits.
-  const { stopsAtNewWrites: alwaysAsksModel, unifiesCallRules } = getDefaults(agent);
-  const keepsTaskInput = !alwaysAsksModel && (await fits(dispatch.input, receiver));
-  const submitted = unifiesCallRules || keepsTaskInput ? dispatch.input : undefined;
-  if (declared !== undefined) return createDeclaredTransfer(declared, receiver, submitted);
-  return keepsTaskInput
-    ? WITHOUT_ARGUMENTS
-    : createTypedTransfer(receiver, dispatch.input, submitted);
+  return declared === undefined
+    ? createTypedTransfer(receiver, dispatch.input)
+    : createDeclaredTransfer(declared, receiver, dispatch.input);
 }
 
 /**
  * A hand-off with its own `inputSchema`.
  * @param submitted the input that supplies the fields that the model leaves out
  */
-function createDeclaredTransfer(schema: Schema, receiver: Schema, submitted?: string): Transfer {
+function createDeclaredTransfer(schema: Schema, receiver: Schema, submitted: string): Transfer {
   const { fields } = describeInputSchema(receiver);
   return {
     schema,
@@ -77,13 +69,13 @@ function createDeclaredTransfer(schema: Schema, receiver: Schema, submitted?: st
 }
 
 /** A hand-off whose tool has the receiver's schema. */
-function createTypedTransfer(receiver: Schema, taskInput: string, submitted?: string): Transfer {
+function createTypedTransfer(receiver: Schema, submitted: string): Transfer {
   const request = describeRequest(receiver);
   const standard = request.schema["~standard"];
   const readInput = (args: unknown): unknown =>
     addSubmittedFields(request.readInput(args), submitted, receiver);
   const passesNothing = async (args: unknown): Promise<boolean> =>
-    Object.keys(Object(args)).length === 0 && fits(taskInput, receiver);
+    Object.keys(Object(args)).length === 0 && fits(submitted, receiver);
   const validate: typeof standard.validate = async (args) => {
     if (await passesNothing(args)) return { value: args };
     const checked = await receiver["~standard"].validate(readInput(args));

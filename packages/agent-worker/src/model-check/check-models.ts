@@ -1,17 +1,16 @@
 /**
  * Tests the models of a new version of a team with a tiny request (a probe) before the version is
- * rolled out. With `defaults: "1.0"`, each model must respond, or fail with a transient error. With
- * "0.9", only a clearly rejected model name or API key stops the rollout.
+ * rolled out. Each model must respond, or fail with a transient error.
  *
  * A probe has the agent's settings and the descriptions of its tools, because a model may reject
  * either. No tool runs, and the response is discarded.
  */
-import { getDefaults, getPool, messageOf, servesPool, TriadError } from "@triad/protocol";
+import { getPool, messageOf, servesPool, TriadError } from "@triad/protocol";
 import { IDS, type UncheckedAgent } from "@triad/protocol/internal";
 import type { AgentDefinition, TeamDefinition } from "../authoring/definition.ts";
 import type { AnyModel } from "../authoring/turn.ts";
 import { CLOCK } from "../clock.ts";
-import { isTransientRejection, refusesNameOrKey } from "../core/failures/classify.ts";
+import { isTransientRejection } from "../core/failures/classify.ts";
 import type { Model, ModelRequest, ToolSpec } from "../model.ts";
 import { createTextRoute, omitContent } from "../models/probe-route.ts";
 import { hashSetup } from "../models/tool-size.ts";
@@ -62,9 +61,8 @@ export async function checkModels(
       servesPool(check, getPool(agent)),
   );
   const { probes, unchecked } = await planProbes(team, uses);
-  const mustAnswer = getDefaults(team).verifiesDeployments;
 
-  const results = await Promise.all(probes.map((probe) => checkModel(probe, mustAnswer, ports)));
+  const results = await Promise.all(probes.map((probe) => checkModel(probe, ports)));
   return {
     refusal: results.find(({ refusal }) => refusal !== undefined)?.refusal,
     unchecked: [...unchecked, ...results.flatMap((result) => result.unchecked)],
@@ -99,22 +97,17 @@ async function planProbes(
   return { probes: [...probesByModel.values()].flatMap((all) => [...all.values()]), unchecked };
 }
 
-async function checkModel(
-  probe: Probe,
-  mustAnswer: boolean,
-  ports: CheckPorts,
-): Promise<ModelCheckResult> {
+async function checkModel(probe: Probe, ports: CheckPorts): Promise<ModelCheckResult> {
   const { agent, label } = probe.use;
   const timeout = CLOCK.timeoutSignal(MODEL_CHECK_MS);
   try {
-    await sendProbe(probe, mustAnswer ? BACKOFFS_MS : [], timeout, ports);
+    await sendProbe(probe, BACKOFFS_MS, timeout, ports);
     return { unchecked: [] };
   } catch (error) {
     const problem = `agent "${agent.name}": ${messageOf(error)}`;
-    const isModelError = error instanceof TriadError;
-    const isTransient = timeout.aborted || (isModelError && isTransientRejection(error));
-    if (mustAnswer ? !isTransient : isModelError && refusesNameOrKey(error))
-      return { refusal: problem, unchecked: [] };
+    const isTransient =
+      timeout.aborted || (error instanceof TriadError && isTransientRejection(error));
+    if (!isTransient) return { refusal: problem, unchecked: [] };
 
     ports.log.warn(
       `the check of ${label} has no clear result, so the rollout continues: ${problem}`,

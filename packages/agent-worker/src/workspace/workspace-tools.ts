@@ -1,6 +1,6 @@
 /** What a model gets of a workspace: its tools, and the text about them in its instructions. */
 
-import { getDefaults, type Json } from "@triad/protocol";
+import type { Json } from "@triad/protocol";
 import { z } from "zod";
 import { SKILLS_FOLDER } from "../authoring/agent-skills.ts";
 import type { AgentDefinition } from "../authoring/define.ts";
@@ -86,23 +86,17 @@ const createBashTool = (description: string): Tool =>
       });
     },
   });
-const [SIMULATED_BASH, REAL_BASH] = [
-  createBashTool(`${BASH_DESCRIPTION} ${SIMULATED}`),
-  createBashTool(BASH_DESCRIPTION),
-];
-const SIMULATED_BASH_WITH_LIMITS = createBashTool(`${BASH_DESCRIPTION} ${SIMULATED} ${LIMITS}`);
+const REAL_BASH = createBashTool(BASH_DESCRIPTION);
+const SIMULATED_BASH = createBashTool(`${BASH_DESCRIPTION} ${SIMULATED} ${LIMITS}`);
 
 /** An author's tool of the same name wins. */
 export function withWorkspaceTools(authorTools: Tools, agent: AgentDefinition): Tools {
   const { workspace } = agent;
   if (workspace === undefined) return authorTools;
   const { commands } = workspace;
-  const simulated = getDefaults(agent).describesShellLimits
-    ? SIMULATED_BASH_WITH_LIMITS
-    : SIMULATED_BASH;
   const builtInTools: Tools = {
     ...FILE_TOOLS,
-    ...(commands === undefined ? {} : { bash: commands === true ? simulated : REAL_BASH }),
+    ...(commands === undefined ? {} : { bash: commands === true ? SIMULATED_BASH : REAL_BASH }),
   };
   const tools = { ...builtInTools, ...authorTools };
   for (const tool of Object.keys(builtInTools)) runInOrder(tools[tool] as Tool);

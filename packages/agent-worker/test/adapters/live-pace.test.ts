@@ -21,9 +21,8 @@ async function advance(ms: number): Promise<void> {
   await nextIteration();
 }
 
-function createOutput(slowsDown = true): { pace: LivePace; output: PacedOutput; sent: Piece[] } {
+function createOutput(): { pace: LivePace; output: PacedOutput; sent: Piece[] } {
   const pace = new LivePace();
-  pace.slowsDown = slowsDown;
   const sent: Piece[] = [];
   const output = new PacedOutput(pace, (fence, text, channel) =>
     sent.push({ fence, text, channel }),
@@ -32,14 +31,13 @@ function createOutput(slowsDown = true): { pace: LivePace; output: PacedOutput; 
 }
 
 test.each([
-  { streams: 1, slowsDown: true, perSecond: 20 },
-  { streams: 10, slowsDown: true, perSecond: 20 },
-  { streams: 20, slowsDown: true, perSecond: 10 },
-  { streams: 40, slowsDown: true, perSecond: 5 },
-  { streams: 400, slowsDown: true, perSecond: 5 },
-  { streams: 40, slowsDown: false, perSecond: 20 },
+  { streams: 1, perSecond: 20 },
+  { streams: 10, perSecond: 20 },
+  { streams: 20, perSecond: 10 },
+  { streams: 40, perSecond: 5 },
+  { streams: 400, perSecond: 5 },
 ])("each of $streams streams sends $perSecond pieces a second", async (given) => {
-  const { output, sent } = createOutput(given.slowsDown);
+  const { output, sent } = createOutput();
   for (let ms = 0; ms < 2_000; ms += 10) {
     if (ms === 1_000) sent.length = 0;
     for (let fence = 0; fence < given.streams; fence++) output.add(fence, "a", "delta", true);

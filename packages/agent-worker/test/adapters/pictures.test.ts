@@ -1,11 +1,10 @@
 /**
  * Pictures in questions and tool results reach the model as pictures and don't count as text. The
- * models are simulated. The team has no `defaults`, so the provider gets a tool's own bytes.
+ * models are simulated.
  */
 import type { ModelMessage } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import { filesBesideResults } from "../../src/adapters/models/files/files-beside-results.ts";
 import {
   defineAgent,
@@ -19,12 +18,18 @@ import { runStep } from "../../src/testing.ts";
 
 const picture = "A1b2".repeat(50_000);
 const file = { type: "file", mediaType: "image/png", data: { type: "data", data: picture } };
+/** A result with audio is not stored, so the provider gets the tool's own bytes. */
+const sound = {
+  type: "file" as const,
+  mediaType: "audio/ogg",
+  data: { type: "data" as const, data: "" },
+};
 const screenshot = defineTool({
   description: "a picture",
   inputSchema: z.object({}),
   execute: () => ({ picture }),
   toModelOutput: () =>
-    ({ type: "content", value: [{ type: "text", text: "the page" }, file] }) as never,
+    ({ type: "content", value: [{ type: "text", text: "the page" }, file, sound] }) as never,
 });
 const list = Array.from({ length: 60 }, (_, i) => `part ${i}: ${100 + i} euros`).join("\n");
 const prices = defineTool({
@@ -50,19 +55,15 @@ async function lastRequest(
     step,
     contextTokens: 6_000,
   });
-  const { error } = await runStep(
-    defineTeam({ name: "t", agents: [agent], ...WITHOUT_DEFAULTS }),
-    "a",
-    {
-      input: "go",
-      secondRun: false,
-      model: (request) => {
-        last = request;
-        const n = request.rounds?.length ?? 0;
-        return n === rounds ? "done" : { calls: [{ id: String(n), name, input: {} }] };
-      },
+  const { error } = await runStep(defineTeam({ name: "t", agents: [agent] }), "a", {
+    input: "go",
+    secondRun: false,
+    model: (request) => {
+      last = request;
+      const n = request.rounds?.length ?? 0;
+      return n === rounds ? "done" : { calls: [{ id: String(n), name, input: {} }] };
     },
-  );
+  });
   expect(error).toBeUndefined();
   return last as ModelRequest;
 }
@@ -70,7 +71,7 @@ async function lastRequest(
 test("a picture of a tool is passed on whatever its size", async () => {
   const { rounds } = await lastRequest("screenshot", 1);
   expect(rounds?.[0]?.outputs).toEqual([
-    { type: "content", value: [{ type: "text", text: "the page" }, file] },
+    { type: "content", value: [{ type: "text", text: "the page" }, file, sound] },
   ]);
 });
 
@@ -94,11 +95,6 @@ test("a picture in the question leaves room for the results of tools", async () 
 });
 
 test("an endpoint with the chat completions API gets the files of tool results in a message of the user", async () => {
-  const sound = {
-    type: "file" as const,
-    mediaType: "audio/ogg",
-    data: { type: "data" as const, data: "" },
-  };
   const output = {
     type: "content" as const,
     value: [{ type: "text" as const, text: "the page" }, file as typeof sound, sound],

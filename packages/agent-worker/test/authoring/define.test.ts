@@ -41,6 +41,21 @@ function refusal(config: unknown): TriadError {
 }
 
 describe("defineTeam", () => {
+  test('accepts `defaults: "1.1"`, which changes nothing', () => {
+    const declared = manifestOf(defineTeam(team({ defaults: "1.1" })));
+    expect(declared).toEqual(manifestOf(defineTeam(team())));
+    expect(declared.defaults).toBe("1.1");
+  });
+
+  test.each(["0.6", "1.0"])('refuses `defaults: "%s"` with the upgrade step', (defaults) => {
+    expect(refusal({ ...team(), defaults })).toMatchObject({
+      code: "TRIAD_TEAM_INVALID",
+      message: expect.stringMatching(
+        /defaults: .*Delete the line.*"Older defaults" \(docs\/production\/upgrading\.md\)/,
+      ),
+    });
+  });
+
   test("fills in defaults", () => {
     const defined = defineTeam(team({ agents: [agent({ retry: { attempts: 5 } })] }));
     expect(defined.negotiation).toEqual({
@@ -51,7 +66,7 @@ describe("defineTeam", () => {
       stepPolicy: "reject",
     });
     expect(defined.agents[0]).toMatchObject({
-      timeoutMs: limits.TIMEOUT_MS_DEFAULT,
+      timeoutMs: 300_000,
       retry: { attempts: 5, backoffMs: limits.RETRY_BACKOFF_MS_DEFAULT },
       concurrency: limits.CONCURRENCY_DEFAULT,
       view: { textTokens: 128, factTokens: 512 },

@@ -94,28 +94,20 @@ test.each([
 });
 
 test.each([
-  ["0.9", 401, "failed"],
-  ["0.9", 429, "own"],
-  ["0.8", 401, "operator"],
-  ["0.8", 429, "operator"],
-] as const)(
-  "with %s, a customer's %i costs the agent no work, and gives: %s",
-  async (defaults, status, end) => {
-    const decide = () => (countMinutes() < 5 ? refuse(status) : "own");
-    const model = () => ({ model: simulateModel("m", decide), keyOwner: "ada" });
-    const agents = [
-      { name: "large", instructions: "Write.", capabilities: { write: 0.95 }, model },
-      { name: "small", instructions: "Write.", capabilities: { write: 0.3 }, model: listed },
-    ];
-    const { chat, countMinutes } = openChat(
-      {},
-      { defaults, agents, entry: "write", failover: true },
-    );
-    const reply = await chat.say("Hi.");
-    expect(reply.output || reply.status).toBe(end);
-    expect(clusterOf(chat).leader.state.agent("large")?.failures).toBeUndefined();
-  },
-);
+  [401, "failed"],
+  [429, "own"],
+] as const)("a customer's %i costs the agent no work, and gives: %s", async (status, end) => {
+  const decide = () => (countMinutes() < 5 ? refuse(status) : "own");
+  const model = () => ({ model: simulateModel("m", decide), keyOwner: "ada" });
+  const agents = [
+    { name: "large", instructions: "Write.", capabilities: { write: 0.95 }, model },
+    { name: "small", instructions: "Write.", capabilities: { write: 0.3 }, model: listed },
+  ];
+  const { chat, countMinutes } = openChat({}, { agents, entry: "write", failover: true });
+  const reply = await chat.say("Hi.");
+  expect(reply.output || reply.status).toBe(end);
+  expect(clusterOf(chat).leader.state.agent("large")?.failures).toBeUndefined();
+});
 
 test("the model of a hook writes the summaries too", async () => {
   const requests: ChatRequest[] = [];
@@ -123,14 +115,6 @@ test("the model of a hook writes the summaries too", async () => {
   const { chat } = openChat({ contextTokens: 1_000, prepareStep: () => ({ model }) });
   for (let n = 0; n < 5; n++) await chat.say("Some small talk. ".repeat(80));
   expect(JSON.stringify(requests.at(-1))).toContain("earlier conversation: own");
-});
-
-test("an older team asks its listed model, and is warned", async () => {
-  const model = simulateModel("m", () => "own");
-  const { chat } = openChat({ prepareStep: () => ({ model }) }, { defaults: "0.7" });
-  const reply = await chat.say("Hi.");
-  expect(reply.output).toBe("operator");
-  expect(chat.warnings.join()).toContain("the listed model of that name is asked");
 });
 
 test("only the users of one key share a queue", () => {

@@ -3,7 +3,6 @@ import { TriadError } from "@triad/protocol";
 import { streamText } from "ai";
 import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import { classifyFailure, WEB_PAGE } from "../../src/core/failures/classify.ts";
 import {
   type AnyTeamConfig,
@@ -62,13 +61,14 @@ function openDesk(
   return { chat, team: defined, requests, deeds, countMinutes };
 }
 
+const NO_WAIT = { outageWaitMs: 0 };
 const holdThenAway: Decide = (_request, n) => (n === 1 ? { tool: "hold" } : fail("unreachable"));
 
 describe("a model that stays away", () => {
   test.each([
     ["an hour", {}, 60],
     ["as long as the team says", { outageWaitMs: 300_000 }, 5],
-    ["only the attempts of a team without defaults", WITHOUT_DEFAULTS, 0],
+    ["only the attempts with `outageWaitMs: 0`", NO_WAIT, 0],
   ] as const)("is awaited for %s, and then the work is undone", async (_what, team, minutes) => {
     const { chat, deeds, countMinutes } = openDesk(holdThenAway, team);
     expect((await chat.say("A room.")).error?.message).toContain("ECONNREFUSED");
@@ -126,25 +126,7 @@ describe("a model that stays away", () => {
     expect(clusterOf(desk.chat).leader.state.journal(task, 1, 0)?.failures).toBe(1);
   });
 
-  const BOOKS = { description: "Books rooms." };
-  test.each<[string, object, object, Partial<AnyTeamConfig>, number]>([
-    ["at once by one with its description, with 0.7", BOOKS, BOOKS, { defaults: "0.7" }, 2],
-    [
-      "at once by one with its skill",
-      { capabilities: { rooms: 1 } },
-      { capabilities: { rooms: 0.3 } },
-      {},
-      2,
-    ],
-    [
-      "after all attempts by one with another job, with 0.7",
-      BOOKS,
-      { description: "Cooks." },
-      { defaults: "0.7" },
-      4,
-    ],
-    ["after all attempts under older defaults", BOOKS, BOOKS, { defaults: "0.6" }, 4],
-  ])("has its agent replaced %s", async (_how, first, second, team, attempt) => {
+  test("has its agent replaced at once by one with its skill", async () => {
     const model = simulateModel("other", () => "Booked.");
     const agents = [
       defineAgent({
@@ -152,21 +134,21 @@ describe("a model that stays away", () => {
         instructions: "Book.",
         examples: ["I need a room."],
         retry: { attempts: 3 },
-        ...first,
+        capabilities: { rooms: 1 },
       }),
       defineAgent({
         name: "other",
         instructions: "Help.",
         examples: ["Is lunch ready?"],
         model,
-        ...second,
+        capabilities: { rooms: 0.3 },
       }),
     ];
-    const { chat } = openDesk(() => refuse(529), { failover: true, agents, ...team });
+    const { chat } = openDesk(() => refuse(529), { failover: true, agents });
     const { task } = await chat.say("I need a room.");
     expect(clusterOf(chat).leader.state.step(task, 1)).toMatchObject({
       agent: "other",
-      attempt,
+      attempt: 2,
       routing: { replaces: ["best"] },
     });
   });
@@ -214,7 +196,7 @@ describe.each([
   ])("gets one answer if its file is refused %i times", async (times, output) => {
     const { chat } = openDesk(
       (request, n) => (hasLetter(request) && n <= times ? refuse(400) : String(hasLetter(request))),
-      WITHOUT_DEFAULTS,
+      NO_WAIT,
       { step },
     );
     expect((await chat.say("Read.", { files })).output).toBe(output);
@@ -226,7 +208,7 @@ test.each([
   [400, "Your credit balance is too low."],
   [429, "Request too large: too many tokens."],
 ])("the lasting refusal %i %j takes at most eight requests", async (status, words) => {
-  const { chat, requests } = openDesk(() => refuse(status, words), { defaults: "0.6" });
+  const { chat, requests } = openDesk(() => refuse(status, words), NO_WAIT);
   for (let n = 0; n < 6; n++) await chat.say("Hello");
   const { error } = await chat.say("Read.", {
     files: { "a.txt": "a", "b.txt": "b", "c.txt": "c" },
@@ -235,11 +217,11 @@ test.each([
   expect(requests.length).toBeLessThanOrEqual(8);
 });
 
-describe("also without defaults", () => {
+describe("a team that waits for no outage", () => {
   test("a spare without a key does not end the wait for the first model", async () => {
     const { chat } = openDesk(
       [(_request, n) => (n < 6 ? refuse(503) : "Booked."), () => refuse(401)],
-      WITHOUT_DEFAULTS,
+      NO_WAIT,
     );
     expect((await chat.say("A room.")).output).toBe("Booked.");
   });
@@ -247,7 +229,7 @@ describe("also without defaults", () => {
   test("a stream that falls silent goes to the spare", async () => {
     await openDesk(() => "The modules are loaded.").chat.say("Hello");
     using _time = virtualTime();
-    const { chat } = openDesk([() => fail("stalls", true), () => "The spare."], WITHOUT_DEFAULTS, {
+    const { chat } = openDesk([() => fail("stalls", true), () => "The spare."], NO_WAIT, {
       timeoutMs: 2_000,
     });
     expect((await chat.say("A room.")).output).toBe("The spare.");
@@ -264,7 +246,7 @@ describe("also without defaults", () => {
         () => (isFailing ? refuse(status) : undefined),
       ),
     );
-    const { chat } = openDesk(() => "Booked.", WITHOUT_DEFAULTS, {
+    const { chat } = openDesk(() => "Booked.", NO_WAIT, {
       tools: (turn) => turn.mcp(MCP_URL),
     });
     await chat.say("Hello");

@@ -1,7 +1,6 @@
 /** Failures that only controls can judge. The services are simulated. `RUNS=500 SEED=7` tries more. */
 
 import { createOpenAI } from "@ai-sdk/openai";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
@@ -25,11 +24,10 @@ import {
 
 type Decide = (text: string, minutes: number) => Move | Response | Promise<Response>;
 
-const NEWEST = { defaults: NEWEST_DEFAULTS } as const;
 const price = { inputUsdPerMillion: 1_000, outputUsdPerMillion: 1_000 };
 
 /** Its model has answered one message. */
-async function openChat(decide: Decide, team: Partial<AnyTeamConfig> = NEWEST) {
+async function openChat(decide: Decide, team: Partial<AnyTeamConfig> = {}) {
   const requests: ChatRequest[] = [];
   const model = simulateModel(crypto.randomUUID(), (request) =>
     requests.push(request) === 1 ? "Hi." : decide(JSON.stringify(request.messages), countMinutes()),
@@ -81,11 +79,11 @@ test("a request that always fails ends within minutes, pauses others once, and i
 });
 
 test.each([
-  [NEWEST, 401, "completed"],
-  [{ defaults: "0.6" }, 401, "failed"],
-  [{ defaults: "0.6" }, 404, "failed"],
-  [{ defaults: "0.6" }, 424, "completed"],
-  [{}, 424, "failed"],
+  [{}, 401, "completed"],
+  [{}, 404, "completed"],
+  [{}, 424, "completed"],
+  [{ outageWaitMs: 0 }, 401, "failed"],
+  [{ outageWaitMs: 0 }, 424, "failed"],
 ] as const)("with %j, after five minutes of %i a task has %s", async (team, status, end) => {
   const { chat } = await openChat(
     (_text, minutes) => (minutes < 5 ? refuse(status) : "Done."),
@@ -99,7 +97,6 @@ test.each([400, 401, 404, 424])(
   async (status) => {
     const answer = vi.fn(() => refuse(status));
     const { chat, countMinutes } = await openChat(answer, {
-      ...NEWEST,
       model: simulateModel("wrong", answer),
     });
     answer.mockClear();
@@ -108,8 +105,10 @@ test.each([400, 401, 404, 424])(
   },
 );
 
-test("a text that is denied with 403 ends no chat, also without defaults", async () => {
-  const { chat } = await openChat((text) => (text.includes("knife") ? refuse(403) : "Gladly."), {});
+test("a text that is denied with 403 ends no chat, also without waits for outages", async () => {
+  const { chat } = await openChat((text) => (text.includes("knife") ? refuse(403) : "Gladly."), {
+    outageWaitMs: 0,
+  });
   expect((await chat.say("A knife.")).status).toBe("failed");
   expect((await chat.say("A spoon.")).output).toBe("Gladly.");
 });
@@ -180,7 +179,7 @@ test("an MCP tool that only reads and always gets 504 fails soon", async () => {
   ];
   const { chat, countMinutes } = await openChat(
     (text) => (text.includes("504") ? "Sorry." : { tool: "find" }),
-    { ...NEWEST, agents },
+    { agents },
   );
   expect((await chat.say("Find it.")).output).toBe("Sorry.");
   expect(countMinutes()).toBeLessThan(1);

@@ -4,7 +4,6 @@
  */
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import { defineAgent, defineTeam, defineTool } from "../../src/index.ts";
 import { replayTask, type ScriptedAnswer, testConversation } from "../../src/testing.ts";
 import { call, clusterOf, EXACT, MODEL, recorded } from "../support/replays.ts";
@@ -121,13 +120,10 @@ describe("a called agent", () => {
     expect(readLastRequest()).toMatch(/Open: undefined.*the kettle R-1.*undone.*work ends here/i);
   });
 
-  it.each([
-    ["for another user", {}, "bob"],
-    ["without `defaults`", WITHOUT_DEFAULTS, "ann"],
-  ])("begins anew %s", async (_name, fields, user) => {
-    const { chat, readLastRequest } = start([...FINDS, ...ASKS], fields);
+  it("begins anew for another user", async () => {
+    const { chat, readLastRequest } = start([...FINDS, ...ASKS]);
     await chat.say("Find.");
-    await chat.say("Sell.", { user });
+    await chat.say("Sell.", { user: "bob" });
     expect(readLastRequest()).toContain("Sell.");
     expect(readLastRequest()).not.toContain("R-1");
   });

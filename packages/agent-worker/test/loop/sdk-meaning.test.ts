@@ -290,12 +290,8 @@ describe("the settings of a ToolLoopAgent", () => {
     expect(() => move({ model: "openai/gpt-5-mini", tools: { pay }, ...more })).toThrow(problem);
   });
 
-  it("get a warning for `telemetry`, like an older team whose users can edit calls", () => {
-    const tools = { pay: { ...pay, needsApproval: true, answeredBy: "user" } };
-    const agents = [defineAgent({ name: "clerk", model: simulate(), telemetry: {}, tools })];
+  it("get a warning for `telemetry`", () => {
+    const agents = [defineAgent({ name: "clerk", model: simulate(), telemetry: {} })];
     expect(teamWarnings(defineTeam({ name: "shop", agents })).join()).toMatch(/^`telemetry`/);
-    expect(teamWarnings(defineTeam({ name: "shop", agents, defaults: "0.6" })).join()).toContain(
-      "userMayEdit",
-    );
   });
 });

@@ -24,8 +24,8 @@ async function check(team: TeamDefinition): Promise<ModelCheckResult & { warning
   return { ...result, warnings };
 }
 
-const createTeam = (model: AnyModel, defaults: "0.9" | "1.0"): TeamDefinition =>
-  defineTeam({ name: "t", defaults, agents: [{ name: "a", instructions: "Help.", model }] });
+const createTeam = (model: AnyModel): TeamDefinition =>
+  defineTeam({ name: "t", agents: [{ name: "a", instructions: "Help.", model }] });
 
 function createModel(respond: (request: Record<string, unknown>) => Response): AnyModel {
   const fetch = async (_url: unknown, init?: RequestInit): Promise<Response> =>
@@ -43,27 +43,27 @@ function answer(): Response {
 
 afterEach(() => void vi.unstubAllEnvs());
 
-describe.each(["0.9", "1.0"] as const)('with defaults "%s"', (defaults) => {
+describe("a probe's result", () => {
   it.each([
-    [404, "model_not_found", "No.", "0.9 1.0"],
-    [401, "invalid_api_key", "No.", "0.9 1.0"],
-    [400, "model_not_found", "No.", "0.9 1.0"],
-    [400, "invalid_argument", "API key not valid.", "0.9 1.0"],
-    [400, "invalid_request_error", "The supported names are a or b.", "1.0"],
-    [410, "gone", "No.", "1.0"],
-    [422, "unheard_of", "No.", "1.0"],
-    [400, "invalid_request_error", "Your credit balance is too low.", "neither"],
-    [402, "payment_required", "No.", "neither"],
-    [403, "insufficient_quota", "No.", "neither"],
-    [408, "timeout", "No.", "neither"],
-    [429, "rate_limit", "No.", "neither"],
-    [503, "overloaded", "No.", "neither"],
-  ])("status %i with %s (%s) keeps a version out with %s", async (status, code, text, keptOut) => {
+    [404, "model_not_found", "No.", true],
+    [401, "invalid_api_key", "No.", true],
+    [400, "model_not_found", "No.", true],
+    [400, "invalid_argument", "API key not valid.", true],
+    [400, "invalid_request_error", "The supported names are a or b.", true],
+    [410, "gone", "No.", true],
+    [422, "unheard_of", "No.", true],
+    [400, "invalid_request_error", "Your credit balance is too low.", false],
+    [402, "payment_required", "No.", false],
+    [403, "insufficient_quota", "No.", false],
+    [408, "timeout", "No.", false],
+    [429, "rate_limit", "No.", false],
+    [503, "overloaded", "No.", false],
+  ])("status %i with %s (%s) keeps a version out: %s", async (status, code, text, isRefused) => {
     const model = createModel(() => reject(status, code, text));
 
-    const { refusal, warnings, unchecked } = await check(createTeam(model, defaults));
+    const { refusal, warnings, unchecked } = await check(createTeam(model));
     expect(unchecked.map(({ agent }) => agent)).toEqual(refusal === undefined ? ["a"] : []);
-    expect(refusal !== undefined).toBe(keptOut.includes(defaults));
+    expect(refusal !== undefined).toBe(isRefused);
     expect(warnings).toHaveLength(refusal === undefined ? 1 : 0);
   });
 
@@ -71,7 +71,7 @@ describe.each(["0.9", "1.0"] as const)('with defaults "%s"', (defaults) => {
     vi.stubEnv("ANTHROPIC_API_KEY", undefined);
     const model = createAnthropic({ baseURL: "http://127.0.0.1", fetch: vi.fn() })("claude");
 
-    const { refusal } = await check(createTeam(model, defaults));
+    const { refusal } = await check(createTeam(model));
     expect(refusal).toMatch(/there is no key.*ANTHROPIC_API_KEY/);
   });
 
@@ -82,7 +82,7 @@ describe.each(["0.9", "1.0"] as const)('with defaults "%s"', (defaults) => {
     const fetch = async (): Promise<Response> => reject(status, "any");
     const model = createGateway({ baseURL: "http://127.0.0.1", apiKey: "key", fetch })("maker/m");
 
-    const { refusal } = await check(createTeam(model, defaults));
+    const { refusal } = await check(createTeam(model));
     expect(refusal !== undefined).toBe(isRefused);
   });
 });
@@ -92,7 +92,7 @@ it("a gateway's error keeps its status and its Retry-After", async () => {
   const fetch = async (): Promise<Response> =>
     Response.json({ error }, { status: 429, headers: { "retry-after": "7" } });
   const model = createGateway({ baseURL: "http://127.0.0.1", apiKey: "key", fetch })("maker/m");
-  const { sdk } = await models.of(createTeam(model, "0.9").agents[0]!);
+  const { sdk } = await models.of(createTeam(model).agents[0]!);
 
   await expect(sdk.doGenerate({ prompt: [] })).rejects.toMatchObject({
     message: expect.stringContaining("status 429: Slow down."),
@@ -110,7 +110,7 @@ it.each([
     throw new TypeError("fetch failed", { cause: new Error("connect ECONNREFUSED") });
   });
 
-  const { refusal, warnings } = await check(createTeam(model, "1.0"));
+  const { refusal, warnings } = await check(createTeam(model));
   expect([refusal !== undefined, warnings]).toEqual([isRefused, []]);
 });
 
@@ -183,13 +183,10 @@ describe("an agent's tools", () => {
     expect(refusal !== undefined).toBe(isRefused);
   });
 
-  it.each([
-    ["1.0", 1],
-    ["1.1", 2],
-  ] as const)('make a model count as new with defaults "%s": %i labels', (defaults, count) => {
+  it("make a model count as new", () => {
     const agents = [{ name: "a", instructions: "Help.", tools: { find } }];
-    const team = defineTeam({ name: "t", defaults, model: createModel(answer), agents });
-    expect(listModelLabels(team)).toHaveLength(count);
+    const team = defineTeam({ name: "t", model: createModel(answer), agents });
+    expect(listModelLabels(team)).toHaveLength(2);
   });
 
   it("are named as unchecked if a function chooses them, like a model that one chooses", async () => {

@@ -5,7 +5,6 @@
 
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import { checkCount } from "../../src/effects/journal/effect-count.ts";
 import { countTokens } from "../../src/index.ts";
 import type { ModelRequest } from "../../src/model.ts";
@@ -27,10 +26,11 @@ import {
 } from "../support/tool-loop.ts";
 
 const CONTEXT = 12_000;
-const PICTURE = "iVBORw0KGgo=";
-const asPicture = () => ({
+/** Unlike a picture, audio is not stored, so it stays in the result of its tool. */
+const AUDIO = "T2dnUwAC";
+const asAudio = () => ({
   type: "content",
-  value: [{ type: "file", mediaType: "image/png", data: { type: "data", data: PICTURE } }],
+  value: [{ type: "file", mediaType: "audio/ogg", data: { type: "data", data: AUDIO } }],
 });
 
 const textOf = ({ system, prompt, rounds = [] }: ModelRequest): string =>
@@ -45,7 +45,7 @@ function sizeOf(request: ModelRequest): number {
   ]);
   return (
     countTokens([system, prompt, ...texts].join(" ")) +
-    (textOf(request).split(PICTURE).length - 1) * FILE_TOKENS
+    (textOf(request).split(AUDIO).length - 1) * FILE_TOKENS
   );
 }
 
@@ -71,15 +71,13 @@ describe.each(FORMS)("%s", (form) => {
       "long texts beside results that are cut",
       { rounds: 24, text: fileOf(0, 100), result: (n) => fileOf(n, n % 6 === 0 ? 2_000 : 50) },
     ],
-    ["pictures", { rounds: 40, result: () => "ok", tool: { toModelOutput: asPicture } }],
+    ["files", { rounds: 40, result: () => "ok", tool: { toModelOutput: asAudio } }],
     [
       "long instructions",
       { rounds: 40, system: () => fileOf(0, 1_500), result: (n) => fileOf(n, 100) },
     ],
-  ])("with %s stays within contextTokens, and cuts rarely", async (what, loop) => {
+  ])("with %s stays within contextTokens, and cuts rarely", async (_, loop) => {
     const starts = new ToolLoop({ form, ...loop }, CONTEXT);
-    // With defaults, a tool's pictures go to the file store, and these steps have none.
-    if (what === "pictures") starts.team = WITHOUT_DEFAULTS;
     expect(await starts.start()).toMatchObject({ kind: "finished", output: "done" });
     const sizes = starts.requests.map(sizeOf);
     expect(Math.max(...sizes)).toBeLessThanOrEqual(CONTEXT);
@@ -183,8 +181,8 @@ describe.each(FORMS)("%s", (form) => {
   test.each([0, 2])("names the model at its time limit, after %i rounds", async (rounds) => {
     const loop = { form, rounds: 5 };
     const starts = new ToolLoop(loop, CONTEXT);
-    // With defaults, a silent model is an outage, and the step waits.
-    starts.team = WITHOUT_DEFAULTS;
+    // Otherwise a silent model is an outage, and the step waits.
+    starts.team = { outageWaitMs: 0 };
     const [clock, hung, ended] = [
       new ManualClock(),
       Promise.withResolvers<void>(),

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { limits, type TranscriptEvent } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { StepOutcome } from "../../src/ports.ts";
 import type { ThreadError } from "../../src/process/threads/frames.ts";
@@ -293,7 +292,7 @@ describe("the team file", () => {
   };
   const team = (name: string) => `
     import { defineAgent, defineTeam } from "@triad/agent-worker";
-    export default defineTeam({ name: "${name}", defaults: "${NEWEST_DEFAULTS}", agents: [defineAgent({ name: "a", prompt: { template: "x", version: 1 }, step: (turn) => turn.finish({ output: "far away" }) })] });`;
+    export default defineTeam({ name: "${name}", agents: [defineAgent({ name: "a", prompt: { template: "x", version: 1 }, step: (turn) => turn.finish({ output: "far away" }) })] });`;
 
   test("can import @triad/* although it is outside of the checkout", async () => {
     const b = new Bench(1, fileOf("lone.ts", team("lone")));

@@ -244,7 +244,7 @@ describe("a registered worker", () => {
     );
     expect(s.coordinator.of("RegisterWorker").length).toBe(2);
     expect(await (await fetch(`${s.worker.http}/metrics`)).text()).toMatch(
-      /triad_fenced_writes_total 1\b/,
+      /triad_worker_fenced_writes_total 1\b/,
     );
   });
 
@@ -260,10 +260,10 @@ describe("a registered worker", () => {
     });
     const metrics = await eventually("the fenced result is counted", async () => {
       const text = await (await fetch(`${s.worker.http}/metrics`)).text();
-      return /triad_fenced_writes_total 1\b/.test(text) ? text : undefined;
+      return /triad_worker_fenced_writes_total 1\b/.test(text) ? text : undefined;
     });
     expect(s.coordinator.of("StepFinished")).toHaveLength(1);
-    expect(metrics).toMatch(/triad_steps_total\{agent="echo",outcome="finished"\} 1/);
+    expect(metrics).toMatch(/triad_worker_steps_total\{agent="echo",outcome="finished"\} 1/);
     expect(metrics).toMatch(/triad_worker_threads 2/);
   });
 

@@ -6,7 +6,6 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { DefaultsVersion } from "@triad/protocol";
 import { isErrorCode, TriadError } from "@triad/protocol/words";
 import { TEAM_WARNING } from "../commands/cluster/check-team.ts";
 import { ENTRY_FILE } from "../compile-cache.ts";
@@ -17,42 +16,18 @@ import type { StoredTeamVersion } from "./kept-versions.ts";
 /** Enough for the line that says what is wrong. */
 const TEAM_ERROR_CHARACTERS_MAX = 8_192;
 
-interface LoadedTeam extends Omit<StoredTeamVersion, "team"> {
-  readonly defaults?: DefaultsVersion;
-  readonly warnings: readonly string[];
-}
-
-/** Prints the team's warnings. @throws TriadError with what is wrong with the team. */
-export async function checkTeam(team: string): Promise<StoredTeamVersion> {
-  return (await checkTeamWithDefaults(team)).kept;
-}
-
 /**
- * Like `checkTeam`, and also returns the team's `defaults`. `kept` is the version with its code, as
- * it is stored for restarts and rollbacks.
+ * Prints the team's warnings, and returns the version with its code, as it is stored for restarts
+ * and rollbacks.
  * @param workerVariables the names of the workers' variables, if these differ from this process's
+ * @throws TriadError with what is wrong with the team.
  */
-export async function checkTeamWithDefaults(
+export async function checkTeam(
   team: string,
   workerVariables?: readonly string[],
-): Promise<{ readonly kept: StoredTeamVersion; readonly defaults: DefaultsVersion | undefined }> {
-  const { version, code, warnings, defaults } = await loadTeamInChildProcess(
-    team,
-    [],
-    workerVariables,
-  );
-  for (const line of warnings) note(line);
-  return { kept: { team, version, code }, defaults };
-}
-
-/** @throws TriadError with what is wrong with the team. */
-export async function loadTeamInChildProcess(
-  team: string,
-  nodeFlags: readonly string[] = [],
-  workerVariables?: readonly string[],
-): Promise<LoadedTeam> {
+): Promise<StoredTeamVersion> {
   const flags = workerVariables ? ["--worker-variables", workerVariables.join(",")] : [];
-  const child = spawn(process.execPath, [...nodeFlags, ENTRY_FILE, "check-team", team, ...flags], {
+  const child = spawn(process.execPath, [ENTRY_FILE, "check-team", team, ...flags], {
     stdio: ["ignore", "ignore", "pipe", "pipe"],
     timeout: readLoadTimeoutMs(),
     killSignal: "SIGKILL",
@@ -70,8 +45,10 @@ export async function loadTeamInChildProcess(
     );
   });
   const [resultJson] = await Promise.all([resultText, ended]);
-  const warnings = stderr.split("\n").filter((line) => line.startsWith(TEAM_WARNING));
-  return { ...(JSON.parse(resultJson) as Omit<LoadedTeam, "warnings">), warnings };
+  for (const line of stderr.split("\n")) if (line.startsWith(TEAM_WARNING)) note(line);
+
+  const { version, code } = JSON.parse(resultJson) as Omit<StoredTeamVersion, "team">;
+  return { team, version, code };
 }
 
 function teamError(team: string, stderr: string, killedBy: NodeJS.Signals | null): TriadError {

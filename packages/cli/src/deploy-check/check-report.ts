@@ -25,8 +25,6 @@ export interface CheckReport {
   readonly counts: Readonly<Record<CheckVerdict, number>>;
   /** The largest first. */
   readonly groups: readonly CheckGroup[];
-  /** Before `defaults: "1.1"`, failed tasks are listed here, and don't count towards the result. */
-  readonly warnings?: readonly CheckGroup[];
 }
 
 export class CheckReportBuilder {

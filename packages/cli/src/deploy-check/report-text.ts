@@ -17,10 +17,6 @@ const LABELS: readonly (readonly [CheckVerdict, string])[] = [
   ["stops", "stops"],
 ];
 
-export function formatCheckReport(report: CheckReport): string {
-  return [...formatGroups("warning", report.warnings ?? []), formatResult(report)].join("\n\n");
-}
-
 function formatGroups(label: string, groups: readonly CheckGroup[]): readonly string[] {
   const shown = groups.slice(0, GROUPS_SHOWN).map((group) => formatGroup(label, group));
   const hidden = groups.length - shown.length;
@@ -28,7 +24,7 @@ function formatGroups(label: string, groups: readonly CheckGroup[]): readonly st
   return [...shown, `${label}: ${plural(hidden, "more group")}; --json lists them`];
 }
 
-function formatResult({ version, checked, counts, groups }: CheckReport): string {
+export function formatCheckReport({ version, checked, counts, groups }: CheckReport): string {
   if (checked === 0) return "No task is waiting, so there is nothing to check.";
 
   const sections = LABELS.flatMap(([verdict, label]) =>

@@ -12,7 +12,6 @@ import {
   plural,
 } from "@triad/protocol/words";
 import { describeUnusedPools } from "../cluster/unused-pools.ts";
-import { suggestDefaults } from "../terminal/defaults-hint.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
 
 const PROBE_TIMEOUT_MS = 3_000;
@@ -36,11 +35,12 @@ export async function probeCoordinator(
   token: string | undefined,
 ): Promise<CoordinatorProbe> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const get = (path: string): Promise<Response> =>
-    fetch(`${http}${path}`, { headers, signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
   try {
     const sentAt = Date.now();
-    const response = await get("/v1/cluster");
+    const response = await fetch(`${http}/v1/cluster`, {
+      headers,
+      signal: AbortSignal.timeout(PROBE_TIMEOUT_MS),
+    });
     const receivedAt = Date.now();
     if (response.status !== 200) {
       await response.body?.cancel();
@@ -51,14 +51,7 @@ export async function probeCoordinator(
       };
     }
     const view = (await response.json()) as ClusterView;
-    // Older coordinators report their version only in the OpenAPI document, which is slow to build.
-    const version =
-      response.headers.get("triad-api-version") ??
-      (
-        (await (await get("/openapi.json")).json()) as {
-          readonly info?: { readonly version?: string };
-        }
-      ).info?.version;
+    const version = response.headers.get("triad-api-version") ?? undefined;
     const serverTime = Date.parse(response.headers.get("date") ?? "");
     return {
       http,
@@ -117,7 +110,6 @@ export function judgeCluster(probes: readonly CoordinatorProbe[]): Finding[] {
     checkIncident(first, "crashed"),
     ...judgeStorage(first),
     judgeWorkers(first),
-    judgeDefaults(first),
     ...judgeRefusals(probes),
     judgeVersions(probes),
     judgeClocks(probes),
@@ -333,11 +325,6 @@ function judgeWorkers(view: ClusterView): Finding {
     versions.length < 2 ? "" : `; several versions of the team are running: ${versions.join(", ")}`;
   const description = `${up.length} up${draining.length > 0 ? `, ${draining.length} draining` : ""}${down.length > 0 ? `, down: ${down.join(", ")}` : ""}${versionsNote}`;
   return ok("workers", description, values);
-}
-
-function judgeDefaults(view: ClusterView): Finding | undefined {
-  const hint = suggestDefaults(view);
-  return hint === undefined ? undefined : ok("defaults", hint);
 }
 
 function judgeRefusals(probes: readonly CoordinatorProbe[]): readonly Finding[] {

@@ -225,8 +225,7 @@ async function* readBatches(
 }
 
 /**
- * Undefined if the chat UI keeps the earlier message itself. The header gives the default, which
- * depends on the team's `defaults`.
+ * Undefined if the chat UI keeps the earlier message itself. The header gives the default.
  */
 function chooseMessageForm(
   { wholeMessage }: ReaderOptions,

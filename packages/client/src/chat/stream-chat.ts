@@ -85,14 +85,13 @@ export interface StreamChatOptions extends ChatAnswerOptions {
 export interface ResumeChatOptions extends ChatAnswerOptions {
   /**
    * The id of the user's message whose answer you want, running or finished. Default: the last one.
-   * With `defaults: "1.0"`, a chat agent's answer then comes only while it runs.
+   * A chat agent's answer then comes only while it runs.
    */
   readonly answerTo?: string | undefined;
   /**
    * For a chat agent: whether to send what the message had before the last click. `true` includes
-   * the answered approvals, which only a chat UI with `ai` 7 can read. Default: with
-   * `defaults: "1.0"`, the whole message without these approvals, for `ai` 6 and 7. With older
-   * defaults, false.
+   * the answered approvals, which only a chat UI with `ai` 7 can read. Default: the whole
+   * message without these approvals, for `ai` 6 and 7.
    */
   readonly wholeMessage?: boolean | undefined;
 }

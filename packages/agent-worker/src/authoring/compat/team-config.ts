@@ -6,7 +6,6 @@
 import type {
   AgentName,
   ClientProtocol,
-  DefaultsVersion,
   ModelLimits,
   NegotiationManifest,
   Show,
@@ -86,7 +85,7 @@ export interface HandingAgentConfig extends Omit<InstructedAgentConfig, "handoff
 /** @deprecated Use `TeamOptions`. */
 export interface TeamConfig {
   readonly name: string;
-  readonly defaults?: DefaultsVersion;
+  readonly defaults?: "1.1";
   readonly outageWaitMs?: number;
   readonly description?: string;
   readonly cancelOnDisconnect?: readonly ClientProtocol[];

@@ -10,10 +10,9 @@ import { getOwn, isPlainObject } from "./value-diff.ts";
 /** Objects are merged field by field. Any other passed value, such as a list, is used whole. */
 export function addSubmittedFields(
   passed: unknown,
-  submitted: string | undefined,
+  submitted: string,
   receiver: AnswerSchema<unknown>,
 ): unknown {
-  if (submitted === undefined) return passed;
   const { jsonSchema } = describeInputSchema(receiver);
   return merge(passed, readGivenInput(submitted, receiver), jsonSchema, jsonSchema);
 }
@@ -43,10 +42,10 @@ const hasSameConstants = (passed: object, { properties }: JsonSchema): boolean =
 /** Changes a tool's schema, so that the model neither retypes such a field nor copies its default. */
 export function makeSubmittedFieldsOptional(
   shown: JsonSchema,
-  submitted: string | undefined,
+  submitted: string,
   receiver: AnswerSchema<unknown>,
 ): JsonSchema {
-  return submitted === undefined ? shown : makeOptional(shown, readGivenInput(submitted, receiver));
+  return makeOptional(shown, readGivenInput(submitted, receiver));
 }
 
 function makeOptional(schema: JsonSchema, submitted: unknown): JsonSchema {

@@ -1,5 +1,5 @@
 /** Finds the agents that the router would confuse, from the examples that a model has drafted. */
-import { type Defaults, MEANING_DIM } from "@triad/protocol";
+import { MEANING_DIM } from "@triad/protocol";
 import { type Described, describeJobs, Matcher } from "@triad/protocol/meaning";
 import type { VectorOf } from "./vector-types.ts";
 
@@ -17,7 +17,6 @@ export function findConfusions(
   agents: readonly Described[],
   drafted: ReadonlyMap<string, readonly string[]>,
   vectorOf: VectorOf,
-  defaults: Defaults,
 ): readonly Confusion[] {
   const names = agents.map(({ name }) => name);
   const confusions: Confusion[] = [];
@@ -27,7 +26,7 @@ export function findConfusions(
       ...agent,
       examples: (drafted.get(agent.name) ?? []).filter((_, i) => !isHeldOut(i)),
     }));
-    const matcher = new Matcher(describeJobs(taught, defaults).purposes, MEANING_DIM, vectorOf);
+    const matcher = new Matcher(describeJobs(taught).purposes, MEANING_DIM, vectorOf);
     for (const agent of names) {
       const heldOut = (drafted.get(agent) ?? []).filter((_, i) => isHeldOut(i));
       for (const text of heldOut) {

@@ -6,9 +6,8 @@
  * is for. *Routing feedback* (`lessons`) consists of past messages that were right or wrong for an
  * agent. The *incumbent* is the agent that answered last in the conversation.
  */
-import { type Defaults, type DispatchBody, limits, quantiseScaled } from "@triad/protocol";
+import { type DispatchBody, limits, quantiseScaled } from "@triad/protocol";
 import {
-  confidenceOf,
   type Described,
   describeJobs,
   Matcher,
@@ -39,14 +38,12 @@ export class ModelRanking {
   readonly texts: readonly string[];
   private readonly jobs: TeamJobs;
   private readonly names: readonly string[];
-  private readonly defaults: Defaults;
   private matcher: Matcher | undefined;
 
-  constructor(agents: readonly Described[], defaults: Defaults) {
-    this.jobs = describeJobs(agents, defaults);
+  constructor(agents: readonly Described[]) {
+    this.jobs = describeJobs(agents);
     this.names = [...this.jobs.purposes.keys()];
     this.texts = Matcher.textsFor(this.jobs.purposes);
-    this.defaults = defaults;
   }
 
   /** @param builtIn the coordinator's ranking, which stands if the model fails or is late */
@@ -83,28 +80,18 @@ export class ModelRanking {
       nearLessons?.reduce((sum, { unembedded }) => sum + unembedded, 0) ?? builtIn.lessons;
     const builtInShare = computeBuiltInShare(builtIn, unembeddedFeedback, matcher.counts.declared);
     const mixed = mixRankings(builtIn, builtInShare, agents, modelAffinities);
-    // The more texts are compared, the better the best one fits by chance, and the confidence
-    // allows for that. Feedback in built-in vectors adds to that chance only as far as those
-    // vectors count.
-    const effectiveFeedback = builtIn.lessons * builtInShare ** 2;
     return {
       lessons: builtIn.lessons,
-      confidence: this.computeConfidence(matcher, mixed, effectiveFeedback),
+      confidence: this.computeConfidence(matcher, mixed),
       candidates: mixed.filter(({ isIncumbent }, rank) => rank < RANKED_MAX || isIncumbent),
     };
   }
 
-  private computeConfidence(
-    matcher: Matcher,
-    ranked: Choice["candidates"],
-    lessons: number,
-  ): number {
+  private computeConfidence(matcher: Matcher, ranked: Choice["candidates"]): number {
     const [best] = ranked;
     if (best === undefined) return 0;
     const affinities = new Map(ranked.map(({ agent, affinity }) => [agent, affinity]));
-    return this.defaults.routesByProbability
-      ? matcher.estimateProbability(best.agent, affinities, this.jobs.shared)
-      : confidenceOf([...affinities.values()], matcher.counts.declared + lessons);
+    return matcher.estimateProbability(best.agent, affinities, this.jobs.shared);
   }
 }
 

@@ -40,7 +40,7 @@ export interface RoutingPlan {
   /** The routing model is asked below this confidence. 0 if the team has none. */
   readonly modelBelow: number;
   /** The routing model sees only so many of the best agents. Undefined: it sees all. */
-  readonly among: number | undefined;
+  readonly among?: number | undefined;
   /** Below this confidence, no agent fits. */
   readonly minConfidence: number;
   readonly fallback?: string;

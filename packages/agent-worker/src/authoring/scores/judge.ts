@@ -20,8 +20,8 @@ interface Sizes {
   readonly parts: number;
 }
 
-/** Together they keep the record at about 16,000 tokens. */
-const FIXED_SIZES: Sizes = { text: 16_000, part: 1_000, parts: 12 };
+/** `fitRecord` scales all three alike. */
+const BASE_SIZES: Sizes = { text: 16_000, part: 1_000, parts: 12 };
 /** For the rules and the question. */
 const RESERVED_TOKENS = 500;
 
@@ -60,7 +60,7 @@ function fitRecord(task: ScoredTask, contextTokens: number): string {
   // Starts with limits so large that they cut practically nothing, and halves them until the record
   // fits.
   for (let scale = 2 ** 14; ; scale /= 2) {
-    const { text, part, parts } = FIXED_SIZES;
+    const { text, part, parts } = BASE_SIZES;
     const record = writeRecord(task, {
       text: Math.ceil(text * scale),
       part: Math.ceil(part * scale),
@@ -70,17 +70,14 @@ function fitRecord(task: ScoredTask, contextTokens: number): string {
   }
 }
 
-/** A task without an answer is not judged. @param contextTokens absent with older defaults */
-export function createJudge(question: string, contextTokens?: number): ScoreFunction {
+/** A task without an answer is not judged. */
+export function createJudge(question: string, contextTokens: number): ScoreFunction {
   return async (task, { generate }) => {
     if (task.status !== "completed") return null;
     return (
       await generate({
         system: `${RULES}\n\nThe question: ${question}`,
-        prompt:
-          contextTokens === undefined
-            ? writeRecord(task, FIXED_SIZES)
-            : fitRecord(task, contextTokens),
+        prompt: fitRecord(task, contextTokens),
         schema: VERDICT,
       })
     ).output;

@@ -1,7 +1,5 @@
 /** The `scores` of a team: checks them, and makes the agent that computes them. */
 import {
-  type DefaultsVersion,
-  getDefaults,
   isFactName,
   isToken,
   limits,
@@ -54,7 +52,6 @@ interface CheckedScore extends ModelFields {
 interface CheckedTeam extends ModelFields {
   readonly scores?: Readonly<Record<string, CheckedScore>>;
   readonly learnFrom?: string;
-  readonly defaults?: DefaultsVersion;
   readonly agents: readonly { readonly name: string }[];
 }
 
@@ -103,12 +100,10 @@ export function scoresOf(team: CheckedTeam): readonly ScoreDefinition[] {
           ? { model: team.model, price: team.price, limits: team.limits, ...modelFields }
           : modelFields;
       const settings = { ...team.settings, ...modelFields.settings };
-      const tokens =
-        contextTokens ?? (getDefaults(team).fillsContext ? PROMPT_TOKENS_DEFAULT : undefined);
       return {
         name,
         share,
-        score: scoreFunction ?? createJudge(judge, tokens),
+        score: scoreFunction ?? createJudge(judge, contextTokens ?? PROMPT_TOKENS_DEFAULT),
         ...modelChange(fields),
         settings,
       };

@@ -2,8 +2,7 @@
  * The worker's metrics for Prometheus. Labels are agents, outcomes, tools and models, never tasks
  * or conversations.
  *
- * M1: A name that coordinators also use means the same there. Four names of the first release break
- * this rule. Each is still exported, marked as deprecated, next to a new name.
+ * M1: A name that coordinators also use means the same there.
  */
 import { limits } from "@triad/protocol";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
@@ -23,38 +22,23 @@ export interface Readings {
 
 export class PrometheusMetrics implements WorkerMetrics {
   readonly registry: Registry = new Registry();
-  private readonly steps = this.withDeprecatedAlias(
+  private readonly steps = this.counter(
     "triad_worker_steps_total",
-    "triad_steps_total",
-    (name, helpSuffix) =>
-      this.counter(
-        name,
-        `Steps that ended in this worker, by outcome. A step that starts again counts again.${helpSuffix}`,
-        ["agent", "outcome"],
-      ),
+    "Steps that ended in this worker, by outcome. A step that starts again counts again.",
+    ["agent", "outcome"],
   );
-  private readonly stepSeconds = this.withDeprecatedAlias(
+  private readonly stepSeconds = this.histogram(
     "triad_worker_step_seconds",
-    "triad_step_seconds",
-    (name, helpSuffix) =>
-      this.histogram(
-        name,
-        `Time from a step's start in its thread to its end, whatever the outcome.${helpSuffix}`,
-        STEP_SECONDS,
-        ["agent"],
-      ),
+    "Time from a step's start in its thread to its end, whatever the outcome.",
+    STEP_SECONDS,
+    ["agent"],
   );
   /** Each step changes these several times, so their gauges are set only for a scrape. */
   private queuedMessages = 0;
   private stepsInFlight = 0;
-  private readonly fenced = this.withDeprecatedAlias(
+  private readonly fenced = this.counter(
     "triad_worker_fenced_writes_total",
-    "triad_fenced_writes_total",
-    (name, helpSuffix) =>
-      this.counter(
-        name,
-        `Writes of this worker that did not count: another worker owned the step, or the worker's registration had expired.${helpSuffix}`,
-      ),
+    "Writes of this worker that did not count: another worker owned the step, or the worker's registration had expired.",
   );
   private readonly dropped = this.counter(
     "triad_frames_dropped_total",
@@ -139,15 +123,10 @@ export class PrometheusMetrics implements WorkerMetrics {
       readings.busyRatio,
     );
     registerGauge("triad_worker_agents", "Agents that this worker hosts.", readings.agents);
-    this.withDeprecatedAlias(
+    registerGauge(
       "triad_worker_state_bytes",
-      "triad_agent_state_bytes",
-      (name, helpSuffix) =>
-        registerGauge(
-          name,
-          `Memory that the threads use for their agents' triples and transcripts.${helpSuffix}`,
-          readings.stateBytes,
-        ),
+      "Memory that the threads use for their agents' triples and transcripts.",
+      readings.stateBytes,
     );
     registerGauge(
       "triad_event_loop_lag_seconds",
@@ -158,8 +137,8 @@ export class PrometheusMetrics implements WorkerMetrics {
 
   stepEnded(name: string, outcome: string, seconds: number): void {
     const agent = this.agentLabels.has(name) ? name : "other";
-    for (const steps of this.steps) steps.inc({ agent, outcome });
-    for (const histogram of this.stepSeconds) histogram.observe({ agent }, seconds);
+    this.steps.inc({ agent, outcome });
+    this.stepSeconds.observe({ agent }, seconds);
   }
 
   mailboxDepth(depth: number): void {
@@ -171,7 +150,7 @@ export class PrometheusMetrics implements WorkerMetrics {
   }
 
   fencedWrites(count: number): void {
-    for (const fenced of this.fenced) fenced.inc(count);
+    this.fenced.inc(count);
   }
 
   frameDropped(): void {
@@ -196,24 +175,6 @@ export class PrometheusMetrics implements WorkerMetrics {
     if (call.ok && call.isReduced === true) this.reducedRequests.inc({ model });
     this.modelCost.inc({ model }, call.costUsd);
     this.modelSeconds.observe({ model, outcome: call.ok ? "ok" : "failed" }, call.seconds);
-  }
-
-  /**
-   * M1: creates the metric under its own name and under the deprecated one that coordinators use
-   * differently.
-   */
-  private withDeprecatedAlias<T>(
-    name: string,
-    deprecatedName: string,
-    make: (name: string, help: string) => T,
-  ): readonly [T, T] {
-    return [
-      make(name, ""),
-      make(
-        deprecatedName,
-        ` Deprecated: use ${name}; coordinators use this name for another metric.`,
-      ),
-    ];
   }
 
   private counter(name: string, help: string, labelNames: string[] = []): Counter {

@@ -33,11 +33,6 @@ export interface StepSettlerOptions {
   readonly cluster: string;
   readonly metrics: Pick<WorkerMetrics, "fencedWrites">;
   readonly log: Logger;
-  /**
-   * Whether a tool's changes of facts may be stored outside the log. Workers of 0.7.0 can't read
-   * that.
-   */
-  storesFacts?(): boolean;
   settled(fence: number): void;
   /** Runs a function at the end of this iteration of the event loop, with all that was deferred. */
   soon(run: () => void): void;
@@ -125,7 +120,7 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
       };
     }
     const factsText = JSON.stringify(facts);
-    if (factsText.length > limits.SMALL_RESULT_BYTES && options.storesFacts?.() === true) {
+    if (factsText.length > limits.SMALL_RESULT_BYTES) {
       const stored = await upload(command.fence, factsText);
       if (stored === undefined) return { outcome: "fenced" };
       const names = Object.fromEntries(Object.keys(facts).map((name) => [name, null]));

@@ -49,11 +49,7 @@ export async function runCheckTeam(
     throw await createLoadError(file, cause);
   }
   await sendToParent(
-    JSON.stringify({
-      version: versionOf(digest, code, pathToFileURL(file).href),
-      code,
-      defaults: team.defaults,
-    }),
+    JSON.stringify({ version: versionOf(digest, code, pathToFileURL(file).href), code }),
   );
   for (const warning of [...teamWarnings(team), ...packageWarnings(team, pathToFileURL(file).href)])
     note(TEAM_WARNING + warning);

@@ -62,33 +62,17 @@ async function check(team: string, urls: readonly string[], say: Say): Promise<C
   }
 
   // Of a failed task, only a stop is news. A retry that fails again changes nothing.
-  const retries = code.defaults.unifiesCallRules ? report : new CheckReportBuilder();
   covered = 0;
   for (let after: string | undefined = ""; after !== undefined; ) {
     const page = await readPage(client, after, "failed");
-    // A coordinator of 1.0.0 returns the waiting steps again.
-    for (const forecast of await code.check(page.steps.filter(({ hasFailed }) => hasFailed)))
-      if (forecast.needsOperator) retries.add({ ...forecast, hasFailed: true });
+    for (const forecast of await code.check(page.steps))
+      if (forecast.needsOperator) report.add({ ...forecast, hasFailed: true });
     covered += page.covered;
     after = page.next;
     say(`looking for failed tasks among ${plural(covered, "ended task")}`);
   }
-  const warnings = retries === report ? [] : retries.build(code.version).groups;
-  return { ...report.build(code.version), ...(warnings.length > 0 && { warnings }) };
+  return report.build(code.version);
 }
 
-async function readPage(
-  client: TriadClient,
-  after: string,
-  tasks: "open" | "failed",
-): Promise<WaitingStepPage> {
-  try {
-    return (await client.waitingSteps(after, tasks)) as WaitingStepPage;
-  } catch (error) {
-    if (!(error instanceof TriadError) || error.code !== "TRIAD_ROUTE_NOT_FOUND") throw error;
-    throw new TriadError(
-      "TRIAD_NOT_AVAILABLE",
-      "the check needs a coordinator of Triad 1.0.0 or later; upgrade the cluster first",
-    );
-  }
-}
+const readPage = (client: TriadClient, after: string, tasks: "open" | "failed") =>
+  client.waitingSteps(after, tasks) as Promise<WaitingStepPage>;

@@ -2,13 +2,11 @@
  * `triad start`: runs a team in one process, in production. It logs JSON to stderr, and exits with
  * an error when it can't go on, so that its supervisor starts it again.
  */
-import { getDefaults, withUniqueKeys } from "@triad/protocol";
+import { withUniqueKeys } from "@triad/protocol";
 import { untilStopped } from "@triad/protocol/words";
 import { type Logger, pino } from "pino";
-import { loadTeamInChildProcess } from "../../cluster/check-team.ts";
 import { PORT_DEFAULT, startOneProcess } from "../../cluster/one-process.ts";
 import {
-  findTeamFile,
   type OneProcessFlags,
   readOneProcessSettings,
 } from "../../cluster/one-process-settings.ts";
@@ -33,7 +31,7 @@ export async function runStart(team: string | undefined, flags: StartFlags): Pro
     { level: settings.logLevel, hooks: { streamWrite: withUniqueKeys } },
     pino.destination({ dest: 2, sync: true }),
   );
-  await loadVariables(findTeamFile("start", layers), log);
+  loadVariables(log);
   const options = readOneProcessSettings("start", layers);
   const workerEnd = Promise.withResolvers<Error>();
   const running = await startOneProcess({
@@ -58,11 +56,8 @@ export async function runStart(team: string | undefined, flags: StartFlags): Pro
   return cause instanceof Error ? EXIT.failed : EXIT.done;
 }
 
-/**
- * Reads `.env`. Whether its API token is used depends on the team's `defaults`, and must be known
- * before the server listens. So the team may have to be loaded here first.
- */
-async function loadVariables(team: string, log: Logger): Promise<void> {
+/** Reads `.env`. Of Triad's own settings, only the API token is taken from it. */
+function loadVariables(log: Logger): void {
   const hasToken = TOKEN_NAMES.some((name) => process.env[name]);
   const tokens: Record<string, string> = {};
   const lines = loadEnvFile(".env", process.env, (name, value) => {
@@ -73,12 +68,6 @@ async function loadVariables(team: string, log: Logger): Promise<void> {
   const names = Object.keys(tokens).join(", ");
   if (names === "") return;
 
-  if (getDefaults(await loadTeamInChildProcess(team, process.execArgv)).takesEnvFileToken) {
-    Object.assign(process.env, tokens);
-    log.info(`read .env: ${names}`);
-  } else {
-    log.warn(
-      `${names} in .env is not used, so requests need no key; add --env-file .env, or set \`defaults: "0.7"\``,
-    );
-  }
+  Object.assign(process.env, tokens);
+  log.info(`read .env: ${names}`);
 }

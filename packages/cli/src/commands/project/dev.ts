@@ -10,7 +10,6 @@ import {
   type OneProcessFlags,
   readOneProcessSettings,
 } from "../../cluster/one-process-settings.ts";
-import { clusterView } from "../../cluster/readiness.ts";
 import { makeDataFolder } from "../../files/make-folder.ts";
 import { SourceWatch } from "../../files/source-watch.ts";
 import { type Layers, readConfigFile } from "../../settings/configuration.ts";
@@ -18,7 +17,6 @@ import { loadEnvFile, loadNamedEnvFiles, unloadEnvFiles } from "../../settings/e
 import * as settings from "../../settings/settings.ts";
 import { parseIntegerInRange } from "../../settings/values.ts";
 import { feedOf, showTasks } from "../../tasks/dev-feed.ts";
-import { suggestDefaults } from "../../terminal/defaults-hint.ts";
 import { EXIT, errorLine } from "../../terminal/exit-code.ts";
 import { data, note, styled } from "../../terminal/output.ts";
 
@@ -67,8 +65,6 @@ export async function runDev(team: string | undefined, devFlags: DevFlags): Prom
     logFile,
     onFatal,
   });
-  const hint = suggestDefaults(await clusterView(running.url, token));
-  if (hint !== undefined) note(hint);
   const stop = new AbortController();
   const taskFeed = await showTasks({ ...feedOf(running.url, token, stop.signal), readLoadError });
   const unwatch = reloadOnSave(options.team, envFiles, running, load);

@@ -63,14 +63,13 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
       "--retry-failed requires --out and can't be combined with --fresh",
     );
   const name = file === "-" ? "stdin" : file;
-  const { batch: inputBatch, checkTeamLimits } = await checkBatch(name, await readInput(file));
+  const inputBatch = await checkBatch(name, await readInput(file));
   if (inputBatch.sameId !== undefined) note(shown(`warning: ${inputBatch.sameId}; both run`));
   for (const warning of inputBatch.warnings.slice(0, PROBLEMS_SHOWN_MAX))
     note(shown(`warning: ${warning}; it runs as a task`));
   if (inputBatch.warnings.length > PROBLEMS_SHOWN_MAX)
     note(`warning: ${inputBatch.warnings.length} rows in total may not be tasks`);
   const client = await connectCluster(flags, RECONNECT_OPTIONS);
-  await checkTeamLimits(client);
   const resumes = out !== undefined && flags.fresh !== true;
   if (resumes) await acceptCorrections(out, inputBatch, client);
   // A line's idempotency key contains its number, so a resumed batch must keep the old numbers.
