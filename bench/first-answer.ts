@@ -35,12 +35,12 @@ const FIGURES = [
 ] as const;
 type Start = Readonly<Record<(typeof FIGURES)[number], number>>;
 
-async function measureStart({ main, team, env }: TriadFiles, modelUrl: string): Promise<Start> {
+async function measureStart({ main, team }: TriadFiles, modelUrl: string): Promise<Start> {
   const folder = mkdtempSync(join(tmpdir(), "triad bench "));
   const args = ["dev", team, "--http", String(await freePorts(1)), "--data-dir", folder];
   const startedMs = performance.now();
   const child = spawn(process.execPath, [main, ...args], {
-    env: { ...process.env, ...env, BENCH_MODEL_URL: modelUrl },
+    env: { ...process.env, BENCH_MODEL_URL: modelUrl },
     stdio: ["ignore", "pipe", "ignore"],
   });
   const ended = once(child, "close");

@@ -5,7 +5,7 @@
 
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import type { ToolSet } from "ai";
-import { defineAgent, defineTeam, defineTool, type TeamOptions } from "triad";
+import { defineAgent, defineTeam, defineTool } from "triad";
 import { AGENTS, type WorkAgent } from "./workload.ts";
 
 const ROUNDS_MAX = 1_000_000;
@@ -45,7 +45,8 @@ async function createChatAgent(): Promise<TeamOptions["agents"][number]> {
 
 export default defineTeam({
   name: "bench-agents",
-  defaults: process.env["BENCH_DEFAULTS"] as NonNullable<TeamOptions["defaults"]>,
+  // Release 1.1.0, which a benchmark may measure too, needs this line.
+  defaults: "1.1",
   model: shape === "start-object" ? model : `openai-compatible:${baseURL}#simulated`,
   agents: [
     shape === "start-chat"

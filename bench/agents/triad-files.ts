@@ -1,15 +1,12 @@
 /** Finds the command and the team to measure: in this checkout, or in an installed package. */
 import { cpSync, existsSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 const PACKAGE = "node_modules/triad";
 
 export interface TriadFiles {
   readonly main: string;
   readonly team: string;
-  /** For the team. */
-  readonly env: Readonly<Record<string, string>>;
 }
 
 /** Returns the absolute path of a project in which npm has installed Triad. */
@@ -27,18 +24,14 @@ export function prepareTriad(project: string | undefined, scratch: string): Tria
     return {
       main: resolve(import.meta.dirname, "../../packages/cli/src/main.ts"),
       team: join(import.meta.dirname, "team.ts"),
-      env: { BENCH_DEFAULTS: NEWEST_DEFAULTS },
     };
   const folder = mkdtempSync(join(scratch, "team-"));
   for (const file of ["team.ts", "workload.ts"])
     cpSync(join(import.meta.dirname, file), join(folder, file));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   symlinkSync(join(project, "node_modules"), join(folder, "node_modules"));
-  const release = readVersion(project).replace(/\.\d+$/, "");
-  const isOlder = release.localeCompare(NEWEST_DEFAULTS, "en", { numeric: true }) < 0;
   return {
     main: join(project, PACKAGE, "lib/cli/dist/main.js"),
     team: join(folder, "team.ts"),
-    env: { BENCH_DEFAULTS: isOlder ? release : NEWEST_DEFAULTS },
   };
 }

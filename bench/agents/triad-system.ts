@@ -45,7 +45,7 @@ export class TriadSystem extends System {
 
   async start(): Promise<void> {
     const { args, workers } = this.#shape;
-    const { main, team, env } = this.#files;
+    const { main, team } = this.#files;
     this.run(
       process.execPath,
       [
@@ -57,7 +57,7 @@ export class TriadSystem extends System {
         "--data-dir",
         join(this.place.folder, "data"),
       ],
-      { ...env, BENCH_SHAPE: this.#name },
+      { BENCH_SHAPE: this.#name },
     );
     await this.ready(
       async () =>

@@ -1,10 +1,10 @@
 /** The support agent of `bench agents` as a chat agent that goes on after a tool's result. */
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import { convertToModelMessages, stepCountIs, streamText, type ToolSet, tool } from "ai";
-import { defineChatAgent, defineTeam, type TeamOptions } from "triad";
+import { defineChatAgent, defineTeam } from "triad";
 import { AGENTS } from "../agents/workload.ts";
 
-const { BENCH_MODEL_URL: baseURL = "", BENCH_DEFAULTS: defaults } = process.env;
+const { BENCH_MODEL_URL: baseURL = "" } = process.env;
 const model = createOpenAICompatible({ name: "own", baseURL, includeUsage: true })("simulated");
 const { instructions, tools: described } = AGENTS.support;
 const tools: ToolSet = Object.fromEntries(
@@ -16,7 +16,8 @@ const tools: ToolSet = Object.fromEntries(
 
 export default defineTeam({
   name: "bench-counts",
-  defaults: defaults as NonNullable<TeamOptions["defaults"]>,
+  // Release 1.1.0, which a benchmark may measure too, needs this line.
+  defaults: "1.1",
   agents: [
     defineChatAgent({
       name: "support",

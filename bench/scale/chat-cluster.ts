@@ -47,13 +47,13 @@ export class ChatCluster implements AsyncDisposable {
 
   /** @param project has an installed release, whose own client is used too */
   static async start(modelUrl: string, workers: number, project?: string): Promise<ChatCluster> {
-    const { main, team, env } = prepareTriad(project, tmpdir());
+    const { main, team } = prepareTriad(project, tmpdir());
     const cluster = await TestCluster.start({
       main,
       team,
       workers,
       coordinators: CLUSTER_SIZE.coordinators,
-      env: { ...env, ...PATIENCE, BENCH_MODEL_URL: modelUrl },
+      env: { ...PATIENCE, BENCH_MODEL_URL: modelUrl },
     });
     const { coordinators, leader, term } = await cluster.steady();
     // The leader's address comes first, as it does in one cluster of three.

@@ -1,8 +1,7 @@
 /**
- * A new team's router and capability matrix for simulations in virtual time, without a log or
+ * A team's router and capability matrix for simulations in virtual time, without a log or
  * workers. Agents are numbers. test/product.test.ts holds that it chooses as a whole leader does.
  */
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import type { MatrixRow } from "../../packages/coordinator/src/rules/routing/matrix-row.ts";
 import {
   type RoutingCandidate,
@@ -15,8 +14,7 @@ import {
 } from "../../packages/coordinator/src/rules/routing/statistics.ts";
 import { getRouterSettings } from "../../packages/coordinator/src/rules/state/learning/team-routing.ts";
 
-const TEAM = { defaults: NEWEST_DEFAULTS } as const;
-const SETTINGS = getRouterSettings(TEAM);
+const SETTINGS = getRouterSettings(undefined);
 
 type Rows = Readonly<Record<string, MatrixRow>>;
 

@@ -4,7 +4,6 @@
  */
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { marked, strike } from "@triad/testkit";
 import {
   formatResult,
@@ -133,7 +132,5 @@ function endAllWhenStopped(): void {
     });
 }
 
-// The teams of the stories, the judges and the black-box checks read this variable.
-process.env["DEFAULTS"] ??= NEWEST_DEFAULTS;
 endAllWhenStopped();
 process.exitCode = await main(process.argv.slice(2));

@@ -7,7 +7,6 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { ModelServer } from "@triad/testkit";
 import { assert, type Checks } from "./checks.ts";
 import { findProgram } from "./debian-package.ts";
@@ -21,7 +20,6 @@ const talkTeam = (model: string): string => `import { defineAgent, defineTeam } 
 
 export default defineTeam({
   name: "talk",
-  defaults: "${NEWEST_DEFAULTS}",
   agents: [
     defineAgent({
       name: "talker",

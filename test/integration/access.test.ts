@@ -6,7 +6,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import type { Right } from "@triad/protocol/words";
 import { eventually, runCli } from "@triad/testkit";
 import { pino } from "pino";
@@ -64,7 +63,7 @@ const prompt = { template: "x", version: 1 };
 const step = async (turn) => turn.finish({ output: "heard " + (await turn.ask("May " + turn.input + "?")) + " in " + turn.conversation });
 const caller = async (turn) => turn.finish({ output: (await turn.call("asker", { input: turn.input })).output });
 const long = (turn) => turn.finish({ output: turn.input.repeat(20) });
-export default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", agents: [{ name: "asker", prompt, step }, { name: "caller", prompt, step: caller }, { name: "long", prompt, step: long }] });
+export default defineTeam({ name: "t", agents: [{ name: "asker", prompt, step }, { name: "caller", prompt, step: caller }, { name: "long", prompt, step: long }] });
 `;
 
 beforeAll(async () => {

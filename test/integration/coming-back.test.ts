@@ -5,7 +5,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually, strike, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Gate } from "./support/gate.ts";
@@ -28,7 +27,6 @@ import { defineAgent, defineTeam } from "@triad/agent-worker";
 
 export default defineTeam({
   name: "scribes",
-  defaults: "${NEWEST_DEFAULTS}",
   agents: [
     defineAgent({
       name: "scribe",

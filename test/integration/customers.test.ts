@@ -7,7 +7,6 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startTriad } from "../../packages/cli/src/start.ts";
@@ -24,7 +23,7 @@ const order = defineTool({
   description: "Orders", inputSchema, execute: (_input, { user }) => shop(user),
   limits: { key: (_input, { user }) => "shop:" + user, concurrency: 1 },
 });
-export default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", agents: [
+export default defineTeam({ name: "t", agents: [
   defineAgent({ name: "clerk", instructions: "Help.", tools: { order }, ...paid }),
   defineAgent({ name: "buyer", prompt, async step(turn) {
     const limits = turn.input === "typo" ? { concurency: 1 } : { key: "shop:" + turn.user, concurrency: 1 };

@@ -7,7 +7,6 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually, freePorts } from "@triad/testkit";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -20,7 +19,7 @@ import {
 
 const RUNS = Number(process.env["RUNS"] ?? 12);
 const TEAM = `import { defineTeam } from "triad";
-  export default defineTeam({ name: "shop", defaults: "${NEWEST_DEFAULTS}", agents: [{ name: "desk", step: (turn) => turn.finish({ output: "Hello." }) }] });`;
+  export default defineTeam({ name: "shop", agents: [{ name: "desk", step: (turn) => turn.finish({ output: "Hello." }) }] });`;
 
 const message = { id: "m", role: "user", metadata: {}, parts: [{ type: "text", text: "Hi" }] };
 const said = { role: "user", content: [{ type: "text", text: "Hi" }] };

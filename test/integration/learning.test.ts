@@ -7,7 +7,6 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { startTriad, type Triad } from "../../packages/cli/src/start.ts";
@@ -18,7 +17,6 @@ const front = (turn) => turn.handoff({ to: "back", output: "the red kettle leaks
 const back = (turn) => { if (turn.input === "fail") throw new Error("no"); return turn.finish({ output: "the kettle is replaced" }); };
 export default defineTeam({
   name: "desk",
-  defaults: "${NEWEST_DEFAULTS}",
   entry: "front",
   scores: { short: ({ input }) => ({ score: input.length < 5, reason: input }) },
   agents: [{ name: "front", prompt, step: front }, { name: "back", prompt, step: back, retry: { attempts: 1 }, variants: { brief: { add: "y" } } }],

@@ -12,7 +12,6 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { chatHandler, TriadClient } from "@triad/client";
 import { limits } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually, freePorts } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { findProgram } from "../../scripts/suite/debian-package.ts";
@@ -26,7 +25,7 @@ const step = async (turn) => {
   turn.emit("Once upon a time");
   await new Promise((resolve) => turn.signal.addEventListener("abort", resolve));
 };
-export default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", agents: [{ name: "teller", prompt: { template: "x" }, timeoutMs: 600000, step }] });
+export default defineTeam({ name: "t", agents: [{ name: "teller", prompt: { template: "x" }, timeoutMs: 600000, step }] });
 `;
 
 const folder = mkdtempSync(join(import.meta.dirname, ".nginx-"));

@@ -1,9 +1,8 @@
 /** What `triad up` runs on a data directory that has been used before. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { freePorts } from "@triad/testkit";
 import { afterAll, expect, it } from "vitest";
 import { type Ran, runTriad } from "../../packages/cli/test/run-triad.ts";
@@ -32,7 +31,7 @@ function save(body: string, name = "shop", agent = "clerk"): void {
   writeFileSync(
     team,
     `import { defineTeam } from "triad";
-export default defineTeam({ name: "${name}", defaults: "${NEWEST_DEFAULTS}", agents: ${agents} });`,
+export default defineTeam({ name: "${name}", agents: ${agents} });`,
   );
 }
 
@@ -92,25 +91,19 @@ it("never returns with --back to a version that has failed", { timeout: TEST_MS 
   expect(await ask()).toBe("second");
 });
 
-it.each([
-  ["1.0", "fourth"],
-  [NEWEST_DEFAULTS, "fifth"],
-])(
-  'runs a file whose deployment could not start only with older defaults: "%s"',
-  { timeout: TEST_MS },
-  async (defaults, output) => {
-    const ready = join(folder, `ready-${defaults}`);
-    save(answering(output));
-    const needsFile = `if (process.env.TRIAD_ROLE === "worker") (await import("node:fs")).statSync(${JSON.stringify(ready)});`;
-    const source = readFileSync(team, "utf8").replace(`"${NEWEST_DEFAULTS}"`, `"${defaults}"`);
-    writeFileSync(team, `${source}\n${needsFile}`);
-    expect(await triad("deploy")).toMatchObject({ code: 1 });
+it("keeps the last good version after a deployment that could not start", {
+  timeout: TEST_MS,
+}, async () => {
+  const ready = join(folder, "ready");
+  save(answering("fourth"));
+  const needsFile = `if (process.env.TRIAD_ROLE === "worker") (await import("node:fs")).statSync(${JSON.stringify(ready)});`;
+  appendFileSync(team, `\n${needsFile}`);
+  expect(await triad("deploy")).toMatchObject({ code: 1 });
 
-    writeFileSync(ready, "");
-    expect(await restart()).toMatchObject({ code: 0 });
-    expect(await ask()).toBe("fourth");
-  },
-);
+  writeFileSync(ready, "");
+  expect(await restart()).toMatchObject(KEPT);
+  expect(await ask()).toBe("second");
+});
 
 it("starts another team only when no task is unfinished", { timeout: TEST_MS }, async () => {
   const asking = 'return turn.finish({ output: await turn.ask("Ship it?") });';

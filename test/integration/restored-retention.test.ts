@@ -1,4 +1,4 @@
-/** A backup of 0.9.0 is restored long after its team's retention. The clock is simulated. */
+/** A backup of 1.1.0 is restored long after its team's retention. The clock is simulated. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "triad-restored-"));
 const backup = join(folder, "old.triad");
 
 beforeAll(async () => {
-  using release = new Installation("cdcf2acc");
+  using release = new Installation("59c93e8c");
   await using old = await TestCluster.start({
     main: release.main,
     team: release.add(TEAM),
@@ -37,9 +37,9 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each([
+  { keep: "300d", level: 11, left: { chats: 1, hasMemory: true } },
   { keep: "300d", level: 10, left: { chats: 1, hasMemory: true } },
-  { keep: "300d", level: 9, left: { chats: 1, hasMemory: true } },
-  { keep: "30d", level: 10, left: { chats: 0, hasMemory: false } },
+  { keep: "30d", level: 11, left: { chats: 0, hasMemory: false } },
 ])(
   "at level $level, a team that comes with $keep decides what stays",
   async ({ keep, level, left }) => {
@@ -51,7 +51,7 @@ it.each([
       timeoutMs: 60_000,
     });
     expect(restored.stderr).toContain("2 chats are past the backup's retention");
-    const args = ["--data-dir", dataDir, ...(level === 9 ? ["--hold-level"] : [])];
+    const args = ["--data-dir", dataDir, ...(level === 10 ? ["--hold-level"] : [])];
     await using cluster = await TestCluster.start({
       team: TEAM,
       coordinators: 1,

@@ -1,4 +1,4 @@
-/** Tests typed inputs in a cluster that is upgraded from 0.9.0, and then at each entrance. */
+/** Tests typed inputs in a cluster that is upgraded from 1.1.0, and then at each entrance. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { Installation, type Version } from "./support/installation.ts";
 import { START_MS, teamFile } from "./support/orders-cluster.ts";
 
-const RELEASE = "cdcf2acc";
+const RELEASE = "59c93e8c";
 const RESTART_MS = 200_000;
 
 let installation: Installation;

@@ -17,7 +17,6 @@ import { type RunningWorker, runWorker, type WorkerOptions } from "@triad/agent-
 import { TriadClient, type VersionView } from "@triad/client";
 import { type CoordinatorNode, LocalNats, startCoordinator } from "@triad/coordinator/main";
 import { FEATURE_LEVEL } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually, freePorts } from "@triad/testkit";
 import pino from "pino";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -51,7 +50,6 @@ import { word } from "./words.ts";
 
 export default defineTeam({
   name: "shop",
-  defaults: "${NEWEST_DEFAULTS}",
   agents: [
     ${more}
     {
@@ -224,62 +222,6 @@ it("an idle cluster keeps a mistyped model out, and lets a good or an overruled 
   await Promise.all([first.stop(), second.stop(), overruled.stop()]);
 });
 
-it("a canary's defaults don't change what a chat of the old version streams", async () => {
-  await using provider = createServer(async (request, response) => {
-    const { messages } = (await json(request)) as { messages: readonly { role: string }[] };
-    const call = {
-      index: 0,
-      id: `c${messages.length}`,
-      function: { name: "lookup", arguments: "{}" },
-    };
-    const choice =
-      messages.at(-1)?.role === "tool"
-        ? { delta: { content: "Found." }, finish_reason: "stop" }
-        : { delta: { tool_calls: [call] }, finish_reason: "tool_calls" };
-    response.end(`data: ${JSON.stringify({ choices: [choice] })}\n\ndata: [DONE]\n\n`);
-  }).listen(0, "127.0.0.1");
-  await once(provider, "listening");
-  const saveDefaults = (defaults: string): void =>
-    writeFileSync(
-      team,
-      `import { defineTeam } from "@triad/agent-worker";
-import { dynamicTool, jsonSchema } from "${import.meta.resolve("ai")}";
-
-const lookup = dynamicTool({ inputSchema: jsonSchema({ type: "object" }), execute: async () => "${defaults}" });
-export default defineTeam({
-  name: "shop",
-  defaults: "${defaults}",
-  entry: "desk",
-  model: "openai-compatible:http://127.0.0.1:${(provider.address() as AddressInfo).port}/v1#m",
-  agents: [{ name: "desk", instructions: "Look it up.", tools: { lookup } }],
-});`,
-    );
-  const say = async (id: string): Promise<string> => {
-    const messages = [{ id, role: "user", parts: [{ type: "text", text: "Where is it?" }] }];
-    const response = await fetch(`${(await client.cluster()).coordinators[0]?.http}/v1/chat`, {
-      method: "POST",
-      headers: {
-        "content-type": "application/json",
-        "triad-history": "stored",
-        "triad-user": "ada",
-      },
-      body: JSON.stringify({ id: "chat", messages }),
-    });
-    return response.text();
-  };
-
-  saveDefaults("0.6");
-  const old = await start("old-defaults");
-  await say("first");
-  saveDefaults(NEWEST_DEFAULTS);
-  const canary = await start("new-defaults", { share: 0.01, skipModelCheck: true });
-
-  const stream = await say("second");
-  expect(stream).toContain('"output":"0.6"');
-  expect(stream).not.toContain('"dynamic":true');
-  await Promise.all([old.stop(), canary.stop()]);
-});
-
 describe("a version whose tool fails", () => {
   const provider = createServer(async (request, response) => {
     const { messages, stream } = (await json(request)) as {
@@ -353,13 +295,9 @@ export default createTeam(${JSON.stringify(all)});`;
     await canary.stop();
   });
 
-  it.each([
-    ["bug", "1.0"],
-    ["rejects", "1.1"],
-    ["refuses", "1.1"],
-  ] as const)('is only reported if its tool %s with defaults "%s"', async (payment, defaults) => {
+  it.each(["rejects", "refuses"] as const)("is only reported if its tool %s", async (payment) => {
     const [before] = await client.versions();
-    const canary = await deploy({ payment, defaults });
+    const canary = await deploy({ payment });
     const tested = await refund("instructed", 5);
     expect(tested).toMatchObject({ share: 1, toolCalls: 5, failedToolCalls: 5 });
 
@@ -375,11 +313,13 @@ export default createTeam(${JSON.stringify(all)});`;
   });
 
   it("stays if the tool was as broken before", async () => {
-    const broken = await deploy({ payment: "bug", defaults: "1.0" });
+    // Without a worker of the previous version, the broken one can't be rolled back.
+    await stable.stop();
+    stable = await deploy({ payment: "bug" });
     await refund("instructed", 5);
     const next = await deploy({ payment: "bug" });
     expect(await refund("instructed", 5)).toMatchObject({ share: 1, failedToolCalls: 5 });
     expect((await client.cluster()).versionFaults).toBeUndefined();
-    await Promise.all([broken.stop(), next.stop()]);
+    await next.stop();
   });
 });

@@ -5,7 +5,6 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startTriad } from "../../packages/cli/src/start.ts";
@@ -17,7 +16,7 @@ const step = async (turn) => {
   return turn.finish({ output: turn.input === "wall" ? "漆".repeat(30_000) : "heard " + colour });
 };
 const guardrails = [(turn) => (turn.input === "graffiti" ? "No." : undefined)];
-export default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", guardrails, agents: [{ name: "painter", prompt: { template: "x", version: 1 }, retry: { attempts: 1 }, step }] });
+export default defineTeam({ name: "t", guardrails, agents: [{ name: "painter", prompt: { template: "x", version: 1 }, retry: { attempts: 1 }, step }] });
 `;
 
 interface Hook {

@@ -10,7 +10,6 @@ import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { sendCompletion, type WireRequest } from "../stories/world/chat-completions.ts";
@@ -87,7 +86,7 @@ function writeTeam(modelUrl: string): string {
     'import { defineTeam } from "triad";',
     ...files.map(([, name]) => `import * as ${name} from "./${name}.ts";`),
     `const agents = [${files.map(([, name]) => name)}].flatMap(Object.values);`,
-    `export default defineTeam({ name: "jobs", defaults: "${NEWEST_DEFAULTS}", model: "${modelUrl}", agents });`,
+    `export default defineTeam({ name: "jobs", model: "${modelUrl}", agents });`,
   ];
   writeFileSync(join(folder, "team.ts"), lines.join("\n"));
   return join(folder, "team.ts");

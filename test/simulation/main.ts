@@ -8,7 +8,6 @@ import {
   JOBS,
   REQUESTS,
   SHRINK,
-  TEAM_DEFAULTS,
   TRIAD_ENV,
 } from "../stories/variables.ts";
 import { Players } from "./players.ts";
@@ -20,7 +19,7 @@ const ORDERS_AHEAD = 32 * JOBS;
 using players = new Players(JOBS);
 
 const play = (story: Story, seed: number): Promise<Outcome> =>
-  players.play({ story, seed, defaults: TEAM_DEFAULTS, env: TRIAD_ENV, showsRequests: REQUESTS });
+  players.play({ story, seed, env: TRIAD_ENV, showsRequests: REQUESTS });
 
 const print = (title: string, { report }: Outcome): void => console.log(`\n== ${title}\n${report}`);
 

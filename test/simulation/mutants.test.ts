@@ -1,5 +1,4 @@
 /** The simulation finds wrong changes of the product, including faults that it once had. */
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { expect, it } from "vitest";
 import type { Environment } from "../stories/deployments.ts";
 import { createMutantEnv, MUTANTS } from "../stories/mutants.ts";
@@ -14,8 +13,8 @@ const ALL_MUTANTS: readonly ShownMutant[] = [...Object.values(MUTANTS), ...PAST_
 
 async function listBrokenRules(shown: readonly ShownMutant[], env?: Environment): Promise<Rule[]> {
   using players = new Players(1, env);
-  const outcomes = shown.flatMap(({ story, defaults = NEWEST_DEFAULTS }) =>
-    SEEDS.map((seed) => players.play({ story, seed, defaults, env: {} })),
+  const outcomes = shown.flatMap(({ story }) =>
+    SEEDS.map((seed) => players.play({ story, seed, env: {} })),
   );
   return (await Promise.all(outcomes)).flatMap(({ rules }) => rules);
 }

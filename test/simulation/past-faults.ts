@@ -1,5 +1,4 @@
 /** Faults that the product once had. Each is put back by a mutant, and has a story that shows it. */
-import type { DefaultsVersion } from "@triad/protocol";
 import type { Mutant } from "@triad/testkit";
 import { failing, job, say } from "../stories/script/findings.ts";
 import type { Action, Job, Story, Traits } from "../stories/script/story.ts";
@@ -8,8 +7,6 @@ import type { Rule } from "../stories/trace.ts";
 export interface ShownMutant extends Mutant {
   readonly rule: Rule;
   readonly story: Story;
-  /** Default: the newest. */
-  readonly defaults?: DefaultsVersion;
 }
 
 const WORKER = "packages/agent-worker/src";
@@ -86,7 +83,7 @@ export const PAST_FAULTS: readonly ShownMutant[] = [
   {
     name: "a write is not guarded in a chat agent",
     file: TURN,
-    find: 'if (isChat) return defaults.unifiesCallRules ? "fails" : undefined;',
+    find: 'if (isChat) return "fails";',
     replace: "if (isChat) return undefined;",
     rule: PAID_TWICE,
     story: {
@@ -105,15 +102,6 @@ export const PAST_FAULTS: readonly ShownMutant[] = [
     story: retryAfterFix,
   },
   {
-    name: "the console of a real worker reads `turn.attempt`",
-    file: `${WORKER}/adapters/step-console.ts`,
-    find: "this.steps.run(labels,",
-    replace: "this.steps.run({ ...labels, attempt: turn.attempt },",
-    rule: PAID_TWICE,
-    story: retryAfterFix,
-    defaults: "1.0",
-  },
-  {
     name: "a patch ends at a hand-off",
     file: `${WORKER}/effects/match/task-patches.ts`,
     find: "const result = patches?.results[hashJson({ id: name })];",
@@ -129,8 +117,9 @@ export const PAST_FAULTS: readonly ShownMutant[] = [
   {
     name: "a yes counts for another price",
     file: `${WORKER}/tools/tool-question.ts`,
-    find: "if (mayReuseAnswer(asked, ports.effects.defaults)) {",
-    replace: "if (true) {",
+    find: "const answer = answers.find(isSame);",
+    replace:
+      "const answer = answers.find(isSame) ?? answers.find(({ like }) => hasSameVersion(like, fingerprint));",
     rule: "consent/paid-other-than-seen",
     story: { channel: "tasks", tools: { pay1: { priceRises: 1 } }, actions: [say(job(["pay1"]))] },
   },

@@ -1,7 +1,6 @@
 /** Plays one story in a simulation of its own. The seed decides everything that the script leaves open. */
 import "./runtime/globals.ts";
 import { inspect } from "node:util";
-import type { DefaultsVersion } from "@triad/protocol";
 import { TraceHash } from "@triad/testkit";
 import type { Environment } from "../stories/deployments.ts";
 import { listInternalErrors } from "../stories/invariants/accounts.ts";
@@ -16,8 +15,6 @@ import { Simulation } from "./runtime/simulation.ts";
 import { freeSockets, resetDispatcher } from "./runtime/sockets.ts";
 
 interface Settings {
-  /** Undefined for a team that declares no `defaults`. */
-  readonly defaults: DefaultsVersion | undefined;
   /** Further variables for the workers. */
   readonly env: Environment;
 }
@@ -79,12 +76,10 @@ async function playInSimulation(
   story: Story,
   simulation: Simulation,
   trace: Trace,
-  { defaults, env }: Settings,
+  { env }: Settings,
 ): Promise<Play> {
   const faults = new Faults(simulation, trace);
-  const site = await Site.open(story, defaults, (teamEnv) =>
-    faults.deploy(story, { ...env, ...teamEnv }),
-  );
+  const site = await Site.open(story, (teamEnv) => faults.deploy(story, { ...env, ...teamEnv }));
   const how = findDisruption(story);
   if (how !== undefined) await site.prepare(how);
   const hooks: PlayHooks = {

@@ -47,14 +47,14 @@ it("each seed has a hash of its own, with 16 hex digits", () => {
   expect([...hashes].filter((hash) => /^[0-9a-f]{16}$/.test(hash))).toHaveLength(SEEDS.length);
 });
 
-it("without defaults, a page gets no buttons for a question that an operator has answered", async () => {
+it("a page gets no buttons for a question that an operator has answered", async () => {
   const story: Story = {
     channel: "ownRoute",
     tools: { pay1: { kind: "mcp", bank: "drops" } },
     actions: [say(job(["pay1"])), { do: "finish", at: 1 }],
   };
   for (const seed of SEEDS_OF_FINDINGS) {
-    const { rules, report } = await first.play({ story, seed, defaults: undefined, env: {} });
+    const { rules, report } = await first.play({ story, seed, env: {} });
     expect(rules, report).toEqual([]);
   }
 });

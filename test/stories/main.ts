@@ -3,7 +3,7 @@ import type { Play } from "./play.ts";
 import { describePlay } from "./report.ts";
 import { Runner } from "./runner.ts";
 import { shrink } from "./script/shrink.ts";
-import { chooseStories, REQUESTS, SHRINK, TEAM_DEFAULTS, TRIAD_ENV } from "./variables.ts";
+import { chooseStories, REQUESTS, SHRINK, TRIAD_ENV } from "./variables.ts";
 
 function shrinkPlay(runner: Runner, play: Play): Promise<Play> {
   const [rule] = play.trace.violations.keys();
@@ -20,10 +20,10 @@ async function main(runner: Runner): Promise<number> {
   let played = 0;
   const failures = await runner.findFailures([...names.keys()], (play) => {
     if (++played % 100 === 0) console.log(`\n== ${played} stories are played`);
-    if (names.size === 1 || play.trace.violations.size > 0) print(names.get(play.given)!, play);
+    if (names.size === 1 || play.trace.violations.size > 0) print(names.get(play.story)!, play);
   });
   for (const play of failures.slice(0, SHRINK))
-    print(`${names.get(play.given)}, shrunk`, await shrinkPlay(runner, play));
+    print(`${names.get(play.story)}, shrunk`, await shrinkPlay(runner, play));
 
   console.log("\n== Summary");
   const errors = runner.listInternalErrors();
@@ -34,7 +34,7 @@ async function main(runner: Runner): Promise<number> {
   return failures.length + errors.length === 0 ? 0 : 1;
 }
 
-const runner = new Runner(TEAM_DEFAULTS, TRIAD_ENV);
+const runner = new Runner(TRIAD_ENV);
 const exitCode = await main(runner).catch((error: unknown) => {
   console.error(error);
   return 1;

@@ -1,5 +1,4 @@
 /** Each invariant can fail: a small story passes, and breaks its rule once the product is wrong. */
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { expect, it } from "vitest";
 import type { Environment } from "./deployments.ts";
 import { createMutantEnv, MUTANTS } from "./mutants.ts";
@@ -8,7 +7,7 @@ import type { Story } from "./script/story.ts";
 import type { Rule } from "./trace.ts";
 
 async function listBrokenRules(stories: readonly Story[], env?: Environment): Promise<Rule[]> {
-  await using runner = new Runner(NEWEST_DEFAULTS, env);
+  await using runner = new Runner(env);
   const failures = await runner.findFailures(stories);
   return failures.flatMap(({ trace }) => [...trace.violations.keys()]);
 }

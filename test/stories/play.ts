@@ -5,9 +5,7 @@
  * nothing at all happens for a long time.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Defaults } from "@triad/protocol";
 import type { TriadClient } from "triad/client";
-import { limitToDefaults } from "./script/older-defaults.ts";
 import type { Message, Story } from "./script/story.ts";
 import { type Question, TaskList } from "./task-list.ts";
 import { type Moment, type Rule, Stuck, type Trace } from "./trace.ts";
@@ -30,11 +28,7 @@ export interface Access {
 }
 
 export class Play {
-  /** The story as it was passed in. Results are reported for this object. */
-  readonly given: Story;
-  /** The story as it is played: without the features that the team's defaults lack. */
   readonly story: Story;
-  readonly defaults: Defaults;
   readonly access: Access;
   readonly client: TriadClient;
   readonly trace: Trace;
@@ -61,11 +55,8 @@ export class Play {
   /** The user has asked to delete the chat. */
   isDeleting = false;
 
-  constructor(given: Story, defaults: Defaults, access: Access, trace: Trace) {
-    const story = limitToDefaults(given, defaults);
-    this.given = given;
+  constructor(story: Story, access: Access, trace: Trace) {
     this.story = story;
-    this.defaults = defaults;
     this.access = access;
     this.client = access.client;
     this.trace = trace;

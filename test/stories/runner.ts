@@ -1,5 +1,4 @@
 /** Plays many stories side by side, each in a space of its own. Starts their servers. */
-import type { DefaultsVersion } from "@triad/protocol";
 import { type Environment, startCluster, startServer } from "./deployments.ts";
 import { listInternalErrors } from "./invariants/accounts.ts";
 import type { Play } from "./play.ts";
@@ -14,16 +13,11 @@ const WAVE_SIZE = 80;
 type OnPlayed = (play: Play) => void;
 
 export class Runner implements AsyncDisposable {
-  private readonly defaults: DefaultsVersion | undefined;
   private readonly env: Environment;
   private readonly sites = new Map<string, Site>();
 
-  /**
-   * @param defaults undefined for a team that declares no `defaults`
-   * @param env further variables for Triad's processes
-   */
-  constructor(defaults: DefaultsVersion | undefined, env: Environment = {}) {
-    this.defaults = defaults;
+  /** @param env further variables for Triad's processes */
+  constructor(env: Environment = {}) {
     this.env = env;
   }
 
@@ -31,7 +25,7 @@ export class Runner implements AsyncDisposable {
   async findFailures(stories: readonly Story[], onPlayed?: OnPlayed): Promise<readonly Play[]> {
     const failures = new Map<Story, Play>();
     const collect = (play: Play): void => {
-      if (play.trace.violations.size > 0) failures.set(play.given, play);
+      if (play.trace.violations.size > 0) failures.set(play.story, play);
       onPlayed?.(play);
     };
     // The cluster comes last, because it costs processor time even while it is idle.
@@ -65,7 +59,7 @@ export class Runner implements AsyncDisposable {
   private startSite(story: Story): Promise<Site> {
     // At a deployment, short steps finish, others are handed over, and slow calls are cut.
     const drainFlags = ["--drain", "1s", "--hand-over", "200ms"];
-    return Site.open(story, this.defaults, (teamEnv) => {
+    return Site.open(story, (teamEnv) => {
       const env = { ...this.env, ...teamEnv };
       return needsCluster(story) ? startCluster(env) : startServer(env, { drainFlags });
     });

@@ -1,5 +1,4 @@
 /** A deployment of the team, real or simulated, and the world around it. Each story gets a space there. */
-import { type DefaultsVersion, getDefaults } from "@triad/protocol";
 import { type NewKeyView, TriadClient } from "triad/client";
 import { type Deployment, type Environment, OWNER_TOKEN } from "./deployments.ts";
 import { createCheckedFetch, unlessRefused } from "./people/requests.ts";
@@ -15,39 +14,27 @@ export class Site {
   readonly deployment: Deployment;
   readonly worldServer: WorldServer;
   private readonly owner: TriadClient;
-  private readonly defaults: DefaultsVersion | undefined;
   private spaces = 0;
 
-  private constructor(
-    deployment: Deployment,
-    worldServer: WorldServer,
-    owner: TriadClient,
-    defaults: DefaultsVersion | undefined,
-  ) {
+  private constructor(deployment: Deployment, worldServer: WorldServer, owner: TriadClient) {
     this.deployment = deployment;
     this.worldServer = worldServer;
     this.owner = owner;
-    this.defaults = defaults;
   }
 
-  /**
-   * @param defaults undefined for a team that declares no `defaults`
-   * @param deploy gets the variables that the team needs
-   */
+  /** @param deploy gets the variables that the team needs */
   static async open(
     { isGuarded }: Story,
-    defaults: DefaultsVersion | undefined,
     deploy: (env: Environment) => Promise<Deployment>,
   ): Promise<Site> {
     const worldServer = new WorldServer();
     const deployment = await deploy({
       WORLD_URL: await worldServer.start(),
-      DEFAULTS: defaults ?? "",
       GUARDED: isGuarded ? "yes" : "",
     });
     const { urls } = deployment;
     const owner = await TriadClient.connect({ urls, token: OWNER_TOKEN, ...PATIENT });
-    return new Site(deployment, worldServer, owner, defaults);
+    return new Site(deployment, worldServer, owner);
   }
 
   /** Call this before the stories that will meet the disruption. */
@@ -71,8 +58,7 @@ export class Site {
     const { space, key, secret: token } = await this.createSpace();
     const fetch = createCheckedFetch(trace);
     const client = await TriadClient.connect({ urls, token, fetch, ...PATIENT });
-    const defaults = getDefaults({ defaults: this.defaults });
-    const play = new Play(story, defaults, { space, urls, token, client }, trace);
+    const play = new Play(story, { space, urls, token, client }, trace);
     await play.world.start();
     worlds.set(space, play.world);
     await playStory(play, hooks);

@@ -2,8 +2,7 @@
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { DEFAULTS_VERSIONS, messageOf } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
+import { messageOf } from "@triad/protocol";
 import { z } from "zod";
 import { generateStory } from "./script/generate.ts";
 import type { Story } from "./script/story.ts";
@@ -22,7 +21,6 @@ const variables = z
       .optional(),
     COUNT: wholeNumberFrom(1).optional(),
     STORIES: z.string().optional(),
-    DEFAULTS: z.enum([...DEFAULTS_VERSIONS, "none"]).default(NEWEST_DEFAULTS),
     SHRINK: wholeNumberFrom(0).default(1),
     REQUESTS: z.stringbool().default(false),
     KEPT_STEPS: z.string().regex(/^\d+$/, "must be a whole number").optional(),
@@ -35,12 +33,10 @@ if (!variables.success) {
   console.error(z.prettifyError(variables.error));
   process.exit(2);
 }
-const { SEED, COUNT = SEED ? 1 : 200, STORIES, DEFAULTS, KEPT_STEPS = "" } = variables.data;
+const { SEED, COUNT = SEED ? 1 : 200, STORIES, KEPT_STEPS = "" } = variables.data;
 
 export const { SHRINK, REQUESTS, HASHES, JOBS } = variables.data;
 
-/** Undefined for a team that declares no `defaults`. */
-export const TEAM_DEFAULTS = DEFAULTS === "none" ? undefined : DEFAULTS;
 /** Further variables for Triad's processes. */
 export const TRIAD_ENV = { TRIAD_KEPT_STEPS: KEPT_STEPS };
 
@@ -64,11 +60,11 @@ export function chooseStories(): readonly ChosenStory[] {
   const given = SEED?.split(",").map(Number);
   if (STORIES !== undefined) {
     const seed = given?.[0] ?? 0;
-    console.log(`STORIES=${STORIES} SEED=${seed} DEFAULTS=${DEFAULTS}`);
+    console.log(`STORIES=${STORIES} SEED=${seed}`);
     return [...readStories(STORIES)].map(([name, story]) => ({ name, story, seed }));
   }
   const firsts = given ?? [randomInt(1_000_000_000)];
-  console.log(`SEED=${firsts} COUNT=${COUNT} DEFAULTS=${DEFAULTS}`);
+  console.log(`SEED=${firsts} COUNT=${COUNT}`);
   const seeds = firsts.flatMap((first) => Array.from({ length: COUNT }, (_, n) => first + n));
   return seeds.map((seed) => ({ name: `seed ${seed}`, story: generateStory(seed), seed }));
 }

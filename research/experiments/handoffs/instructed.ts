@@ -2,12 +2,11 @@
  * Runs the chains with agents that have `instructions`, through `testConversation`. Their simulated
  * model speaks the script and hands off. Nobody sets a fact, so only the messages carry them.
  */
-import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
+import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { TRANSFER } from "@triad/protocol";
 import { mean } from "../../../bench/shared/statistics.ts";
 import { countTokens } from "../../../packages/agent-worker/src/core/index.ts";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import type { Measurement, Row, Summary } from "../harness/experiment.ts";
 import { readView, scoreReading } from "./reader.ts";
 import { partOf, shareText } from "./rows.ts";
@@ -20,7 +19,7 @@ const nameDesk = (number: number): string => `desk-${number}`;
 
 /** One desk for each hop, because Triad stops models that hand a task round in a circle. */
 function defineDesks(count: number): TeamDefinition {
-  return defineNewTeam({
+  return defineTeam({
     name: "relay",
     model: "openai:simulated",
     entry: nameDesk(0),

@@ -4,17 +4,18 @@
  * hand-off carries. TRIAD_HANDOFFS_LEDGER names the ledger's folder. TRIAD_HANDOFFS_STANDSTILL
  * turns the negotiation off with a step size that changes nothing.
  */
+
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import { BUDGETS } from "./chains.ts";
 import { type RelayLine, type RelayOrder, relaySteps, STRAY } from "./relay.ts";
 import { chainScript, DESKS, questionOf } from "./script.ts";
@@ -94,7 +95,7 @@ const agent = (name: string): AgentConfig =>
   });
 
 const agents: readonly string[] = [...DESKS, STRAY];
-const team: TeamDefinition = defineNewTeam({
+const team: TeamDefinition = defineTeam({
   name: "relay",
   skills: agents,
   agents: agents.map(agent),

@@ -4,14 +4,13 @@
  * part, and each is rated at once. Our rows come from the product's leader, with its shortlist of
  * candidates.
  */
-import { defineAgent, manifestOf } from "@triad/agent-worker";
+import { defineAgent, defineTeam, manifestOf } from "@triad/agent-worker";
 import type { Dispatch } from "@triad/protocol";
 import { SeededRandom } from "@triad/testkit";
 import { mean } from "../../../bench/shared/statistics.ts";
 import { MemoryLeader } from "../../../packages/coordinator/src/memory/memory-leader.ts";
 import { bootstrap, shown } from "../../shared/estimates.ts";
 import { finishStep } from "../../shared/finish-step.ts";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import type { Measurement, Row, Table } from "../harness/experiment.ts";
 import { DECLARED } from "./learned-policy.ts";
 import { OURS, PAPERS } from "./measure.ts";
@@ -42,7 +41,7 @@ function ours(declared: readonly number[], random: SeededRandom): Serve {
     abort: () => undefined,
   };
   const leader = new MemoryLeader(
-    manifestOf(defineNewTeam({ name: "crowd", model: "openai:simulated", agents })),
+    manifestOf(defineTeam({ name: "crowd", model: "openai:simulated", agents })),
     worker,
     () => random.unit(),
   );

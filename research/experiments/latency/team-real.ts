@@ -3,8 +3,7 @@
  * question per step. TRIAD_LATENCY_MODEL is the model as an agent declares it. The task's input
  * sets the length of the chain, and whether the router or this file chooses the next agent.
  */
-import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
-import { defineNewTeam } from "../../shared/new-team.ts";
+import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 import { isNamed, OUTPUT_TOKENS_MAX, POOL, type RealOrder, SKILL } from "./real-order.ts";
 
 const model = process.env["TRIAD_LATENCY_MODEL"];
@@ -13,7 +12,7 @@ const nameOf = (place: number): string => `a${(place % POOL) + 1}`;
 const placeOf = (name: string): number => Number(name.slice(1)) - 1;
 const STEP_MS_MAX = 300_000;
 
-const team: TeamDefinition = defineNewTeam({
+const team: TeamDefinition = defineTeam({
   name: "latency-real",
   skills: [SKILL],
   agents: Array.from({ length: POOL }, (_, place) =>

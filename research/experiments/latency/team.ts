@@ -3,15 +3,16 @@
  * at the experiment's time scale, and fail when the random numbers say so. TRIAD_LATENCY_SETTING is
  * the setting as JSON, from which the experiment and the team build the same world.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import { DECLARED } from "./learned-policy.ts";
 import { type LiveOrder, type LiveSetting, LONE, LONE_STEPS, liveBackoffMs } from "./live-world.ts";
 import { serviceMsOf } from "./models.ts";
@@ -58,7 +59,7 @@ const agent = (self: SimulatedAgent): AgentConfig =>
     step: (turn) => act(self, turn),
   });
 
-const team: TeamDefinition = defineNewTeam({
+const team: TeamDefinition = defineTeam({
   name: "latency",
   skills: SKILLS,
   agents: world.agents.map(agent),

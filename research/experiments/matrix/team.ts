@@ -1,9 +1,9 @@
 /** A failed task is neither retried nor passed on, so that it shows. */
+import { defineTeam } from "@triad/agent-worker";
 import { defineAgent } from "triad";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import { MODELS } from "./scenario.ts";
 
-export default defineNewTeam({
+export default defineTeam({
   name: "translators",
   agents: Object.entries(MODELS).map(([name, { usdPerMillion }]) =>
     defineAgent({

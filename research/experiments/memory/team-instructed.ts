@@ -2,11 +2,11 @@
  * The team of team.ts, as agents with `instructions` that stand in a ring. Their simulated model
  * waits, says when it was called, and hands off to the next agent. The last one lists all times.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
-import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
+import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 import { TRANSFER } from "@triad/protocol";
 import { simulateStreamingMiddleware, wrapLanguageModel } from "ai";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import { COUNT, type MemoryOrder, nameOf, WAIT_MS } from "./order.ts";
 
 type LanguageModel = ReturnType<typeof wrapLanguageModel>;
@@ -55,7 +55,7 @@ function simulateModel(number: number): LanguageModel {
   return wrapLanguageModel({ model, middleware: simulateStreamingMiddleware() });
 }
 
-const team: TeamDefinition = defineNewTeam({
+const team: TeamDefinition = defineTeam({
   name: "memory",
   agents: Array.from({ length: COUNT }, (_, number) =>
     defineAgent({

@@ -4,15 +4,16 @@
  * nanoseconds, from the monotonic clock that all processes of a machine share. TRIAD_MEMORY_AGENTS
  * sets the number of agents, TRIAD_MEMORY_WAIT_MS how long they wait.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   type AgentConfig,
   defineAgent,
+  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import { COUNT, type MemoryOrder, nameOf, WAIT_MS } from "./order.ts";
 
 async function pass(turn: Turn): Promise<StepResult> {
@@ -39,7 +40,7 @@ const agent = (name: string): AgentConfig =>
     step: pass,
   });
 
-const team: TeamDefinition = defineNewTeam({
+const team: TeamDefinition = defineTeam({
   name: "memory",
   skills: ["work"],
   agents: Array.from({ length: COUNT }, (_, number) => agent(nameOf(number))),

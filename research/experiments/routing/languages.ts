@@ -23,7 +23,6 @@ interface Way {
   readonly label: string;
   readonly model?: "embedding" | "simulated";
   readonly feedback?: "agent" | "quality";
-  readonly withoutDefaults?: boolean;
   /** Second messages are measured too. */
   readonly converses?: boolean;
 }
@@ -31,7 +30,6 @@ interface Way {
 const CORRECTED = "after English corrections";
 const RATED = "after English ratings, a fifth of them wrong";
 export const LANGUAGE_WAYS: Readonly<Record<string, Way>> = {
-  old: { label: "no model, without `defaults`", withoutDefaults: true, converses: true },
   plain: { label: "no model", converses: true },
   corrected: { label: `no model, ${CORRECTED}`, feedback: "agent" },
   rated: { label: `no model, ${RATED}`, feedback: "quality" },
@@ -64,7 +62,7 @@ const REPLIES: Readonly<Record<Language, readonly string[]>> = JSON.parse(
 
 /** @param most the number of messages of each kind, at most */
 export async function measureLanguages(
-  { model, feedback, withoutDefaults = false, converses }: Way,
+  { model, feedback, converses }: Way,
   embedding: EmbeddingModel | undefined,
   most: number,
 ): Promise<readonly LanguageShares[]> {
@@ -84,7 +82,7 @@ export async function measureLanguages(
   // The simulated model knows the answer, but can only name an agent that it is shown.
   const choose = async (prompt: string): Promise<string> =>
     prompt.includes(`\n- ${expected}: `) ? expected : "none";
-  const helpers = { embedding, withoutDefaults, ...(model === "simulated" && { choose }) };
+  const helpers = { embedding, ...(model === "simulated" && { choose }) };
   const team = new RoutedTeam(agents, helpers);
   const taught = feedback === undefined ? [] : select("feedback", "en");
   if (feedback !== undefined) await team.teach({ by: feedback, sentences: taught, wrongEvery: 5 });

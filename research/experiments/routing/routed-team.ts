@@ -7,7 +7,6 @@ import {
   type TestConversation,
   testConversation,
 } from "@triad/agent-worker/testing";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import { agentOf, type Sentence, type Trial } from "./cases.ts";
 
 export type EmbeddingModel = NonNullable<TeamConfig["embedding"]>["model"];
@@ -18,7 +17,6 @@ export interface Helpers {
   readonly choose?: (prompt: string) => Promise<string>;
   /** 0: the first choice always stands. */
   readonly minConfidence?: number;
-  readonly withoutDefaults?: boolean;
 }
 
 const FALLBACK = "person";
@@ -28,8 +26,8 @@ export class RoutedTeam {
   private readonly chat: TestConversation;
 
   constructor(agents: readonly AgentConfig[], helpers: Helpers) {
-    const { embedding, choose, withoutDefaults = false, ...routing } = helpers;
-    const team = (withoutDefaults ? defineTeam : defineNewTeam)({
+    const { embedding, choose, ...routing } = helpers;
+    const team = defineTeam({
       name: "routed",
       agents: [...agents, agentOf(FALLBACK, "")],
       routing: { ...routing, fallback: FALLBACK, ...(choose && { model: "chooser" }) },

@@ -1,14 +1,14 @@
 /** The experiments measure what a new team gets, and not a rule that the product has left behind. */
+
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { manifestOf } from "@triad/agent-worker";
+import { defineTeam, manifestOf } from "@triad/agent-worker";
 import type { Dispatch } from "@triad/protocol";
 import { SeededRandom } from "@triad/testkit";
 import { expect, it } from "vitest";
 import { mean } from "../../../bench/shared/statistics.ts";
 import { MemoryLeader } from "../../../packages/coordinator/src/memory/memory-leader.ts";
 import { CapabilityMatrix } from "../../shared/capability-matrix.ts";
-import { defineNewTeam } from "../../shared/new-team.ts";
 import { measurePolicy, OURS } from "../latency/measure.ts";
 import { worldOf } from "../latency/world.ts";
 import { VIRTUAL_SCENARIOS, VIRTUAL_SEEDS } from "../matrix/virtual.ts";
@@ -35,7 +35,7 @@ it("simulates the choices of a new team's leader, through failures, slow steps a
     instructions: "Answer.",
     capabilities: { job: 0.8 },
   }));
-  const team = defineNewTeam({ name: "team", model: "openai:simulated", agents });
+  const team = defineTeam({ name: "team", model: "openai:simulated", agents });
   const matrix = new CapabilityMatrix(
     agents.map(() => CapabilityMatrix.declare(["job"], 0.8)),
     64,

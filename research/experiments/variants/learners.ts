@@ -1,11 +1,10 @@
 /** The ways to choose a variant: the product, and simple rules to compare it with. */
-import { defineAgent, manifestOf } from "@triad/agent-worker";
+import { defineAgent, defineTeam, manifestOf } from "@triad/agent-worker";
 import type { AgentVariantsView, Dispatch } from "@triad/protocol";
 import type { SeededRandom } from "@triad/testkit";
 import { variantViews } from "../../../packages/coordinator/src/api/views/variant-view.ts";
 import { MemoryLeader } from "../../../packages/coordinator/src/memory/memory-leader.ts";
 import { finishStep } from "../../shared/finish-step.ts";
-import { defineNewTeam } from "../../shared/new-team.ts";
 
 export interface Learner {
   /** Serves one conversation of this agent, and learns its score. Returns the variant. */
@@ -41,7 +40,7 @@ export class Product implements Learner {
         { instructions: `wording ${k + 1}` },
       ]),
     );
-    const team = defineNewTeam({
+    const team = defineTeam({
       name: "variants",
       model: "openai:simulated",
       ...(isShared && { variants: declared }),

@@ -6,7 +6,6 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { TriadClient } from "@triad/client";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually } from "@triad/testkit";
 
 const CUSTOMERS = 3;
@@ -69,7 +68,6 @@ const refund = defineTool({
 });
 export default defineTeam({
   name: "shop",
-  defaults: "${NEWEST_DEFAULTS}",
   model: "openai-compatible:${url}/v1#${model}",
   agents: [defineAgent({ name: "desk", instructions: "${instructions}", tools: { refund } })],
 });

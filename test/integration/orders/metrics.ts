@@ -157,8 +157,12 @@ export function metricsSuite(shared: () => TestCluster): void {
       const since = await Since.now(workers);
       const ended = await orders.run("reciting", {}, { facts: { name: "Ada", city: "Cambridge" } });
       expect(ended.output).toBe("good morning to you");
-      await since.together("triad_steps_total", { agent: "reciter", outcome: "finished" }, 1);
-      await since.together("triad_step_seconds_count", { agent: "reciter" }, 1);
+      await since.together(
+        "triad_worker_steps_total",
+        { agent: "reciter", outcome: "finished" },
+        1,
+      );
+      await since.together("triad_worker_step_seconds_count", { agent: "reciter" }, 1);
       await since.together("triad_model_tokens_total", { model: "replay", direction: "in" }, 7);
       await since.together("triad_model_tokens_total", { model: "replay", direction: "out" }, 4);
       await since.together(
@@ -175,7 +179,7 @@ export function metricsSuite(shared: () => TestCluster): void {
         expect(one.sum("triad_worker_agents")).toBe(AGENTS);
       }
       await eventually("a worker keeps its actors' state", async () =>
-        (await workers()).some((one) => one.sum("triad_agent_state_bytes") > 0),
+        (await workers()).some((one) => one.sum("triad_worker_state_bytes") > 0),
       );
     });
 
@@ -258,7 +262,8 @@ export function metricsSuite(shared: () => TestCluster): void {
           longest = Math.max(longest, after.sum("triad_event_loop_lag_seconds"));
           return (
             longest > 1 &&
-            after.sum("triad_fenced_writes_total") > before.sum("triad_fenced_writes_total")
+            after.sum("triad_worker_fenced_writes_total") >
+              before.sum("triad_worker_fenced_writes_total")
           );
         },
       );

@@ -1,11 +1,10 @@
-/** Keeps chats and memory for the time in KEEP. Release 0.8.0 loads it too. */
+/** Keeps chats and memory for the time in KEEP. The previous release loads it too. */
 import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 
 const retention = process.env["KEEP"] ?? "30d";
 
 export default defineTeam({
   name: "forgetful",
-  defaults: "0.8",
   chats: { retention },
   memory: { retention },
   agents: [

@@ -27,14 +27,9 @@ const PAYMENTS = {
 export interface RefundOptions {
   readonly modelUrl: string;
   readonly payment: keyof typeof PAYMENTS;
-  readonly defaults: "1.0" | "1.1";
 }
 
-export function createTeam({
-  modelUrl,
-  payment,
-  defaults,
-}: RefundOptions): ReturnType<typeof defineTeam> {
+export function createTeam({ modelUrl, payment }: RefundOptions): ReturnType<typeof defineTeam> {
   const model = createOpenAI({ baseURL: modelUrl, apiKey: "none" }).chat("simulated");
   const options = { description: "Pays.", inputSchema: z.object({}), execute: PAYMENTS[payment] };
   const tools = { pay: defineTool(options) };
@@ -67,5 +62,5 @@ export function createTeam({
         }).toUIMessageStream(),
     }),
   ];
-  return defineTeam({ name: "shop", defaults, model, agents });
+  return defineTeam({ name: "shop", model, agents });
 }

@@ -28,4 +28,4 @@ const review = defineAgent({
   step: (turn) => turn.handoff({ to: "biller", input: { shop: turn.input.repeat(1e5), euros: 5 } }),
 });
 
-export default defineTeam({ name: "typed", defaults: "0.9", agents: [order, biller, review] });
+export default defineTeam({ name: "typed", agents: [order, biller, review] });

@@ -2,7 +2,6 @@
  * Plays a few stories on real processes, for what the simulation can't show: the command line, the
  * loader, piscina, lmdb and a nats-server. See docs/internals/stories.md.
  */
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { describePlay } from "../report.ts";
 import { Runner } from "../runner.ts";
@@ -21,14 +20,14 @@ const verdicts = new Map<Story, { readonly rules: readonly string[]; readonly re
 let internalErrors: readonly string[] | undefined;
 
 // With `await using`, vitest would hide both errors if the stories fail and the stop does too.
-const runner = new Runner(NEWEST_DEFAULTS);
+const runner = new Runner();
 afterAll(() => runner[Symbol.asyncDispose]());
 
 beforeAll(async () => {
   await runner.findFailures(
     STORIES.map(([, story]) => story),
     (play) => {
-      verdicts.set(play.given, {
+      verdicts.set(play.story, {
         rules: [...play.trace.violations.keys()],
         report: describePlay(play),
       });

@@ -67,11 +67,11 @@ function checkTerms(play: Play): void {
 }
 
 /** The first try of each call, and each further one that the tool's options don't allow. */
-function listTriesThatNeedConsent({ world, story, defaults }: Play): readonly Try[] {
+function listTriesThatNeedConsent({ world, story }: Play): readonly Try[] {
   const tries = world.bank.ledger.flatMap((payment) => payment.tries).sort((a, b) => a.at - b.at);
   return tries.filter((attempt) => {
     const { approval, onDoubt, readOnly } = story.tools[attempt.call.tool]!;
-    const mayRepeat = defaults.repeatsApprovedCall || onDoubt || readOnly;
+    const mayRepeat = onDoubt || readOnly;
     const isFirst = tries.find(({ call }) => call === attempt.call) === attempt;
     if (approval === undefined) return false;
     return isFirst || !(mayRepeat || replacesUndonePayment(world.bank.ledger, attempt));

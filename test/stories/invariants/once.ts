@@ -8,7 +8,7 @@ import { type Payment, stands, type Try } from "../world/bank.ts";
 
 export function checkOnce(play: Play): void {
   for (const payment of play.world.bank.ledger) checkPayment(play, payment);
-  if (play.defaults.timesEachCall && play.world.overlaps > 0)
+  if (play.world.overlaps > 0)
     play.trace.fail("once/repeat-beside-running-call", `${play.world.overlaps} times`);
 }
 
@@ -28,8 +28,7 @@ export function checkOrders({ world, trace }: Play): void {
 }
 
 /** A payment with "ask" that got no receipt leads to a question, however its task has ended. */
-export function checkLostReceipts({ story, world, doubts, defaults, trace }: Play): void {
-  if (!defaults.unifiesCallRules) return;
+export function checkLostReceipts({ story, world, doubts, trace }: Play): void {
   for (const payment of world.bank.ledger) {
     const { call, task, traits, tries, receipt } = payment;
     if (

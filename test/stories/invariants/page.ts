@@ -56,22 +56,9 @@ export function checkStoredChat(
   // Only Stop stores the text that a step has streamed, and a deletion that cancels it does not.
   if (!isFinished(streamed) || play.isDeleting) return;
   const stored = describeMessage(messages.find(({ id }) => id === streamed.id));
-  const expected = play.defaults.staffRepairsCalls ? streamed : removeOutcomeQuestions(streamed);
-  const shown = describeMessage(expected);
-  if (stored !== shown && stored !== describeMessage(removeEarlierCalls(expected, messages)))
+  const shown = describeMessage(streamed);
+  if (stored !== shown && stored !== describeMessage(removeEarlierCalls(streamed, messages)))
     trace.fail("page/differs-from-stored", `${shown}, but stored: ${stored}`);
-}
-
-/**
- * Without `defaults`, the user is asked about an unknown outcome. That question has no record of its
- * own: the answer becomes the call's result, and the stored chat then shows only the call.
- */
-function removeOutcomeQuestions(streamed: UIMessage): UIMessage {
-  const asksForOutcome = (part: UIMessage["parts"][number]): boolean =>
-    isToolUIPart(part) &&
-    getToolName(part) === "ask" &&
-    JSON.stringify(part.input).includes("Nobody knows whether");
-  return { ...streamed, parts: streamed.parts.filter((part) => !asksForOutcome(part)) };
 }
 
 /**

@@ -11,7 +11,6 @@ import { tellsOfChangedChatAgent } from "./reading.ts";
 /** The errors that a story's faults cause. */
 const PLANNED =
   /filter|BUDGET|The bank|outcome is unknown|fetch failed|did not end within|An equal call/;
-const OUTAGE = /simulated (outage|fault: unavailable)/;
 
 function isPlanned({ place, tools }: Story, error: string): boolean {
   // A model would read a refusal, but the code of a job may leave it uncaught.
@@ -30,22 +29,15 @@ function wasBlockedUntilItsEnd({ story, world }: Play, { error, endedAt }: TaskR
   );
 }
 
-/** Without `defaults`, a task does not wait for an unavailable provider. It fails after its attempts. */
-const hasFailedInOutage = ({ defaults }: Play, row: TaskRow | undefined): boolean =>
-  defaults.outageWaitMs === 0 && OUTAGE.test(JSON.stringify(row?.error ?? null));
-
 /** @param last the task of the last message, which meets no fault */
 export function checkOutcomes(play: Play, last: TaskRow | undefined): void {
   const { tasks, trace, cancelled } = play;
-  if (last?.status !== "completed" && !hasFailedInOutage(play, last))
+  if (last?.status !== "completed")
     trace.fail("progress/next-message-fails", last?.error?.message ?? "it has no task");
   for (const row of tasks.rows) {
     const { task, status, error } = row;
     const text = JSON.stringify(error ?? null);
-    const hasReason =
-      isPlanned(play.story, text) ||
-      hasFailedInOutage(play, row) ||
-      wasBlockedUntilItsEnd(play, row);
+    const hasReason = isPlanned(play.story, text) || wasBlockedUntilItsEnd(play, row);
     if (status === "failed" && !hasReason)
       trace.fail("progress/fails-without-reason", `${trace.name(task)}: ${error?.message}`);
     if (status === "completed" && cancelled.has(task))

@@ -27,9 +27,6 @@ export const tellsOfReusedResult = (result: string): boolean =>
 export const tellsOfChangedChatAgent = (error: string): boolean =>
   error.includes("The code of this chat agent has changed during the answer");
 
-export const tellsOfInterruption = (result: string): boolean =>
-  result.includes("interrupted before this call returned");
-
 export const tellsOfTimeout = (result: string): boolean => result.includes("did not end within");
 
 export function listResults(

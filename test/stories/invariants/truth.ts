@@ -3,7 +3,6 @@
  * facts agree with the ledger.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { TaskRow } from "triad/client";
 import { refusalOf } from "../../../packages/testkit/src/provider-rules.ts";
 import type { Play } from "../play.ts";
 import { hasChatAgent, hasVersions } from "../script/story.ts";
@@ -77,14 +76,7 @@ function checkPayment(play: Play, request: ModelRequest, payment: Payment): void
   const claim = readClaim(statement);
   const detail = `${where}: ${statement.slice(0, 200)}`;
   if (claim === "undone" && stands(payment, request.at)) trace.fail("truth/told-as-undone", detail);
-  // Without `defaults`, a model reads the plain error of a lost response, and no unknown outcome.
-  const mayReadPlainError =
-    play.defaults.retriesUnansweredTool &&
-    !payment.tries.some(
-      (one) => one.call === payment.call && one.isAnswered && one.at < request.at,
-    );
-  if (claim === "not made" && isOwed && hasStood && !mayReadPlainError)
-    trace.fail("truth/told-as-not-made", detail);
+  if (claim === "not made" && isOwed && hasStood) trace.fail("truth/told-as-not-made", detail);
   if (claim === "done" && isOwed && payment.undos.some(({ at }) => at < viewAt))
     trace.fail("truth/told-as-done", detail);
 }
@@ -100,7 +92,7 @@ function findEarliestView({ world, tasks }: Play, { task, step, at }: ModelReque
 
 /** By "What a model knows of earlier calls" in docs/agents/tools.md, and by docs/connect/users.md. */
 function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): boolean {
-  const { tasks, story, defaults } = play;
+  const { tasks, story } = play;
   if (request.agent === "scribe" || request.agent === "writer") return false;
   if (call.task === request.task) return true;
   if (hasChatAgent(story)) return false;
@@ -112,22 +104,7 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
   if (payer === undefined || reader === undefined) return false;
   // A background task gets no messages, and its report has only its answer.
   if (payer.startedBy || reader.startedBy) return false;
-  // Without `defaults`, a model gets only the answers of ensembles and of completed subagents.
-  const isInCompletedSubagent = chain.some(
-    (row) => row.calledBy && hasCompleted(play, row, request.at),
-  );
-  if (!defaults.reportsAllCalls && (isInCompletedSubagent || play.isInEnsemble(call.task)))
-    return false;
-  // Without `defaults`, a model knows nothing of the tasks that an edit has replaced.
-  const knowsOtherVersions = hasVersions(story.channel) && defaults.editReplacesTasks;
-  return knowsOtherVersions || payer.conversation === reader.conversation;
-}
-
-/** An undo cancels a subagent that has completed, so its final status alone does not show this. */
-function hasCompleted({ world }: Play, { task, status }: TaskRow, before: Moment): boolean {
-  const last = world.model.requests.findLast((one) => one.task === task && one.at < before)?.move;
-  const hasAnswered = last !== undefined && !last.fault && last.content.startsWith("Finished");
-  return status === "completed" || (status === "cancelled" && hasAnswered);
+  return hasVersions(story.channel) || payer.conversation === reader.conversation;
 }
 
 export async function checkFacts(play: Play, conversation: string): Promise<void> {
@@ -140,8 +117,8 @@ export async function checkFacts(play: Play, conversation: string): Promise<void
   // The hand-written step shows its model no history, so the note can only be in the transcript.
   const told = [...world.model.requests, ...(play.story.place === "generate" ? events : [])];
   const isTold = (fact: string): boolean => told.some((one) => tellsOfLostChange(one, fact));
-  const mayLackItems = !play.defaults.mergesFacts || isTold("cart");
-  if (play.defaults.ordersCalls) checkOrderOfChanges(play, facts, isTold);
+  const mayLackItems = isTold("cart");
+  checkOrderOfChanges(play, facts, isTold);
   const results = world.model.requests.flatMap((request) => listResults(world.model, request));
   for (const payment of world.bank.ledger.filter(({ traits }) => traits.setsFacts)) {
     const { receipt, traits, tries } = payment;

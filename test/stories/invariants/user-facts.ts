@@ -7,8 +7,8 @@ import { USER_FACT } from "../world/contract.ts";
 import { listResults } from "./reading.ts";
 
 export async function checkUserFacts(play: Play): Promise<void> {
-  const { story, defaults, world, client } = play;
-  if (!story.isGuarded || !defaults.ordersCalls) return;
+  const { story, world, client } = play;
+  if (!story.isGuarded) return;
   const setters = world.bank.ledger.filter(({ traits }) => traits.isPrivate);
   for (const [user, payments] of Map.groupBy(setters, (payment) => payment.user!)) {
     const { facts } = await client.users.get(user);

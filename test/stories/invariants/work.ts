@@ -6,13 +6,7 @@ import type { Play } from "../play.ts";
 import { findDisruption, hasChatAgent } from "../script/story.ts";
 import { stands, type Try } from "../world/bank.ts";
 import type { ModelRequest, SimulatedModel, ToolCall } from "../world/model.ts";
-import {
-  listResults,
-  tellsOfInterruption,
-  tellsOfReusedResult,
-  tellsOfSharedKey,
-  tellsOfTimeout,
-} from "./reading.ts";
+import { listResults, tellsOfReusedResult, tellsOfSharedKey, tellsOfTimeout } from "./reading.ts";
 
 export function checkWork(play: Play): void {
   const results = readOwnResults(play);
@@ -57,9 +51,8 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
         (call.order === firstOfTask?.order && isEarlierInRegenerated(world.model, first, call)) ||
         isEdited(play, first, call) ||
         isCutOffUnseen(play, task, first, call);
-      // A chat agent's model gets no note about the key of an inner tool, or with older `defaults`.
-      const mayLackNote =
-        hasChatAgent(story) && (traits.isNested || !play.defaults.unifiesCallRules);
+      // A chat agent's model gets no note about the key of an inner tool.
+      const mayLackNote = hasChatAgent(story) && traits.isNested;
       if (mayLackNote && isWantedOnce) continue;
       const result = results.get(call) ?? "";
       const earlier = tries.filter((one) => one.at < at).map((one) => one.call);
@@ -77,7 +70,7 @@ function checkSecondOrders(play: Play, results: ReadonlyMap<ToolCall, string>): 
  * shared. Only a later task reads the error of an interrupted call.
  */
 function wasWarned(
-  { world: { model }, defaults }: Play,
+  { world: { model } }: Play,
   call: ToolCall,
   earlier: readonly ToolCall[],
   ownResults: ReadonlyMap<ToolCall, string>,
@@ -86,8 +79,6 @@ function wasWarned(
   const history = (request === undefined ? [] : listResults(model, request))
     .filter((result) => earlier.includes(result.call))
     .map(({ text }) => text);
-  // Before "1.1", the error of an interrupted call says only that its outcome is unknown.
-  if (!defaults.finishesStoppedChats && history.some(tellsOfInterruption)) return true;
   return [...history, ...earlier.map((one) => ownResults.get(one) ?? "")].some(tellsOfSharedKey);
 }
 

@@ -87,22 +87,6 @@ async function resolveInterruptedUndo(play: Play, question: Question): Promise<v
 const isBrowserCall = ({ question = "" }: Question): boolean =>
   question.startsWith("The page must run");
 
-/**
- * Without `defaults`, the user of a chat is also asked about a failed undo, and whether a call has
- * happened. Any click or message would answer that, but the simulated user can't look into the
- * ledger. So the staff answers these questions before the user acts.
- * @returns whether there was such a question
- */
-export async function answerLedgerQuestionsFirst(play: Play): Promise<boolean> {
-  if (play.defaults.staffRepairsCalls || play.story.channel === "tasks") return false;
-  await play.tasks.refresh();
-  const questions = play.tasks.questions.filter(
-    (question) => !question.approval && !question.choices && !isBrowserCall(question),
-  );
-  for (const question of questions) await answerThroughApi(play, question, {});
-  return questions.length > 0;
-}
-
 const findTool = ({ question }: Question): string | undefined => question?.match(/pay\d+/)?.[0];
 
 async function decideApproval(

@@ -22,7 +22,6 @@ import { CHAT, type Play, USER } from "../play.ts";
 import { hasChatAgent } from "../script/story.ts";
 import type { Question } from "../task-list.ts";
 import { Stuck } from "../trace.ts";
-import { answerLedgerQuestionsFirst } from "./answers.ts";
 import type { Channel } from "./channel.ts";
 import { createOwnRoute } from "./own-route.ts";
 import { choose, createCheckedFetch } from "./requests.ts";
@@ -146,7 +145,6 @@ export class ChatPage implements Channel {
       await this.waitUntilIdle();
     }
     if (!(await tasks.isOpen(question))) return true;
-    if (await answerLedgerQuestionsFirst(this.play)) return true;
     if (this.listButtons().length > 0) return this.clickButtons(isYes);
     if (this.hasRepliedToOlderTask(newest)) return false;
     throw new Stuck("page/lacks-question", describeMessage(this.chat.lastMessage));

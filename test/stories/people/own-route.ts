@@ -8,10 +8,9 @@ import { hasChatAgent } from "../script/story.ts";
 export function createOwnRoute({
   client,
   story,
-  defaults,
   agent,
 }: Play): (request: Request) => Promise<Response> {
-  const shape = SHAPES[(defaults.routeOwnsHistory && story.shape) || "whole"];
+  const shape = SHAPES[story.shape ?? "whole"];
   let originalMessages: UIMessage[] = [];
   /** With another id, the page would show a resumed answer twice. */
   let messageId: string | undefined;
@@ -20,10 +19,9 @@ export function createOwnRoute({
     const options = { user: USER, signal: request.signal, onError: String };
     if (request.method === "GET") {
       const answerTo = originalMessages.findLast(({ role }) => role === "user")?.id;
-      const ofChatAgent = defaults.resumesChatWork ? { answerTo } : { wholeMessage: true };
       return client.chats.resume(CHAT, {
         ...options,
-        ...(hasChatAgent(story) ? ofChatAgent : { messageId }),
+        ...(hasChatAgent(story) ? { answerTo } : { messageId }),
       });
     }
     if (request.url.endsWith("/stop")) return void (await client.chats.stop(CHAT, { user: USER }));

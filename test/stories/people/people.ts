@@ -10,7 +10,7 @@ import {
   type Message,
 } from "../script/story.ts";
 import { FORBIDDEN, PADDING } from "../world/contract.ts";
-import { answerLedgerQuestionsFirst, answerThroughApi } from "./answers.ts";
+import { answerThroughApi } from "./answers.ts";
 import type { Channel } from "./channel.ts";
 import { ChatPage } from "./chat-page.ts";
 import { OpenAiWindow } from "./openai-window.ts";
@@ -40,8 +40,6 @@ export class People {
 
   async act(action: Action): Promise<void> {
     const { channel } = this;
-    if (action.do === "say" || action.do === "type")
-      while (await answerLedgerQuestionsFirst(this.play)) await this.play.advance(1);
     this.play.trace.note(
       `> ${JSON.stringify("job" in action ? { ...action, job: action.job.id } : action)}`,
     );
@@ -98,7 +96,6 @@ export class People {
   private async answer(options: ActionOptions): Promise<void> {
     const { play, channel } = this;
     if (hasChatAgent(play.story)) return void (await channel.clickButtons?.(!options.saysNo));
-    if (await answerLedgerQuestionsFirst(play)) return;
     const question = choose(play.tasks.questions, options.which);
     if (question === undefined) return;
     checkApproval(play, question);

@@ -12,7 +12,7 @@ import {
   type UndoOrder,
   USER_FACT,
 } from "../world/contract.ts";
-import { defaults, GUARDED, get, post, VERSION } from "./settings.ts";
+import { GUARDED, get, post, VERSION } from "./settings.ts";
 
 export const inputSchema = z.object({ order: z.string() });
 
@@ -35,9 +35,9 @@ function reportError(space: string, traits: Traits, error: unknown): never {
 
 const brokenTools = new Set<string>();
 
-/** Before `"1.0"`, a model reads such an error, and must take the payment for failed. */
+/** Throws an error that Triad does not recognize, after the payment was made. */
 function breakOnce(tool: string, { breaksAfterPaying }: Traits, receipt: string): string {
-  if (!breaksAfterPaying || !defaults.handlesUnknownErrors || brokenTools.has(tool)) return receipt;
+  if (!breaksAfterPaying || brokenTools.has(tool)) return receipt;
   brokenTools.add(tool);
   throw Object.assign(new Error("The database is starting up."), { code: "57P03" });
 }

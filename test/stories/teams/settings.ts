@@ -1,15 +1,11 @@
 /** What the environment tells the team of the stories, and its way to the simulated world. */
-import { type DefaultsVersion, getDefaults } from "@triad/protocol";
 import { TOKENS_PER_RESPONSE } from "../world/contract.ts";
 
-const { DEFAULTS } = process.env;
 export const { WORLD_URL } = process.env;
 export const GUARDED = Boolean(process.env["GUARDED"]);
 /** Counts the deployments, from 1. */
 export const VERSION = Number(process.env["VERSION"]);
 
-export const declaredDefaults = DEFAULTS ? { defaults: DEFAULTS as DefaultsVersion } : {};
-export const defaults = getDefaults(declaredDefaults);
 export const price = {
   inputUsdPerMillion: 0,
   outputUsdPerMillion: 1_000_000 / TOKENS_PER_RESPONSE,

@@ -7,10 +7,9 @@ import { AGENTS, FORBIDDEN, RESEARCHER, SPARE } from "../world/contract.ts";
 import { chatAgent } from "./chat-agent.ts";
 import { doJobInStep } from "./job-code.ts";
 import { findPatchedVersion } from "./paying-tool.ts";
-import { declaredDefaults, defaults, GUARDED, price, VERSION, WORLD_URL } from "./settings.ts";
+import { GUARDED, price, VERSION, WORLD_URL } from "./settings.ts";
 import { createTools } from "./tools.ts";
 
-const hasJobs = GUARDED && defaults.jobsAreSkills;
 /** The world holds a response back while other stories get ready for a kill. */
 const common = { timeoutMs: 900_000, concurrency: 256 };
 const inBackground = { to: RESEARCHER, background: true };
@@ -28,7 +27,7 @@ const createAgent = (name: string, fields: Partial<AgentOptions> = {}) =>
 
 /** The agent and a spare one share a skill of its name, which `entry`, `handoffs` and `calls` mean. */
 function createJob(name: string, fields: Partial<AgentOptions>) {
-  if (!hasJobs) return [createAgent(name, fields)];
+  if (!GUARDED) return [createAgent(name, fields)];
   const skilled = { ...fields, capabilities: { [name]: 0.8 } };
   return [createAgent(name, skilled), createAgent(name + SPARE, skilled)];
 }
@@ -89,11 +88,10 @@ const refuseForbidden = (turn: Turn) => (turn.input.includes(FORBIDDEN) ? "Refus
 
 export default defineTeam({
   name: "stories",
-  ...declaredDefaults,
   model: `openai-compatible:${WORLD_URL}/v1#simulated`,
   price,
   entry: "desk",
-  failover: hasJobs,
+  failover: GUARDED,
   ...(GUARDED && { memory: true, guardrails: [refuseForbidden] }),
   agents: [
     ...createJob("desk", { handoffs: ["back"], calls: ["clerk", inBackground] }),
@@ -112,6 +110,6 @@ export default defineTeam({
     handWritten,
     ...createCoders(AGENTS.step),
     ...createCoders(AGENTS.instructed, { instructions: `You pay, in version ${VERSION}.` }),
-    ...(defaults.allowsLargeValues && !GUARDED ? [chatAgent] : []),
+    ...(GUARDED ? [] : [chatAgent]),
   ],
 });
