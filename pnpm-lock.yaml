@@ -636,6 +636,9 @@ importers:
       '@triad/dashboard':
         specifier: workspace:*
         version: link:../dashboard
+      '@triad/migrations':
+        specifier: workspace:*
+        version: link:../migrations
       '@triad/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -688,9 +691,6 @@ importers:
       '@seriousme/openapi-schema-validator':
         specifier: 'catalog:'
         version: 2.11.0
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.28.2
 
   packages/dashboard:
     devDependencies:
@@ -715,6 +715,12 @@ importers:
       preact:
         specifier: 'catalog:'
         version: 11.2.0
+
+  packages/migrations:
+    devDependencies:
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
 
   packages/protocol:
     dependencies:

@@ -28,6 +28,11 @@ const leaveToNode: Plugin = {
       const { path: file } = await bundler.resolve(path, { kind, resolveDir, pluginData: APART });
       return { path: pathToFileURL(file).href, external: true };
     });
+    // In 1.1.0, this file loads the rules of older releases from the files beside it.
+    bundler.onResolve({ filter: /\/frozen\/load\.js$/ }, ({ path, resolveDir }) => ({
+      path: pathToFileURL(join(resolveDir, path)).href,
+      external: true,
+    }));
     // Left to Node: a test may put a stand-in there, and a chunk with CommonJS would lack its named
     // exports.
     bundler.onResolve({ filter: /^(?:@triad\/|pino$)/ }, ({ path, kind }) =>
@@ -71,7 +76,6 @@ export async function bundleForTests(packages: string, env: NodeJS.ProcessEnv): 
     packages,
     outdir,
     entries,
-    link,
     locate(source, field) {
       const filename = join(packages, source);
       return JSON.stringify({ url: link(source), filename, dirname: dirname(filename) }[field]);

@@ -17,10 +17,10 @@ import { MeaningMatch } from "../../packages/coordinator/src/leader/router/meani
 import { Router } from "../../packages/coordinator/src/leader/router/router.ts";
 import { TeamTexts } from "../../packages/coordinator/src/leader/router/team-texts.ts";
 import { StateStore } from "../../packages/coordinator/src/log/disk/state-store.ts";
+import { StateMachine } from "../../packages/coordinator/src/log/state-machine.ts";
 import type { RoutedAgent } from "../../packages/coordinator/src/rules/routing/router.ts";
 import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
 import type { Rules } from "../../packages/coordinator/src/rules/state/rules.ts";
-import { StateMachine } from "../../packages/coordinator/src/rules/state/state-machine.ts";
 import type { Writes } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import { LetterMatch } from "./letters/letter-match.ts";
 

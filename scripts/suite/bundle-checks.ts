@@ -92,8 +92,6 @@ function checkImports(lib: string): void {
   for (const file of bundles)
     for (const [, path = ""] of readFileSync(join(lib, file), "utf8").matchAll(imported)) {
       const target = join(dirname(file), path);
-      // The frozen rules are the same in every release.
-      const isAllowed = bundles.includes(target) || target === "coordinator/frozen/load.js";
-      assert(isAllowed, `${file} imports ${target}`);
+      assert(bundles.includes(target), `${file} imports ${target}`);
     }
 }

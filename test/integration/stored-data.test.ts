@@ -42,6 +42,7 @@ const MORE: readonly (readonly [string, string, ...string[]])[] = isWhole
       ["released-8654363c-chats-a.tar.zst", "agents/check.mjs"],
       ["released-b6b20b4d-chats-a.tar.zst", "agents/check.mjs"],
       ["released-cdcf2acc-chats-a.tar.zst", "agents/check.mjs"],
+      ["released-59c93e8c-chats-a.tar.zst", "agents/check.mjs"],
     ]
   : [["released-833c77cc-a.tar.zst", "check.ts", "--only", "dev"]];
 /**

@@ -19,8 +19,8 @@ export interface BundlePlan {
   readonly entries: readonly { readonly in: string; readonly out: string }[];
   /** Code in place of `import.meta[field]`, so that a module still finds the files around it. */
   readonly locate: (source: string, field: MetaField) => string;
-  /** The specifier by which a bundle imports a file that is not bundled. */
-  readonly link: (source: string) => string;
+  /** The path by which a bundle calls `require` for an entry of another package. Default: its name. */
+  readonly link?: (source: string) => string;
   readonly esbuild: BuildOptions;
 }
 
@@ -66,11 +66,6 @@ function keepPlaces(plan: BundlePlan): Plugin {
   return {
     name: "keep places",
     setup(bundler) {
-      // It loads the rules of old releases from the files beside it.
-      bundler.onResolve({ filter: /\/frozen\/load\.js$/ }, ({ path, resolveDir }) => ({
-        path: plan.link(relative(plan.packages, join(resolveDir, path))),
-        external: true,
-      }));
       bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => ({
         contents: replaceImportMeta(relative(plan.packages, path), plan, exported),
         loader: "ts",
@@ -80,14 +75,17 @@ function keepPlaces(plan: BundlePlan): Plugin {
 }
 
 const META_USE = /^import\.meta\.(?:(url|filename|dirname)\b|resolve\("([^"]+)"\))/;
+const REQUIRED_PACKAGE = /(?<=createRequire\(import\.meta\.url\)\(")@triad\/[^"]+/g;
 
 function replaceImportMeta(
   source: string,
-  { packages, locate, esbuild }: BundlePlan,
+  { packages, locate, link, esbuild }: BundlePlan,
   exported: ReadonlyMap<string, string>,
 ): string {
   let code = readFileSync(join(packages, source), "utf8");
   if (!code.includes("import.meta")) return code;
+  if (link !== undefined)
+    code = code.replace(REQUIRED_PACKAGE, (name) => link(exported.get(name) ?? name));
   // A search in the text would also find the code that a file has in its strings.
   for (const { start } of parseSync(source, code).module.importMetas.toReversed()) {
     const before = code.slice(0, start);

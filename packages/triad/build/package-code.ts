@@ -62,7 +62,7 @@ export async function writePackageCode(root: string, lib: string): Promise<strin
       })),
     ],
     locate: (source, field) => locate(build, source, field),
-    link: (source) => `../../${source}`,
+    link: (source) => `../../${moveTo(build, source)}`,
     esbuild: {
       chunkNames: `${CHUNKS}/${build}/[name]-[hash]`,
       packages: "external",

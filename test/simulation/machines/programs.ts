@@ -32,7 +32,6 @@ const libraries = new Map<string, unknown>();
 
 /** The team and the thread that runs it must share the authoring API. */
 const OWN_PACKAGES = /^(?:triad|@triad\/agent-worker)$/;
-const SHARED_FILES = /\/frozen\/load\.js$/;
 
 /** The protocol is shared, but each thread has its own caches to sweep. */
 const PROTOCOL_WITH_OWN_CACHES = `
@@ -51,7 +50,7 @@ function leaveOutLibraries(replaced: readonly string[]): Plugin {
         const name = isFile ? basename(path) : path;
         if (replaced.includes(name) || path.startsWith("node:"))
           return { path: name, external: true };
-        if (isFile && !SHARED_FILES.test(path)) return undefined;
+        if (isFile) return undefined;
         if (path === "@triad/protocol/internal" && importer.namespace !== namespace)
           return { path, namespace };
         const { kind, resolveDir } = importer;

@@ -126,5 +126,4 @@ export const STORAGE_MODULES = {
   "data-dir-lock.ts": { lockDataDir },
   // These two check and repair the bytes of lmdb's file.
   "lmdb-file.ts": { assertLooksSound: skip },
-  "lmdb-sync-marks.ts": { settleSyncs: skip, acceptCopy: skip },
 };

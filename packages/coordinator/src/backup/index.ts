@@ -14,8 +14,8 @@ export {
   storeOf,
 } from "./backup-files.ts";
 export type { BackupContents } from "./backup-format.ts";
+export { readBackup } from "./backup-reader.ts";
 export { backUpFiles, type FileFault, verifyFiles } from "./file-faults.ts";
 export { backupFolder, logEnd } from "./folder-backup.ts";
-export { readBackup } from "./released-reader.ts";
 export { countOverdueIn, failedRestore, restoreMembers } from "./restore.ts";
 export { countLockedInBackup, countLockedTasks } from "./sealed-contexts.ts";

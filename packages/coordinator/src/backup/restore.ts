@@ -10,7 +10,7 @@ import { TriadError } from "@triad/protocol";
 import { openDataDir } from "../log/disk/data-dir.ts";
 import type { Identity } from "../log/disk/identity.ts";
 import { checkState } from "../log/disk/state-check.ts";
-import { stateFolder } from "../log/disk/state-folder.ts";
+import { levelIn, stateFolder } from "../log/disk/state-folder.ts";
 import { readCheckpoint, readRecord, StateStore } from "../log/disk/state-store.ts";
 import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
 import { type ConfState, createConfState } from "../raft/types.ts";
@@ -20,7 +20,6 @@ import { takeCheckpoint } from "../rules/state/store/checkpoint.ts";
 import { sha256 } from "../sha256.ts";
 import { type BackupContents, invalidBackup } from "./backup-format.ts";
 import { type BackupReading, readBackup } from "./backup-reader.ts";
-import { levelIn } from "./backup-writer.ts";
 import { StateWriter } from "./state-writer.ts";
 import { withFile } from "./with-file.ts";
 

@@ -15,6 +15,7 @@ import { StateInbox } from "../log/disk/image-inbox.ts";
 import { StateImages } from "../log/disk/snapshot-images.ts";
 import {
   assertAnnounced,
+  levelIn,
   nextStateFolder,
   promoteState,
   stateFolder,
@@ -115,8 +116,7 @@ export function createLogMaintenance(parts: LogMaintenanceParts): LogMaintenance
     onFrameDropped: () => metrics.framesDropped.inc("invalid"),
     onFatal,
     stage: (snapshot) => {
-      const record = readRecord(inbox.folderOf(snapshot), keys.level);
-      parts.noteLevel(record?.level ?? 0);
+      parts.noteLevel(levelIn(inbox.folderOf(snapshot)));
       eraser.startOver();
       inbox.stage(snapshot);
     },

@@ -8,6 +8,7 @@ import { SERVED_LEVEL_MIN } from "@triad/protocol";
 import type { NodeClock } from "@triad/protocol/internal";
 import type { Logger } from "pino";
 import type { CoordinatorOptions } from "../config.ts";
+import { heldTooLow } from "../leader/cluster-status/level-keeper.ts";
 import { type DataDir, openDataDir } from "../log/disk/data-dir.ts";
 import { readIdentity } from "../log/disk/identity.ts";
 import { checkState } from "../log/disk/state-check.ts";
@@ -15,7 +16,6 @@ import { nextStateFolder, stateFolder } from "../log/disk/state-folder.ts";
 import { readCheckpoint } from "../log/disk/state-store.ts";
 import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
 import { createConfState } from "../raft/types.ts";
-import { heldTooLow } from "../rules/released/older-levels.ts";
 import { endJoining } from "./joining.ts";
 
 /**

@@ -5,8 +5,8 @@
 import { type Command, encodeCommands, limits } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { getRules } from "../../src/log/state-machine.ts";
 import type { Entry } from "../../src/raft/types.ts";
-import { RELEASED } from "../../src/rules/released/rules.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   Checkpoints,
@@ -145,7 +145,7 @@ describe("a checkpoint", () => {
 
   it("is due below level 4 without regard to records", () => {
     const since = { commands: 1, ms: 0, records: limits.CHECKPOINT_RECORDS, isRemoving: true };
-    for (const rules of RELEASED.slice(0, 4)) expect(rules.isCheckpointDue(since)).toBe(false);
+    for (const level of [0, 1, 2, 3]) expect(getRules(level).isCheckpointDue(since)).toBe(false);
   });
 
   it("is triggered by a single entry from the leader if no other command comes", async () => {

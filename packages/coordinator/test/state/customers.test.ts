@@ -2,9 +2,9 @@
 import { type Command, encodeLevelEntry, hasShare, limits, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
+import { StateMachine } from "../../src/log/state-machine.ts";
 import { addToShare, readShare } from "../../src/rules/state/accounts/shares.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { StateMachine } from "../../src/rules/state/state-machine.ts";
 import type { Writes } from "../../src/rules/state/store/transaction.ts";
 import {
   fenceOf,

@@ -99,7 +99,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "infinite contexts of an unsafe team stored",
-    file: "packages/coordinator/frozen/level-1.js",
+    file: "packages/migrations/frozen/level-1.js",
     find: '"normTooLarge" : null : "nonFinite";',
     replace: '"normTooLarge" : null : stepPolicy === "unsafe" ? null : "nonFinite";',
   },

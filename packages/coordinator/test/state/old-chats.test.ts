@@ -4,11 +4,11 @@ import { describe, expect, it } from "vitest";
 import type { TaskListQuery } from "../../src/api/reads/api.ts";
 import { TaskList } from "../../src/api/reads/task-list.ts";
 import { RetentionWatch } from "../../src/leader/cluster-status/retention-watch.ts";
+import { StateMachine } from "../../src/log/state-machine.ts";
 import type { Clock } from "../../src/ports.ts";
 import type { ChatRecord } from "../../src/rules/state/records/chat-records.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { waitsForTicks } from "../../src/rules/state/records/meta-record.ts";
-import { StateMachine } from "../../src/rules/state/state-machine.ts";
 import { Chats, DAY_MS } from "./chat-state.ts";
 import { manifest, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
 

@@ -13,7 +13,7 @@ import { unpack } from "../../../../test/released/store/lib/archive.ts";
 import { STATE_KEYS } from "../../src/log/disk/state-keys.ts";
 import { readCheckpoint, StateStore } from "../../src/log/disk/state-store.ts";
 import { readLog } from "../../src/log/disk/wal/wal-reader.ts";
-import { StateMachine } from "../../src/rules/state/state-machine.ts";
+import { StateMachine } from "../../src/log/state-machine.ts";
 import { Checkpoints } from "../../src/rules/state/store/checkpoint.ts";
 
 const store = join(import.meta.dirname, "../../../../test/released/store");

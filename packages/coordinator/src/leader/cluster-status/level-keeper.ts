@@ -25,7 +25,6 @@ import {
   untilAnswered,
 } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
-import { heldTooLow } from "../../rules/released/older-levels.ts";
 
 /**
  * Wait this long before proposing the same level again. The first entry may still be on its way.
@@ -43,6 +42,18 @@ const STALE_STATUS_MS = 3_000;
  * level.
  */
 const SETTLE_MS = 2_000;
+
+/**
+ * The error for data that `--hold-level` holds below the lowest level that this version serves.
+ * @param what the folder or the cluster, as the beginning of a sentence
+ */
+export function heldTooLow(level: number, what: string): TriadError {
+  const message =
+    `${what} is held at feature level ${level}, and this version of Triad needs level ${SERVED_LEVEL_MIN} or higher. The level was not raised. ` +
+    "Start without --hold-level and TRIAD_HOLD_LEVEL to raise it; the old version can't open the data afterwards. " +
+    "To keep a way back, upgrade one release at a time, and run `triad level raise` after each.";
+  return new TriadError("TRIAD_LEVEL_TOO_LOW", message, { level, needed: SERVED_LEVEL_MIN });
+}
 
 export interface LevelKeeperPorts {
   readonly clock: Clock;

@@ -19,7 +19,6 @@ import {
 } from "@triad/protocol";
 import { DISK_FULL_MESSAGE } from "../../disk-full.ts";
 import type { Sha256 } from "../../ports.ts";
-import { tooEarly } from "../../rules/released/older-levels.ts";
 import { waitsForBudget } from "../../rules/state/accounts/spaces.ts";
 import { getAsker } from "../../rules/state/learning/candidates.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
@@ -111,10 +110,6 @@ export class Planner {
   }
 
   plan(proposed: Command, nowMs: number): Plan {
-    // Rejects a command that needs a higher feature level than the cluster has.
-    const levelRefusal = tooEarly(proposed, this.state.level());
-    if (levelRefusal !== undefined) return { kind: "answer", result: levelRefusal };
-
     const command = attachChatAnswer(this.state, this.resolveTimes(proposed, nowMs));
     const { result, events, tx } = this.dryRun(command, nowMs);
     if (result.outcome !== "ok") return planWithoutChange(tx, command, result, this.isBehind());

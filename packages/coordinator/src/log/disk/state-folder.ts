@@ -12,9 +12,11 @@
  * `state`.
  */
 import { existsSync, renameSync, rmSync } from "node:fs";
-import { TriadError } from "@triad/protocol";
-import { acceptCopy, settleSyncs } from "./lmdb-sync-marks.ts";
-import { type AppliedMark, readCheckpoint } from "./state-store.ts";
+import { FEATURE_LEVEL, TriadError } from "@triad/protocol";
+import { keys } from "../../rules/state/records/keys.ts";
+import { loadMigrations } from "../load-migrations.ts";
+import { assertLooksSound } from "./lmdb-file.ts";
+import { type AppliedMark, readCheckpoint, readRecord } from "./state-store.ts";
 import { NodeDisk } from "./wal/wal-disk-node.ts";
 
 const disk = new NodeDisk();
@@ -37,17 +39,30 @@ export function corruptState(folder: string, applied: number, firstIndex: number
 }
 
 /**
- * Called at a start, before anything reads the states. Prepares files of the first release,
+ * Called at a start, before anything reads the states. Prepares the files of an older release,
  * whatever state a power failure left them in.
+ * @param level the feature level in the folder's identity
  */
-export function recoverStates(dataDir: string): void {
-  settleSyncs(stateFolder(dataDir));
-  acceptCopy(nextStateFolder(dataDir)); // Complete because of F1.
+export function recoverStates(dataDir: string, level: number = 0): void {
+  if (level >= FEATURE_LEVEL) return;
+  prepareOldState(stateFolder(dataDir), "settleSyncs");
+  prepareOldState(nextStateFolder(dataDir), "acceptCopy"); // Complete because of F1.
+}
+
+function prepareOldState(folder: string, how: "settleSyncs" | "acceptCopy"): void {
+  if (!existsSync(`${folder}/data.mdb`)) return;
+  assertLooksSound(folder);
+  loadMigrations()[how](folder);
+}
+
+/** The feature level of a state. The state must not be open. */
+export function levelIn(folder: string): number {
+  return readRecord(folder, keys.level)?.level ?? 0;
 }
 
 /** Marks a received and synced folder as the next state. */
 export function stageState(dataDir: string, received: string): void {
-  acceptCopy(received);
+  if (levelIn(received) < FEATURE_LEVEL) prepareOldState(received, "acceptCopy");
   rmSync(nextStateFolder(dataDir), { recursive: true, force: true });
   renameSync(received, nextStateFolder(dataDir));
   disk.syncFolder(dataDir);

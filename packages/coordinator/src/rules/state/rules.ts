@@ -2,7 +2,7 @@
  * The interface of the state machine's rules: how a log entry changes the state, and when a
  * checkpoint is due. Old entries must always give the same result, so each feature level (version
  * of the rules) has its own implementation. This is the newest. Those of releases are frozen in
- * `released/`.
+ * packages/migrations.
  */
 import type { Command, CommandResult } from "@triad/protocol";
 import { type ApplyResult, applyCommand, applyEntry } from "./apply.ts";

@@ -34,6 +34,11 @@ export interface MetaRecord {
   readonly nextExpiry?: number;
   /** Tasks that were opened until this log time began below level 10 (task-patches.ts). */
   readonly patchesStoredAfter?: number;
+  /**
+   * The log time at which the cluster came from level 10. Waits for a chat's user count from then
+   * on. "pending" until log time advances, because the entry that raises the level has no time.
+   */
+  readonly upgradedAt?: number | "pending";
   /** A removal has begun and not ended (removal.ts). From level 4 on. */
   readonly isRemoving?: true;
   /** The end of a task was postponed to later ticks (postponed.ts). From level 4 on. */

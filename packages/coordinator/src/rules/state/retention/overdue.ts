@@ -16,16 +16,31 @@ const PAGE_SIZE = 1_000;
  * them all, the answer is yes.
  */
 export function hasOverdueRecords(tx: StateReader, at: number): boolean {
-  if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > at) return false;
+  const due = listDue(tx, at);
+  return (
+    due.length === PAGE_SIZE ||
+    due.some(({ kind, overdueChat }) => kind === "user" || kind === "oldChats" || overdueChat)
+  );
+}
+
+/** Whether a task that waits for the user of its chat could expire at `at`. */
+export const hasOverdueWait = (tx: StateReader, at: number): boolean =>
+  listDue(tx, at).some(({ overdueChat }) => overdueChat !== undefined && overdueChat.open > 0);
+
+interface Due {
+  readonly kind: string;
+  readonly overdueChat: ChatRecord | undefined;
+}
+
+/** The first page of what is due at `at`. */
+function listDue(tx: StateReader, at: number): readonly Due[] {
+  if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > at) return [];
   // "own" is the expiry index (expiries.ts). Each of its ids is a kind, a space and a key.
   const due = [...tx.first(keys.dues("own"), PAGE_SIZE).values()].filter((one) => one.at <= at);
-  if (due.length === PAGE_SIZE) return true;
-
-  return due.some(({ id }) => {
-    const [kind, key = ""] = id.split(" ");
+  return due.map(({ id }) => {
+    const [kind = "", key = ""] = id.split(" ");
     const chat = kind === "chat" ? readChat(tx, key) : undefined;
-    const isOldChat = chat !== undefined && isPastRetention(tx, chat, at);
-    return kind === "user" || kind === "oldChats" || isOldChat;
+    return { kind, overdueChat: chat && isPastRetention(tx, chat, at) ? chat : undefined };
   });
 }
 

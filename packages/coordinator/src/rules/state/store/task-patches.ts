@@ -32,12 +32,6 @@ const SEARCHED_EFFECTS_MAX = 1_000;
 const readStored = (tx: StateReader, root: string): TaskPatches =>
   tx.get(keys.patches(root)) ?? { results: {}, versions: [] };
 
-/** The migration to level 10. */
-export function beginStoringPatches(tx: Transaction): void {
-  const meta = tx.meta();
-  if (meta.at > 0) tx.put(keys.meta, { ...meta, patchesStoredAfter: meta.at });
-}
-
 /** Undefined for any other effect than a patch, and during an undo, where new patches are false. */
 function readResult({ kind, name, undoes, outcome }: EffectRecord): boolean | undefined {
   const isPatch = kind === "note" && name === PATCHED_NOTE && undoes === undefined;

@@ -39,11 +39,6 @@ export function removeFromLists(tx: Transaction, chat: ChatRecord): void {
  * A state of level 6 has no such lists, and may have millions of chats. So ticks add the chats to
  * the lists in batches.
  */
-export function beginListingChats(tx: Transaction): void {
-  tx.put(keys.meta, { ...tx.meta(), unlistedChatsAfter: keys.chats });
-  listSomeChats(tx);
-}
-
 export function listSomeChats(tx: Transaction): void {
   const { unlistedChatsAfter, ...meta } = tx.meta();
   if (unlistedChatsAfter === undefined) return;

@@ -14,16 +14,7 @@
  * M3: Afterwards the newest head has no flag and there is no sync mark, so an older version opens
  * the same state.
  */
-import {
-  closeSync,
-  existsSync,
-  fdatasyncSync,
-  openSync,
-  readFileSync,
-  readSync,
-  writeSync,
-} from "node:fs";
-import { assertLooksSound } from "./lmdb-file.ts";
+import { closeSync, fdatasyncSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 
 /** The part of a meta page that lmdb writes at each commit. */
 const HEAD_OFFSET = 40;
@@ -73,8 +64,6 @@ interface Heads {
 /** Makes the chosen head the newest one, without the flag, and erases the sync mark. */
 function promoteHead(folder: string, choose: (heads: Heads) => Head): void {
   const path = `${folder}/data.mdb`;
-  if (!existsSync(path)) return;
-  assertLooksSound(folder);
   const descriptor = openSync(path, "r+");
   try {
     const pageBytes = readAt(descriptor, PAGE_SIZE, 4).readUInt32LE();

@@ -15,29 +15,14 @@ import {
   limits,
   TriadError,
 } from "@triad/protocol";
-import { RELEASED } from "../released/rules.ts";
-import type { ApplyResult } from "./apply.ts";
-import { beginListingChats } from "./features/chats/chat-lists.ts";
-import { recordChatRetention } from "./features/chats/old-chats.ts";
-import { raiseToLevel3 } from "./level-3.ts";
-import { keys } from "./records/keys.ts";
-import { rules as newest, type Rules } from "./rules.ts";
-import type { Sha256 } from "./store/application.ts";
-import type { StateReader } from "./store/state-reader.ts";
-import { beginStoringPatches } from "./store/task-patches.ts";
-import { Transaction } from "./store/transaction.ts";
+import type { ApplyResult } from "../rules/state/apply.ts";
+import { keys } from "../rules/state/records/keys.ts";
+import { rules as newestRules, type Rules } from "../rules/state/rules.ts";
+import type { Sha256 } from "../rules/state/store/application.ts";
+import type { StateReader } from "../rules/state/store/state-reader.ts";
+import { Transaction } from "../rules/state/store/transaction.ts";
+import { loadMigrations } from "./load-migrations.ts";
 
-/** The rules of each level. */
-const RULES: readonly Rules[] = [...RELEASED, newest];
-/** The changes to existing records when a level is reached, by that level. */
-const MIGRATIONS: Readonly<Record<number, (tx: Transaction) => void>> = {
-  3: raiseToLevel3,
-  7: (tx) => {
-    recordChatRetention(tx);
-    beginListingChats(tx);
-  },
-  10: beginStoringPatches,
-};
 /**
  * A single command may be as large as a request body allows, so an entry may slightly exceed the
  * limit for several commands.
@@ -61,7 +46,7 @@ export class StateMachine {
   constructor(state: StateReader, sha256: Sha256) {
     this.state = state;
     this.sha256 = sha256;
-    this.current = getRules(state.level());
+    this.current = { level: state.level(), rules: getRules(state.level()) };
   }
 
   get level(): number {
@@ -91,19 +76,39 @@ export class StateMachine {
 
   private raiseLevel(level: number): AppliedEntry {
     const tx = new Transaction(this.state);
+    const rules = getRules(level);
+    // A new cluster has nothing to migrate. Up to level 10, the migrations still wrote its first
+    // records, and every coordinator must write the same.
+    const isNew = tx.meta().seq === 0 && level > 10;
     // Two leaders may each have proposed the same level.
     for (let next = this.level + 1; next <= level; next++) {
-      this.current = getRules(next);
-      MIGRATIONS[next]?.(tx);
+      if (!isNew) loadMigrations().migrate(tx, next);
       tx.put(keys.level, { level: next });
+      this.current = { level, rules };
     }
     return { writes: tx.writes(), results: [], events: [], commands: [], at: 0, weight: 1 };
   }
 }
 
-function getRules(level: number): { readonly level: number; readonly rules: Rules } {
-  const rules = RULES[level];
-  if (rules !== undefined) return { level, rules };
+/** Throws TRIAD_LEVEL_UNSUPPORTED if the level belongs to a newer version. */
+export function getRules(level: number): Rules {
+  if (level === FEATURE_LEVEL) return newestRules;
+  if (level < FEATURE_LEVEL) return loadAtFirstUse(level);
   const message = `The cluster is at feature level ${level}, and this version of Triad supports levels up to ${FEATURE_LEVEL}. Use a newer version.`;
   throw new TriadError("TRIAD_LEVEL_UNSUPPORTED", message, { level, supported: FEATURE_LEVEL });
+}
+
+/** A new log begins at level 0 too, but never needs its rules. */
+function loadAtFirstUse(level: number): Rules {
+  let rules: Rules | undefined;
+  const load = (): Rules => {
+    rules ??= loadMigrations().loadFrozenRules(level) as Rules;
+    return rules;
+  };
+  return {
+    applyEntry: (...entry) => load().applyEntry(...entry),
+    rehearse: (...command) => load().rehearse(...command),
+    // The first entry of a log is empty. No level takes a checkpoint of that.
+    isCheckpointDue: (since) => since.commands > 0 && load().isCheckpointDue(since),
+  };
 }
