@@ -113,7 +113,7 @@ const ORDER = [
     "protocols",
   ],
   ...["restart", "places", "integration/experiments", "temporary-chats", "late-messages"],
-  ...["background-upgrade", "story", "analyst", "trials", "service-away", "pools"],
+  ...["story", "analyst", "trials", "service-away", "pools"],
 ];
 
 class InOrder extends BaseSequencer {

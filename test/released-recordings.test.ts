@@ -9,31 +9,37 @@ import team, { asked, MESSAGES } from "./released/recordings/team.ts";
 
 const ANSWERS = ["Shall I pay it back?", "It is paid back.", "You are welcome."];
 
-describe.each(["c4d135e1", "9db61c2e", "6bba3ddb", "435af713", "8654363c", "b6b20b4d", "cdcf2acc"])(
-  "recorded by %s",
-  (release) => {
-    const file = (ending: string): URL =>
-      new URL(`released/recordings/${release}${ending}`, import.meta.url);
+describe.each([
+  "c4d135e1",
+  "9db61c2e",
+  "6bba3ddb",
+  "435af713",
+  "8654363c",
+  "b6b20b4d",
+  "cdcf2acc",
+  "59c93e8c",
+])("recorded by %s", (release) => {
+  const file = (ending: string): URL =>
+    new URL(`released/recordings/${release}${ending}`, import.meta.url);
 
-    test("a file of recordedAnswers with a hand-off", async () => {
-      const chat = testConversation(team, { model: recordedAnswers(file(".yaml")) });
-      for (const [i, input] of MESSAGES.entries())
-        expect(await chat.say(input)).toMatchObject({ output: ANSWERS[i], agent: "refunds" });
-      expect(asked.count).toBe(0);
+  test("a file of recordedAnswers with a hand-off", async () => {
+    const chat = testConversation(team, { model: recordedAnswers(file(".yaml")) });
+    for (const [i, input] of MESSAGES.entries())
+      expect(await chat.say(input)).toMatchObject({ output: ANSWERS[i], agent: "refunds" });
+    expect(asked.count).toBe(0);
+  });
+
+  test.each([1, 2, 3])("the kept task %i", async (n) => {
+    const replayed = await replayTask(team, file(`-${n}.json`), { model: [] });
+    expect(replayed).toMatchObject({
+      verdict: "same",
+      live: { modelCalls: 0 },
+      now: { output: ANSWERS[n - 1] },
     });
+  });
+});
 
-    test.each([1, 2, 3])("the kept task %i", async (n) => {
-      const replayed = await replayTask(team, file(`-${n}.json`), { model: [] });
-      expect(replayed).toMatchObject({
-        verdict: "same",
-        live: { modelCalls: 0 },
-        now: { output: ANSWERS[n - 1] },
-      });
-    });
-  },
-);
-
-test.each(["435af713", "8654363c", "b6b20b4d", "cdcf2acc"])(
+test.each(["435af713", "8654363c", "b6b20b4d", "cdcf2acc", "59c93e8c"])(
   "subagents of a long chat that %s has kept",
   async (release) => {
     const file = new URL(`released/recordings/${release}-long-chat.json`, import.meta.url);

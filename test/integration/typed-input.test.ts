@@ -1,4 +1,4 @@
-/** Tests typed inputs in a cluster that is upgraded from 1.1.0, and then at each entrance. */
+/** Tests typed inputs in a cluster that is upgraded from the previous release, and then at each entrance. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";

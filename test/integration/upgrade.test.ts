@@ -1,7 +1,7 @@
 /**
  * Tests an upgrade from the previous release, one process at a time, under load and with kills.
  * While the feature level stays, a downgrade works. After the level was raised, the release refuses
- * the data and does no harm. test/released/far-upgrade.test.ts has the earlier releases.
+ * the data and does no harm.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ import { Orders, START_MS, teamFile } from "./support/orders-cluster.ts";
 const RESTART_MS = 200_000;
 const HOPS = 3;
 const COORDINATORS = ["c1", "c2", "c3"];
-const RELEASE = "cdcf2acc";
+const RELEASE = "59c93e8c";
 const LEVEL = FEATURE_LEVEL - 1;
 
 let installation: Installation;

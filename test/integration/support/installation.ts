@@ -26,9 +26,6 @@ const root = resolve(import.meta.dirname, "../../..");
 const archiveOf = (release: string): string =>
   join(root, `test/released/packages-${release}.tar.zst`);
 
-/** Packages that a release imports, and this version does not. packages/testkit installs them. */
-const DROPPED = ["@ai-sdk/mcp", "chardet", "read-excel-file", "s3mini"];
-
 export type Version = "released" | "current";
 
 export class Installation implements Disposable {
@@ -59,15 +56,10 @@ export class Installation implements Disposable {
     }
     // The archives leave out the table of words, which has 4 MB.
     symlinkSync(join(root, "packages/protocol/data"), join(this.#packages, "protocol/data"));
-    mkdirSync(join(this.folder, "node_modules/@ai-sdk"), { recursive: true });
+    mkdirSync(join(this.folder, "node_modules"));
     symlinkSync(join(root, "node_modules/.pnpm"), join(this.folder, "node_modules/.pnpm"));
     // For the schemas of a team that is added.
     symlinkSync(join(root, "node_modules/zod"), join(this.folder, "node_modules/zod"));
-    for (const name of DROPPED)
-      symlinkSync(
-        join(root, "packages/testkit/node_modules", name),
-        join(this.folder, "node_modules", name),
-      );
     cpSync(join(root, "node_modules/@triad"), join(this.folder, "node_modules/@triad"), {
       recursive: true,
       verbatimSymlinks: true,

@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL } from "@triad/protocol";
 import { expect, test, vi } from "vitest";
 import { TeamWait } from "../../src/leader/duties/team-wait.ts";
 import type { Clock } from "../../src/ports.ts";
@@ -9,6 +10,7 @@ test("without a worker, the wait lasts for one hour", () => {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs } as Clock;
   const state = {
+    level: () => FEATURE_LEVEL,
     meta: () => ({ nextExpiry: 0 }),
     first: () => new Map([["due", { at: 0, id: "user ada" }]]),
   } as unknown as StateReader;

@@ -1,0 +1,219 @@
+# Recorded answers of a model, for tests. You may edit them. To record missing answers, run the tests with TRIAD_RECORD=1.
+- system: You read files.
+  asked: Read all.
+  answer: ""
+  calls:
+    - tool: read
+      input:
+        n: 1
+        text: ""
+  tokensIn: 11
+  tokensOut: 3
+- system: You read files.
+  asked: Read all.
+  after:
+    - tool: read
+      input:
+        n: 1
+        text: ""
+      result: |-
+        line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 line of file 1 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+  answer: ""
+  calls:
+    - tool: read
+      input:
+        n: 2
+        text: ""
+  tokensIn: 11
+  tokensOut: 3
+- system: You read files.
+  asked: Read all.
+  after:
+    - tool: read
+      input:
+        n: 1
+        text: ""
+      result: |-
+        line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 2
+        text: ""
+      result: |-
+        line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 line of file 2 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+  answer: ""
+  calls:
+    - tool: read
+      input:
+        n: 3
+        text: ""
+  tokensIn: 11
+  tokensOut: 3
+- system: You read files.
+  asked: Read all.
+  after:
+    - tool: read
+      input:
+        n: 1
+        text: ""
+      result: |-
+        line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 2
+        text: ""
+      result: |-
+        line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 3
+        text: ""
+      result: |-
+        line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 line of file 3 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+  answer: ""
+  calls:
+    - tool: read
+      input:
+        n: 4
+        text: ""
+  tokensIn: 11
+  tokensOut: 3
+- system: You read files.
+  asked: Read all.
+  after:
+    - tool: read
+      input:
+        n: 1
+        text: ""
+      result: |-
+        line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 2
+        text: ""
+      result: |-
+        line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 3
+        text: ""
+      result: |-
+        line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 4
+        text: ""
+      result: |-
+        line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 line of file 4 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+  answer: ""
+  calls:
+    - tool: read
+      input:
+        n: 5
+        text: ""
+  tokensIn: 11
+  tokensOut: 3
+- system: You read files.
+  asked: Read all.
+  after:
+    - tool: read
+      input:
+        n: 1
+        text: ""
+      result: |-
+        line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 2
+        text: ""
+      result: |-
+        line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 3
+        text: ""
+      result: |-
+        line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 4
+        text: ""
+      result: |-
+        line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 5
+        text: ""
+      result: |-
+        line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 line of file 5 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+  answer: ""
+  calls:
+    - tool: read
+      input:
+        n: 6
+        text: ""
+  tokensIn: 11
+  tokensOut: 3
+- system: You read files.
+  asked: Read all.
+  after:
+    - tool: read
+      input:
+        n: 1
+        text: ""
+      result: |-
+        line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 2
+        text: ""
+      result: |-
+        line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 3
+        text: ""
+      result: |-
+        line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 4
+        text: ""
+      result: |-
+        line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 5
+        text: ""
+      result: |-
+        line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+    - tool: read
+      input:
+        n: 6
+        text: ""
+      result: |-
+        line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 line of file 6 
+        [The result goes on for 1980 more characters, which are not shown. Ask for a smaller part of it.]
+  answer: done
+  tokensIn: 11
+  tokensOut: 3
