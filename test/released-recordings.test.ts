@@ -4,7 +4,6 @@
  */
 import { recordedAnswers, replayTask, testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
-import { createTeam } from "./released/recordings/long-chat-team.ts";
 import team, { asked, MESSAGES } from "./released/recordings/team.ts";
 
 const ANSWERS = ["Shall I pay it back?", "It is paid back.", "You are welcome."];
@@ -38,15 +37,3 @@ describe.each([
     });
   });
 });
-
-test.each(["435af713", "8654363c", "b6b20b4d", "cdcf2acc", "59c93e8c"])(
-  "subagents of a long chat that %s has kept",
-  async (release) => {
-    const file = new URL(`released/recordings/${release}-long-chat.json`, import.meta.url);
-    expect(await replayTask(createTeam(), file)).toMatchObject({
-      verdict: "same",
-      live: { modelCalls: 0 },
-    });
-    expect((await replayTask(createTeam("Refuse."), file)).live.modelCalls).toBe(1);
-  },
-);

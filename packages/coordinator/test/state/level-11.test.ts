@@ -126,6 +126,20 @@ it("the team's retention reaches idle chats after a week", () => {
   expect(state.chat().record()).toBeUndefined();
 });
 
+it("the records of the team and its versions lose the fields that no rule reads", () => {
+  const state = new OldChats();
+  state.deploy({ defaults: "0.7" });
+  state.say("t1");
+  const listFields = (): readonly string[] => {
+    const records = JSON.stringify([...state.records.values()]);
+    return ["defaults", "idf", "prototypes"].filter((name) => records.includes(`"${name}":`));
+  };
+  expect([listFields().length, state.agent("alice")]).toMatchObject([3, { attempts: [{}] }]);
+  state.raise();
+  expect(listFields()).toEqual([]);
+  expect(state.agent("alice")).not.toHaveProperty("attempts");
+});
+
 it("a new cluster gets only its level", () => {
   const machine = new StateMachine(new MemoryState(0), sha256);
   expect([...machine.apply(encodeLevelEntry(FEATURE_LEVEL)).writes.keys()]).toEqual([keys.level]);
