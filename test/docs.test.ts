@@ -7,11 +7,9 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createRedirectPages, MOVED_PAGES } from "../scripts/site/moved-pages.ts";
 import { collectSiteFiles } from "../scripts/site/pages.ts";
-import { findDeadLinks, listAnchors, listLinks } from "../scripts/suite/page-links.ts";
+import { findDeadLinks, listLinks } from "../scripts/suite/page-links.ts";
 import { readUserBlocks } from "../scripts/suite/page-samples.ts";
-import { ReleasedPrograms } from "./released/programs/released-programs.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const pages = [
@@ -30,20 +28,6 @@ describe("the links", () => {
   it.each(pages)("of %s lead to existing files and headings", (page) => {
     expect(findDeadLinks(join(root, page))).toEqual([]);
   });
-
-  it.each(["b6b20b4d", "cdcf2acc"])("to the pages and headings of %s still work", (release) => {
-    using released = new ReleasedPrograms(release);
-    const releasedPages = globSync(["README.md", "docs/*/*.md"], { cwd: released.folder });
-    expect(releasedPages.length).toBeGreaterThan(50);
-
-    const lost = releasedPages.flatMap((page) => {
-      const anchors = listAnchors(join(root, page));
-      return listAnchors(join(released.folder, page))
-        .filter((anchor) => !anchors.includes(anchor))
-        .map((anchor) => `${page}#${anchor}`);
-    });
-    expect(lost).toEqual([]);
-  });
 });
 
 describe("the index of the manual", () => {
@@ -51,7 +35,7 @@ describe("the index of the manual", () => {
     const listed = new Set(linksOf("docs/README.md"));
     expect(
       globSync(["*.md", "!(internals)/*.md"], { cwd: join(root, "docs") }).filter(
-        (page) => !listed.has(page) && !(page in MOVED_PAGES),
+        (page) => !listed.has(page),
       ),
     ).toEqual(["README.md"]);
   });
@@ -114,7 +98,7 @@ describe("the site", () => {
   }
 
   it("has all that its pages link to", () => {
-    const site = writeFolder([...collectSiteFiles(root), ...createRedirectPages()]);
+    const site = writeFolder(collectSiteFiles(root));
     const sitePages = globSync("**/*.md", { cwd: site });
     expect(sitePages).toContain("project/CHANGELOG.md");
     expect(readFileSync(join(site, "index.md"), "utf8")).toMatch(/dashboard\.png.*defineTeam/s);
@@ -151,11 +135,7 @@ describe("the site", () => {
 });
 
 describe("the decisions", () => {
-  it("are numbered without gaps, counting the removed ones, and listed in their index", () => {
-    const numbers = [...decisions, ...Object.keys(MOVED_PAGES)]
-      .flatMap((file) => /decisions\/(\d{4})-/.exec(file)?.[1] ?? [])
-      .sort();
-    expect(numbers.map(Number)).toEqual(numbers.map((_, i) => i + 1));
+  it("are listed in their index", () => {
     const index = linksOf("docs/internals/decisions/README.md").filter(
       (link) => !link.startsWith("../"),
     );

@@ -3,17 +3,9 @@ import { toAnchor } from "../suite/page-links.ts";
 import { type Comment, parseComment } from "./comments.ts";
 import type { Declared, SourceFile } from "./declarations.ts";
 import { type Entry, LIBRARY_PAGES } from "./library-pages.ts";
-import { code, table } from "./markdown.ts";
+import { code } from "./markdown.ts";
 import { listMembers, listOwnMembers, type Member } from "./members.ts";
-import {
-  EXPORTS,
-  findExport,
-  isDeprecated,
-  isOpaque,
-  isType,
-  LEAKED,
-  listSignatures,
-} from "./public-types.ts";
+import { EXPORTS, findExport, isOpaque, isType, listSignatures } from "./public-types.ts";
 import { shownOf } from "./signatures.ts";
 
 /** The HTTP API's page has the answers of a cluster. */
@@ -29,8 +21,7 @@ const MAIN_ADDRESSES: ReadonlyMap<Declared, string> = new Map(
 );
 const ALPHABETICAL = [...EXPORTS].sort(([a], [b]) => a.localeCompare(b, "en"));
 const OTHER_TYPES = ALPHABETICAL.filter(
-  ([, declared]) =>
-    !MAIN_ADDRESSES.has(declared) && !isDeprecated(declared) && !isHttpAnswer(declared),
+  ([, declared]) => !MAIN_ADDRESSES.has(declared) && !isHttpAnswer(declared),
 );
 const ADDRESSES: ReadonlyMap<Declared | undefined, string> = new Map([
   ...MAIN_ADDRESSES,
@@ -149,19 +140,6 @@ function writeType([name, declared]: readonly [string, Declared]): string {
   ]);
 }
 
-function writeDeprecated(): string {
-  const rows = ALPHABETICAL.filter(([, declared]) => isDeprecated(declared)).map(
-    ([name, { nodes }]) => [
-      code(name),
-      parseComment(nodes[0]?.comment.split("@deprecated")[1] ?? "").prose,
-    ],
-  );
-  return joinBlocks([
-    table(["name", "what to do"], rows),
-    `These can only be used with \`typeof\`, and are deprecated too: ${LEAKED.map(code).join(", ")}.`,
-  ]);
-}
-
 /** The generated part of each page, by the page's name. */
 export function libraryReference(): Readonly<Record<string, string>> {
   const pages = Object.entries(LIBRARY_PAGES).map(([page, entries]) => {
@@ -171,6 +149,5 @@ export function libraryReference(): Readonly<Record<string, string>> {
   return {
     ...Object.fromEntries(pages),
     types: joinBlocks(OTHER_TYPES.map(writeType)),
-    deprecated: writeDeprecated(),
   };
 }

@@ -2,7 +2,6 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { AGGREGATIONS } from "../../packages/protocol/src/team/aggregations.ts";
-import { describeDefaults } from "../../packages/protocol/src/team/defaults.ts";
 import { apiTypes } from "./api-types.ts";
 import { commandReference } from "./commands.ts";
 import { dashboardWith } from "./dashboard.ts";
@@ -19,7 +18,6 @@ const ROOT = resolve(import.meta.dirname, "../..");
 const PAGES = [
   "reference/command-line.md",
   "reference/configuration.md",
-  "reference/defaults.md",
   "agents/ensembles.md",
   "reference/http-api.md",
   "reference/metrics.md",
@@ -40,12 +38,6 @@ export async function referencePages(): Promise<readonly Page[]> {
   const blocks = {
     commands: commandReference(),
     settings: settingsReference(),
-    "defaults-1-1": table(['with `"1.1"`', "before"], describeDefaults("1.1")),
-    "defaults-1-0": table(['with `"1.0"`', "before"], describeDefaults("1.0")),
-    "defaults-0-9": table(['with `"0.9"`', "before"], describeDefaults("0.9")),
-    "defaults-0-8": table(['with `"0.8"`', "before"], describeDefaults("0.8")),
-    "defaults-0-7": table(['with `"0.7"`', "before"], describeDefaults("0.7")),
-    defaults: table(['with `"0.6"`', "without the line"], describeDefaults("0.6")),
     aggregations: table(
       ["`aggregate`", "result"],
       Object.entries(AGGREGATIONS).map(([name, { result }]) => [code(name), result]),

@@ -17,23 +17,16 @@ export const isType = ({ nodes }: Declared): boolean =>
 export const isDeprecated = ({ nodes }: Declared): boolean =>
   nodes.every(({ comment }) => comment.includes("@deprecated"));
 
-/** Leaves out the body of overloads, and the overloads that only released programs need. */
+/** Leaves out the body of overloads, and the overloads that are marked `@hidden`. */
 export const listSignatures = ({ nodes }: Declared): Declared["nodes"] =>
   nodes.filter(
     ({ node, comment }) =>
       nodes.length === 1 || (node.type !== "FunctionDeclaration" && !comment.includes("@hidden")),
   );
 
-/** The values whose types releases have exported by accident. */
-export const LEAKED: readonly string[] = [
-  ...SourceFile.at(resolve(ENTRIES, "compat.ts")).exports().keys(),
-];
-
-/** The exports of an entry file of `triad`, without the names that releases have leaked. */
+/** The exports of an entry file of `triad`. */
 export function listExports(file: string): readonly (readonly [string, Declared])[] {
-  return [...SourceFile.at(resolve(ENTRIES, file)).exports()].filter(
-    ([name]) => !LEAKED.includes(name),
-  );
+  return [...SourceFile.at(resolve(ENTRIES, file)).exports()];
 }
 
 /** What `triad` and `triad/testing` export. */

@@ -11,7 +11,6 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
-import { createRedirectPages } from "./moved-pages.ts";
 import { collectSiteFiles } from "./pages.ts";
 
 const SITE = import.meta.dirname;
@@ -40,7 +39,7 @@ function loadVitePress(): Promise<VitePress> {
 }
 
 function writeChangedPages(sourceUrl?: string): void {
-  for (const [path, content] of [...collectSiteFiles(ROOT, sourceUrl), ...createRedirectPages()]) {
+  for (const [path, content] of collectSiteFiles(ROOT, sourceUrl)) {
     const file = join(PAGES, path);
     mkdirSync(dirname(file), { recursive: true });
     if (!hasContent(file, content)) writeFileSync(file, content);
