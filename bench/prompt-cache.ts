@@ -5,7 +5,6 @@
  * of 128.
  */
 import {
-  budgetOf,
   buildView,
   countTokens,
   PROMPT_TOKENS_DEFAULT,
@@ -15,6 +14,7 @@ import { IS_BRIEF } from "./shared/brief.ts";
 
 const TURNS = IS_BRIEF ? 50 : 1_000;
 const CACHED_MIN = 1_024;
+const TEXT_TOKENS = 8_192;
 const BLOCK = 128;
 /**
  * US dollars for a million input tokens, as the price list of LiteLLM 1.114 quotes them from the
@@ -42,7 +42,9 @@ function cachedTokens(before: string, prompt: string): number {
 function measure(sentences: number, isSteady: boolean): Record<string, string | number> {
   const events: ViewEvent[] = [];
   const settings = {
-    ...budgetOf(PROMPT_TOKENS_DEFAULT),
+    factTokens: 0,
+    textTokens: TEXT_TOKENS,
+    handedOnTokens: PROMPT_TOKENS_DEFAULT / 2,
     facts: [],
     eventsElsewhere: 0,
     isNewestFirst: true,

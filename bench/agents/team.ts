@@ -5,7 +5,7 @@
 
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import type { ToolSet } from "ai";
-import { defineAgent, defineTeam, defineTool } from "triad";
+import { defineAgent, defineTeam, defineTool, type TeamOptions } from "triad";
 import { AGENTS, type WorkAgent } from "./workload.ts";
 
 const ROUNDS_MAX = 1_000_000;

@@ -28,8 +28,8 @@ async function main(runner: Runner): Promise<number> {
   console.log("\n== Summary");
   const errors = runner.listInternalErrors();
   for (const line of errors) console.log(`accounts/internal-error: ${line}`);
-  for (const { given, trace } of failures)
-    console.log(`${names.get(given)}: ${[...trace.violations.keys()].join(", ")}`);
+  for (const { story, trace } of failures)
+    console.log(`${names.get(story)}: ${[...trace.violations.keys()].join(", ")}`);
   console.log(`${names.size - failures.length} passed, ${failures.length + errors.length} failed`);
   return failures.length + errors.length === 0 ? 0 : 1;
 }

@@ -2,7 +2,13 @@
  * The router of feature level 1, which experiments compare with. It routes by hashed letters, among
  * the agents with examples.
  */
-import { embedText, floatsFromBytes, quantiseRouting, ROUTING_DIM } from "@triad/protocol";
+import {
+  embedText,
+  floatsFromBytes,
+  quantiseRouting,
+  ROUTING_DIM,
+  type TeamManifest,
+} from "@triad/protocol";
 import type {
   MatchResult,
   RoutedText,
@@ -20,19 +26,21 @@ export class LetterMatch implements TextMatch {
   readonly prefix: string = keys.agents;
   private readonly index = new TextIndex();
   private readonly idf: Float32Array;
+  private readonly prototypes: TeamManifest["prototypes"];
 
-  constructor(tx: StateReader) {
-    const { agents = [], idf = new Uint8Array(0) } = tx.team() ?? {};
+  /** The state has neither the idf table nor the prototypes, so they come from the manifest. */
+  constructor(tx: StateReader, { idf, prototypes }: TeamManifest) {
     this.idf = floatsFromBytes(idf);
-    for (const agent of agents) this.refresh(tx, agent);
+    this.prototypes = prototypes;
+    for (const agent of tx.team()?.agents ?? []) this.refresh(tx, agent);
   }
 
   get takers(): number {
     return this.index.size;
   }
 
-  refresh(tx: StateReader, agent: string): void {
-    this.index.set(agent, tx.agent(agent)?.prototypes ?? []);
+  refresh(_tx: StateReader, agent: string): void {
+    this.index.set(agent, this.prototypes[agent] ?? []);
   }
 
   embed(input: string): Uint8Array | undefined {
