@@ -117,6 +117,7 @@ export {
 export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
 export { type ErrorKind, FAILED_VERDICT, isFailedVerdict, UNDO_BY_HAND } from "./tasks/effects.ts";
 export { blamesCustomer, forbidsRetry } from "./tasks/error-marks.ts";
+export { getField, isSameJson, isWorkspaceFact } from "./tasks/fact-values.ts";
 export type { Fence } from "./tasks/fence.ts";
 export {
   HANDOFF_INPUT_NOTE,
@@ -137,16 +138,13 @@ export {
   WRITES_KEPT,
   type WritingRequest,
 } from "./tasks/key-rule.ts";
-export { getField, isSameJson, isWorkspaceFact, mergeFact } from "./tasks/merge-fact.ts";
 export { INPUT_COLUMN_PREFIX } from "./tasks/object-input.ts";
 export { isQuestionOutcome } from "./tasks/question-outcome.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
 export {
-  CURRENT_SIZE_LIMITS,
   getSizeLimits,
-  OLDER_SIZE_LIMITS,
   type SizeLimits,
 } from "./team/size-limits.ts";
 export { findStringEnd } from "./text/json-string.ts";

@@ -1,7 +1,11 @@
 /** Calls of models read as the same messages, however they were made. */
 import { expect, test } from "vitest";
+import type { CallMessage } from "../src/conversation/model-response.ts";
+import { describeParts, formatParts } from "../src/display/message-text.ts";
 import { jsonBeginning } from "../src/text/json-beginning.ts";
-import { type Json, messageText, modelCallWords } from "../src/words.ts";
+import { decodeModelCall, type Json } from "../src/words.ts";
+
+const messageText = (message: CallMessage): string => formatParts(describeParts(message));
 
 const generated = {
   system: "Be brief.",
@@ -25,8 +29,11 @@ test.each<[string, object, Json]>([
   ["messages", { prompt: "Pay", messages: bySdk.prompt }, { text: "Done" }],
   ["the AI SDK", bySdk, { content: [{ type: "text", text: "Done" }] }],
 ])("a call with %s", (_way, input, output) => {
-  const { sent = [], answer = [] } = modelCallWords({ input: JSON.stringify(input), output }) ?? {};
-  expect([sent, answer].flat().map((one) => `${one.role}: ${messageText(one)}`)).toEqual([
+  const { messages = [], response } =
+    decodeModelCall({ input: JSON.stringify(input), output }) ?? {};
+  expect(
+    [messages, response?.message ?? []].flat().map((one) => `${one.role}: ${messageText(one)}`),
+  ).toEqual([
     "system: Be brief.",
     "user: Pay",
     'assistant: calls tool pay with {"n":1}',
@@ -40,6 +47,6 @@ test("an input that was cut off anywhere is read up to there", () => {
   for (let end = 1; end <= text.length; end++)
     expect(jsonBeginning(text.slice(0, end))).toBeTypeOf("object");
   expect(
-    modelCallWords({ input: text.slice(0, text.indexOf("Pay") + 2) })?.sent.map(messageText),
+    decodeModelCall({ input: text.slice(0, text.indexOf("Pay") + 2) })?.messages.map(messageText),
   ).toEqual(["Be brief.", "Pa…", "[… the rest was not recorded …]"]);
 });

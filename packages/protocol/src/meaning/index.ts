@@ -3,7 +3,7 @@
  * conversations.
  */
 
-export { CONFIDENCE_OF_CHANCE, confidenceOf } from "./confidence.ts";
+export { CONFIDENCE_OF_CHANCE } from "./confidence.ts";
 export { describeJobs, findSharedJobs, type TeamJobs } from "./jobs.ts";
 export { type Lessons, Matcher } from "./matcher.ts";
 export {

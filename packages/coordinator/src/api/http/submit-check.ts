@@ -10,7 +10,7 @@ import { badRequest, type Issue } from "./problems.ts";
 import { submitFields } from "./shapes/requests.ts";
 
 /** Returns the error that the body would cause, or undefined if it is valid. */
-export function submitRefusal(body: unknown, _unused?: boolean): TriadError | undefined {
+export function submitRefusal(body: unknown): TriadError | undefined {
   // The schema silently drops `__proto__`, but the route's JSON parser rejects it, so this does
   // too.
   if (Object.hasOwn((body as Partial<SubmitRequest> | null)?.facts ?? {}, "__proto__")) {
@@ -29,8 +29,6 @@ export function submitRefusal(body: unknown, _unused?: boolean): TriadError | un
     throw error;
   }
 }
-
-export const hasLowerLimits = (_unused: unknown): boolean => false;
 
 /** The names of the fields that a body may have. */
 export const SUBMIT_FIELDS: readonly string[] = Object.keys(submitFields.shape);
