@@ -35,8 +35,8 @@ const retryAfterFix: Story = {
 
 const withoutGuardBesideInstructions = {
   file: TURN,
-  find: 'if (instructed) return "ownWrites";',
-  replace: "if (instructed) return undefined;",
+  find: 'instructed ? "ownWrites"',
+  replace: "instructed ? undefined",
   rule: PAID_TWICE,
 } as const;
 
