@@ -299,12 +299,12 @@ describe("the Docker image", () => {
       `coordinator --id c3 ${files}`,
     );
     expect(
-      flags(["coordinator", "--json"], {
+      flags(["coordinator", "--hold-level"], {
         HOSTNAME: "f00d",
         TRIAD_COORDINATOR_ID: "c3",
         TRIAD_BOOTSTRAP: "1",
       }),
-    ).toBe(`coordinator --id c3 ${files} --bootstrap --json`);
+    ).toBe(`coordinator --id c3 ${files} --bootstrap --hold-level`);
     expect(
       flags(["coordinator"], {
         HOSTNAME: "triad-coordinator-2",

@@ -20,13 +20,16 @@ function listRelativeImports(source: string): readonly string[] {
   return [...source.matchAll(/(?:from|import\() ?"(\.[^"]+)"/g)].map(([, path = ""]) => path);
 }
 
-/** The imports of a file that lead to a folder which is not below its own. */
+/**
+ * The imports of a file that lead to a folder which is not below its own. The readers of old
+ * records in `stored` belong to several layers, so they are exempt.
+ */
 function upward(file: string, source: string, order: readonly string[]): readonly string[] {
   const own = file.split("/")[0] ?? "";
   return listRelativeImports(source).flatMap((path) => {
     const [folder = ""] = normalize(join(dirname(file), path)).split("/");
     const isOutside = folder === ".." || (folder.endsWith(".ts") && !order.includes(folder));
-    return isOutside || folder === own || order.indexOf(folder) > order.indexOf(own)
+    return isOutside || folder === own || [own, folder].includes("stored") || order.indexOf(folder) > order.indexOf(own)
       ? []
       : [`${file} imports ${path}`];
   });
@@ -87,7 +90,6 @@ const RULES_THAT_IMPORT_FEATURES: readonly string[] = [
   "state/retention/removal-batches.ts",
   "state/retention/removal.ts",
   "state/retention/retention.ts",
-  "state/state-machine.ts",
   "state/tasks/call-history/call-lists.ts",
   "state/tasks/effects/effect-intended.ts",
   "state/tasks/ensembles/member-answers.ts",
@@ -122,7 +124,7 @@ it("only the listed files of the core rules import from features", () => {
   expect(coreFiles.filter(importsFeature).sort()).toEqual(RULES_THAT_IMPORT_FEATURES);
 });
 
-/** `.` stands for the files directly in the folder. `compat` may import from any folder, and back. */
+/** `.` stands for the files directly in the folder. */
 it("the folders of effects import only from folders further down in their table", () => {
   const order = orderUnder("Folders", "docs/internals/effects.md");
   const folder = join(root, "packages/agent-worker/src/effects");
@@ -133,7 +135,7 @@ it("the folders of effects import only from folders further down in their table"
     const own = dirname(file);
     return listRelativeImports(readFileSync(join(folder, file), "utf8"))
       .map((path) => dirname(join(own, path)))
-      .filter((other) => order.includes(other) && own !== "compat" && other !== "compat")
+      .filter((other) => order.includes(other))
       .filter((other) => order.indexOf(other) < order.indexOf(own))
       .map((other) => `${file} imports from ${other}`);
   });

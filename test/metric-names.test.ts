@@ -28,7 +28,7 @@ function helpOf(text: string): ReadonlyMap<string, string> {
   );
 }
 
-it("a worker's metrics whose names a coordinator uses for something else have new names, and the old ones are deprecated", async () => {
+it("no metric of a worker has a name that a coordinator uses for something else", async () => {
   const coordinator = createMetrics();
   const worker = new PrometheusMetrics(readings, ["rooms"]);
   try {
@@ -39,23 +39,11 @@ it("a worker's metrics whose names a coordinator uses for something else have ne
     const shared = [...helpOf(text)].filter(
       ([name]) => theirs.has(name) && !SAME_AT_BOTH.includes(name),
     );
-    const renamed = Object.fromEntries(
-      shared.map(([name, help]) => [name, /Deprecated: use (triad_worker_\w+);/.exec(help)?.[1]]),
-    );
-    expect(renamed).toEqual({
-      triad_steps_total: "triad_worker_steps_total",
-      triad_step_seconds: "triad_worker_step_seconds",
-      triad_fenced_writes_total: "triad_worker_fenced_writes_total",
-      triad_agent_state_bytes: "triad_worker_state_bytes",
-    });
-    for (const name of ["triad_steps_total", "triad_worker_steps_total"])
-      expect(text).toContain(`${name}{agent="rooms",outcome="finished"} 1`);
-    for (const name of ["triad_step_seconds", "triad_worker_step_seconds"])
-      expect(text).toContain(`${name}_sum{agent="rooms"} 0.2`);
-    for (const name of ["triad_fenced_writes_total", "triad_worker_fenced_writes_total"])
-      expect(text).toContain(`${name} 3`);
-    for (const name of ["triad_agent_state_bytes", "triad_worker_state_bytes"])
-      expect(text).toContain(`${name} 512`);
+    expect(shared).toEqual([]);
+    expect(text).toContain('triad_worker_steps_total{agent="rooms",outcome="finished"} 1');
+    expect(text).toContain('triad_worker_step_seconds_sum{agent="rooms"} 0.2');
+    expect(text).toContain("triad_worker_fenced_writes_total 3");
+    expect(text).toContain("triad_worker_state_bytes 512");
     for (const name of ["triad_steps_total", "triad_tasks_total", "triad_handoffs_total"])
       expect(theirs.get(name)).toContain("not the sum");
   } finally {

@@ -47,12 +47,6 @@ const inPure = (wall: string, name: string, refusedBy: string, source: string): 
 });
 
 const lintCases: readonly LintCase[] = [
-  {
-    wall: "old forms of a message stay in compat",
-    file: `${STEPS}/old-form.ts`,
-    source: 'import type { ModelAnswer } from "@triad/protocol";\n\nexport type Old = ModelAnswer;',
-    refusedBy: "plugin",
-  },
   ...Object.entries({
     "wall-clock": "export const now = Date.now;",
     "new-date": "export const now = new Date();",
@@ -371,11 +365,6 @@ const lintCases: readonly LintCase[] = [
 
 /** Files that the rules allow. If they were rejected too, the cases above would prove nothing. */
 const allowed: readonly Case[] = [
-  {
-    wall: "compat uses old forms",
-    file: `${STEPS}/compat/old-form.ts`,
-    source: 'import type { ModelAnswer } from "@triad/protocol";\n\nexport type Old = ModelAnswer;',
-  },
   {
     wall: "pure code uses itself, protocol and arithmetic",
     file: `${PURE}/raft/clean.ts`,

@@ -12,7 +12,7 @@ import {
   createStatistics,
   type StepMeasure,
 } from "../../packages/coordinator/src/rules/routing/statistics.ts";
-import { getRouterSettings } from "../../packages/coordinator/src/rules/state/learning/team-routing.ts";
+import { getRouterSettings } from "../../packages/coordinator/src/rules/routing/router-settings.ts";
 
 const SETTINGS = getRouterSettings(undefined);
 

@@ -5,7 +5,7 @@ import { z } from "zod";
 import {
   answeringModel,
   inOnePiece,
-} from "../../packages/agent-worker/src/models/compat/answering-model.ts";
+} from "../../packages/agent-worker/src/models/answering-model.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
 import { SmallCluster } from "./small-cluster.ts";
 

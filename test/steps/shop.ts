@@ -5,7 +5,7 @@ import { z } from "zod";
 import {
   answeringModel,
   inOnePiece,
-} from "../../packages/agent-worker/src/models/compat/answering-model.ts";
+} from "../../packages/agent-worker/src/models/answering-model.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 /** A tool's name with its `item` after a space, or the rounds of a called clerk. */

@@ -11,7 +11,7 @@ import type {
 } from "@ai-sdk/provider";
 import { type Json, TriadError } from "@triad/protocol";
 import type { ModelSettings, ToolChoice } from "./authoring/instructed-agent.ts";
-import type { EarlierRounds } from "./compat/tool-round.ts";
+import type { EarlierRounds } from "./tool-round.ts";
 
 /** A tool that the model may ask for. Whoever asked the model calls it. */
 export interface ToolSpec {

@@ -195,7 +195,7 @@ export type {
   ToolCall,
   WhenBusy,
 } from "@triad/protocol";
-export type { ScriptedAnswer, ScriptedModel } from "./compat/model-script.ts";
+export type { ScriptedAnswer, ScriptedModel } from "./model-script.ts";
 export type { ModelRequest, ToolSpec } from "./model.ts";
 export type {
   ReplayAction,
@@ -204,14 +204,14 @@ export type {
   ReplaySide,
   ReplayVerdict,
 } from "./replay/replay-types.ts";
-export type { RecordedAnswers } from "./testing/compat/recorded-answers.ts";
+export type { RecordedAnswers } from "./testing/recorded/recorded-answers.ts";
 /**
  * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run
  * the test once with `TRIAD_RECORD=1`. The agent's own model then answers.
  * @example
  * const step = await runStep(team, "finder", { input: "a book about bees", model: recordedAnswers("test/finder.yaml") });
  */
-export { recordedAnswers } from "./testing/compat/recorded-answers.ts";
+export { recordedAnswers } from "./testing/recorded/recorded-answers.ts";
 export type { EffectStandIn, SaidBefore, StandIns } from "./testing/compat/released-names.ts";
 export type {
   AgentRequest,

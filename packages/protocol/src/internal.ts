@@ -142,11 +142,6 @@ export { INPUT_COLUMN_PREFIX } from "./tasks/object-input.ts";
 export { isQuestionOutcome } from "./tasks/question-outcome.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.ts";
-export { NEWEST_DEFAULTS } from "./team/defaults.ts";
-export {
-  getSizeLimits,
-  type SizeLimits,
-} from "./team/size-limits.ts";
 export { findStringEnd } from "./text/json-string.ts";
 export { findLikelyName, isTypo, suggestAgent, suggestOption } from "./text/typo.ts";
 export { BUSY_WINDOW_MS, BusyRatio } from "./time/busy-ratio.ts";

@@ -6,7 +6,7 @@
 import type { JSONSchema7, JSONSchema7Definition } from "@ai-sdk/provider";
 import type { EffectIntended } from "@triad/protocol";
 import type { CallOptions, Model } from "../model.ts";
-import { answeringModel } from "../models/compat/answering-model.ts";
+import { answeringModel } from "../models/answering-model.ts";
 
 const LARGE_NUMBER = 1_000_000;
 

@@ -108,7 +108,7 @@ export interface RecordedModelCall extends CallWithCode {
   readonly messages?: unknown;
   /**
    * If set, these identify the call instead of `input`, `stableInput` and `words`. A step that began
-   * before feature level 3 must not set them (compat/unpinned-steps.ts).
+   * before feature level 3 must not set them (stored/unpinned-steps.ts).
    */
   readonly parts?: readonly InputPart[];
   /** Replaces the first part, without what the agent's author may edit at any time. */

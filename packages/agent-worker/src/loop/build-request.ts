@@ -23,9 +23,8 @@ import { countMessageTokens } from "../models/output-size.ts";
 import { type Described, describeTool } from "../models/tool-size.ts";
 import { isDeferred } from "../tools/tool-search.ts";
 import { describeOutputSchema } from "../tools/typed-answer.ts";
-import { omitCutNote } from "./compat/cut-note.ts";
-import { buildReleasedMemberFields } from "./compat/released-member.ts";
-import { buildReleasedMessages, createReader } from "./compat/released-messages.ts";
+import { buildReleasedMemberFields } from "../stored/released-member.ts";
+import { buildReleasedMessages, createReader } from "./step-messages.ts";
 import { INVALID_ANSWERS_MAX } from "./decide.ts";
 import { type FittedHistory, fitHistory, listCutReports, type Omissions } from "./fit.ts";
 import { listFoundTools } from "./found-tools.ts";
@@ -77,8 +76,6 @@ export interface BuiltRequest {
   tokens(): number;
   /** The request as feature level 3 built it. Only the recordings of that level need it. */
   released(): ModelRequest;
-  /** The request's digest in release 0.7.0, if a note has changed it since (compat/cut-note.ts). */
-  hashWithoutCutNote(): Promise<string | undefined>;
 }
 
 /** The least room for the history, however long instructions and tools are. */
@@ -255,12 +252,6 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
       },
       tokens: () => systemTokens + countToolTokens(changes) + countMessageTokens(request.messages),
       released: () => buildLegacyRequest(model, changes),
-      async hashWithoutCutNote() {
-        const earlier = omitCutNote(history);
-        const buildEarlier =
-          earlier && (await createRequestBuilder({ ...input, history: earlier }));
-        return (await buildEarlier?.(model, omitted))?.plan.request;
-      },
     };
   };
 }

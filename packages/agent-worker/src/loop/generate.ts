@@ -17,7 +17,7 @@ import { mayHaveHappened } from "../effects/errors/unknown-outcome.ts";
 import { shortenToolNames } from "../effects/tool-names.ts";
 import type { Model, ModelRequest } from "../model.ts";
 import { callModel, type GenerationPorts, type ModelInvocation } from "../models/call-model.ts";
-import { type RoundRequest, RoundRequests } from "../models/compat/round-requests.ts";
+import { type RoundRequest, RoundRequests } from "../models/rounds/round-requests.ts";
 import { assertHasText } from "../models/early-end.ts";
 import { addFileReader, type ReadableFileList } from "../models/file-reader.ts";
 import { checkOptions, toToolSpecs } from "../models/generate-options.ts";

@@ -18,7 +18,7 @@ import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { StepResult } from "../authoring/turn.ts";
 import type { EffectJournal } from "../effects/journal/effect-journal.ts";
 import { loadOwnTools, omitBrowserTools } from "./agent-tools.ts";
-import { isReleasedMemberStep, runReleasedMemberStep } from "./compat/released-member.ts";
+import { isReleasedMemberStep, runReleasedMemberStep } from "../stored/released-member.ts";
 import { countOverflow, EVENT_SHARE } from "./fit.ts";
 import { createEntry, type History } from "./history.ts";
 import { runInputGuardrails } from "./input-guardrails.ts";

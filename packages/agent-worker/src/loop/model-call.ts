@@ -99,9 +99,8 @@ export async function callRoundModel(
         const buildRequest = await requestBuilder;
         const models = await chooseModels((first) => buildRequest(first, less), generation);
         if (!models.some(({ declared = "" }) => declared === model)) return false;
-        const { plan, released, hashWithoutCutNote } = await buildRequest(model || undefined, less);
-        if (plan.request === request || released().key === request) return true;
-        return request !== undefined && (await hashWithoutCutNote()) === request;
+        const { plan, released } = await buildRequest(model || undefined, less);
+        return plan.request === request || released().key === request;
       },
     },
   };

@@ -7,7 +7,7 @@ import { hash } from "node:crypto";
 import type { TokenCounts } from "../authoring/models/price.ts";
 import { MODEL_KEYS } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { CallOptions, Model } from "../model.ts";
-import { OWN_PROVIDER } from "./compat/answering-model.ts";
+import { OWN_PROVIDER } from "./answering-model.ts";
 
 export type SendProbe = (text: string, signal: AbortSignal) => Promise<TokenCounts>;
 

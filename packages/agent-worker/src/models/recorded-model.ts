@@ -20,7 +20,7 @@ import type { RecordedModelCall } from "../effects/call.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
 import { withoutFence } from "../tools/typed-answer.ts";
 import { type Billable, type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
-import { truncatePromptResults } from "./compat/prompt-results.ts";
+import { truncatePromptResults } from "./rounds/prompt-results.ts";
 import { askModels } from "./model-list.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { Candidate, ListedModel, ModelTry } from "./model-retries.ts";

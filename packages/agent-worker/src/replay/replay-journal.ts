@@ -17,7 +17,6 @@ import type { StepBegin } from "../effects/input/volatile-values.ts";
 import { type Caller, EffectJournal, type NoteFields } from "../effects/journal/effect-journal.ts";
 import type { JournalPorts } from "../effects/journal/ports.ts";
 import { createPolicy, getCallKind } from "../effects/policy.ts";
-import { omitCutNoteFromCall } from "../loop/compat/cut-note.ts";
 import { replaceUndo } from "../testing/replace-undo.ts";
 import { hasEnded, type Sought, type TaskRecord } from "./record.ts";
 import { unsealed } from "./seal.ts";
@@ -128,11 +127,7 @@ export class ReplayJournal extends EffectJournal {
       call.parts && { parts: call.parts.map((part) => ({ ...part })) };
     const input = readInput({ ...call, ...parts }, this.fingerprintContext);
     const sought = { ...input.sought, input: input.shown() };
-    if (isModelCall(call)) {
-      const legacyCall = omitCutNoteFromCall(call);
-      const response = await this.findModelResponse(call, sought);
-      return response ?? (legacyCall && this.find(legacyCall));
-    }
+    if (isModelCall(call)) return this.findModelResponse(call, sought);
     if (!this.isRead(call)) return record.take(sought, this.replayDispatch);
     record.reads.add(call.name);
     return record.takeRead(sought, this.replayDispatch);

@@ -1,9 +1,9 @@
 /** Types of `runStep`: what a test passes in and what it gets back. */
 import type { JournalEntry, Json, OpenEffect, Refusal, Requirements } from "@triad/protocol";
 import type { ToolContext } from "../authoring/define-tool.ts";
-import type { ScriptedAnswer } from "../compat/model-script.ts";
+import type { ScriptedAnswer } from "../model-script.ts";
 import type { ModelRequest } from "../model.ts";
-import type { RecordedAnswers } from "./compat/recorded-answers.ts";
+import type { RecordedAnswers } from "./recorded/recorded-answers.ts";
 
 /** A message in the conversation before the step. */
 export interface TranscriptMessage {

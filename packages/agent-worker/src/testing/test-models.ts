@@ -3,7 +3,7 @@ import { TriadError } from "@triad/protocol";
 import { resize } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { AnyModel } from "../authoring/turn.ts";
-import { getScriptRequest } from "../compat/model-script.ts";
+import { getScriptRequest } from "../model-script.ts";
 import { countTokens } from "../core/index.ts";
 import type { CallOptions, Embed, Model, ModelRequest } from "../model.ts";
 import {
@@ -11,10 +11,10 @@ import {
   getModelCall,
   inOnePiece,
   OWN_PROVIDER,
-} from "../models/compat/answering-model.ts";
+} from "../models/answering-model.ts";
 import type { SdkPorts } from "../ports.ts";
 import { builtInVector } from "../text-vectors.ts";
-import { modelOfAnswers, type RecordedAnswers } from "./compat/recorded-answers.ts";
+import { modelOfAnswers, type RecordedAnswers } from "./recorded/recorded-answers.ts";
 import type { ModelScript } from "./step-run.ts";
 
 export type ModelOf = (agent: AgentDefinition, other?: AnyModel) => Promise<Model>;

@@ -19,6 +19,7 @@ import { validateFacts } from "../authoring/results/step-result.ts";
 import type { RecordedFacts } from "../effects/call.ts";
 import { markPrivate, runUnmarked } from "../effects/call-marks.ts";
 import { CallOrder } from "../effects/order/call-order.ts";
+import { UnorderedFacts } from "../stored/unordered-facts.ts";
 import { FactCopy, type Facts } from "./fact-copy.ts";
 
 /** The facts of one call. */
@@ -40,6 +41,7 @@ export interface CallFacts extends RecordedFacts {
 
 interface CallInfo {
   readonly name: string;
+  readonly input: unknown;
   readonly isReadOnly: boolean;
   readonly isRecorded: boolean;
   readonly onRead: () => void;
@@ -67,6 +69,7 @@ export class ToolFacts {
   /** Orders the calls of another framework's loop. */
   readonly order: CallOrder = new CallOrder();
   private readonly ports: FactPorts;
+  private readonly unordered = new UnorderedFacts();
   /**
    * The changes of the calls whose results the step has got. A change moves from `proposedChanges`
    * (only for a `readOnly` tool) to `publishedChanges`, and then here.
@@ -88,7 +91,7 @@ export class ToolFacts {
 
   /** The changes of all calls. */
   get changed(): FactsDelta {
-    return { ...this.appliedChanges };
+    return { ...this.unordered.changed, ...this.appliedChanges };
   }
 
   /**
@@ -103,6 +106,8 @@ export class ToolFacts {
 
   /** Creates the facts of a call that begins now. */
   next(call: CallInfo): CallFacts {
+    const { changed: changesAtCallStart } = this;
+    const merge = this.unordered.addCall(call, () => this.readWith(changesAtCallStart));
     let latestTry: TryState = {};
     let readsProposals = call.isReadOnly && call.isRecorded;
     const readNewest = (): Facts =>
@@ -153,12 +158,15 @@ export class ToolFacts {
         if (overwritten === undefined || Object.keys(changes).length === 0) return {};
         return { facts: validateFacts(changes), overwritten };
       },
-      keep: (changes, overwritten = []) => {
+      keep: (changes, overwritten) => {
         const names = Object.keys(changes);
         if (!call.isRecorded) this.unrecordedChanges.push(...names);
-        this.appliedChanges = { ...this.appliedChanges, ...changes };
+        // Only old records lack `overwritten`. They can be merged only with others of their kind.
+        const isInOrder =
+          overwritten !== undefined || names.some((name) => name in this.appliedChanges);
+        if (isInOrder) this.appliedChanges = { ...this.appliedChanges, ...changes };
         this.updateCopies();
-        this.reportLosses(call, overwritten);
+        this.reportLosses(call, isInOrder ? (overwritten ?? []) : merge(changes));
         const userFacts = names.filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
         if (userFacts.length > 0) markPrivate();
         for (const name of userFacts)
@@ -189,7 +197,7 @@ export class ToolFacts {
     } else {
       // A replay runs this tool again. So the tool sees only the changes of results that the step
       // has got, because only those arrive at the same point in a replay.
-      this.copyUpdaters.set(call, () => copy.follow(this.readWith(this.appliedChanges)));
+      this.copyUpdaters.set(call, () => copy.follow(this.readWith(this.changed)));
     }
   }
 

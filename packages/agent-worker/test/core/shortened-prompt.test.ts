@@ -1,5 +1,6 @@
 /** A prompt that is too long for the log keeps its first and its last words. */
-import { limits, messageText, modelCallWords, utf8Length } from "@triad/protocol";
+import { limits, utf8Length } from "@triad/protocol";
+import { decodeModelCall, describeParts, formatParts } from "@triad/protocol/words";
 import { expect, test } from "vitest";
 import { shortenPrompt } from "../../src/core/text/shortened-prompt.ts";
 
@@ -23,7 +24,7 @@ test.each([
   };
   const input = shortenPrompt(given, limits.INPUT_SHOWN_BYTES_MAX);
   expect(utf8Length(input)).toBeLessThanOrEqual(limits.INPUT_SHOWN_BYTES_MAX);
-  const shown = modelCallWords({ input })?.sent.map(messageText).join() ?? "";
+  const shown = formatParts(decodeModelCall({ input })?.messages.flatMap(describeParts) ?? []);
   expect(shown).toMatch(/^first .*not recorded.* last$/s);
   expect(shown.isWellFormed()).toBe(true);
 });

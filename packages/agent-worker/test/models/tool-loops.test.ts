@@ -8,7 +8,7 @@ import { z } from "zod";
 import { checkCount } from "../../src/effects/journal/effect-count.ts";
 import { countTokens } from "../../src/index.ts";
 import type { ModelRequest } from "../../src/model.ts";
-import { toSdkMessages } from "../../src/models/compat/round-messages.ts";
+import { toSdkMessages } from "../../src/models/rounds/round-messages.ts";
 import { FILE_TOKENS } from "../../src/models/output-size.ts";
 import { SdkPrompts } from "../../src/models/sdk-prompt.ts";
 import type { StepOutcome } from "../../src/ports.ts";

@@ -3,7 +3,7 @@
 import { encodeModelResponse, type ModelAnswer } from "@triad/protocol";
 import { askModel } from "../../src/adapters/models/ask-sdk.ts";
 import type { Model, ModelRequest } from "../../src/model.ts";
-import { answeringModel } from "../../src/models/compat/answering-model.ts";
+import { answeringModel } from "../../src/models/answering-model.ts";
 import type { SdkPorts } from "../../src/ports.ts";
 
 const unused = (): Promise<never> => Promise.reject(new Error("this test uses no other protocol"));

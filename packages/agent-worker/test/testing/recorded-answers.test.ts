@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { stringify } from "yaml";
 import { z } from "zod";
 import { defineAgent, defineTeam, type TeamDefinition } from "../../src/index.ts";
-import { removeTriadTexts } from "../../src/testing/compat/triad-texts.ts";
+import { removeTriadTexts } from "../../src/testing/recorded/triad-texts.ts";
 import { recordedAnswers, runStep, type StepRun, testConversation } from "../../src/testing.ts";
 import { describeChanges } from "../../src/tools/result-notes.ts";
 

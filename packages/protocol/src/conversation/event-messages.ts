@@ -4,7 +4,7 @@
  * are part of a hash chain.
  */
 import type { FileView } from "../api/api-types.ts";
-import { decodeRound } from "../compat/stored-round.ts";
+import { decodeRound } from "../stored/stored-round.ts";
 import { parsedJson } from "../text/json-beginning.ts";
 import type { ConversationMessage, MessagePart, TriadPart } from "./message.ts";
 

@@ -4,15 +4,15 @@ export {
   decodeModelResponse,
   encodeModelResponse,
   type ModelAnswer,
-} from "../compat/recorded-response.ts";
+} from "./recorded-response.ts";
 export {
   messagesOfRound,
   type ReleasedRound,
   type ReleasedText,
   releasedRound,
   releasedSummary,
-} from "../compat/released-round.ts";
-export { encodeRound } from "../compat/stored-round.ts";
+} from "../stored/released-round.ts";
+export { encodeRound } from "../stored/stored-round.ts";
 export {
   CLUSTER_VOICE,
   type DecodedEvent,

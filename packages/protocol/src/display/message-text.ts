@@ -1,6 +1,6 @@
 /** Describes the messages of a model's call for people. */
 
-import { decodeModelResponse } from "../compat/recorded-response.ts";
+import { decodeModelResponse } from "../conversation/recorded-response.ts";
 import type { MessagePart, ToolOutput } from "../conversation/message.ts";
 import type { CallMessage, ModelResponse } from "../conversation/model-response.ts";
 import type { Json } from "../text/json.ts";

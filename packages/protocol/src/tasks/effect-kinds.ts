@@ -5,7 +5,7 @@
  * don't, so `kindOf` derives the kind from their name.
  */
 import type { EffectView } from "../api/api-types.ts";
-import { decodeModelCall } from "../compat/recorded-call.ts";
+import { decodeModelCall } from "../conversation/recorded-call.ts";
 import { formatMessage, formatRecordedResponse } from "../display/message-text.ts";
 import { SIGNAL_WAIT, SLEEP } from "../limits.ts";
 import type { Json } from "../text/json.ts";

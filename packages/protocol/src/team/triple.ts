@@ -128,8 +128,8 @@ const agent = z.object({
 });
 export interface AgentManifest extends Shape<typeof agent> {}
 
-/** The fields of an agent that need feature level 3. Older coordinators would drop them. */
-export const AGENT_FIELDS_OF_LEVEL_3 = [
+/** The fields that a manifest takes over from an agent as they are, if it has them. */
+export const OPTIONAL_AGENT_FIELDS = [
   "instructed",
   "handoffs",
   "calls",

@@ -16,7 +16,7 @@ import type {
 } from "@triad/protocol";
 import { AISDKError, generateText, type ModelMessage } from "ai";
 import type { Asked, CallOptions, Model } from "../../model.ts";
-import { OWN_PROVIDER } from "../../models/compat/answering-model.ts";
+import { OWN_PROVIDER } from "../../models/answering-model.ts";
 import { findRoundingProblem } from "../../tools/rounded-numbers.ts";
 import { extractAnswerText } from "./answer-text.ts";
 import { asModelError } from "./sdk-error.ts";

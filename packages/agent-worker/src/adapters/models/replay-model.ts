@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
 import type { Model } from "../../model.ts";
-import { answeringModel } from "../../models/compat/answering-model.ts";
+import { answeringModel } from "../../models/answering-model.ts";
 
 interface RecordedText {
   readonly text: string;

@@ -4,7 +4,7 @@ import { asSchema, type FlexibleSchema, type ModelMessage, Output, type ToolSet 
 import { isSchema, isZod3, toClosedSchema } from "../../authoring/answer-schema.ts";
 import type { ToolChoice } from "../../authoring/instructed-agent.ts";
 import type { ModelRequest, ToolSpec } from "../../model.ts";
-import { toSdkMessages } from "../../models/compat/round-messages.ts";
+import { toSdkMessages } from "../../models/rounds/round-messages.ts";
 import { WRAPPER } from "../../tools/typed-answer.ts";
 import { toSdkToolSchema } from "./tool-schema.ts";
 

@@ -17,7 +17,7 @@ import type {
   LanguageModelV4StreamPart,
 } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
-import { OWN_PROVIDER } from "../../models/compat/answering-model.ts";
+import { OWN_PROVIDER } from "../../models/answering-model.ts";
 
 type ProviderData = Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
 type Part = Exclude<LanguageModelV4Message["content"], string>[number];

@@ -21,7 +21,6 @@ import {
   TriadError,
   utf8Length,
 } from "@triad/protocol";
-import type { SizeLimits } from "@triad/protocol/internal";
 import { toInputText } from "@triad/protocol/words";
 import { wholeCharacters } from "../../core/index.ts";
 import type {
@@ -160,7 +159,6 @@ export function checkResult(
   returned: unknown,
   ensemble: boolean,
   ofTools: FactsDelta | undefined,
-  { stepFactsBytesMax }: SizeLimits,
 ): CheckedResult {
   if (!isResult(returned)) {
     const what =
@@ -175,7 +173,7 @@ export function checkResult(
   const facts = ofTools === undefined ? returned.facts : { ...ofTools, ...returned.facts };
   const factBytes = countFactBytes(facts, outputBytes);
   checkBytes("the step's output is", outputBytes, limits.BODY_BYTES_MAX);
-  checkBytes("the step's facts are", factBytes, stepFactsBytesMax, `. ${FACTS_ADVICE}`);
+  checkBytes("the step's facts are", factBytes, limits.FACTS_BYTES_MAX, `. ${FACTS_ADVICE}`);
   const {
     output,
     quality,

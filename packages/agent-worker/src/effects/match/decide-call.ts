@@ -5,7 +5,7 @@
 
 import type { EffectOutcome } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect, SoughtEffect } from "../../core/index.ts";
-import { isUnmarkedFailure } from "../compat/old-records.ts";
+import { isUnmarkedFailure } from "../../stored/unmarked-records.ts";
 import { wasMade } from "../errors/thrown-error.ts";
 import type { CallTraits } from "./call-traits.ts";
 

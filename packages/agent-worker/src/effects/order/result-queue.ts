@@ -13,7 +13,7 @@ import {
 } from "@triad/protocol";
 import { CLOCK } from "../../clock.ts";
 import { type DueResult, type RecordedEffect, ResultOrder } from "../../core/index.ts";
-import { getTimeRule } from "../compat/unpinned-steps.ts";
+import { getTimeRule } from "../../stored/unpinned-steps.ts";
 
 /** How long a result waits for the code to reach the calls that originally came before it. */
 const LATE_CALL_MS = 100;

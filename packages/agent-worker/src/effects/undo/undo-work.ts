@@ -23,7 +23,7 @@ import { NonRetryableError } from "../../authoring/non-retryable-error.ts";
 import { CLOCK } from "../../clock.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectCall, Invoke, QuestionCall } from "../call.ts";
-import { hasUnmarkedUnknownOutcome } from "../compat/old-records.ts";
+import { hasUnmarkedUnknownOutcome } from "../../stored/unmarked-records.ts";
 import { toStepFailure } from "../errors/step-failure.ts";
 import { wasMade } from "../errors/thrown-error.ts";
 import { createEffectKey, hashJson } from "../input/call-input.ts";

@@ -11,7 +11,7 @@ import { getModelLabel } from "../../authoring/models/model-label.ts";
 import type { GenerateOptions, StepResult, Turn } from "../../authoring/turn.ts";
 import { countTokens } from "../../core/index.ts";
 import { runAgentStep } from "../../loop/agent-step.ts";
-import { buildStepMessages, createReader } from "../../loop/compat/released-messages.ts";
+import { buildStepMessages, createReader } from "../../loop/step-messages.ts";
 import { selectNewestMessages } from "../../loop/fit.ts";
 import { createEntry, type History } from "../../loop/history.ts";
 import { type MemberPorts, runMemberStep } from "../../loop/member-step.ts";

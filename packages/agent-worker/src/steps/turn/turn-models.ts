@@ -24,7 +24,7 @@ import type {
   ToolGroup,
   Turn,
 } from "../../authoring/turn.ts";
-import { isPinned } from "../../effects/compat/unpinned-steps.ts";
+import { isPinned } from "../../stored/unpinned-steps.ts";
 import { enclosingTool } from "../../effects/enclosing-tool.ts";
 import { prefixError } from "../../effects/errors/thrown-error.ts";
 import { hashJson } from "../../effects/input/call-input.ts";

@@ -3,7 +3,7 @@ import { type Dispatch, TriadError } from "@triad/protocol";
 import type { Recalled, RecallOptions } from "../../authoring/file-types.ts";
 import type { ByVectors } from "../../authoring/routing/vector-types.ts";
 import { markPrivate } from "../../effects/call-marks.ts";
-import { isPinned } from "../../effects/compat/unpinned-steps.ts";
+import { isPinned } from "../../stored/unpinned-steps.ts";
 import type { StepJournal } from "../../effects/journal/ports.ts";
 import { journalOfRunningCall } from "../../effects/running-call.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";

@@ -41,7 +41,7 @@ import {
   withoutName,
 } from "../../core/index.ts";
 import { type Budget, fillBudget } from "../../core/view/budget.ts";
-import { isPinned } from "../../effects/compat/unpinned-steps.ts";
+import { isPinned } from "../../stored/unpinned-steps.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";
 import { isJoined } from "../joined-answers.ts";
 import { scoreByBuiltInVectors } from "../text-meaning.ts";

@@ -52,7 +52,7 @@ import type {
   Typed,
 } from "../../authoring/turn.ts";
 import { runChat } from "../../chat/run-chat.ts";
-import { isPinned } from "../../effects/compat/unpinned-steps.ts";
+import { isPinned } from "../../stored/unpinned-steps.ts";
 import { canBeKept, resumeRun } from "../../effects/journal/run-control.ts";
 import type { ReadableFiles } from "../../models/shown-files.ts";
 import { callAgent, fanOut } from "../../tools/agent-calls.ts";

@@ -16,8 +16,8 @@ import { basename, extname } from "node:path";
 import { locks } from "node:worker_threads";
 import { messageOf, TriadError } from "@triad/protocol";
 import type { Model, ModelRequest } from "../../../model.ts";
-import { type AnswerRequest, answeringModel } from "../../../models/compat/answering-model.ts";
-import { historyOf } from "../compat/local-history.ts";
+import { type AnswerRequest, answeringModel } from "../../../models/answering-model.ts";
+import { historyOf } from "./local-history.ts";
 import {
   type Llama,
   type LlamaChat,

@@ -11,17 +11,17 @@ import {
   isPlainPart,
   joinTextParts,
   type MessagePart,
-} from "../conversation/message.ts";
+} from "./message.ts";
 import {
   type FinishReason,
   getCutShort,
   type ModelResponse,
   type ModelUsage,
   type ToolCall,
-} from "../conversation/model-response.ts";
+} from "./model-response.ts";
 import type { Json } from "../text/json.ts";
 import { parsedJson } from "../text/json-beginning.ts";
-import { restoreParts } from "./released-round.ts";
+import { restoreParts } from "../stored/released-round.ts";
 
 /** A model's response as the log stores it. The scripted models of tests return this form too. */
 export interface ModelAnswer extends Omit<ModelUsage, "costUsd"> {

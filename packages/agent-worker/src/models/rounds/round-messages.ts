@@ -1,7 +1,7 @@
 /** Converts a tool round (a response and the results of its calls) to messages of the AI SDK. */
 import type { Json } from "@triad/protocol";
 import type { ModelMessage } from "ai";
-import type { ToolRound } from "../../compat/tool-round.ts";
+import type { ToolRound } from "../../tool-round.ts";
 
 /**
  * A round of `turn.generate` as messages in the AI SDK's format. Each result is JSON, as it has

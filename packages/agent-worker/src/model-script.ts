@@ -1,6 +1,6 @@
 /** What the scripts of tests return in place of a model. */
 import type { ModelAnswer, ToolCall } from "@triad/protocol";
-import type { Asked, ModelRequest } from "../model.ts";
+import type { Asked, ModelRequest } from "./model.ts";
 
 /** A text, or an answer with tool calls. A call needs only its `name`. */
 export type ScriptedAnswer =

@@ -18,11 +18,11 @@ import {
   withFileLines,
 } from "@triad/protocol";
 import type { ModelMessage } from "ai";
-import { beginningWithin, countTokens, fits, withoutThoughts } from "../../core/index.ts";
-import { toLoopMessages } from "../../models/compat/round-messages.ts";
-import { countMessageTokens, type Output, readOutputContent } from "../../models/output-size.ts";
-import { countOverflow, findSummaryEnd } from "../fit.ts";
-import type { History, Entry as NewEntry } from "../history.ts";
+import { beginningWithin, countTokens, fits, withoutThoughts } from "../core/index.ts";
+import { toLoopMessages } from "../models/rounds/round-messages.ts";
+import { countMessageTokens, type Output, readOutputContent } from "../models/output-size.ts";
+import { countOverflow, findSummaryEnd } from "./fit.ts";
+import type { History, Entry as NewEntry } from "./history.ts";
 
 interface Entry extends Omit<NewEntry, "messages"> {
   readonly round?: Round;

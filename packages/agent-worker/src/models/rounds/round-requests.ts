@@ -6,7 +6,7 @@
 import { encodeModelResponse, type Json, type ModelResponse } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { GenerateOptions } from "../../authoring/turn.ts";
-import type { ToolRound } from "../../compat/tool-round.ts";
+import type { ToolRound } from "../../tool-round.ts";
 import { countTokens } from "../../core/index.ts";
 import type { InputPart, RecordedModelCall } from "../../effects/call.ts";
 import type { Model, ModelRequest, ToolSpec } from "../../model.ts";

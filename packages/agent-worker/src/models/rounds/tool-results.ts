@@ -1,6 +1,6 @@
 /** Shortens the tool results of rounds for the model. The journal keeps them in full. */
 import type { Json } from "@triad/protocol";
-import type { ToolRound } from "../../compat/tool-round.ts";
+import type { ToolRound } from "../../tool-round.ts";
 import {
   type Output,
   type OutputContent,

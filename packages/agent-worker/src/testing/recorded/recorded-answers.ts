@@ -21,7 +21,7 @@ import {
 import { parse, stringify } from "yaml";
 import { z } from "zod";
 import type { Asked, Model, ModelRequest } from "../../model.ts";
-import { answeringModel, inOnePiece } from "../../models/compat/answering-model.ts";
+import { answeringModel, inOnePiece } from "../../models/answering-model.ts";
 import { findAcrossSummaries } from "./moved-summary.ts";
 import { removeTriadTexts } from "./triad-texts.ts";
 

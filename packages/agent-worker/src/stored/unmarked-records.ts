@@ -4,10 +4,10 @@
  */
 
 import type { TaskError } from "@triad/protocol";
-import type { RecordedEffect } from "../../core/index.ts";
-import { recordToError } from "../errors/thrown-error.ts";
-import { isOutcomeUnknown } from "../errors/unknown-outcome.ts";
-import type { CallPolicy } from "../policy.ts";
+import type { RecordedEffect } from "../core/index.ts";
+import { recordToError } from "../effects/errors/thrown-error.ts";
+import { isOutcomeUnknown } from "../effects/errors/unknown-outcome.ts";
+import type { CallPolicy } from "../effects/policy.ts";
 
 /**
  * Records of the first release have no `like`, and no `again` that says which failure has ended an

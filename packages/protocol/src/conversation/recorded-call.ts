@@ -5,8 +5,8 @@
  * the items that were left out.
  */
 import type { EffectView } from "../api/api-types.ts";
-import { createToolOutput, type MessagePart } from "../conversation/message.ts";
-import type { CallMessage, DecodedModelCall } from "../conversation/model-response.ts";
+import { createToolOutput, type MessagePart } from "./message.ts";
+import type { CallMessage, DecodedModelCall } from "./model-response.ts";
 import type { Json } from "../text/json.ts";
 import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
 import { decodeModelResponse } from "./recorded-response.ts";

@@ -1,1 +1,0 @@
-export { getRouterSettings } from "../../routing/router-settings.ts";
