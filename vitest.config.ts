@@ -23,9 +23,6 @@ const EXPERIMENTS = [
   "research/solver/test/integration/**/*.test.ts",
 ];
 
-/** Upgrades from releases before the previous one: `scripts/test released`. */
-const RELEASED = ["test/released/*.test.ts"];
-
 /** Check that the tests detect wrong changes of the code: `scripts/test mutants`. */
 const MUTANTS = ["**/test/**/mutants.test.ts"];
 
@@ -42,7 +39,7 @@ const LONG_RUNS = [
   "test/steps/random-{inputs,steps}.test.ts",
 ];
 
-const ELSEWHERE = [...PROCESSES, ...LONG_RUNS, ...MUTANTS, ...EXPERIMENTS, ...RELEASED];
+const ELSEWHERE = [...PROCESSES, ...LONG_RUNS, ...MUTANTS, ...EXPERIMENTS];
 
 const findTests = (pattern: RegExp): string[] =>
   globSync(ALL, { cwd: import.meta.dirname }).filter((file) =>
@@ -87,7 +84,7 @@ const ORDER = [
     "raw-http",
     "agent-worker/test/process/main",
   ],
-  ...["simulation", "deploy-check", "threads", "shell", "previous/main"],
+  ...["simulation", "deploy-check", "threads", "shell"],
   // The project `processes`.
   ...["stories", "benchmarks", "large", "upgrade", "dashboard"],
   ...["members", "orders", "cli/test/cluster"],
@@ -212,16 +209,6 @@ export default defineConfig({
           name: "processes",
           include: PROCESSES,
           exclude: ["**/node_modules/**", ...EXPERIMENTS, ...END_TO_END],
-        },
-      },
-      {
-        test: {
-          ...timeouts,
-          name: "released",
-          experimental,
-          include: RELEASED,
-          maxWorkers: 1,
-          sequence: { groupOrder: 4 },
         },
       },
       {

@@ -29,7 +29,10 @@ function upward(file: string, source: string, order: readonly string[]): readonl
   return listRelativeImports(source).flatMap((path) => {
     const [folder = ""] = normalize(join(dirname(file), path)).split("/");
     const isOutside = folder === ".." || (folder.endsWith(".ts") && !order.includes(folder));
-    return isOutside || folder === own || [own, folder].includes("stored") || order.indexOf(folder) > order.indexOf(own)
+    return isOutside ||
+      folder === own ||
+      [own, folder].includes("stored") ||
+      order.indexOf(folder) > order.indexOf(own)
       ? []
       : [`${file} imports ${path}`];
   });

@@ -5,14 +5,12 @@ import { listMembers } from "../scripts/reference/members.ts";
 import {
   findExport,
   findPublicDeclarations,
-  isDeprecated,
   listExports,
   listSignatures,
 } from "../scripts/reference/public-types.ts";
 
 /** They only compute or assemble other types, so no program has a value of them. */
 const HELPERS: readonly string[] = [
-  "HandingAgentConfig",
   "SdkField",
   "ExecuteOf",
   "SchemaValue",
@@ -32,7 +30,7 @@ const NAMES_DEFAULT = /default|without|another name|no effect/i;
 
 describe.each(["index.ts", "testing.ts"])("the entry file %s", (file) => {
   const declarations = [...findPublicDeclarations(file)].filter(
-    (declared) => !isDeprecated(declared) && !HELPERS.includes(declared.name),
+    (declared) => !HELPERS.includes(declared.name),
   );
 
   it("exports each type that its signatures name", () => {

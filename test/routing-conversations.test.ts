@@ -1,5 +1,5 @@
 /** Greetings, short replies and transfers. The models are simulated, and the sentences made up. */
-import type { AnyTeamConfig } from "@triad/agent-worker";
+import type { TeamOptions } from "@triad/agent-worker";
 import { defineTeam } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { ROUTING_AGENT, TRANSFER } from "@triad/protocol";
@@ -28,7 +28,7 @@ const GREETINGS = ["Hi", "Good evening", "Guten Morgen", "Bonjour", "Здрав�
 
 /** @param chooseTarget where an agent's model transfers to, or whom the routing model names */
 function openShop(
-  config: Partial<AnyTeamConfig> = {},
+  config: Partial<TeamOptions> = {},
   chooseTarget?: (agent: string) => string | undefined,
 ) {
   const calls: { agent: string; offered: string[] }[] = [];

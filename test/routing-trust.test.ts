@@ -2,7 +2,7 @@
  * What feedback can and can't do, and what happens in doubt, with whole teams. The models are
  * simulated, and all sentences were made up for this test.
  */
-import type { AgentConfig, TeamConfig } from "@triad/agent-worker";
+import type { StepAgentOptions, TeamOptions } from "@triad/agent-worker";
 import { defineTeam } from "@triad/agent-worker";
 import {
   type ConversationGiven,
@@ -13,7 +13,7 @@ import { limits } from "@triad/protocol";
 import { MockEmbeddingModelV4 } from "ai/test";
 import { expect, test } from "vitest";
 
-const describeAgent = (name: string, description: string): AgentConfig => ({
+const describeAgent = (name: string, description: string): StepAgentOptions => ({
   name,
   description,
   prompt: { template: "{{input:text}}" },
@@ -25,7 +25,7 @@ const PERSON = describeAgent("person", "Asks the staff.");
 const WITH_FALLBACK = { agents: [BILLING, SHIPPING, PERSON], routing: { fallback: "person" } };
 const REFUND = "I want my money back.";
 
-function openShop(config: Partial<TeamConfig> = {}, given: ConversationGiven = {}) {
+function openShop(config: Partial<TeamOptions> = {}, given: ConversationGiven = {}) {
   const team = defineTeam({
     name: "shop",
     agents: [BILLING, SHIPPING],
@@ -77,7 +77,7 @@ test("a correction moves even an agent's own example", async () => {
   expect(await send(REFUND)).toBe("shipping");
 });
 
-function simulateEmbedding(isDown: () => boolean): NonNullable<TeamConfig["embedding"]> {
+function simulateEmbedding(isDown: () => boolean): NonNullable<TeamOptions["embedding"]> {
   const subjects = [/billing|invoice|refund|счёт/i, /shipping|parcel/i, /voucher|купон/i];
   const model = new MockEmbeddingModelV4({
     doEmbed: async ({ values }) => {
@@ -127,7 +127,7 @@ test("copies of an agent cause no doubt, but a text that fits nobody does", asyn
 });
 
 test("the routing model sees all agents that fit into its prompt, unless the team has `among`", async () => {
-  const listShown = async (count: number, more: TeamConfig["routing"] = {}): Promise<string[]> => {
+  const listShown = async (count: number, more: TeamOptions["routing"] = {}): Promise<string[]> => {
     const agents = Array.from({ length: count }, (_, n) =>
       describeAgent(`a${n}`, `Sells item ${n}. `.repeat(30)),
     );

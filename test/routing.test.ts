@@ -3,14 +3,18 @@
  * made up for this test.
  */
 
-import type { AgentConfig, TeamConfig } from "@triad/agent-worker";
+import type { StepAgentOptions, TeamOptions } from "@triad/agent-worker";
 import { defineTeam } from "@triad/agent-worker";
 import { limits } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { teamWarnings } from "../packages/agent-worker/src/authoring/team-warnings.ts";
 import { RouterDesk } from "../research/shared/router-desk.ts";
 
-const agent = (name: string, template: string, more: Partial<AgentConfig> = {}): AgentConfig => ({
+const agent = (
+  name: string,
+  template: string,
+  more: Partial<StepAgentOptions> = {},
+): StepAgentOptions => ({
   name,
   prompt: { template: `You are a helpful assistant. ${template}\n{{input:text}}` },
   step: (turn) => turn.finish(),
@@ -19,7 +23,7 @@ const agent = (name: string, template: string, more: Partial<AgentConfig> = {}):
 const MONEY = agent("a1", "You handle invoices, payments and refunds. Never talk about hotels.");
 const TRIPS = agent("a2", "You book flights, trains and places to stay.");
 const HEALTH = agent("a3", "You advise on illness, pain and medicine.");
-const teamOf = (agents = [MONEY, TRIPS, HEALTH], more: Partial<TeamConfig> = {}) =>
+const teamOf = (agents = [MONEY, TRIPS, HEALTH], more: Partial<TeamOptions> = {}) =>
   defineTeam({ name: "t", agents, ...more });
 const ODD = "the zorblat is wibbling";
 

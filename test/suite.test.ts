@@ -45,7 +45,7 @@ describe("a part of scripts/test", () => {
 describe("scripts/test", () => {
   it("says which parts run by default, and which with `slow`", () => {
     expect(suite("--help").stdout).toMatch(
-      /scripts\/test +types, lint, tests;.*\n +scripts\/test slow +unused, previous, processes, tarballs, seeds\n/,
+      /scripts\/test +types, lint, tests;.*\n +scripts\/test slow +unused, processes, tarballs, seeds\n/,
     );
   });
 

@@ -5,9 +5,9 @@
  * which contains exactly one commit.
  */
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -33,7 +33,7 @@ function pass(turn: Turn, other: string): StepResult {
     : turn.finish({ output, facts });
 }
 
-const agent = (name: string, other: string): AgentConfig =>
+const agent = (name: string, other: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt: { template: "{{input:text:required}}", version: 1 },

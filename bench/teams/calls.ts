@@ -3,9 +3,9 @@
  * and one calls a hundred at once.
  */
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -13,7 +13,10 @@ import {
 
 export const READERS = 100;
 
-const agent = (name: string, step: (turn: Turn) => StepResult | Promise<StepResult>): AgentConfig =>
+const agent = (
+  name: string,
+  step: (turn: Turn) => StepResult | Promise<StepResult>,
+): StepAgentOptions =>
   defineAgent({
     name,
     prompt: { template: "{{input:text:required}}", version: 1 },

@@ -4,9 +4,9 @@
  * each has its own chunk.
  */
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -31,7 +31,7 @@ function pass(turn: Turn, other: string): StepResult {
   return turn.finish({ output: output.padEnd(outputBytes, `${output} `), facts });
 }
 
-const agent = (name: string, other: string): AgentConfig =>
+const agent = (name: string, other: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt: { template: "{{input:text:required}}", version: 1 },

@@ -2,13 +2,7 @@
  * Books a journey: a flight, a hotel and a car. A person approves the price. Unless all of it
  * works, nothing stays booked.
  */
-import {
-  defineAgent,
-  defineTeam,
-  type StepResult,
-  type TeamDefinition,
-  type Turn,
-} from "@triad/agent-worker";
+import { defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "triad";
 import { z } from "zod";
 
 const TRAVEL_URL = process.env["TRAVEL_URL"] ?? "http://127.0.0.1:8083";

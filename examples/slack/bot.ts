@@ -2,8 +2,8 @@
 import { createSlackAdapter } from "@chat-adapter/slack";
 import { createMemoryState } from "@chat-adapter/state-memory";
 import { serve } from "@hono/node-server";
-import { TriadClient } from "@triad/client";
 import { Chat } from "chat";
+import { TriadClient } from "triad/client";
 import { createSlackHandler } from "./from-slack.ts";
 import { createTriadHandler } from "./from-triad.ts";
 

@@ -1,8 +1,8 @@
 /** Passes messages and clicks from Slack to Triad. Each is confirmed only when Triad has it. */
 import { hash } from "node:crypto";
 import type { SlackEvent } from "@chat-adapter/slack";
-import { type TriadClient, TriadError } from "@triad/client";
 import type { ActionEvent, Chat, Message, Thread } from "chat";
+import { type TriadClient, TriadError } from "triad/client";
 import type { ButtonValue } from "./from-triad.ts";
 
 /** Slack waits for three seconds. */

@@ -4,9 +4,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SlackAdapter } from "@chat-adapter/slack";
-import type { TaskView, WaitingView } from "@triad/client";
 import type { Chat } from "chat";
 import { Webhook, WebhookVerificationError } from "standardwebhooks";
+import type { TaskView, WaitingView } from "triad/client";
 
 type Question = WaitingView & { readonly task: string };
 

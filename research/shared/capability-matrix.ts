@@ -7,12 +7,12 @@ import {
   type RoutingCandidate,
   route,
 } from "../../packages/coordinator/src/rules/routing/router.ts";
+import { getRouterSettings } from "../../packages/coordinator/src/rules/routing/router-settings.ts";
 import { createRowLearner } from "../../packages/coordinator/src/rules/routing/row-learner.ts";
 import {
   createStatistics,
   type StepMeasure,
 } from "../../packages/coordinator/src/rules/routing/statistics.ts";
-import { getRouterSettings } from "../../packages/coordinator/src/rules/routing/router-settings.ts";
 
 const SETTINGS = getRouterSettings(undefined);
 

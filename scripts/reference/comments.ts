@@ -16,7 +16,6 @@ export function parseComment(comment: string): Comment {
     .replaceAll(EXAMPLE, "")
     .replaceAll(/\{@link ([^}]+)\}/g, "`$1`")
     .replaceAll(/@(?:param|throws|returns)[^@]*/g, (tag) => `${tag.trim().replace(/\.$/, "")}. `)
-    .replaceAll("@deprecated", "Deprecated.")
     .replaceAll(/@param (\w+)/g, "`$1`:")
     .replaceAll(/@throws(?: TriadError(?= TRIAD_))?/g, "Throws")
     .replaceAll("@returns", "Returns")

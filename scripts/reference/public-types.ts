@@ -14,9 +14,6 @@ export const isOpaque = ({ source }: Declared): boolean => OPAQUE.test(source.pa
 export const isType = ({ nodes }: Declared): boolean =>
   nodes.every(({ node }) => /^TS(?:Interface|TypeAlias)/.test(node.type));
 
-export const isDeprecated = ({ nodes }: Declared): boolean =>
-  nodes.every(({ comment }) => comment.includes("@deprecated"));
-
 /** Leaves out the body of overloads, and the overloads that are marked `@hidden`. */
 export const listSignatures = ({ nodes }: Declared): Declared["nodes"] =>
   nodes.filter(
@@ -45,7 +42,7 @@ export function findPublicDeclarations(file: string): ReadonlySet<Declared> {
   const found = new Set(listExports(file).map(([, declared]) => declared));
   for (const declared of found) {
     const { source } = declared;
-    if (isOpaque(declared) || isDeprecated(declared)) continue;
+    if (isOpaque(declared)) continue;
     const codes = listSignatures(declared).flatMap(({ node }) => {
       const { head, members } = shownOf(node, source);
       return [head, ...members.map((member) => source.code(member))];

@@ -139,8 +139,6 @@ async function compare(root: string, folder: string, checks: Checks): Promise<vo
         );
       });
     }
-    // The examples of earlier releases pass only the last message.
-    if (!readFileSync(team, "utf8").includes("turn.messages()")) continue;
     await checks.check(
       `${name}: the model gets the earlier message, and its thoughts back`,
       async () => {

@@ -12,25 +12,21 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { RELEASES, ReleasedPrograms } from "../../test/released/programs/released-programs.ts";
+import { ReleasedPrograms } from "../../test/released/programs/released-programs.ts";
 import { assert, Checks } from "./checks.ts";
 import { type Counts, runCommand } from "./part.ts";
 
 type Use = (folder: string, checks: Checks, isToday: boolean) => Promise<void>;
 
-/** Runs `use` with today's example, and with that of each release if it is a different program. */
+/** Runs `use` with today's example, and with that of 1.1.0 if it is a different program. */
 export async function withExample(root: string, name: string, use: Use): Promise<Counts> {
   const checks = new Checks();
   const today = join(root, "examples", name);
   await withCopy(root, today, `examples/${name}`, checks, use);
-  const tried = new Set([programOf(today)]);
-  for (const release of RELEASES) {
-    using programs = new ReleasedPrograms(release);
-    const example = join(programs.folder, "examples", name);
-    if (!existsSync(example) || tried.has(programOf(example))) continue;
-    tried.add(programOf(example));
-    await withCopy(root, example, `examples/${name} of ${release}`, checks, use);
-  }
+  using programs = new ReleasedPrograms();
+  const released = join(programs.folder, "examples", name);
+  if (existsSync(released) && programOf(released) !== programOf(today))
+    await withCopy(root, released, `examples/${name} of 1.1.0`, checks, use);
   return checks;
 }
 

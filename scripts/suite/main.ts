@@ -44,11 +44,9 @@ ${PARTS.map((part) => `  ${part.name.padEnd(11)} ${part.does}`).join("\n")}
 
 /** The parts that the arguments name, or a text that says what is wrong with them. */
 function chosenParts(
-  args: readonly string[],
+  names: readonly string[],
   byDefault: readonly Part[],
 ): readonly Part[] | string {
-  // Accepted for compatibility: slow parts run only on request.
-  const names = args.filter((argument) => argument !== "--fast");
   const unknown = names.find((name) => name !== SLOW && !PARTS.some((part) => part.name === name));
   if (unknown !== undefined)
     return `"${unknown}" is not a part of the tests; the parts are ${SLOW}, ${namesOf(PARTS)}`;

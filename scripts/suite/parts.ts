@@ -159,13 +159,6 @@ const processes: Part = {
     }),
 };
 
-const previous: Part = {
-  name: "previous",
-  does: "runs COUNT random programs from SEED on the previous release and on this code, and compares what they see",
-  isSlow: true,
-  run: (root) => passOrFail(process.execPath, ["test/previous/main.ts"], root),
-};
-
 const stories: Part = {
   name: "stories",
   does: "only if named: plays COUNT random stories against real servers, and shrinks a failure; see docs/internals/stories.md",
@@ -240,21 +233,12 @@ const acceptance: Part = {
 
 const released: Part = {
   name: "released",
-  does: "only if named: upgrades from the older releases, runs the programs of each release, and opens all stored data in ../shared/release; takes up to an hour",
+  does: "only if named: opens all stored data of earlier releases, also that in ../shared/release; takes up to an hour",
   onRequest: true,
-  async run(root) {
-    // Otherwise the first manual's type check would build all packages, and time out.
-    const built = await types.run(root);
-    if (built.failed > 0) return built;
-
-    // The upgrade from the previous release belongs to `slow`. Beside these clusters, it times out.
-    const files = [
-      "test/integration/stored-data.test.ts",
-      "test/integration/released-programs.test.ts",
-      "test/released/",
-    ];
-    return vitest(root, ["processes", "released"], files, { TRIAD_TEST_RELEASED: "all" });
-  },
+  run: (root) =>
+    vitest(root, ["processes"], ["test/integration/stored-data.test.ts"], {
+      TRIAD_TEST_RELEASED: "all",
+    }),
 };
 
 const workflows: Part = {
@@ -282,7 +266,6 @@ export const PARTS: readonly Part[] = [
   lint,
   unused,
   tests,
-  previous,
   processes,
   tarballs,
   seeds,

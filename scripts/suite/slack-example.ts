@@ -181,11 +181,7 @@ async function checkRefund(world: World): Promise<void> {
   const approve = (user: string) =>
     eventually("the click is confirmed", () => slack.click(card, "yes", user));
   await approve("UCUSTOMER");
-  // The example words this itself, and those of earlier releases say "the staff".
-  assert.match(
-    slack.ephemerals.join(),
-    /^UCUSTOMER Only (a reviewer|the staff) can answer this\.$/,
-  );
+  assert.match(slack.ephemerals.join(), /^UCUSTOMER Only a reviewer can answer this\.$/);
 
   await crashBoth(world);
   assert.equal((await client.questions()).questions.length, 1);

@@ -1,20 +1,11 @@
 /**
- * Tests the published packages as a new user would use them. It packs them with pnpm, creates a
+ * Tests the published package as a new user would use it. It packs it with pnpm, creates a
  * project with `triad init`, installs it with npm on the machine's own Node, and runs its team in
  * one process and on a cluster. This finds errors that a checkout hides: undeclared dependencies,
  * files missing from a package, broken exports, and a Node that only the checkout has.
  */
 
-import {
-  cpSync,
-  existsSync,
-  globSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkBundles } from "./bundle-checks.ts";
 import { assert, Checks } from "./checks.ts";
@@ -26,49 +17,26 @@ import { OutsideProject, type Ran } from "./outside-project.ts";
 import { findDeadLinks } from "./page-links.ts";
 import { type Counts, type Part, runCommand } from "./part.ts";
 
-interface PackageManifest {
-  readonly name: string;
-  readonly private?: boolean;
-  readonly exports?: Readonly<Record<string, unknown>>;
-}
-
-/** `triad` itself, whose manifest is the root's, and the packages that it contains. */
-function publicPackages(root: string): readonly PackageManifest[] {
-  return [root, ...readdirSync(join(root, "packages")).map((name) => join(root, "packages", name))]
-    .map((folder) => join(folder, "package.json"))
-    .filter((file) => existsSync(file))
-    .map((file) => JSON.parse(readFileSync(file, "utf8")) as PackageManifest)
-    .filter((manifest) => manifest.private !== true);
-}
-
 /** It needs a package that users install themselves. */
 const NEEDS_PEER = "triad/langgraph";
 
-/** Every module among the exports of every package: `@triad/client`, `@triad/protocol/words`, … */
+/** Every entry point of the package: `triad`, `triad/client`, … */
 function specifiers(root: string): string[] {
-  return publicPackages(root).flatMap(({ name, exports = {} }) =>
-    Object.keys(exports)
-      .filter((path) => !String(exports[path]).endsWith(".bin"))
-      .map((path) => `${name}${path.slice(1)}`)
-      .filter((specifier) => specifier !== NEEDS_PEER),
-  );
+  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  return Object.keys(exports)
+    .map((path) => `triad${path.slice(1)}`)
+    .filter((specifier) => specifier !== NEEDS_PEER);
 }
 
-/** Packs every package into `into` with its own build script. Returns false if one fails. */
+/** Packs the package into `into` with its own build script. Returns false if that fails. */
 async function pack(root: string, into: string): Promise<boolean> {
   mkdirSync(into);
-  const filters = publicPackages(root).flatMap(({ name }) => ["--filter", name]);
-  return (
-    (await runCommand(
-      join(root, "scripts", "pnpm"),
-      ["--silent", "-r", ...filters, "pack", "--pack-destination", into],
-      root,
-    )) === 0
-  );
+  const args = ["--silent", "--filter", "triad", "pack", "--pack-destination", into];
+  return (await runCommand(join(root, "scripts", "pnpm"), args, root)) === 0;
 }
 
 /**
- * Generates a module that uses the types of every package, for a check with the strictest settings.
+ * Generates a module that uses the types of every entry point, for a check with the strictest settings.
  */
 function typesOf(names: readonly string[]): string {
   return names
@@ -249,54 +217,28 @@ async function checkServer(
   return task;
 }
 
-/** Checks the separate packages that the `triad` package consists of, in the same project. */
-async function checkParts(
+/** Checks the entry points of the package, in the same project. */
+async function checkEntryPoints(
   root: string,
   outside: OutsideProject,
   project: string,
-  tarballs: string,
   checks: Checks,
 ): Promise<void> {
   const run = (command: string, args: readonly string[]): Promise<Ran> =>
     outside.run(command, args, project);
-  const isInstalled = await checks.check(
-    "npm install of every package, with overrides",
-    async () => {
-      const file = join(project, "package.json");
-      const manifest = JSON.parse(readFileSync(file, "utf8")) as {
-        dependencies: Record<string, string>;
-        overrides?: Record<string, string>;
-      };
-      const names = publicPackages(root)
-        .map(({ name }) => name)
-        .filter((name) => name !== "triad");
-      const fileOf = (name: string): string | undefined =>
-        readdirSync(tarballs).find((file) =>
-          file.startsWith(`triad-${name.slice("@triad/".length)}-`),
-        );
-      for (const name of names)
-        manifest.dependencies[name] = `file:${join(tarballs, fileOf(name) ?? "")}`;
-      // The packages depend on each other. Without overrides, npm would look up their names in the
-      // registry.
-      manifest.overrides = Object.fromEntries(names.map((name) => [name, `$${name}`]));
-      writeFileSync(file, JSON.stringify(manifest));
-      await install(outside, project);
-    },
-  );
-  if (!isInstalled) return;
   await checks.check("the project's scripts run on the machine's own Node", async () => {
     const own = await run("node", ["--version"]);
     await run("npm", ["pkg", "set", "scripts.node=node --version"]);
     const ran = await run("npm", ["run", "--silent", "node"]);
     assert(ran.code === 0 && ran.out === own.out, own.out, ran);
   });
-  await checks.check("tsc over every export of every package, libraries checked too", async () => {
+  await checks.check("tsc over every entry point, libraries checked too", async () => {
     writeFileSync(join(project, "exports.ts"), typesOf(specifiers(root)));
     const ran = await run("npx", ["tsc", "--checkers", "1", "--skipLibCheck", "false"]);
     rmSync(join(project, "exports.ts"));
     assert(ran.code === 0, "tsc", ran);
   });
-  await checks.check("every export of every package can be imported", async () => {
+  await checks.check("every entry point can be imported", async () => {
     const all = `await Promise.all(${JSON.stringify(specifiers(root))}.map((name) => import(name)))`;
     const ran = await run(process.execPath, ["--input-type=module", "--eval", all]);
     assert(ran.code === 0, "import", ran);
@@ -483,7 +425,7 @@ async function withProject(
   const tarballs = outside.path("tarballs");
   const project = outside.path("my library");
   const isThere =
-    (await checks.check("every package packs", async () =>
+    (await checks.check("the package packs", async () =>
       assert(await pack(root, tarballs), "pnpm pack"),
     )) &&
     (await checks.check("triad init DIR --from TARBALLS, on the machine's own Node", async () => {
@@ -507,7 +449,7 @@ async function withProject(
   return checks;
 }
 
-async function useProject({ root, outside, project, tarballs, checks }: Installed): Promise<void> {
+async function useProject({ root, outside, project, checks }: Installed): Promise<void> {
   await checkProject(outside, project, checks);
   await checkBundles(root, outside, project, checks);
   await checkManualSamples(root, outside, project, checks);
@@ -532,7 +474,7 @@ async function useProject({ root, outside, project, tarballs, checks }: Installe
     ["--from", KEPT],
   );
   await checkModel(outside, project, checks);
-  await checkParts(root, outside, project, tarballs, checks);
+  await checkEntryPoints(root, outside, project, checks);
 }
 
 export const tarballs: Part = {

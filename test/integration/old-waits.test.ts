@@ -68,7 +68,7 @@ it("each order is paid once and never undone, whichever release runs it", {
   await order("old worker at the new level");
 
   await restartWorker("current");
-  const { tasks } = await client.tasks({ status: "waiting" });
+  const { tasks } = await client.tasks({ status: ["waiting"] });
   for (const { task } of tasks) await client.answer(task, "yes");
   const outputs: unknown[] = [];
   for (const { task } of tasks) {

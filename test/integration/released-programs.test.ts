@@ -1,21 +1,15 @@
-/**
- * Runs the programs of each release with today's code, by the release's own tests. A comparison of
- * names and types can't see a change of behaviour. The manual and the examples that start a cluster
- * take minutes, so they run only in `scripts/test released`.
- */
+/** Runs the samples, the examples and the template of 1.1.0 with today's code, by that release's own tests. */
 import { spawnSync } from "node:child_process";
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { RELEASES, ReleasedPrograms } from "../released/programs/released-programs.ts";
+import { ReleasedPrograms } from "../released/programs/released-programs.ts";
 
-const QUICK = ["examples/*/test/*.test.ts"];
-const SLOW = ["examples/*/test/integration/*.test.ts", "test/integration/examples.test.ts"];
-const TESTS = process.env["TRIAD_TEST_RELEASED"] === "all" ? [...QUICK, ...SLOW] : QUICK;
+const TESTS = ["examples/*/test/**/*.test.ts", "test/integration/examples.test.ts"];
 
-describe.each(RELEASES)("the programs of %s", (release) => {
-  const programs = new ReleasedPrograms(release);
+describe("the programs of 1.1.0", () => {
+  const programs = new ReleasedPrograms();
   afterAll(() => programs[Symbol.dispose]());
 
   it("pass the tests that `triad init` wrote", () => {

@@ -3,10 +3,10 @@
  */
 import type { LanguageModelV4Content } from "@ai-sdk/provider";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
   defineTool,
+  type StepAgentOptions,
   type TeamDefinition,
 } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
@@ -76,7 +76,7 @@ describe("Claude", () => {
 
   test("gets no thoughts from before a cut of a hand-written step's results", async () => {
     const provider = scripted(...Array<Move>(8).fill(reading));
-    const step: AgentConfig["step"] = async (turn) =>
+    const step: StepAgentOptions["step"] = async (turn) =>
       turn.finish({
         output: (await turn.generate({ tools: { read }, roundsMax: 12, stream: true })).text,
       });

@@ -5,9 +5,9 @@ import type { Command } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
   defineAgent,
   defineTool,
+  type StepAgentOptions,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { testConversation } from "../../packages/agent-worker/src/testing.ts";
@@ -20,7 +20,7 @@ const idsOf = (...texts: readonly string[]): readonly string[] =>
   texts.map((text) => createHash("sha256").update(text).digest("hex"));
 
 function clusterWith(
-  steps: Readonly<Record<string, NonNullable<AgentConfig["step"]>>>,
+  steps: Readonly<Record<string, NonNullable<StepAgentOptions["step"]>>>,
 ): SmallCluster {
   const agents = Object.entries(steps).map(([name, step]) => {
     const capabilities = name.startsWith("seller") ? { offers: 0.8 } : { other: 0.8 };

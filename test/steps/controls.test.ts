@@ -4,11 +4,11 @@
  */
 import { randomUUID } from "node:crypto";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
   defineTool,
   NonRetryableError,
+  type StepAgentOptions,
 } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { hasToolCall } from "ai";
@@ -26,7 +26,7 @@ import type { Transaction } from "../../packages/coordinator/src/rules/state/sto
 import team, { digestOf, RECIPES, TOKEN } from "../integration/teams/controls.ts";
 
 const seats = (fields: object): ReturnType<typeof airline> =>
-  airline({}, fields as Partial<AgentConfig>);
+  airline({}, fields as Partial<StepAgentOptions>);
 const TO_SEATS = call("transfer_to_seats");
 
 test.each(RECIPES)("the recipe %s works in a test and in a replay", async (to, input, output) => {

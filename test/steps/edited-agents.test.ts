@@ -1,5 +1,5 @@
 /** What an edit of its instructions, model or tools does to a waiting agent with instructions. */
-import { defineAgent, defineTeam, type Tool, type ToolContext, type Turn } from "triad";
+import { defineAgent, defineTeam, type Tool, type ToolCallContext, type Turn } from "triad";
 import { beforeEach, describe, expect, it } from "vitest";
 import { z } from "zod";
 import {
@@ -11,11 +11,11 @@ import { SmallCluster } from "./small-cluster.ts";
 
 beforeEach(() => virtualTime()[Symbol.dispose]);
 
-const toolOf = (execute: (call: ToolContext) => unknown, options: object = {}): Tool =>
+const toolOf = (execute: (call: ToolCallContext) => unknown, options: object = {}): Tool =>
   ({
     description: "Works.",
     inputSchema: z.object({}),
-    execute: (_: unknown, call: ToolContext) => execute(call),
+    execute: (_: unknown, call: ToolCallContext) => execute(call),
     ...options,
   }) as Tool;
 const wait = toolOf(({ turn }) => turn.waitFor("packed"), { effect: false });
@@ -30,7 +30,7 @@ class Desk {
 
   /** A tool that makes these effects, and then waits. */
   sell(...names: string[]): Tool {
-    const execute = async ({ turn }: ToolContext): Promise<unknown> => {
+    const execute = async ({ turn }: ToolCallContext): Promise<unknown> => {
       for (const name of names) await turn.effect(name, {}, () => this.done.push(name));
       return turn.waitFor("packed");
     };
@@ -212,7 +212,7 @@ it("an operator is asked to undo the call of a removed tool", async () => {
 it("an approval does not count for a changed text", async () => {
   const desk = new Desk();
   let euros = 100;
-  const buy = ({ turn }: ToolContext): unknown => {
+  const buy = ({ turn }: ToolCallContext): unknown => {
     const { pay } = turn.tools({ pay: toolOf(desk.pay, { needsApproval: true }) });
     return Object(pay).execute({ euros: euros++ }, { toolCallId: "pay", messages: [] });
   };

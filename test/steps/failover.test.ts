@@ -7,11 +7,11 @@ import { defineTeam } from "@triad/agent-worker";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
-  type AnyTeamConfig,
   defineAgent,
   defineTool,
   NonRetryableError,
+  type StepAgentOptions,
+  type TeamOptions,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { testConversation } from "../../packages/agent-worker/src/testing.ts";
@@ -23,13 +23,13 @@ const fails = (): never => {
 const agent = (
   name: string,
   capabilities: Record<string, number>,
-  more: Partial<AgentConfig> = {},
+  more: Partial<StepAgentOptions> = {},
 ) =>
   defineAgent({ name, prompt: { template: "{{input:text}}" }, capabilities, step: works, ...more });
-const usual = (more: Partial<AgentConfig> = {}) =>
+const usual = (more: Partial<StepAgentOptions> = {}) =>
   agent("usual", { translate: 0.99, law: 0.9 }, { step: fails, ...more });
 const spare = agent("spare", { translate: 0.3 });
-const teamOf = (agents: AnyTeamConfig["agents"], more: Partial<AnyTeamConfig> = {}) =>
+const teamOf = (agents: TeamOptions["agents"], more: Partial<TeamOptions> = {}) =>
   defineTeam({ name: "desk", failover: true, agents, ...more });
 const TRANSLATE = { requires: { translate: 1 } };
 
@@ -39,7 +39,7 @@ it("gives no other agent a step that has thrown a NonRetryableError", async () =
   expect((await chat.say("Good day", TRANSLATE)).error?.message).toBe("not allowed");
 });
 
-it.each<[string, AnyTeamConfig["agents"], Partial<AnyTeamConfig>, object]>([
+it.each<[string, TeamOptions["agents"], Partial<TeamOptions>, object]>([
   ["the team has not asked for it", [usual(), spare], { failover: false }, TRANSLATE],
   ["the request named the agent", [usual(), spare], {}, { to: "usual" }],
   ["it is the team's entry", [usual(), spare], { entry: "usual" }, {}],

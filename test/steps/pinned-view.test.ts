@@ -3,14 +3,14 @@
  * happens while it waits.
  */
 import { expect, test } from "vitest";
-import type { AgentConfig, Turn } from "../../packages/agent-worker/src/index.ts";
+import type { StepAgentOptions, Turn } from "../../packages/agent-worker/src/index.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 const CHAT = { conversation: "chat" };
 
 /** `orders` notes what the customer asks about, and `payer` says what it sees. */
 async function shop(
-  step: AgentConfig["step"],
+  step: StepAgentOptions["step"],
 ): Promise<{ cluster: SmallCluster; asksAbout(order: string | null): Promise<void> }> {
   const team = teamOf(["refunds", "orders", "payer"], (turn) => {
     if (turn.agent === "payer") return turn.finish({ output: seen(turn) });

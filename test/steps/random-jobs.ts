@@ -60,11 +60,7 @@ export function jobsOf(random: Random, message: number): readonly Job[] {
 export const partOf = (label: string): string => label.replace("job", "part");
 
 /** @param fields further options of the team */
-export function teamOf(
-  fields: object,
-  jobs: readonly (readonly Job[])[],
-  outside: Outside,
-): TeamDefinition {
+export function teamOf(jobs: readonly (readonly Job[])[], outside: Outside): TeamDefinition {
   const byLabel = new Map(
     jobs
       .flat()
@@ -86,7 +82,6 @@ export function teamOf(
   };
   const retry = { attempts: 2 };
   return defineTeam({
-    ...fields,
     name: "test",
     model: "openai:simulated",
     entry: "desk",

@@ -7,7 +7,7 @@
  * faults. In those, whatever is caught is refused for good, and nothing is left behind while it
  * runs.
  */
-import type { AgentConfig, Turn } from "../../packages/agent-worker/src/index.ts";
+import type { StepAgentOptions, Turn } from "../../packages/agent-worker/src/index.ts";
 import { type Outside, sumOf } from "./outside.ts";
 
 const TIMELESS = ["sequence", "together", "settled", "catch", "finally", "loop", "call"] as const;
@@ -130,7 +130,7 @@ function fateIn(kind: Part["kind"], i: number, fate: Fate, { isTimed }: Rules): 
  * A step of any agent. Its input is the path to its part of the program, and what its caller was
  * told.
  */
-export function stepOf(program: Part, outside: Outside): AgentConfig["step"] {
+export function stepOf(program: Part, outside: Outside): StepAgentOptions["step"] {
   return async (turn) => {
     const [path = "", ...told] = turn.input.split(" ");
     const part = path

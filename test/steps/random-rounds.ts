@@ -54,7 +54,7 @@ class Play {
     };
     this.losesWorkers = this.faults.loss > 0;
     this.cluster = new SmallCluster(
-      teamOf({}, this.jobs, this.outside),
+      teamOf(this.jobs, this.outside),
       async (agent) => this.modelOf(agent),
       drawCache(seed),
     );

@@ -7,12 +7,12 @@ import { defineTeam } from "@triad/agent-worker";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import {
-  type AnyTeamConfig,
   defineAgent,
   defineTool,
   runScores,
   type ScoredTask,
   type ScoreTools,
+  type TeamOptions,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
@@ -24,7 +24,7 @@ import { SmallCluster } from "./small-cluster.ts";
 const prompt = { template: "{{input:text}}" };
 const echo = (turn: Turn) =>
   turn.finish({ output: `re: ${turn.input}`, facts: { last: turn.input } });
-const teamWith = (more: Partial<AnyTeamConfig>, step: (turn: Turn) => unknown = echo) =>
+const teamWith = (more: Partial<TeamOptions>, step: (turn: Turn) => unknown = echo) =>
   defineTeam({
     name: "desk",
     agents: [
@@ -278,7 +278,7 @@ it("runScores needs no cluster", async () => {
   });
 });
 
-it.each<[Partial<AnyTeamConfig>, string]>([
+it.each<[Partial<TeamOptions>, string]>([
   [{ scores: { quality: () => 1 } }, 'the name "quality" is reserved'],
   [{ scores: { polite: { judge: "Polite?" } } }, "a judge needs a model"],
   [{ scores: { polite: "Polite?" as never } }, "must be a function, or an object"],

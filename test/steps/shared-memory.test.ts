@@ -4,7 +4,7 @@ import { defineTeam } from "@triad/agent-worker";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
+  type AgentOptions,
   defineAgent,
   defineTool,
   recall,
@@ -56,7 +56,7 @@ const tools = {
 /** Ada has told the secret in a conversation of her own. */
 async function ticket(
   script: readonly ScriptedAnswer[],
-  more: Partial<AgentConfig> = {},
+  more: Partial<AgentOptions> = {},
   later: (request: object) => string = () => "Hello.",
 ): Promise<TestConversation> {
   const agents = [
@@ -66,7 +66,7 @@ async function ticket(
       tools,
       calls: ["doctor"],
       ...more,
-    } as AgentConfig),
+    } as AgentOptions),
     defineAgent({ name: "doctor", instructions: "Advise." }),
   ];
   const team = defineTeam({

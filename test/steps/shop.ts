@@ -1,6 +1,6 @@
 /** A shop with a bank, whose simulated model makes the calls that its task's message lists. */
 import { TriadError } from "@triad/protocol";
-import { defineAgent, defineTeam, defineTool, type ToolContext } from "triad";
+import { defineAgent, defineTeam, defineTool, type ToolCallContext } from "triad";
 import { z } from "zod";
 import {
   answeringModel,
@@ -18,7 +18,7 @@ export interface ToolTraits {
   /** What happens to the first requests, after the bank has paid. */
   readonly faults?: readonly ("crash" | "timeout")[];
   readonly hasUndo?: true;
-  readonly changeFacts?: (facts: ToolContext["facts"], item: string) => void;
+  readonly changeFacts?: (facts: ToolCallContext["facts"], item: string) => void;
 }
 
 export class Shop {

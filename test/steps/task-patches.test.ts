@@ -2,10 +2,8 @@
 import type { StepResult, Turn } from "triad";
 import { beforeEach, expect, test, vi } from "vitest";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
-import {
-  beginStoringPatches,
-  readTaskPatches,
-} from "../../packages/coordinator/src/rules/state/store/task-patches.ts";
+import { loadMigrations } from "../../packages/coordinator/src/log/load-migrations.ts";
+import { readTaskPatches } from "../../packages/coordinator/src/rules/state/store/task-patches.ts";
 import { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
@@ -78,7 +76,7 @@ test("a task from before level 10 keeps its results", async () => {
   const { cluster } = await run("call:old > wait new", [2]);
   cluster.remove("patches/task");
   const tx = new Transaction(cluster.state);
-  beginStoringPatches(tx);
+  loadMigrations().migrate(tx, 10);
   expect(Object.values(readTaskPatches(tx, cluster.task("task"), 0)!.results)).toEqual([true]);
 });
 

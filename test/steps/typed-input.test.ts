@@ -5,7 +5,7 @@ import { asSchema } from "ai";
 import { expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
 import { z as z3 } from "zod/v3";
-import { type AgentConfig, defineAgent } from "../../packages/agent-worker/src/index.ts";
+import { defineAgent, type StepAgentOptions } from "../../packages/agent-worker/src/index.ts";
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
@@ -81,7 +81,7 @@ it("a team of such agents needs `to`, unless it has only one", async () => {
 
 it("a question of Zod 3 has its JSON Schema", async () => {
   const schema = z3.object({ amount: z3.number().describe("In cents") });
-  const step: AgentConfig["step"] = async (turn) =>
+  const step: StepAgentOptions["step"] = async (turn) =>
     turn.finish({ output: await turn.ask("How much?", { schema }) });
   const cluster = new SmallCluster(teamOf(["a"], step));
   cluster.open("t", "Refund.");

@@ -6,9 +6,9 @@
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
   defineTool,
   type EffectOptions,
+  type StepAgentOptions,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { virtualTime } from "../../packages/agent-worker/test/support/virtual-time.ts";
@@ -24,8 +24,8 @@ const hold = (turn: Turn, held: Set<string>, what: string): Promise<string> =>
   });
 
 async function ran(
-  step: AgentConfig["step"],
-  more: Partial<AgentConfig> = ONCE,
+  step: StepAgentOptions["step"],
+  more: Partial<StepAgentOptions> = ONCE,
   names = ["one"],
 ): Promise<SmallCluster> {
   const cluster = new SmallCluster(teamOf(names, step, more));
@@ -204,7 +204,7 @@ test("a person is asked about a call that is no longer in the code, and the othe
 });
 
 test("a person is asked if the agent of an earlier step has left the team", async () => {
-  const step: AgentConfig["step"] = async (turn) =>
+  const step: StepAgentOptions["step"] = async (turn) =>
     turn.agent === "rooms"
       ? turn.handoff({ to: "cashier", output: await hold(turn, new Set(), "room") })
       : turn.finish({ output: await turn.ask("Pay?") });
@@ -219,7 +219,7 @@ test("a person is asked if the agent of an earlier step has left the team", asyn
 describe("an agent that gives back what another call reserved", () => {
   const done: string[] = [];
   let isDown = true;
-  const team = (seller: AgentConfig["step"]): AgentConfig["step"] => {
+  const team = (seller: StepAgentOptions["step"]): StepAgentOptions["step"] => {
     [done.length, isDown] = [0, true];
     return async (turn) => {
       if (turn.agent === "seller") return seller(turn);
@@ -345,7 +345,7 @@ describe("two orders of one conversation", () => {
    * `booker` books the order, `scribe` repeats that in a fact, and `cashier` asks before it pays.
    */
   function shop(paid: unknown[] = [], bank = { isDown: false }): SmallCluster {
-    const step: AgentConfig["step"] = async (turn) => {
+    const step: StepAgentOptions["step"] = async (turn) => {
       const { order } = turn.facts;
       if (turn.agent === "desk") return turn.finish();
       if (turn.agent === "booker")

@@ -7,10 +7,10 @@ import { defineTeam } from "@triad/agent-worker";
 import type { VariantView } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import {
-  type AnyTeamConfig,
   defineAgent,
   digestOf,
   manifestOf,
+  type TeamOptions,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
@@ -28,7 +28,7 @@ const agent = (name: string, step: (turn: Turn) => unknown = say) =>
     step: step as typeof say,
   });
 const VARIANTS = { good: { add: "good" }, bad: { add: "bad" } };
-const teamWith = (more: Partial<AnyTeamConfig> = {}) =>
+const teamWith = (more: Partial<TeamOptions> = {}) =>
   defineTeam({ name: "desk", variants: VARIANTS, agents: [agent("clerk")], ...more });
 
 class Desk extends SmallCluster {

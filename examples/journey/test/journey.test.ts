@@ -5,7 +5,7 @@
  */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { TeamDefinition } from "@triad/agent-worker";
+import type { TeamDefinition } from "triad";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { SmallCluster } from "../../../test/steps/small-cluster.ts";
 

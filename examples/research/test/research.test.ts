@@ -1,5 +1,5 @@
 /** Tests the team with scripted answers instead of a model. */
-import { type ModelScript, testConversation } from "@triad/agent-worker/testing";
+import { type ModelScript, testConversation } from "triad/testing";
 import { expect, it } from "vitest";
 import team from "../team.ts";
 

@@ -1,5 +1,5 @@
 /** Tests single steps, with scripted answers instead of a model. */
-import { runStep } from "@triad/agent-worker/testing";
+import { runStep } from "triad/testing";
 import { expect, test } from "vitest";
 import team from "../team.ts";
 

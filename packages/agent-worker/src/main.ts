@@ -5,14 +5,6 @@
 import { CUT_SIGNAL, TriadError, visibleText, withoutEchoes } from "@triad/protocol";
 import { type RunningWorker, runWorker, type WorkerOptions } from "./worker.ts";
 
-export { DRAIN_MS } from "@triad/protocol";
-export {
-  CodeKeeper,
-  loadProblem,
-  modelLacks,
-  type TeamCode,
-  versionOf,
-} from "./adapters/team-file.ts";
 export { type RunningWorker, runWorker, type WorkerOptions } from "./worker.ts";
 
 /**

@@ -23,7 +23,6 @@ import type { ReplayChanges, Replayed } from "./replay/replay-types.ts";
 import { Conversation } from "./testing/conversation.ts";
 import type {
   ConversationGiven,
-  TestConversation,
   TestConversationWithReports,
 } from "./testing/conversation-types.ts";
 import { runStepWith } from "./testing/run-step.ts";
@@ -101,13 +100,6 @@ function chooseModels(
  * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a mock has
  *   a wrong name
  */
-export function runStep(
-  team: TeamDefinition,
-  agent: string,
-  given: OrLive<WithObjectInput<StepGiven>>,
-): Promise<StepRun>;
-/** @hidden Released programs read the last overload with `Parameters`. */
-export function runStep(team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun>;
 export async function runStep(
   team: TeamDefinition,
   agent: string,
@@ -126,12 +118,6 @@ export async function runStep(
  * const asked = await chat.say("Refund order 7.");
  * const reply = await chat.answer("yes");
  */
-export function testConversation(
-  team: TeamDefinition,
-  given?: OrLive<ConversationGiven>,
-): TestConversationWithReports;
-/** @hidden Released programs read the last overload with `Parameters`. */
-export function testConversation(team: TeamDefinition, given?: ConversationGiven): TestConversation;
 export function testConversation(
   team: TeamDefinition,
   given: OrLive<ConversationGiven> = {},
@@ -195,8 +181,8 @@ export type {
   ToolCall,
   WhenBusy,
 } from "@triad/protocol";
-export type { ScriptedAnswer, ScriptedModel } from "./model-script.ts";
 export type { ModelRequest, ToolSpec } from "./model.ts";
+export type { ScriptedAnswer, ScriptedModel } from "./model-script.ts";
 export type {
   ReplayAction,
   ReplayChanges,
@@ -204,15 +190,6 @@ export type {
   ReplaySide,
   ReplayVerdict,
 } from "./replay/replay-types.ts";
-export type { RecordedAnswers } from "./testing/recorded/recorded-answers.ts";
-/**
- * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run
- * the test once with `TRIAD_RECORD=1`. The agent's own model then answers.
- * @example
- * const step = await runStep(team, "finder", { input: "a book about bees", model: recordedAnswers("test/finder.yaml") });
- */
-export { recordedAnswers } from "./testing/recorded/recorded-answers.ts";
-export type { EffectStandIn, SaidBefore, StandIns } from "./testing/compat/released-names.ts";
 export type {
   AgentRequest,
   ConversationGiven,
@@ -222,6 +199,14 @@ export type {
   TestConversation,
   TestConversationWithReports,
 } from "./testing/conversation-types.ts";
+export type { RecordedAnswers } from "./testing/recorded/recorded-answers.ts";
+/**
+ * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run
+ * the test once with `TRIAD_RECORD=1`. The agent's own model then answers.
+ * @example
+ * const step = await runStep(team, "finder", { input: "a book about bees", model: recordedAnswers("test/finder.yaml") });
+ */
+export { recordedAnswers } from "./testing/recorded/recorded-answers.ts";
 export type {
   EffectMock,
   EffectRun,

@@ -3,8 +3,4 @@
  * exports the parts that other packages use.
  */
 
-export { ClusterFiles } from "./cluster/cluster-files.ts";
-export { stopCluster } from "./cluster/stop-cluster.ts";
-export { runCli } from "./program.ts";
-export { type ChildState, readState, type SupervisorState } from "./supervisor/state-file.ts";
-export { EXIT } from "./terminal/exit-code.ts";
+export { readState } from "./supervisor/state-file.ts";

@@ -2,7 +2,7 @@
  * Defines every command with its flags. A command's module is loaded only when it runs, which keeps
  * `triad --help` and `triad status` fast.
  */
-import { ALL_WHEN_BUSY, aggregateNames, TriadError } from "@triad/protocol/words";
+import { aggregateNames, TriadError, WHEN_BUSY } from "@triad/protocol/words";
 import { Argument, Command, CommanderError, Option, type OutputConfiguration } from "commander";
 import { addBackupCommands } from "./commands/data/backup-commands.ts";
 import { addAccessCommands } from "./definitions/access-commands.ts";
@@ -543,7 +543,7 @@ function addWorkCommands(program: Command, done: Done): void {
       new Option(
         "--when-busy <how>",
         "what to do if the conversation has an unfinished task (default: queue)",
-      ).choices(ALL_WHEN_BUSY),
+      ).choices(WHEN_BUSY),
     )
     .option(
       "--key <key>",

@@ -174,6 +174,3 @@ export interface ExplainRequest {
 
 /** An entry of the audit log: who did what, and when. */
 export type AuditEntry = DeedView;
-
-/** @deprecated Use `EffectResolution`. */
-export type EffectWord = EffectResolution;

@@ -512,14 +512,14 @@ describe("the client behind a proxy", () => {
 });
 
 describe("the audit log", () => {
-  it.each(["auditLog", "deeds"] as const)("client.%s reads it page by page", async (method) => {
+  it("is read page by page", async () => {
     const entries = [{ n: 7, at: 1_000, who: "owner", did: "AddKey", on: "support" }];
     await using coordinator = await scriptedCoordinator((response) =>
       reply(response, 200, { deeds: entries }),
     );
     const client = await TriadClient.connect({ url: coordinator.url });
-    expect(await client[method]()).toEqual(entries);
-    expect(await client[method]({ before: 8 })).toEqual(entries);
+    expect(await client.auditLog()).toEqual(entries);
+    expect(await client.auditLog({ before: 8 })).toEqual(entries);
     expect(coordinator.asked.filter(isOfCaller).map(({ path }) => path)).toEqual([
       "/v1/deeds",
       "/v1/deeds?before=8",

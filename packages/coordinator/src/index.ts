@@ -2,5 +2,4 @@
  * The public API of this package: starting a coordinator as a process. The export `./offline` reads
  * a coordinator's log offline.
  */
-export type { CoordinatorOptions, CoordinatorPeer } from "./config.ts";
 export { runCoordinatorProcess } from "./main.ts";

@@ -1,7 +1,7 @@
 /** The error class for all codes of error-table.ts. */
 import { ERRORS } from "./error-table.ts";
 
-export { ERRORS, type ErrorEntry } from "./error-table.ts";
+export { ERRORS } from "./error-table.ts";
 
 export type ErrorCode = keyof typeof ERRORS;
 

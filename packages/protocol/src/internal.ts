@@ -94,7 +94,7 @@ export {
   OUTAGE_BACKOFF_MS,
   TEMPORARY_CHAT_MS,
 } from "./internal-limits.ts";
-export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purposes.ts";
+export { type Described, describeDeclaredJob } from "./meaning/purposes.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { startCacheSweeps } from "./runtime/cache-sweeps.ts";
 export {

@@ -12,7 +12,6 @@ const root = resolve(import.meta.dirname, "..", "..", "..");
 const read = (...path: readonly string[]): string => readFileSync(join(root, ...path), "utf8");
 interface Manifest {
   readonly name: string;
-  readonly private?: boolean;
   readonly dependencies?: Names;
   readonly devDependencies?: Names;
   readonly optionalDependencies?: Names;
@@ -23,7 +22,7 @@ it("the package triad has the dependencies of the packages that it contains, and
   const { catalog } = parse(read("pnpm-workspace.yaml")) as { readonly catalog: Names };
   const parts = globSync("packages/*/package.json", { cwd: root })
     .map((file) => manifestOf(dirname(file)))
-    .filter((manifest) => manifest.private !== true);
+    .filter((manifest) => manifest.name !== "@triad/testkit");
   const own = new Set(parts.map(({ name }) => name));
   const others = parts
     .flatMap(({ dependencies = {} }) => Object.keys(dependencies))

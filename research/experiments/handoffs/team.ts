@@ -9,9 +9,9 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -85,7 +85,7 @@ function write(line: RelayLine): void {
   appendFileSync(join(folder, `${process.pid}-${threadId}.jsonl`), `${JSON.stringify(line)}\n`);
 }
 
-const agent = (name: string): AgentConfig =>
+const agent = (name: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt: { template: TEMPLATE, version: 1 },

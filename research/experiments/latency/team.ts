@@ -6,9 +6,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -49,7 +49,7 @@ async function act(self: SimulatedAgent, turn: Turn): Promise<StepResult> {
     : turn.handoff({ output, requires: { [next.skill]: 1 } });
 }
 
-const agent = (self: SimulatedAgent): AgentConfig =>
+const agent = (self: SimulatedAgent): StepAgentOptions =>
   defineAgent({
     name: self.name,
     prompt: { template: "{{input:text:required}}", version: 1 },

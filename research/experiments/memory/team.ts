@@ -7,9 +7,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -28,7 +28,7 @@ async function pass(turn: Turn): Promise<StepResult> {
   return turn.handoff({ to: nameOf(((first + turn.step - 1) % active) * apart), output, facts });
 }
 
-const agent = (name: string): AgentConfig =>
+const agent = (name: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt: {

@@ -6,7 +6,7 @@
  */
 import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import type { AgentConfig } from "@triad/agent-worker";
+import type { StepAgentOptions } from "@triad/agent-worker";
 import { SeededRandom } from "@triad/testkit";
 import { parse } from "csv-parse/sync";
 import { dataFile } from "../../shared/data-file.ts";
@@ -20,7 +20,7 @@ export interface Sentence {
 }
 
 export interface Trial {
-  readonly agents: readonly AgentConfig[];
+  readonly agents: readonly StepAgentOptions[];
   /** Sentences that are routed and get feedback before the test. */
   readonly taught?: {
     readonly by: "agent" | "quality";
@@ -77,8 +77,8 @@ const partOf = <T>(all: readonly T[], seed: number): readonly T[] =>
 export function agentOf(
   name: string,
   prompt: string,
-  more: Partial<AgentConfig> = {},
-): AgentConfig {
+  more: Partial<StepAgentOptions> = {},
+): StepAgentOptions {
   return {
     name,
     prompt: { template: `${prompt}\n{{input:text}}` },

@@ -1,7 +1,7 @@
 /**
  * A whole team behind the public `testConversation`: its router, its routing agent and its models.
  */
-import { type AgentConfig, defineTeam, type TeamConfig } from "@triad/agent-worker";
+import { defineTeam, type StepAgentOptions, type TeamOptions } from "@triad/agent-worker";
 import {
   type MessageOptions,
   type TestConversation,
@@ -9,7 +9,7 @@ import {
 } from "@triad/agent-worker/testing";
 import { agentOf, type Sentence, type Trial } from "./cases.ts";
 
-export type EmbeddingModel = NonNullable<TeamConfig["embedding"]>["model"];
+export type EmbeddingModel = NonNullable<TeamOptions["embedding"]>["model"];
 
 export interface Helpers {
   readonly embedding?: EmbeddingModel | undefined;
@@ -25,7 +25,7 @@ const EMBED_WITHIN_MS = 30_000;
 export class RoutedTeam {
   private readonly chat: TestConversation;
 
-  constructor(agents: readonly AgentConfig[], helpers: Helpers) {
+  constructor(agents: readonly StepAgentOptions[], helpers: Helpers) {
     const { embedding, choose, ...routing } = helpers;
     const team = defineTeam({
       name: "routed",

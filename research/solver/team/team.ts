@@ -10,9 +10,9 @@
  * so later questions may skip the reader.
  */
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -68,7 +68,7 @@ function answerStep(answerer: Answerer, turn: Turn): StepResult {
   });
 }
 
-const agentOf = (answerer: Answerer): AgentConfig =>
+const agentOf = (answerer: Answerer): StepAgentOptions =>
   defineAgent({
     name: answerer.name,
     prompt: { template: PROMPT, version: 1 },
@@ -79,7 +79,7 @@ const agentOf = (answerer: Answerer): AgentConfig =>
     step: (turn) => answerStep(answerer, turn),
   });
 
-const reader: AgentConfig = defineAgent({
+const reader: StepAgentOptions = defineAgent({
   name: "reader",
   prompt: { template: "What kind of question is this? {{input:text:required}}", version: 1 },
   capabilities: { [READING]: 1 },

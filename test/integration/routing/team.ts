@@ -2,7 +2,7 @@
  * A team whose two models are simulated. The embedding model knows two made-up words, and the one
  * that chooses does what a message tells it.
  */
-import type { AgentConfig } from "@triad/agent-worker";
+import type { StepAgentOptions } from "@triad/agent-worker";
 import { defineTeam } from "@triad/agent-worker";
 import { MockEmbeddingModelV4, MockLanguageModelV4 } from "ai/test";
 
@@ -37,7 +37,7 @@ const model = new MockLanguageModelV4({
   },
 });
 
-const step: AgentConfig["step"] = async (turn) => {
+const step: StepAgentOptions["step"] = async (turn) => {
   if (!turn.input.startsWith("find ")) return turn.finish({ output: "ok" });
   const found = await turn.recall(turn.input.slice(5));
   // The embedding model gets the speakers' names too, and takes all that `money` says for its

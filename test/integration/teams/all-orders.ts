@@ -1,8 +1,8 @@
 /** The team of orders.ts, plus agents that call others or have a model with limits. */
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
 } from "@triad/agent-worker";
@@ -10,7 +10,7 @@ import { ordersAgents, waitAsOrdered } from "./orders.ts";
 
 const prompt = { template: "You are {{agent:text}}.\nTask: {{input:text:required}}", version: 1 };
 
-const echo: AgentConfig = defineAgent({
+const echo: StepAgentOptions = defineAgent({
   name: "echo",
   prompt,
   capabilities: { echoing: 0.9 },
@@ -22,7 +22,7 @@ const echo: AgentConfig = defineAgent({
 });
 
 /** Calls an agent for each part, sleeps a moment, and lets another agent combine the answers. */
-const lead: AgentConfig = defineAgent({
+const lead: StepAgentOptions = defineAgent({
   name: "lead",
   prompt,
   capabilities: { leading: 0.9 },
@@ -45,7 +45,7 @@ const lead: AgentConfig = defineAgent({
   },
 });
 
-const asker = (name: string, limits?: AgentConfig["limits"]): AgentConfig =>
+const asker = (name: string, limits?: StepAgentOptions["limits"]): StepAgentOptions =>
   defineAgent({
     name,
     prompt,

@@ -6,9 +6,9 @@ import { appendFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
 } from "@triad/agent-worker";
@@ -16,7 +16,7 @@ import {
 const folder = process.env["INTEGRATION_DESK"] ?? ".";
 const prompt = { template: "{{input:text:required}}", version: 1 };
 
-const approver: AgentConfig = defineAgent({
+const approver: StepAgentOptions = defineAgent({
   name: "approver",
   prompt,
   capabilities: { approving: 0.9 },
@@ -28,7 +28,7 @@ const approver: AgentConfig = defineAgent({
 });
 
 /** Waits for the customer's answer in the conversation. */
-const waiter: AgentConfig = defineAgent({
+const waiter: StepAgentOptions = defineAgent({
   name: "waiter",
   prompt,
   capabilities: { waiting: 0.9 },
@@ -38,7 +38,7 @@ const waiter: AgentConfig = defineAgent({
   },
 });
 
-const cashier: AgentConfig = defineAgent({
+const cashier: StepAgentOptions = defineAgent({
   name: "cashier",
   prompt,
   capabilities: { charging: 0.9 },
@@ -53,7 +53,7 @@ const cashier: AgentConfig = defineAgent({
   },
 });
 
-const sleeper: AgentConfig = defineAgent({
+const sleeper: StepAgentOptions = defineAgent({
   name: "sleeper",
   prompt,
   capabilities: { sleeping: 0.9 },
@@ -63,14 +63,14 @@ const sleeper: AgentConfig = defineAgent({
   },
 });
 
-const guest: AgentConfig = defineAgent({
+const guest: StepAgentOptions = defineAgent({
   name: "guest",
   prompt,
   capabilities: { visiting: 0.9 },
   step: (turn): StepResult => turn.finish({ output: `${turn.input} is here` }),
 });
 
-const host: AgentConfig = defineAgent({
+const host: StepAgentOptions = defineAgent({
   name: "host",
   prompt,
   capabilities: { hosting: 0.9 },

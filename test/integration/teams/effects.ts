@@ -3,9 +3,9 @@
  * whether a call was made. The ledger's address is in the environment.
  */
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -31,7 +31,7 @@ async function tell(turn: Turn, n: number, phase: Phase, key: string): Promise<n
   return ((await answer.json()) as { order: number }).order;
 }
 
-const payer: AgentConfig = defineAgent({
+const payer: StepAgentOptions = defineAgent({
   name: "payer",
   prompt,
   capabilities: { paying: 0.9 },
@@ -54,7 +54,7 @@ const payer: AgentConfig = defineAgent({
   },
 });
 
-const asker: AgentConfig = defineAgent({
+const asker: StepAgentOptions = defineAgent({
   name: "asker",
   prompt,
   capabilities: { asking: 0.9 },
@@ -63,7 +63,7 @@ const asker: AgentConfig = defineAgent({
   },
 });
 
-const thinker: AgentConfig = defineAgent({
+const thinker: StepAgentOptions = defineAgent({
   name: "thinker",
   prompt,
   capabilities: { thinking: 0.9 },
@@ -79,7 +79,7 @@ const thinker: AgentConfig = defineAgent({
 });
 
 /** Begins with work to undo, sets a fact in each of its steps, and fails in the last one. */
-const counter: AgentConfig = defineAgent({
+const counter: StepAgentOptions = defineAgent({
   name: "counter",
   prompt,
   capabilities: { counting: 0.9 },

@@ -4,10 +4,10 @@
  */
 import { existsSync } from "node:fs";
 import {
-  type AgentConfig,
   defineAgent,
   defineChatAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -52,7 +52,7 @@ async function run(turn: Turn, other: string): Promise<StepResult> {
   }
 }
 
-const agent = (name: string, other: string): AgentConfig =>
+const agent = (name: string, other: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt: { template: "{{input:text:required}}", version: 1 },

@@ -1,9 +1,9 @@
 /** A team whose outputs are too large for the log. The input contains the order as JSON. */
 import { createHash } from "node:crypto";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -20,7 +20,7 @@ export interface LargeOrder {
 const prompt = { template: "{{input:text:required}}\n{{transcript:text}}", version: 1 };
 const orderOf = (turn: Turn): LargeOrder => JSON.parse(turn.input) as LargeOrder;
 
-const author: AgentConfig = defineAgent({
+const author: StepAgentOptions = defineAgent({
   name: "author",
   prompt,
   capabilities: { writing: 0.9 },
@@ -35,7 +35,7 @@ const author: AgentConfig = defineAgent({
  * Returns what it can see of the previous output: the transcript's beginning, the full text from
  * `read` and from `recall`, and the prompt's length.
  */
-const reader: AgentConfig = defineAgent({
+const reader: StepAgentOptions = defineAgent({
   name: "reader",
   prompt,
   capabilities: { reading: 0.9 },
@@ -61,7 +61,7 @@ const reader: AgentConfig = defineAgent({
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /** Answers with the digests of its input and of the earlier messages. */
-const echo: AgentConfig = defineAgent({
+const echo: StepAgentOptions = defineAgent({
   name: "echo",
   prompt,
   async step(turn): Promise<StepResult> {
@@ -71,7 +71,7 @@ const echo: AgentConfig = defineAgent({
 });
 
 /** Asks its input as a question, waits for a signal, and answers with the digests of all three. */
-const asker: AgentConfig = defineAgent({
+const asker: StepAgentOptions = defineAgent({
   name: "asker",
   prompt,
   async step(turn): Promise<StepResult> {
@@ -81,7 +81,7 @@ const asker: AgentConfig = defineAgent({
   },
 });
 
-const voter = (name: string, seed: string): AgentConfig =>
+const voter = (name: string, seed: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt,

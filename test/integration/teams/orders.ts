@@ -5,9 +5,9 @@
  */
 import { appendFileSync, existsSync } from "node:fs";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
   type Turn,
@@ -73,7 +73,7 @@ const prompt = { template, version: 1 };
  * Hands on to the other walker, alternately by name and by skill. Fails if a fact of an earlier
  * step is missing.
  */
-const walker = (name: string, other: string): AgentConfig =>
+const walker = (name: string, other: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt,
@@ -95,7 +95,7 @@ const walker = (name: string, other: string): AgentConfig =>
     },
   });
 
-const waiter: AgentConfig = defineAgent({
+const waiter: StepAgentOptions = defineAgent({
   name: "waiter",
   prompt,
   capabilities: { waiting: 0.9 },
@@ -120,7 +120,7 @@ const waiter: AgentConfig = defineAgent({
   },
 });
 
-const thrower: AgentConfig = defineAgent({
+const thrower: StepAgentOptions = defineAgent({
   name: "thrower",
   prompt,
   capabilities: { throwing: 0.9 },
@@ -134,7 +134,7 @@ const thrower: AgentConfig = defineAgent({
 });
 
 /** Blocks its whole thread, like a long loop, so that nothing else runs on it. */
-const blocker: AgentConfig = defineAgent({
+const blocker: StepAgentOptions = defineAgent({
   name: "blocker",
   prompt,
   capabilities: { blocking: 0.9 },
@@ -145,7 +145,7 @@ const blocker: AgentConfig = defineAgent({
   },
 });
 
-const offender: AgentConfig = defineAgent({
+const offender: StepAgentOptions = defineAgent({
   name: "offender",
   prompt,
   capabilities: { offending: 0.9 },
@@ -174,7 +174,7 @@ const offender: AgentConfig = defineAgent({
   },
 });
 
-const voter = (name: string, quality: number, answer: string): AgentConfig =>
+const voter = (name: string, quality: number, answer: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt,
@@ -182,7 +182,7 @@ const voter = (name: string, quality: number, answer: string): AgentConfig =>
     step: (turn) => turn.finish({ output: answer, facts: { answer } }),
   });
 
-const clerk = (name: string, examples: readonly string[]): AgentConfig =>
+const clerk = (name: string, examples: readonly string[]): StepAgentOptions =>
   defineAgent({
     name,
     prompt,
@@ -190,7 +190,7 @@ const clerk = (name: string, examples: readonly string[]): AgentConfig =>
     step: (turn) => turn.finish({ output: name, facts: { toQuestionProps: name } }),
   });
 
-const reciter: AgentConfig = defineAgent({
+const reciter: StepAgentOptions = defineAgent({
   name: "reciter",
   prompt,
   capabilities: { reciting: 0.9 },
@@ -205,7 +205,7 @@ const reciter: AgentConfig = defineAgent({
   },
 });
 
-const teller: AgentConfig = defineAgent({
+const teller: StepAgentOptions = defineAgent({
   name: "teller",
   prompt,
   capabilities: { telling: 0.9 },
@@ -217,7 +217,7 @@ const teller: AgentConfig = defineAgent({
 });
 
 /** The first release must be able to run these agents. Newer ones are in all-orders.ts. */
-export const ordersAgents: readonly AgentConfig[] = [
+export const ordersAgents: readonly StepAgentOptions[] = [
   walker("north", "south"),
   walker("south", "north"),
   waiter,

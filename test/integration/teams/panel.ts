@@ -4,9 +4,9 @@
  */
 import { appendFileSync, existsSync } from "node:fs";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
 } from "@triad/agent-worker";
@@ -29,7 +29,7 @@ export interface PanelOrder {
   readonly chair?: { readonly says: unknown; readonly waitFor?: string };
 }
 
-const judge = (name: string): AgentConfig =>
+const judge = (name: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt: { template: "Judge. {{input:text:required}}", version: 1 },

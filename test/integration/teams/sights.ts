@@ -3,9 +3,9 @@
  * JSON; the other agents are found by the text.
  */
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type StepResult,
   type TeamDefinition,
 } from "@triad/agent-worker";
@@ -21,7 +21,7 @@ const prompt = { template, version: 1 };
 /**
  * Hands on to the other walker, alternately by name and by skill, and renders its prompt each time.
  */
-const walker = (name: string, other: string): AgentConfig =>
+const walker = (name: string, other: string): StepAgentOptions =>
   defineAgent({
     name,
     prompt,
@@ -39,7 +39,7 @@ const walker = (name: string, other: string): AgentConfig =>
     },
   });
 
-const guide: AgentConfig = defineAgent({
+const guide: StepAgentOptions = defineAgent({
   name: "guide",
   prompt,
   capabilities: { sights: 0.85 },
@@ -59,7 +59,7 @@ const guide: AgentConfig = defineAgent({
   },
 });
 
-const innkeeper: AgentConfig = defineAgent({
+const innkeeper: StepAgentOptions = defineAgent({
   name: "innkeeper",
   prompt,
   capabilities: { rooms: 0.6 },
@@ -73,7 +73,7 @@ const innkeeper: AgentConfig = defineAgent({
   },
 });
 
-const clerk: AgentConfig = defineAgent({
+const clerk: StepAgentOptions = defineAgent({
   name: "clerk",
   prompt,
   capabilities: { asking: 0.5 },
@@ -84,7 +84,7 @@ const clerk: AgentConfig = defineAgent({
   },
 });
 
-const grump: AgentConfig = defineAgent({
+const grump: StepAgentOptions = defineAgent({
   name: "grump",
   prompt,
   capabilities: { failing: 0.3 },
@@ -95,7 +95,7 @@ const grump: AgentConfig = defineAgent({
 });
 
 /** Calls two agents in parallel, and then sleeps. */
-const planner: AgentConfig = defineAgent({
+const planner: StepAgentOptions = defineAgent({
   name: "planner",
   prompt,
   capabilities: { planning: 0.4 },

@@ -5,9 +5,9 @@
  */
 import { readFileSync } from "node:fs";
 import {
-  type AgentConfig,
   defineAgent,
   type EffectOptions,
+  type StepAgentOptions,
   type StepResult,
   type Turn,
 } from "@triad/agent-worker";
@@ -194,7 +194,7 @@ export const trades: Readonly<Record<string, Trade>> = {
   },
 };
 
-export const trader: AgentConfig = defineAgent({
+export const trader: StepAgentOptions = defineAgent({
   name: "trader",
   prompt: { template: "{{input:text:required}}", version: 1 },
   capabilities: { trading: 0.9 },

@@ -1,7 +1,7 @@
 /** Answers questions through the API. The staff looks into the ledger, and tells the truth. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { EffectView, EffectWord } from "triad/client";
+import type { EffectResolution, EffectView } from "triad/client";
 import type { Play } from "../play.ts";
 import type { ActionOptions } from "../script/story.ts";
 import type { Question } from "../task-list.ts";
@@ -145,7 +145,7 @@ async function resolveDoubt(play: Play, question: Question): Promise<void> {
     findUnrecorded(play, question, question, await listEffects(play, question));
   // The question about a call with another input offers only two answers: it is done, or must be made.
   const mayFail = question.step % 2 === 0 && !question.question?.startsWith("Was the call");
-  const withoutPayment: EffectWord = mayFail ? { failed: true } : { repeat: true };
+  const withoutPayment: EffectResolution = mayFail ? { failed: true } : { repeat: true };
   const isTaken = await send(play, question, payment ? { done: payment.receipt } : withoutPayment);
   if (payment && isTaken) payment.isConfirmedByHand = true;
 }
@@ -214,7 +214,7 @@ function findUnrecorded(
 }
 
 /** False if the question is over. */
-async function send(play: Play, question: Question, word: EffectWord): Promise<boolean> {
+async function send(play: Play, question: Question, word: EffectResolution): Promise<boolean> {
   const { row, n, member, questionId, answeredBy } = question;
   const by = answeredBy === "user" ? row.user! : "staff";
   play.trace.note(

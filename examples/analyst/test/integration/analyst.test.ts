@@ -1,9 +1,9 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { testConversation } from "@triad/agent-worker/testing";
-import { TriadClient } from "@triad/client";
 import { eventually, strike, TestCluster } from "@triad/testkit";
+import { TriadClient } from "triad/client";
+import { testConversation } from "triad/testing";
 import { expect, it, onTestFinished } from "vitest";
 import team from "../../team.ts";
 

@@ -235,3 +235,11 @@ export interface StepAgentOptions<
    */
   readonly view?: { readonly textTokens?: number; readonly factTokens?: number };
 }
+
+/** What `defineAgent` returns for `StepAgentOptions`. */
+export interface DefinedAgent<M extends Models = string> extends StepAgentOptions<M> {
+  /** The agent's model, if it has one of its own. */
+  readonly model?: M;
+  /** The agent's template. `version` is 0 unless you have set one. */
+  readonly prompt: { readonly template: string; readonly version: number };
+}

@@ -1,10 +1,7 @@
 /** A tool whose input type follows from its schema. See {@link Tool}. */
-import type { ToolConfig } from "./compat/tool-config.ts";
 import type { OfSdk, Settled } from "./sdk-agent/sdk-types.ts";
 import type { ToolOptions } from "./tool-options.ts";
 import type { AnyTool, Tool } from "./turn.ts";
-
-export type { ToolContext } from "./compat/tool-config.ts";
 
 /** The fields whose types differ between versions of `ai`. */
 type SdkField =
@@ -74,11 +71,6 @@ interface TypedTool<Input, Output> extends Omit<Tool, SdkField | "inputSchema" |
  * });
  */
 export function defineTool<T, R = unknown>(options: ToolOptions<T, R>): DefinedTool<T, Settled<R>>;
-/**
- * Declares a tool.
- * @hidden Released programs read the last overload with `Parameters`.
- */
-export function defineTool<T, R = unknown>(options: ToolConfig<T, R>): AnyTool;
 export function defineTool(options: object): AnyTool {
   return options as AnyTool;
 }

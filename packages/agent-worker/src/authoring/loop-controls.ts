@@ -81,11 +81,6 @@ export type PrepareStepFunction = (
   situation: StepSituation & RequestSituation,
 ) => StepChanges | undefined | PromiseLike<StepChanges | undefined>;
 
-/** @deprecated Use `PrepareStepFunction`, which gets `runtimeContext`. */
-export type PrepareStep = (
-  situation: StepSituation,
-) => StepChanges | undefined | PromiseLike<StepChanges | undefined>;
-
 /** Declared as a method, so that the conditions of the AI SDK fit. */
 export type StopCondition = {
   met(run: { readonly steps: readonly LoopStep[] }): boolean | PromiseLike<boolean>;
@@ -93,7 +88,7 @@ export type StopCondition = {
 
 export interface LoopHooks {
   /** Changes the request of a round: its model, tools, instructions, messages or settings. */
-  readonly prepareStep?: PrepareStep;
+  readonly prepareStep?: PrepareStepFunction;
   /**
    * Ends the task after a round, such as `hasToolCall("reply")` of the AI SDK. That call's result
    * is the task's output. If no call has met the condition, as with `isStepCount(3)`, the model

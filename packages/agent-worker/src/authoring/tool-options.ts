@@ -75,11 +75,12 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
    * idempotency key. Default: the call stays done.
    * @example undo: (booking, key) => hotel.cancel(booking.id, key)
    */
-  readonly undo?: (
-    result: Awaited<Result>,
+  // A method, so that `result` may have a type annotation although `execute` is inferred later.
+  undo?(
+    result: NoInfer<Awaited<Result>>,
     key: string,
     call: Pick<ToolCallContext, "runtimeContext">,
-  ) => unknown;
+  ): unknown;
   /**
    * After this time, `abortSignal` fires, and the model reads that the outcome is unknown. Default:
    * the agent's `timeoutMs`.

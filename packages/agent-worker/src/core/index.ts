@@ -5,8 +5,6 @@
  * This file is the entry point `@triad/agent-worker/core`, so its released names must stay. Import
  * a new name from its own file.
  */
-export { fileLine, filesIn, splitAtFiles, withFileLines } from "@triad/protocol";
-export { isTypo } from "@triad/protocol/internal";
 export {
   type ActorInput,
   type ActorOutput,
@@ -17,14 +15,7 @@ export {
 export { isBlocked, judgeDeath, restartBackoff, type Verdict } from "./actor/supervision.ts";
 export { deepFreeze } from "./deep-freeze.ts";
 export { EffectMatcher, type RecordedEffect, type SoughtEffect } from "./effects/effect-matcher.ts";
-export {
-  addRepeatMark as settledLike,
-  encodeLike as likeOf,
-  hasSameInput,
-  isIdentified,
-  withoutRepeatMark as unsettled,
-} from "./effects/fingerprint.ts";
-export { extractNamesAndNumbers as particularsOf } from "./effects/names-and-numbers.ts";
+export { hasSameInput, isIdentified } from "./effects/fingerprint.ts";
 export { type DueResult, ResultOrder } from "./effects/result-order.ts";
 export { sketchOf } from "./effects/text-sketch.ts";
 export { parseTemplate } from "./template/parse-template.ts";
@@ -42,7 +33,7 @@ export { beginningWithin, fits } from "./view/beginning.ts";
 export { bm25Scores, wordsOf } from "./view/bm25.ts";
 export { buildView, type View, type ViewInput } from "./view/build-view.ts";
 export type { ViewFact } from "./view/fact-view.ts";
-export { chooseNewest, type HandedOn, notShown, VIEW_EVENTS_MAX } from "./view/newest-view.ts";
+export { chooseNewest, type HandedOn, VIEW_EVENTS_MAX } from "./view/newest-view.ts";
 export { type Meaning, relevanceOf } from "./view/relevance.ts";
 export { PROMPT_TOKENS_DEFAULT, type Prompt, renderPrompt } from "./view/render-prompt.ts";
 export { afterName, withoutName } from "./view/speaker-lines.ts";

@@ -21,10 +21,9 @@ import type { ModelRequest, ToolSpec } from "../model.ts";
 import { toToolSpecs } from "../models/generate-options.ts";
 import { countMessageTokens } from "../models/output-size.ts";
 import { type Described, describeTool } from "../models/tool-size.ts";
+import { buildReleasedMemberFields } from "../stored/released-member.ts";
 import { isDeferred } from "../tools/tool-search.ts";
 import { describeOutputSchema } from "../tools/typed-answer.ts";
-import { buildReleasedMemberFields } from "../stored/released-member.ts";
-import { buildReleasedMessages, createReader } from "./step-messages.ts";
 import { INVALID_ANSWERS_MAX } from "./decide.ts";
 import { type FittedHistory, fitHistory, listCutReports, type Omissions } from "./fit.ts";
 import { listFoundTools } from "./found-tools.ts";
@@ -35,6 +34,7 @@ import { findOwnRounds } from "./own-rounds.ts";
 import { layOutUserFacts } from "./remembered.ts";
 import { findLastRepeats, isStuck } from "./repeats.ts";
 import type { RequestInput } from "./round-context.ts";
+import { buildReleasedMessages, createReader } from "./step-messages.ts";
 
 /** What is recorded with the answer, so that a replay needs no history. */
 export interface RequestPlan {

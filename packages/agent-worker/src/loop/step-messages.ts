@@ -19,8 +19,8 @@ import {
 } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { beginningWithin, countTokens, fits, withoutThoughts } from "../core/index.ts";
-import { toLoopMessages } from "../models/rounds/round-messages.ts";
 import { countMessageTokens, type Output, readOutputContent } from "../models/output-size.ts";
+import { toLoopMessages } from "../models/rounds/round-messages.ts";
 import { countOverflow, findSummaryEnd } from "./fit.ts";
 import type { History, Entry as NewEntry } from "./history.ts";
 

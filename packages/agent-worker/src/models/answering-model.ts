@@ -10,8 +10,8 @@ import type {
   SharedV4ProviderMetadata,
 } from "@ai-sdk/provider";
 import type { Json, ModelAnswer } from "@triad/protocol";
-import type { ToolRound } from "../tool-round.ts";
 import type { Asked, CallOptions, Model, ModelRequest } from "../model.ts";
+import type { ToolRound } from "../tool-round.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
 import { toStreamParts } from "./stream-answer.ts";
 

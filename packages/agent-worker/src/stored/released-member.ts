@@ -7,11 +7,11 @@ import { type Json, type ReleasedRound, releasedRound } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import type { StepResult, Turn } from "../authoring/turn.ts";
 import { countTokens, isIdentified, type RecordedEffect } from "../core/index.ts";
-import type { ModelRequest } from "../model.ts";
 import { createAgentTools } from "../loop/agent-tools.ts";
 import { selectNewestMessages } from "../loop/fit.ts";
 import { findOwnRounds } from "../loop/own-rounds.ts";
 import type { RequestInput, RoundContext, ToolSet } from "../loop/round-context.ts";
+import type { ModelRequest } from "../model.ts";
 
 /**
  * Whether the step began in the old way: it has a recorded model call without an id, which a

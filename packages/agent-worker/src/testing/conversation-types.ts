@@ -186,14 +186,11 @@ export interface TestConversation {
   readonly toolCalls: readonly ToolRun[];
   /** What the steps logged as warnings or errors. Each text is listed once. */
   readonly warnings: readonly string[];
-  // Optional only so that objects of this type that were written for 0.9.0 still compile.
-  /** The names in `effects` and `calls` that no call has used so far. It is always set. */
-  readonly unusedMocks?: readonly string[];
-  /** @deprecated Use `unusedMocks`. */
-  readonly unusedStandIns: readonly string[];
+  /** The names in `effects` and `calls` that no call has used so far. */
+  readonly unusedMocks: readonly string[];
 }
 
-/** What `testConversation` returns. Programs of earlier releases may implement {@link TestConversation}. */
+/** What `testConversation` returns: a {@link TestConversation} that can also run background tasks. */
 export interface TestConversationWithReports extends TestConversation {
   /**
    * Runs the background tasks until each has ended or waits for a person or a signal, and skips time

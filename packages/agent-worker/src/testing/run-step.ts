@@ -17,8 +17,8 @@ import {
   limits,
   listOutcomeBodies,
   type NegotiationManifest,
-  releasedText,
   restoreOutcome,
+  toApiRoundText,
 } from "@triad/protocol";
 import { isInputNote, suggestAgent } from "@triad/protocol/internal";
 import { resolveAlpha } from "@triad/protocol/negotiation";
@@ -83,7 +83,6 @@ export async function runStepWith(
     ...attempt.seen,
     warnings: [...warnings],
     unusedMocks: mocks.unused,
-    unusedStandIns: mocks.unused,
     journal,
     openEffects,
   };
@@ -223,7 +222,7 @@ class Attempt {
     // `goesOn` marks a step after which the same agent continues.
     if (outcome.kind === "finished" && outcome.goesOn !== undefined) {
       const { round = "", goesOn, facts, usage } = outcome;
-      this.rounds.push({ round: releasedText(round), goesOn, facts, usage });
+      this.rounds.push({ round: toApiRoundText(round), goesOn, facts, usage });
       return true;
     }
     this.isOver ||= outcome.kind === "finished" || outcome.kind === "failed";
@@ -326,7 +325,6 @@ const EMPTY_RUN: Omit<StepRun, "outcome"> = {
   deltas: [],
   warnings: [],
   unusedMocks: [],
-  unusedStandIns: [],
   usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 },
   rounds: [],
   journal: [],

@@ -1,8 +1,8 @@
 /** Types of `runStep`: what a test passes in and what it gets back. */
 import type { JournalEntry, Json, OpenEffect, Refusal, Requirements } from "@triad/protocol";
-import type { ToolContext } from "../authoring/define-tool.ts";
-import type { ScriptedAnswer } from "../model-script.ts";
+import type { ToolCallContext } from "../authoring/tool-options.ts";
 import type { ModelRequest } from "../model.ts";
+import type { ScriptedAnswer } from "../model-script.ts";
 import type { RecordedAnswers } from "./recorded/recorded-answers.ts";
 
 /** A message in the conversation before the step. */
@@ -27,7 +27,7 @@ export type ModelScript =
  * A mock, which runs instead of the function of a call.
  * @param tool for a tool: what its `execute` would get besides the input
  */
-export type EffectMock = (input: unknown, key: string, tool?: ToolContext) => unknown;
+export type EffectMock = (input: unknown, key: string, tool?: ToolCallContext) => unknown;
 
 /** The mocks of a test: what it puts in place of models, effects and subagents. */
 export interface MockOptions {
@@ -191,11 +191,8 @@ export interface StepRun {
   readonly toolCalls: readonly ToolRun[];
   /** What the step logged as warnings or errors. Each text is listed once. */
   readonly warnings: readonly string[];
-  // Optional only so that objects of this type that were written for 0.9.0 still compile.
-  /** The names in `effects` and `calls` that no call has used. It is always set. */
-  readonly unusedMocks?: readonly string[];
-  /** @deprecated Use `unusedMocks`. */
-  readonly unusedStandIns: readonly string[];
+  /** The names in `effects` and `calls` that no call has used. */
+  readonly unusedMocks: readonly string[];
   /** The texts passed to `turn.emit`. */
   readonly deltas: readonly string[];
   /** The tokens and the cost of the step's model calls. */

@@ -3,9 +3,9 @@ import { TriadError } from "@triad/protocol";
 import { resize } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { AnyModel } from "../authoring/turn.ts";
-import { getScriptRequest } from "../model-script.ts";
 import { countTokens } from "../core/index.ts";
 import type { CallOptions, Embed, Model, ModelRequest } from "../model.ts";
+import { getScriptRequest } from "../model-script.ts";
 import {
   answeringModel,
   getModelCall,

@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Dispatch, TOOL_PREFIX } from "@triad/protocol";
-import type { ToolContext } from "../authoring/define-tool.ts";
+import type { ToolCallContext } from "../authoring/tool-options.ts";
 import type { EffectCall, Invoke, Undo } from "../effects/call.ts";
 import { type Caller, EffectJournal } from "../effects/journal/effect-journal.ts";
 import type { JournalPorts, StepJournal } from "../effects/journal/ports.ts";
@@ -110,7 +110,7 @@ export class WatchedJournal extends EffectJournal {
     const call = async (): Promise<unknown> => {
       if (earlier === undefined) this.watch.toolCalls.push(toolRun);
       if (earlier === undefined && isUnrecorded) this.watch.unrecorded.push(toolRun);
-      return mock === undefined ? execute() : mock(input, options.key, options as ToolContext);
+      return mock === undefined ? execute() : mock(input, options.key, options as ToolCallContext);
     };
     const run = (): Promise<unknown> => captureOutcome(call(), toolRun);
     return mock === undefined

@@ -4,7 +4,8 @@ import type { Json } from "@triad/protocol";
 import { z } from "zod";
 import { SKILLS_FOLDER } from "../authoring/agent-skills.ts";
 import type { AgentDefinition } from "../authoring/define.ts";
-import { defineTool, type ToolContext } from "../authoring/define-tool.ts";
+import { defineTool } from "../authoring/define-tool.ts";
+import type { ToolCallContext } from "../authoring/tool-options.ts";
 import type { Tool } from "../authoring/turn.ts";
 import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
 import { defineReaderTool, READ_FILE } from "../models/file-reader.ts";
@@ -18,7 +19,7 @@ const SHOWN_LENGTH_MAX = 16_000;
 const PATHS_SHOWN = 100;
 const name = z.string().min(1).max(1_024).describe("The file's relative path in the workspace");
 
-function addWarning({ workspace }: ToolContext["turn"], result: Json): Json {
+function addWarning({ workspace }: ToolCallContext["turn"], result: Json): Json {
   const { warning } = workspace as StepWorkspace;
   return warning === undefined ? result : { warning, result };
 }
@@ -26,7 +27,7 @@ function addWarning({ workspace }: ToolContext["turn"], result: Json): Json {
 const FILE_TOOLS: Tools = {
   [READ_FILE]: defineReaderTool(
     "Reads a page of a file of the workspace: a text, a document or a picture. The last page has no `next`. The name . lists all files.",
-    async (path, from, { turn }: ToolContext) =>
+    async (path, from, { turn }: ToolCallContext) =>
       /^\.\/?$/.test(path)
         ? addWarning(turn, await turn.workspace.list())
         : (turn.workspace as StepWorkspace).page(path, from),

@@ -8,7 +8,12 @@ import { dirname, join } from "node:path";
 import { freePorts } from "@triad/testkit";
 import { generateText, isStepCount } from "ai";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type AgentConfig, defineAgent, defineTeam, type TeamDefinition } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  type StepAgentOptions,
+  type TeamDefinition,
+} from "../../src/index.ts";
 import { replayRecording } from "../../src/replay/replay-task.ts";
 import { runStep, type ScriptedModel, testConversation } from "../../src/testing.ts";
 import { until } from "../support/make.ts";
@@ -42,7 +47,7 @@ beforeAll(async () => {
 });
 afterAll(() => void server.kill());
 
-const teamOf = (step: AgentConfig["step"]): TeamDefinition =>
+const teamOf = (step: StepAgentOptions["step"]): TeamDefinition =>
   defineTeam({
     name: "t",
     agents: [

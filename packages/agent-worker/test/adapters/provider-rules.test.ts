@@ -4,7 +4,7 @@ import { asSchema, generateText, isStepCount, Output, tool, zodSchema } from "ai
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
 import { createModel } from "../../src/adapters/models/create-model.ts";
-import { type AgentConfig, defineAgent, defineTeam } from "../../src/index.ts";
+import { defineAgent, defineTeam, type StepAgentOptions } from "../../src/index.ts";
 import { runStep, type StepGiven, type StepRun } from "../../src/testing.ts";
 
 let server: ModelServer;
@@ -21,7 +21,10 @@ afterAll(async () => {
 });
 
 /** Runs a step with a real endpoint behind `openai:`. */
-async function run(step: AgentConfig["step"], given: Partial<StepGiven> = {}): Promise<StepRun> {
+async function run(
+  step: StepAgentOptions["step"],
+  given: Partial<StepGiven> = {},
+): Promise<StepRun> {
   const { sdk } = await createModel("openai:gpt-5", {
     teamUrl: import.meta.url,
     env: { OPENAI_API_KEY: "k" },
@@ -62,7 +65,7 @@ describe("a schema works with openai: models", () => {
     const isObject = typeof answer === "object" && !Array.isArray(answer);
     for (const text of [answer, ...(isObject ? [] : [{ answer }])]) {
       reply = () => ({ text: JSON.stringify(text) });
-      const step: AgentConfig["step"] = async (turn) =>
+      const step: StepAgentOptions["step"] = async (turn) =>
         turn.finish({ output: JSON.stringify((await turn.generate({ schema })).output) });
       const { error, output } = await run(step);
       expect([error, output]).toEqual([undefined, JSON.stringify(schema.parse(answer))]);

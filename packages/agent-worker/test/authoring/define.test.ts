@@ -7,15 +7,15 @@ import { describe, expect, test } from "vitest";
 import { partsOf } from "../../src/authoring/manifest-parts.ts";
 import { choosePrototypes } from "../../src/authoring/routing/prototypes.ts";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
   digestOf,
   manifestOf,
-  type TeamConfig,
+  type StepAgentOptions,
+  type TeamOptions,
 } from "../../src/index.ts";
 
-const agent = (more: Partial<AgentConfig> = {}): AgentConfig =>
+const agent = (more: Partial<StepAgentOptions> = {}): StepAgentOptions =>
   defineAgent({
     name: "hotels",
     prompt: { template: "{{input:text:required}}", version: 1 },
@@ -23,7 +23,7 @@ const agent = (more: Partial<AgentConfig> = {}): AgentConfig =>
     step: (turn) => turn.finish(),
     ...more,
   });
-const team = (more: Partial<TeamConfig> = {}): TeamConfig => ({
+const team = (more: Partial<TeamOptions> = {}): TeamOptions => ({
   name: "concierge",
   skills: ["hotels", "trains"],
   agents: [agent()],
@@ -32,7 +32,7 @@ const team = (more: Partial<TeamConfig> = {}): TeamConfig => ({
 
 function refusal(config: unknown): TriadError {
   try {
-    defineTeam(config as TeamConfig);
+    defineTeam(config as TeamOptions);
   } catch (error) {
     if (error instanceof TriadError) return error;
     throw error;
@@ -130,7 +130,7 @@ describe("defineTeam", () => {
     ],
     [
       "a misspelt field",
-      team({ agents: [{ ...agent(), capabilites: {} } as AgentConfig] }),
+      team({ agents: [{ ...agent(), capabilites: {} } as StepAgentOptions] }),
       "capabilites",
     ],
     ["no agents", team({ agents: [] }), "agents"],
@@ -188,7 +188,7 @@ describe("the manifest of a team", () => {
   });
 
   test("has a digest that changes with the declarations but not with code", () => {
-    const digest = (more: Partial<AgentConfig>) =>
+    const digest = (more: Partial<StepAgentOptions>) =>
       digestOf(manifestOf(defineTeam(team({ agents: [agent(more)] }))));
     expect(digest({ step: (turn) => turn.finish({ output: "other" }) })).toBe(digest({}));
     expect(digest({ timeoutMs: 1_234 })).not.toBe(digest({}));
@@ -206,7 +206,7 @@ describe("the manifest of a team", () => {
   test("is split into at most the allowed number of parts, and a larger one is refused", () => {
     // A little more than half a part, so that no two agents fit into one.
     const length = limits.MANIFEST_PART_BYTES / 2;
-    const agents = (count: number): readonly AgentConfig[] =>
+    const agents = (count: number): readonly StepAgentOptions[] =>
       Array.from({ length: count }, (_, i) =>
         agent({ name: `a${i}`, prompt: { template: "x".repeat(length), version: 1 } }),
       );
@@ -222,7 +222,7 @@ describe("the manifest of a team", () => {
   });
 
   test("contains at most AGENTS_MAX agents", () => {
-    const agents = (count: number): readonly AgentConfig[] =>
+    const agents = (count: number): readonly StepAgentOptions[] =>
       Array.from({ length: count }, (_, i) => agent({ name: `a${i}` }));
     expect(defineTeam(team({ agents: agents(limits.AGENTS_MAX) })).agents).toHaveLength(
       limits.AGENTS_MAX,

@@ -4,11 +4,11 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { parseModelAnswer } from "../../src/authoring/routing/choice-prompt.ts";
-import type { AgentConfig } from "../../src/index.ts";
+import type { StepAgentOptions } from "../../src/index.ts";
 import { defineTeam } from "../../src/index.ts";
 import { runStep } from "../../src/testing.ts";
 
-const teamOf = (step: AgentConfig["step"], more: Partial<AgentConfig> = {}) =>
+const teamOf = (step: StepAgentOptions["step"], more: Partial<StepAgentOptions> = {}) =>
   defineTeam({
     name: "t",
     agents: [{ name: "a", prompt: { template: "{{facts:json}}" }, step, ...more }],

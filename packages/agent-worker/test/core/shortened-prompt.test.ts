@@ -1,7 +1,8 @@
 /** A prompt that is too long for the log keeps its first and its last words. */
 import { limits, utf8Length } from "@triad/protocol";
-import { decodeModelCall, describeParts, formatParts } from "@triad/protocol/words";
+import { decodeModelCall } from "@triad/protocol/words";
 import { expect, test } from "vitest";
+import { describeParts, formatParts } from "../../../protocol/src/display/message-text.ts";
 import { shortenPrompt } from "../../src/core/text/shortened-prompt.ts";
 
 test.each([

@@ -5,7 +5,7 @@
 import { type CommandResult, limits, type ModelAnswer } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { type AgentConfig, defineAgent, defineTeam } from "../../src/index.ts";
+import { defineAgent, defineTeam, type StepAgentOptions } from "../../src/index.ts";
 import type { Model, ModelRequest } from "../../src/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
@@ -15,7 +15,7 @@ import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryJournal } from "../support/memory-journal.ts";
 import { fakeModel, MODELS_ONLY } from "../support/models.ts";
 
-type Step = AgentConfig["step"];
+type Step = StepAgentOptions["step"];
 
 /**
  * Starts a step again and again with the same journal, as after lost workers and failed attempts.

@@ -9,8 +9,8 @@ import {
   defineAgent,
   defineTeam,
   defineTool,
-  type TeamConfig,
   type TeamDefinition,
+  type TeamOptions,
 } from "../../src/index.ts";
 import { type TestConversation, testConversation } from "../../src/testing.ts";
 import { clusterOf } from "../support/replays.ts";
@@ -162,7 +162,7 @@ class Hotel {
   }
 }
 
-function createTeam(model: NonNullable<TeamConfig["model"]>, deeds: string[]): TeamDefinition {
+function createTeam(model: NonNullable<TeamOptions["model"]>, deeds: string[]): TeamDefinition {
   const hold = defineTool({
     description: "Holds a room.",
     inputSchema: z.object({}),

@@ -5,11 +5,11 @@ import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
 import { classifyFailure, WEB_PAGE } from "../../src/core/failures/classify.ts";
 import {
-  type AnyTeamConfig,
+  type AgentOptions,
   defineAgent,
   defineTeam,
   defineTool,
-  type InstructedAgentConfig,
+  type TeamOptions,
   type Turn,
 } from "../../src/index.ts";
 import { runStep, testConversation } from "../../src/testing.ts";
@@ -30,8 +30,8 @@ type Decide = (request: ChatRequest, n: number) => Move | Response | Promise<Res
 /** Its models answer "Hello" at once, and all else as `decide` says. */
 function openDesk(
   decide: Decide | readonly Decide[],
-  team: Partial<AnyTeamConfig> = {},
-  agent: Partial<InstructedAgentConfig> = {},
+  team: Partial<TeamOptions> = {},
+  agent: Partial<AgentOptions> = {},
 ) {
   const requests: ChatRequest[] = [];
   const deeds: string[] = [];
@@ -54,7 +54,7 @@ function openDesk(
     instructions: "Book.",
     tools: { hold },
     ...agent,
-  } as InstructedAgentConfig);
+  } as AgentOptions);
   const defined = defineTeam({ name: "desk", model, agents: [clerk], ...team });
   const chat = testConversation(defined);
   const countMinutes = (): number => Math.round(clusterOf(chat).leader.skippedMs / 60_000);

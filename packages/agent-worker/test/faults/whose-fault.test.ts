@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
 import { inlineEarlierAnswers } from "../../src/adapters/models/stored-items.ts";
-import { type AnyTeamConfig, defineAgent, defineTeam, defineTool } from "../../src/index.ts";
+import { defineAgent, defineTeam, defineTool, type TeamOptions } from "../../src/index.ts";
 import type { ModelPorts } from "../../src/models/model-ports.ts";
 import { TurnModels } from "../../src/steps/turn/turn-models.ts";
 import { testConversation } from "../../src/testing.ts";
@@ -27,7 +27,7 @@ type Decide = (text: string, minutes: number) => Move | Response | Promise<Respo
 const price = { inputUsdPerMillion: 1_000, outputUsdPerMillion: 1_000 };
 
 /** Its model has answered one message. */
-async function openChat(decide: Decide, team: Partial<AnyTeamConfig> = {}) {
+async function openChat(decide: Decide, team: Partial<TeamOptions> = {}) {
   const requests: ChatRequest[] = [];
   const model = simulateModel(crypto.randomUUID(), (request) =>
     requests.push(request) === 1 ? "Hi." : decide(JSON.stringify(request.messages), countMinutes()),

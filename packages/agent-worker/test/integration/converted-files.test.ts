@@ -7,22 +7,14 @@ import { readFileSync } from "node:fs";
 import sharp from "sharp";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import {
-  defineAgent,
-  defineTeam,
-  defineTool,
-  type InstructedAgentConfig,
-} from "../../src/index.ts";
+import { type AgentOptions, defineAgent, defineTeam, defineTool } from "../../src/index.ts";
 import { installCommand } from "../../src/subprocess/optional-packages.ts";
 import { JobQueue } from "../../src/subprocess/subprocess.ts";
 import { testConversation } from "../../src/testing.ts";
 import { claiming, docx, paragraph, pdf, pptx, xlsx, zip } from "../support/documents.ts";
 import { bytesOf, type Move, type Seen, seeingModel } from "../support/seeing-model.ts";
 
-function viewer(
-  decide: (seen: Seen) => Move = () => "Seen.",
-  more: Partial<InstructedAgentConfig> = {},
-) {
+function viewer(decide: (seen: Seen) => Move = () => "Seen.", more: Partial<AgentOptions> = {}) {
   const requests: Seen[] = [];
   const refused = new Set<Seen>();
   const agent = {
@@ -169,7 +161,7 @@ function readOn({ text, results }: Seen): Move {
   return next === undefined ? "Read." : { read: { name: first.name, from: next } };
 }
 
-test.each<[string, Buffer, Partial<InstructedAgentConfig>]>([
+test.each<[string, Buffer, Partial<AgentOptions>]>([
   ["a text in UTF-16", Buffer.from(`\ufeff${LINES.join("\n")}\n`, "utf16le"), {}],
   ["a document", docx(LINES.map(paragraph).join("")), {}],
   [

@@ -8,10 +8,10 @@ import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
 import { mcpLink } from "../../src/adapters/mcp/mcp-tools.ts";
 import {
+  type AgentOptions,
   defineAgent,
   defineTeam,
   defineTool,
-  type InstructedAgentConfig,
   type Turn,
 } from "../../src/index.ts";
 import { type ScriptedAnswer, testConversation } from "../../src/testing.ts";
@@ -39,7 +39,7 @@ async function startServer(): Promise<McpHttpServer> {
   return server;
 }
 
-function createChat(fields: Partial<InstructedAgentConfig>, model: readonly ScriptedAnswer[]) {
+function createChat(fields: Partial<AgentOptions>, model: readonly ScriptedAnswer[]) {
   const agents = [
     defineAgent({ name: "desk", instructions: "Help.", ...fields }),
     defineAgent({ name: "lead", instructions: "Lead.", calls: ["desk"], ...fields }),

@@ -4,12 +4,12 @@
  */
 import { z } from "zod";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
   defineTool,
-  type TeamConfig,
+  type StepAgentOptions,
   type TeamDefinition,
+  type TeamOptions,
 } from "../../src/index.ts";
 import type { AgentRequest, ScriptedAnswer } from "../../src/testing.ts";
 
@@ -46,7 +46,10 @@ export interface Airline {
   readonly world: string[];
 }
 
-export function airline(team: Partial<TeamConfig> = {}, seats: Partial<AgentConfig> = {}): Airline {
+export function airline(
+  team: Partial<TeamOptions> = {},
+  seats: Partial<StepAgentOptions> = {},
+): Airline {
   const world: string[] = [];
   const findTrip = defineTool({
     description: "Finds the user's trip.",
@@ -86,7 +89,7 @@ export function airline(team: Partial<TeamConfig> = {}, seats: Partial<AgentConf
       tools: { holdSeat, pay },
       handoffs: ["triage"],
       ...seats,
-    } as AgentConfig),
+    } as StepAgentOptions),
   ];
   return {
     team: defineTeam({

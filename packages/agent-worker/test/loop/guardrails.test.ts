@@ -1,10 +1,10 @@
 /** Guardrails of a team. The model is scripted. */
 import { expect, test } from "vitest";
-import { defineAgent, defineTeam, type Guardrail } from "../../src/index.ts";
+import { defineAgent, defineTeam, type MessageGuardrail } from "../../src/index.ts";
 import { testConversation } from "../../src/testing.ts";
 import { airline, call, lines } from "./airline.ts";
 
-const noPoems: Guardrail = ({ input }) =>
+const noPoems: MessageGuardrail = ({ input }) =>
   input.includes("poem") ? "I only help with trips." : undefined;
 
 test("a refused message reaches no agent, now or later, and the conversation stays with its agent", async () => {
@@ -22,7 +22,7 @@ test("a refused message reaches no agent, now or later, and the conversation sta
 });
 
 test("a guardrail runs once for a message, and its model has neither instructions nor tools", async () => {
-  const check: Guardrail = async (turn) =>
+  const check: MessageGuardrail = async (turn) =>
     (await turn.generate({ prompt: `Off topic? ${turn.input}` })).text === "yes"
       ? "No."
       : undefined;

@@ -3,12 +3,12 @@ import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { countTokens } from "../../src/core/index.ts";
 import {
-  type AgentConfig,
-  type AnyTeamConfig,
   defineAgent,
   defineTeam,
   defineTool,
+  type StepAgentOptions,
   type TeamDefinition,
+  type TeamOptions,
 } from "../../src/index.ts";
 import {
   type AgentRequest,
@@ -19,7 +19,7 @@ import {
 import { clusterOf } from "../support/replays.ts";
 import { airline, call, lines } from "./airline.ts";
 
-const teamOf = (...agents: AnyTeamConfig["agents"]): TeamDefinition =>
+const teamOf = (...agents: TeamOptions["agents"]): TeamDefinition =>
   defineTeam({ name: "t", model: "openai:any", entry: agents[0]?.name ?? "", agents });
 
 test("the next message knows the tool calls of the one before", async () => {
@@ -202,7 +202,7 @@ test("a hand-written step with instructions has its earlier tool calls too", asy
   const tools = {
     find: defineTool({ description: "", inputSchema: z.object({}), execute: () => "K7Q" }),
   };
-  const step: AgentConfig["step"] = async (turn) =>
+  const step: StepAgentOptions["step"] = async (turn) =>
     turn.finish({ output: (await turn.generate()).text });
   const chat = testConversation(
     teamOf(defineAgent({ name: "a", instructions: "Help.", tools, step })),

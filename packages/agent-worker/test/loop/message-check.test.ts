@@ -10,9 +10,9 @@ import {
   defineAgent,
   defineTeam,
   defineTool,
-  type Guardrail,
-  type TeamConfig,
+  type MessageGuardrail,
   type TeamDefinition,
+  type TeamOptions,
   type Turn,
 } from "../../src/index.ts";
 import { replayTask, type TestConversation, testConversation } from "../../src/testing.ts";
@@ -20,7 +20,7 @@ import { clusterOf, EXACT, recorded } from "../support/replays.ts";
 import { airline, call, lines } from "./airline.ts";
 
 const NO = "I only help with trips.";
-const noPoems: Guardrail = ({ input }) => (input.includes("poem") ? NO : undefined);
+const noPoems: MessageGuardrail = ({ input }) => (input.includes("poem") ? NO : undefined);
 const read = (chat: TestConversation): string => chat.modelRequests.flatMap(lines).join("\n");
 const taskOf = (chat: TestConversation, id: string) => clusterOf(chat).leader.task(id);
 
@@ -34,7 +34,7 @@ function gate(): { readonly reached: Promise<void>; pass(): Promise<void>; open(
   return { reached: reached.promise, pass, open: opened.resolve };
 }
 
-const byHand = (step: (turn: Turn) => unknown, more: Partial<TeamConfig>): TeamDefinition => {
+const byHand = (step: (turn: Turn) => unknown, more: Partial<TeamOptions>): TeamDefinition => {
   const finish = async (turn: Turn) => turn.finish({ output: JSON.stringify(await step(turn)) });
   return defineTeam({
     name: "t",
@@ -48,7 +48,7 @@ describe("a message that has not passed", () => {
     "reaches no model if its task is %s during the check",
     async (how) => {
       const check = gate();
-      const slow: Guardrail = ({ input }) =>
+      const slow: MessageGuardrail = ({ input }) =>
         input.includes("poem") ? check.pass().then(() => undefined) : undefined;
       const chat = testConversation(airline({ guardrails: [slow] }).team, { model: ["Hello."] });
       const first = chat.say("Write a poem.");
@@ -64,7 +64,7 @@ describe("a message that has not passed", () => {
 
   test("stays outside if a guardrail throws, and is checked again by a retry", async () => {
     let isDown = true;
-    const shaky: Guardrail = ({ input }) =>
+    const shaky: MessageGuardrail = ({ input }) =>
       isDown && input === "First." ? JSON.parse("") : undefined;
     const chat = testConversation(airline({ guardrails: [shaky] }).team, {
       model: ["Two.", "One."],
@@ -107,7 +107,7 @@ describe("a message that has not passed", () => {
 
   test("is not overtaken by a later one", async () => {
     const check = gate();
-    const slow: Guardrail = ({ input }) =>
+    const slow: MessageGuardrail = ({ input }) =>
       input === "One." ? check.pass().then(() => undefined) : undefined;
     const chat = testConversation(byHand(({ input }) => input, { guardrails: [slow] }));
     const replies = [chat.say("One."), chat.say("Two.", { whenBusy: "steer" })];
@@ -192,7 +192,7 @@ describe("work that is under way", () => {
 describe("a guardrail", () => {
   test("sees the conversation as it would be with the message, and runs once", async () => {
     const seen: unknown[] = [];
-    const look: Guardrail = async (turn) => {
+    const look: MessageGuardrail = async (turn) => {
       const files = await Promise.all(
         turn.files.map(async (file) => new Response(await turn.read(file)).text()),
       );
@@ -211,7 +211,7 @@ describe("a guardrail", () => {
   });
 
   test("may ask a person, and later messages go on meanwhile", async () => {
-    const asks: Guardrail = async (turn) =>
+    const asks: MessageGuardrail = async (turn) =>
       turn.input === "Odd." && (await turn.ask("Allow it?")) !== "yes" ? NO : undefined;
     const chat = testConversation(byHand(({ input }) => input, { guardrails: [asks] }));
     expect((await chat.say("Odd.")).question).toBe("Allow it?");
@@ -221,7 +221,7 @@ describe("a guardrail", () => {
 
   test("has its calls undone if the task fails, and is not asked again by the retry", async () => {
     const world: string[] = [];
-    const quota: Guardrail = (turn) =>
+    const quota: MessageGuardrail = (turn) =>
       turn.effect("take", {}, () => void world.push("taken"), {
         undo: () => void world.push("given back"),
       });
@@ -280,7 +280,7 @@ test("a refused message of a client's history is dropped with its answer and its
 });
 
 describe("a replay", () => {
-  const asks: Guardrail = async (turn) =>
+  const asks: MessageGuardrail = async (turn) =>
     (await turn.generate({ prompt: `Off topic? ${turn.input}` })).text === "yes"
       ? "No."
       : undefined;

@@ -2,20 +2,20 @@
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
   defineTool,
-  type TeamConfig,
+  type StepAgentOptions,
+  type TeamOptions,
 } from "../../src/index.ts";
 import { runStep, testConversation } from "../../src/testing.ts";
 import { airline, call } from "./airline.ts";
 
-const step: AgentConfig["step"] = async (turn) =>
+const step: StepAgentOptions["step"] = async (turn) =>
   turn.finish({ output: (await turn.generate()).text });
 const tool = defineTool({ description: "", inputSchema: z.object({}), execute: () => null });
 
-test.each<[Partial<TeamConfig>, object, string]>([
+test.each<[Partial<TeamOptions>, object, string]>([
   [{ entry: "saets" }, {}, 'did you mean "seats"?'],
   [{ routing: { fallback: "seat" } }, {}, 'has no agent "seat"; did you mean "seats"?'],
   [{}, { handofs: [] }, 'unknown option "handofs"; did you mean `handoffs`?'],

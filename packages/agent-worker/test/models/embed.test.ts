@@ -7,12 +7,17 @@ import type { AddressInfo } from "node:net";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import { expect, test } from "vitest";
 import { createModel } from "../../src/adapters/models/create-model.ts";
-import { type AgentConfig, defineAgent, defineTeam, type TeamConfig } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  type StepAgentOptions,
+  type TeamOptions,
+} from "../../src/index.ts";
 import { runStep } from "../../src/testing.ts";
 
-const step: AgentConfig["step"] = async (turn) =>
+const step: StepAgentOptions["step"] = async (turn) =>
   turn.finish({ output: [...(await turn.embed(turn.input))] });
-const teamOf = (embedding?: TeamConfig["embedding"]) =>
+const teamOf = (embedding?: TeamOptions["embedding"]) =>
   defineTeam({
     name: "t",
     agents: [defineAgent({ name: "a", prompt: { template: "x" }, step })],

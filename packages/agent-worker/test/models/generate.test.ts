@@ -6,10 +6,10 @@ import { tool } from "ai";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
   defineAgent,
   defineTeam,
   type GenerateOptions,
+  type StepAgentOptions,
   type TeamDefinition,
   type Turn,
 } from "../../src/index.ts";
@@ -18,7 +18,7 @@ import { runStep, type StepGiven, type StepRun } from "../../src/testing.ts";
 
 type Options = Parameters<Turn["generate"]>[0];
 
-const teamOf = (step: AgentConfig["step"]): TeamDefinition =>
+const teamOf = (step: StepAgentOptions["step"]): TeamDefinition =>
   defineTeam({
     name: "t",
     agents: [

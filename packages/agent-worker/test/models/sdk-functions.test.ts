@@ -10,19 +10,19 @@ import { generateText, isStepCount, Output, streamText, ToolLoopAgent, tool } fr
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
   type AnyModel,
   defineAgent,
   defineTeam,
   manifestOf,
+  type StepAgentOptions,
   type TeamDefinition,
 } from "../../src/index.ts";
 import { runStep } from "../../src/testing.ts";
 
 const prompt = { template: "{{input:text:required}}", version: 1 };
 const teamOf = (
-  step: AgentConfig["step"],
-  more: Partial<AgentConfig<AnyModel>> = {},
+  step: StepAgentOptions["step"],
+  more: Partial<StepAgentOptions<AnyModel>> = {},
 ): TeamDefinition =>
   defineTeam({ name: "t", agents: [defineAgent({ name: "a", prompt, step, ...more })] });
 
@@ -116,7 +116,7 @@ const lookUp = tool({
 
 test("streamText and generateText return no thoughts that a model writes into its text", async () => {
   const said = "<think>\nIs it {5}?\n</think>\n\nIt is 5.";
-  const step: AgentConfig["step"] = async (turn) => {
+  const step: StepAgentOptions["step"] = async (turn) => {
     const stream = streamText({ model: turn.model("openai:any"), prompt: "how much?" });
     const pieces: string[] = [];
     for await (const piece of stream.textStream) pieces.push(piece);

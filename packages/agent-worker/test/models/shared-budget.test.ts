@@ -5,11 +5,11 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
-  type AnyTeamConfig,
   defineAgent,
   defineTeam,
   defineTool,
+  type StepAgentOptions,
+  type TeamOptions,
   type Turn,
 } from "../../src/index.ts";
 import { type ModelScript, testConversation } from "../../src/testing.ts";
@@ -21,7 +21,7 @@ const USAGE = { tokensIn: 1_000_000, tokensOut: 0 };
 const byHand = (
   name: string,
   step: (turn: Turn) => Promise<unknown>,
-  more: Partial<AgentConfig> = {},
+  more: Partial<StepAgentOptions> = {},
 ) =>
   defineAgent({
     name,
@@ -38,7 +38,7 @@ const asks = async (turn: Turn, count: number): Promise<void> => {
 };
 
 async function run(
-  agents: AnyTeamConfig["agents"],
+  agents: TeamOptions["agents"],
   budgetUsd: number,
   model: ModelScript = () => ({ text: "More.", ...USAGE }),
 ) {

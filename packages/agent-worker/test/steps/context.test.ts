@@ -5,10 +5,10 @@
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
   countTokens,
   defineAgent,
   defineTeam,
+  type StepAgentOptions,
   type TeamDefinition,
 } from "../../src/index.ts";
 import {
@@ -20,7 +20,7 @@ import {
 import { clusterOf } from "../support/replays.ts";
 
 const template = "So far:\n{{transcript:text}}\n\nTask: {{input:text:required}}";
-const teamOf = (more: Partial<AgentConfig> = {}): TeamDefinition =>
+const teamOf = (more: Partial<StepAgentOptions> = {}): TeamDefinition =>
   defineTeam({
     name: "press",
     agents: [
@@ -34,7 +34,7 @@ const teamOf = (more: Partial<AgentConfig> = {}): TeamDefinition =>
   });
 const promptOf = async (
   given: Partial<StepGiven>,
-  more: Partial<AgentConfig> = {},
+  more: Partial<StepAgentOptions> = {},
 ): Promise<string> => {
   const { error, modelRequests } = await runStep(teamOf(more), "reviewer", {
     input: "review it",
@@ -71,7 +71,7 @@ describe("the answers of an ensemble", () => {
 
   test("can be judged only by naming one of the agents, with a reason", async () => {
     const said = async (output: unknown) => {
-      const step: AgentConfig["step"] = async (turn) =>
+      const step: StepAgentOptions["step"] = async (turn) =>
         turn.finish({ output, facts: { seen: (await turn.answers()).map(({ agent }) => agent) } });
       return runStep(teamOf({ step }), "reviewer", {
         input: "which?",
@@ -92,7 +92,7 @@ describe("the answers of an ensemble", () => {
 describe("the model of a judge", () => {
   const answers = { ada: "Tea for two.", ben: "Hot leaves." };
   const choice = z.object({ answer: z.string(), why: z.string() });
-  const step: AgentConfig["step"] = async (turn) =>
+  const step: StepAgentOptions["step"] = async (turn) =>
     turn.finish({ output: (await turn.generate({ schema: choice })).output });
   const judge = (...said: readonly string[]) =>
     runStep(teamOf({ step }), "reviewer", {
@@ -189,13 +189,13 @@ test.for([
 ])(
   "prompts of a conversation with $what only grow, except for a rare cut",
   async ({ from, contextTokens, shownMin }) => {
-    const asMessages: AgentConfig["step"] = (turn) =>
+    const asMessages: StepAgentOptions["step"] = (turn) =>
       turn.finish({
         output: turn.messages().reduce((all, { content }) => `${all}\n${content}`, ""),
       });
     for (const step of [
       asMessages,
-      ((turn) => turn.finish({ output: turn.prompt() })) satisfies AgentConfig["step"],
+      ((turn) => turn.finish({ output: turn.prompt() })) satisfies StepAgentOptions["step"],
     ]) {
       const team = teamOf({ contextTokens, model: "openai:any", step });
       const beginnings = new Set<string>();

@@ -6,7 +6,7 @@ import { CONTEXT_DIM, floatsToBytes, limits, TriadError } from "@triad/protocol"
 import { contextAfter } from "@triad/protocol/negotiation";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { type AgentConfig, defineAgent, defineTeam, type Turn } from "../../src/index.ts";
+import { defineAgent, defineTeam, type StepAgentOptions, type Turn } from "../../src/index.ts";
 import type { Model } from "../../src/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
@@ -16,7 +16,7 @@ import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryJournal } from "../support/memory-journal.ts";
 import { fakeModel, MODELS_ONLY } from "../support/models.ts";
 
-type Step = AgentConfig["step"];
+type Step = StepAgentOptions["step"];
 
 interface Bench {
   readonly clock: ManualClock;
@@ -30,7 +30,7 @@ interface Bench {
   readonly logged: Readonly<Record<string, unknown>>[];
 }
 
-function bench(step: Step, more: Partial<AgentConfig> = {}, model?: Model): Bench {
+function bench(step: Step, more: Partial<StepAgentOptions> = {}, model?: Model): Bench {
   const clock = new ManualClock();
   const outcomes = new Map<number, StepOutcome>();
   const deltas: string[] = [];
@@ -584,7 +584,7 @@ describe("the budget of a task", () => {
   const spend = async (
     budgetLeftUsd: number,
     times: number,
-    more: Partial<AgentConfig> = { price },
+    more: Partial<StepAgentOptions> = { price },
   ): Promise<StepOutcome | undefined> => {
     asked = 0;
     const step = async (turn: Turn) => {

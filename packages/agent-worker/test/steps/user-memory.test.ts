@@ -2,12 +2,12 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
 import {
-  type AnyTeamConfig,
   defineAgent,
   defineTeam,
   defineTool,
   remember,
   type StepResult,
+  type TeamOptions,
   type Turn,
 } from "../../src/index.ts";
 import { type TestConversation, testConversation } from "../../src/testing.ts";
@@ -27,7 +27,7 @@ async function step(turn: Turn): Promise<StepResult> {
   });
 }
 
-function chatWith(more: Partial<AnyTeamConfig> = { memory: true }): TestConversation {
+function chatWith(more: Partial<TeamOptions> = { memory: true }): TestConversation {
   const asker = async (turn: Turn): Promise<StepResult> => {
     const before = seat(turn);
     await turn.ask(`${before}?`);

@@ -18,7 +18,7 @@ import type {
   StoredBody,
 } from "@triad/protocol";
 import pino from "pino";
-import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
+import { defineAgent, defineTeam, manifestOf, type StepAgentOptions } from "../../src/index.ts";
 import type { Model, ModelRequest } from "../../src/model.ts";
 import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
@@ -115,7 +115,7 @@ export class StepStarts {
   /** Sits between the step and its journal. A test can replace it to lose commands. */
   recorder: EffectRecorder = this.journal;
   answer: (request: ModelRequest) => string | ModelAnswer | Promise<string> = () => "answer";
-  step: AgentConfig["step"];
+  step: StepAgentOptions["step"];
   timeoutMs = 60_000;
   contextTokens = 65_536;
   /** Further fields of the team. */
@@ -128,7 +128,7 @@ export class StepStarts {
   version: string | undefined;
   private last: Dispatch | undefined;
 
-  constructor(step: AgentConfig["step"]) {
+  constructor(step: StepAgentOptions["step"]) {
     this.step = step;
   }
 

@@ -5,7 +5,7 @@ import type { Json, ModelAnswer } from "@triad/protocol";
 import { generateText, isStepCount, type ToolSet } from "ai";
 import { z } from "zod";
 import { LAZY_SDK } from "../../src/adapters/lazy-sdk.ts";
-import type { AgentConfig, Tool } from "../../src/index.ts";
+import type { StepAgentOptions, Tool } from "../../src/index.ts";
 import type { ModelRequest } from "../../src/model.ts";
 import { StepStarts } from "./step-starts.ts";
 
@@ -34,7 +34,7 @@ export const roundIn = ({ rounds = [] }: ModelRequest): number =>
 export function stepOf(
   { form, system = () => "You read files.", result = fileOf, tool }: Loop,
   called: number[] = [],
-): AgentConfig["step"] {
+): StepAgentOptions["step"] {
   const execute = ({ n }: { n: number }): Json => {
     called.push(n);
     return result(n);

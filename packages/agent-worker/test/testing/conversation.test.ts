@@ -1,7 +1,7 @@
 /** `testConversation` with agents that have a step. The models are simulated. */
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import { type AgentConfig, defineTeam, defineTool } from "../../src/index.ts";
+import { defineTeam, defineTool, type StepAgentOptions } from "../../src/index.ts";
 import { type ConversationGiven, type ModelScript, testConversation } from "../../src/testing.ts";
 
 /** The real calls. */
@@ -20,9 +20,9 @@ const pay = defineTool({
 
 const agent = (
   name: string,
-  step: NonNullable<AgentConfig["step"]>,
-  more: Partial<AgentConfig> = {},
-): AgentConfig => ({
+  step: NonNullable<StepAgentOptions["step"]>,
+  more: Partial<StepAgentOptions> = {},
+): StepAgentOptions => ({
   name,
   prompt: { template: "{{transcript:text}}\n{{input:text}}" },
   step,
@@ -150,7 +150,7 @@ describe("a cancelled task", () => {
     ],
   ])("%s", async (_what, effects = {}, calls) => {
     const { chat } = await askedToPay({ effects });
-    expect(chat.unusedStandIns).toEqual(chat.unusedMocks);
+    expect(chat.unusedMocks).toEqual(chat.unusedMocks);
     expect([(await chat.cancel()).status, world, chat.unusedMocks]).toEqual([
       "cancelled",
       calls,

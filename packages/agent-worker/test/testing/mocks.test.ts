@@ -6,9 +6,9 @@ import { generateText, isStepCount } from "ai";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
 import {
-  type AgentConfig,
   defineTeam,
   defineTool,
+  type StepAgentOptions,
   type TeamDefinition,
   type Turn,
 } from "../../src/index.ts";
@@ -34,9 +34,9 @@ const model: ModelScript = ({ rounds = [] }) =>
 
 function teamOf(
   does: (turn: Turn) => Promise<unknown>,
-  more: Partial<AgentConfig> = {},
+  more: Partial<StepAgentOptions> = {},
 ): TeamDefinition {
-  const step: AgentConfig["step"] = async (turn) =>
+  const step: StepAgentOptions["step"] = async (turn) =>
     turn.finish({ output: String(await does(turn)) });
   const agents = [
     { name: "clerk", prompt: { template: "{{input:text}}" }, model: "openai:any", step, ...more },
@@ -45,7 +45,7 @@ function teamOf(
 }
 const run = (team: TeamDefinition, given: Partial<StepGiven>) =>
   runStep(team, "clerk", { input: "x", ...given });
-const generating = (tools: AgentConfig["tools"] = {}): TeamDefinition =>
+const generating = (tools: StepAgentOptions["tools"] = {}): TeamDefinition =>
   teamOf(async (turn) => (await turn.generate({ tools })).text);
 
 describe.each(["tool:refund", "*"])("the stand-in %s replaces a tool", (name) => {
@@ -174,7 +174,6 @@ describe("a stand-in that matches nothing", () => {
     expect(step).toMatchObject({
       outcome: "finished",
       unusedMocks: ["mial"],
-      unusedStandIns: ["mial"],
       warnings: [expect.stringMatching(/"mial".*"mail"/)],
     });
     expect(warned).toHaveBeenCalledOnce();

@@ -4,9 +4,9 @@ import { expect, test } from "vitest";
 import { z } from "zod";
 import { JournalBudget } from "../../src/effects/journal/effect-outcome.ts";
 import {
+  type AgentOptions,
   defineAgent,
   defineTeam,
-  type InstructedAgentConfig,
   type Tool,
   type Turn,
 } from "../../src/index.ts";
@@ -26,7 +26,7 @@ function createTools(deferLoading: boolean) {
 }
 
 async function runAgent(
-  fields: Partial<InstructedAgentConfig>,
+  fields: Partial<AgentOptions>,
   model: NonNullable<NonNullable<Parameters<typeof testConversation>[1]>["model"]>,
 ): Promise<TestConversation> {
   const agents = [defineAgent({ name: "desk", instructions: "Help.", ...fields })];

@@ -2,7 +2,7 @@
  * Defines the commands that show tasks and conversations, and those with which a person changes a
  * task.
  */
-import { ALL_WHEN_BUSY, LABELS } from "@triad/protocol/words";
+import { LABELS, WHEN_BUSY } from "@triad/protocol/words";
 import { type Command, Option } from "commander";
 import { collect } from "../settings/values.ts";
 
@@ -156,7 +156,7 @@ export function addScheduleCommands(program: Command, client: ClientFlags, done:
       new Option(
         "--when-busy <how>",
         "what to do if the conversation has an unfinished task (default: queue)",
-      ).choices(ALL_WHEN_BUSY),
+      ).choices(WHEN_BUSY),
     )
     .option("--replace", "replace the schedule with this id")
     .action(async (cron: string, text: string, options) =>

@@ -44,8 +44,6 @@ export function listParents(folder: string): readonly string[] {
   return folder === dirname(folder) ? [folder] : [folder, ...listParents(dirname(folder))];
 }
 
-const OWN_NAMES = ["triad", "@triad/cli"];
-
 function field(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null
     ? (value as Readonly<Record<string, unknown>>)[name]
@@ -58,7 +56,7 @@ function field(value: unknown, name: string): unknown {
  */
 function findSpecifier(manifest: unknown): string | undefined {
   return ["dependencies", "devDependencies"]
-    .flatMap((list) => OWN_NAMES.map((name) => field(field(manifest, list), name)))
+    .map((list) => field(field(manifest, list), "triad"))
     .find((wanted) => typeof wanted === "string");
 }
 
@@ -67,9 +65,8 @@ function findSpecifier(manifest: unknown): string | undefined {
  * inside node_modules.
  */
 function globalInstallation(lockfile: unknown): string | undefined {
-  return OWN_NAMES.map((name) =>
-    field(field(field(lockfile, "packages"), `node_modules/${name}`), "resolved"),
-  ).find((resolved) => typeof resolved === "string");
+  const resolved = field(field(field(lockfile, "packages"), "node_modules/triad"), "resolved");
+  return typeof resolved === "string" ? resolved : undefined;
 }
 
 /**

@@ -9,7 +9,6 @@ export {
   type FileSource,
   filesIn,
   filesOfBackup,
-  readStateOfBackup,
   sourceOf,
   storeOf,
 } from "./backup-files.ts";

@@ -7,7 +7,7 @@ import { z } from "zod";
 import { userFactHistorySchema } from "../commands/user-memory.ts";
 import { earlierMessagesSchema } from "../conversation/message-check.ts";
 import { omittedCallsSchema } from "../conversation/omitted-calls.ts";
-import { ALL_EVENT_TYPES, REFUSALS } from "../tasks/enums.ts";
+import { REFUSALS, TRANSCRIPT_EVENT_TYPES } from "../tasks/enums.ts";
 import { keyNotesSchema } from "../tasks/key-rule.ts";
 import {
   observationSchema,
@@ -18,7 +18,7 @@ import {
 import { factsDeltaSchema, id, optional, type Shape, whole } from "../wire/schema-parts.ts";
 
 const event = z.object({
-  type: z.enum(ALL_EVENT_TYPES),
+  type: z.enum(TRANSCRIPT_EVENT_TYPES),
   at: whole,
   task: z.string(),
   step: whole,

@@ -7,8 +7,8 @@
 export const RIGHTS = ["read", "submit", "answer", "operate"] as const;
 export type Right = (typeof RIGHTS)[number];
 /**
- * All permissions, including `chat`, whose holder acts for one person. Programs of earlier releases
- * expect only `RIGHTS` in the field `can`, so records and responses have a separate field `chat`.
+ * All permissions, including `chat`, whose holder acts for one person. In records and responses, the
+ * field `can` has only `RIGHTS`, and `chat` is a separate field.
  */
 export const ALL_RIGHTS = ["chat", ...RIGHTS] as const;
 /**

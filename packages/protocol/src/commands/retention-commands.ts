@@ -29,5 +29,3 @@ export const tick = z.object({
   /** Nothing expires before this time. 0 ends that wait. */
   awaitsTeamUntil: optional(whole),
 });
-/** Advances log time and removes expired records. */
-export interface Tick extends Shape<typeof tick> {}

@@ -8,7 +8,7 @@ import { importedMessageSchema } from "../conversation/imported-message.ts";
 import { earlierMessagesSchema } from "../conversation/message-check.ts";
 import * as limits from "../limits.ts";
 import { chatAnswer } from "../tasks/effects.ts";
-import { ALL_WHEN_BUSY } from "../tasks/enums.ts";
+import { WHEN_BUSY } from "../tasks/enums.ts";
 import { eachLabel } from "../tasks/labels.ts";
 import { operatorTrialSchema } from "../tasks/operator-trial.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
@@ -61,7 +61,7 @@ export const taskOrder = z.object({
   /** The agent of the first step. If absent, the router chooses. */
   to: optional(name),
   /** What to do if the conversation has unfinished tasks. Default: `queue`. */
-  whenBusy: optional(z.enum(ALL_WHEN_BUSY)),
+  whenBusy: optional(z.enum(WHEN_BUSY)),
   ...eachLabel(() => optional(name)),
 });
 /** What a task is to do. A request gives this once, and a schedule reuses it for all its tasks. */

@@ -1,17 +1,6 @@
 /** The exports that represent a conversation as messages, and build a model's prompt from them. */
 
-export {
-  decodeModelResponse,
-  encodeModelResponse,
-  type ModelAnswer,
-} from "./recorded-response.ts";
-export {
-  messagesOfRound,
-  type ReleasedRound,
-  type ReleasedText,
-  releasedRound,
-  releasedSummary,
-} from "../stored/released-round.ts";
+export { type ReleasedRound, releasedRound, releasedSummary } from "../stored/released-round.ts";
 export { encodeRound } from "../stored/stored-round.ts";
 export {
   CLUSTER_VOICE,
@@ -42,16 +31,14 @@ export {
   type ModelUsage,
   type ToolCall,
 } from "./model-response.ts";
-export { createNote, escapeNoteTags, type PromptMessage } from "./notes.ts";
+export { escapeNoteTags, type PromptMessage } from "./notes.ts";
 export { hasPrivateCalls, markPrivateParts, redactForUser } from "./private-parts.ts";
+export { getSummary, isShared, type Piece, renderEvents, truncateText } from "./prompt.ts";
 export {
-  getSummary,
-  isShared,
-  type Piece,
-  type Reader,
-  renderEvents,
-  truncateText,
-} from "./prompt.ts";
+  decodeModelResponse,
+  encodeModelResponse,
+  type ModelAnswer,
+} from "./recorded-response.ts";
 export { isCompaction, renderOwnRound } from "./round-forms.ts";
 export {
   buildPrompt,

@@ -5,10 +5,10 @@
  * the items that were left out.
  */
 import type { EffectView } from "../api/api-types.ts";
-import { createToolOutput, type MessagePart } from "./message.ts";
-import type { CallMessage, DecodedModelCall } from "./model-response.ts";
 import type { Json } from "../text/json.ts";
 import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
+import { createToolOutput, type MessagePart } from "./message.ts";
+import type { CallMessage, DecodedModelCall } from "./model-response.ts";
 import { decodeModelResponse } from "./recorded-response.ts";
 
 type Value = Json | undefined;

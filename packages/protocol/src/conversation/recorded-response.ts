@@ -5,6 +5,9 @@
  */
 
 import type { FileView } from "../api/api-types.ts";
+import { restoreParts } from "../stored/released-round.ts";
+import type { Json } from "../text/json.ts";
+import { parsedJson } from "../text/json-beginning.ts";
 import {
   createToolOutput,
   findParts,
@@ -19,9 +22,6 @@ import {
   type ModelUsage,
   type ToolCall,
 } from "./model-response.ts";
-import type { Json } from "../text/json.ts";
-import { parsedJson } from "../text/json-beginning.ts";
-import { restoreParts } from "../stored/released-round.ts";
 
 /** A model's response as the log stores it. The scripted models of tests return this form too. */
 export interface ModelAnswer extends Omit<ModelUsage, "costUsd"> {

@@ -3,15 +3,15 @@
  * the API keeps the form of feature level 3 (released-round.ts), because clients parse it.
  */
 import type { TranscriptEvent } from "../api/api-types.ts";
-import { decodeEvent } from "./event-messages.ts";
-import type { ConversationMessage, MessagePart } from "./message.ts";
 import { describeRound, type RoundWords } from "../display/round-summary.ts";
-import { parsedJson } from "../text/json-beginning.ts";
 import { releasedRound } from "../stored/released-round.ts";
 import { holdsMessages } from "../stored/stored-round.ts";
+import { parsedJson } from "../text/json-beginning.ts";
+import { decodeEvent } from "./event-messages.ts";
+import type { ConversationMessage, MessagePart } from "./message.ts";
 
 /** The text of a `round` event as the API has shown it since feature level 3. */
-export const releasedText = (text: string): string =>
+export const toApiRoundText = (text: string): string =>
   holdsMessages(text)
     ? JSON.stringify(releasedRound(decodeEvent({ type: "round", by: "", text })))
     : text;

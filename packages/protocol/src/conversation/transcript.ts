@@ -12,7 +12,7 @@ import {
   INLINE_BODY_BYTES_MAX,
   NAME_LENGTH_MAX,
 } from "../limits.ts";
-import { ALL_EVENT_TYPES } from "../tasks/enums.ts";
+import { TRANSCRIPT_EVENT_TYPES } from "../tasks/enums.ts";
 import { storedBodySchema } from "../wire/body.ts";
 import {
   factsDeltaSchema,
@@ -32,7 +32,7 @@ export const eventSchema = z.object({
   /** Id of the previous event. Empty for the first. */
   prev: text(64),
   id: text(64),
-  type: z.enum(ALL_EVENT_TYPES),
+  type: z.enum(TRANSCRIPT_EVENT_TYPES),
   /** Log time, milliseconds since the epoch. */
   at: whole,
   task: text(FULL_ID_LENGTH_MAX),

@@ -39,8 +39,6 @@ export const ALL_HISTORY_KINDS = Object.keys(ALL_KINDS) as readonly AnyHistoryKi
 /**
  * The kinds up to feature level 2. Earlier releases export this type and its list, so both stay.
  */
-export type HistoryKind = keyof typeof KINDS;
-export const HISTORY_KINDS = Object.keys(KINDS) as readonly HistoryKind[];
 
 /** A newer cluster may have kinds that this version does not know. */
 export function historyWords({ kind, of, detail = "" }: HistoryEntry): {

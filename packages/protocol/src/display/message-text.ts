@@ -1,8 +1,8 @@
 /** Describes the messages of a model's call for people. */
 
-import { decodeModelResponse } from "../conversation/recorded-response.ts";
 import type { MessagePart, ToolOutput } from "../conversation/message.ts";
 import type { CallMessage, ModelResponse } from "../conversation/model-response.ts";
+import { decodeModelResponse } from "../conversation/recorded-response.ts";
 import type { Json } from "../text/json.ts";
 
 /** One part of a message, prepared for display. */

@@ -172,12 +172,8 @@ const KINDS = Object.fromEntries(
   ]),
 ) as Readonly<Record<KindName, EffectKind>>;
 
-/** A call that the agent's own code makes. */
-export const OWN_CALL: EffectKind = KINDS.effect;
-
 /**
  * A wait for a signal is stored as a sleep that a signal can end. Like any sleep, it asks nobody.
- * This way, programs and workers of earlier releases meet no kind that they don't know.
  */
 const WAIT_FOR_SIGNAL: EffectKind = {
   fits: isSignalWait,

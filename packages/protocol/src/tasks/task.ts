@@ -22,7 +22,7 @@ import {
   token,
   whole,
 } from "../wire/schema-parts.ts";
-import { ALL_ROUTE_REASONS } from "./enums.ts";
+import { ROUTE_REASONS } from "./enums.ts";
 
 /** A skill's or agent's name as a key. Names that could pollute a prototype are rejected. */
 export const nameKey = z
@@ -115,7 +115,7 @@ const routing = z.object({
    * interchangeable agents can do. These are its agents, scored by the capability matrix.
    */
   jobCandidates: optional(list(candidate, 8)),
-  reason: z.enum(ALL_ROUTE_REASONS),
+  reason: z.enum(ROUTE_REASONS),
   /**
    * Set if the message's text has decided: how confident the router was (meaning/confidence.ts),
    * and how many texts of routing feedback (`lessons`) the team had.
@@ -162,8 +162,6 @@ export const pickSchema = z.object({
  * applying the entry needs no load figures.
  */
 export interface Assignment extends Shape<typeof pickSchema> {}
-/** @deprecated The first name of `Assignment`. It hides TypeScript's own `Pick`. */
-export interface Pick extends Assignment {}
 
 export const FAILURE_CAUSES = ["threw", "timeout", "invalid", "killed"] as const;
 export type FailureCause = (typeof FAILURE_CAUSES)[number];

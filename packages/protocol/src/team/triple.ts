@@ -35,13 +35,11 @@ export const ROUTING_DIM = 1024;
 export const ROUTING_AGENT = "triad-router";
 
 const prompt = z.object({ template: text(limits.TEMPLATE_BYTES_MAX), version: whole });
-export interface PromptManifest extends Shape<typeof prompt> {}
 
 const retry = z.object({
   attempts: z.number().int().min(1).max(limits.RETRY_ATTEMPTS_MAX),
   backoffMs: whole.max(limits.RETRY_BACKOFF_MS_MAX),
 });
-export interface RetryManifest extends Shape<typeof retry> {}
 
 const agent = z.object({
   name: token,

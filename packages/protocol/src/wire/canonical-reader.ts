@@ -167,29 +167,6 @@ function read(reader: Reader, depth: number): Canonical {
   }
 }
 
-/**
- * Reads the first `headLength` values and the keys of what `encodeCanonicalPairs` wrote. The values
- * of the pairs are skipped. Throws {@link CanonicalError}.
- */
-export function decodeCanonicalKeys(
-  { bytes, ends }: { readonly bytes: Uint8Array; readonly ends: readonly number[] },
-  headLength: number,
-): { readonly head: readonly Canonical[]; readonly keys: readonly string[] } {
-  const reader = new Reader(bytes);
-  const head = Array.from({ length: headLength }, () => read(reader, 0));
-  const keys: string[] = [];
-  for (let i = 0; i < ends.length; i += 2) {
-    const key = read(reader, 0);
-    const end = ends[i + 1] ?? 0;
-    if (typeof key !== "string" || reader.at !== ends[i] || !(end > reader.at))
-      throw new CanonicalError("not a key and a value");
-    keys.push(key);
-    reader.at = end;
-  }
-  if (reader.at !== bytes.length) throw new CanonicalError("bytes are left over");
-  return { head, keys };
-}
-
 /** Decodes canonical bytes. All of `bytes` must be used. Throws {@link CanonicalError}. */
 export function decodeCanonical(bytes: Uint8Array): Canonical {
   const reader = new Reader(bytes);

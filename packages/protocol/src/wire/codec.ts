@@ -175,12 +175,6 @@ export function encodeCommands(
 
 /** A routine entry has this number instead of the envelope's version. */
 const ROUTINE = 2;
-/** How msgpack begins a list of three. */
-const THREE_ITEMS = 0x93;
-
-/** Reads the mark of {@link encodeCommands} without decoding the entry. */
-export const isRoutineEntry = (bytes: Uint8Array): boolean =>
-  bytes[0] === THREE_ITEMS && bytes[1] === ROUTINE;
 
 const isLogTime = (at: unknown): at is number =>
   typeof at === "number" && Number.isSafeInteger(at) && at >= 0;

@@ -21,7 +21,7 @@ import {
 } from "../conversation/sent-request.ts";
 import * as limits from "../limits.ts";
 import { EFFECT_KINDS } from "../tasks/effect-kinds.ts";
-import { ALL_EVENT_TYPES, ROUTE_REASONS } from "../tasks/enums.ts";
+import { ROUTE_REASONS, TRANSCRIPT_EVENT_TYPES } from "../tasks/enums.ts";
 import { isId, isToken } from "../tasks/ids.ts";
 import { CONTEXT_DIM } from "../team/triple.ts";
 import { isFactName } from "../text/json.ts";
@@ -343,7 +343,7 @@ function isDispatchItem(value: unknown): value is DispatchItem {
   );
 }
 
-const EVENT_TYPES: ReadonlySet<unknown> = new Set(ALL_EVENT_TYPES);
+const EVENT_TYPES: ReadonlySet<unknown> = new Set(TRANSCRIPT_EVENT_TYPES);
 
 /** An event that holds its full text. */
 function isEvent(value: unknown): boolean {

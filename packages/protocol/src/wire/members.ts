@@ -72,8 +72,6 @@ const question = z.discriminatedUnion("ask", [
 export type MembersQuestion = Shape<typeof question>;
 
 export const membersRequestSchema = z.object({ kind: z.literal("members"), question });
-/** Sent to the leader. */
-export interface MembersRequest extends Shape<typeof membersRequestSchema> {}
 
 /** One more than may vote, because a replacement joins before its predecessor leaves. */
 const MEMBERS_MAX = COORDINATORS_MAX + 1;

@@ -440,7 +440,6 @@ const status = z.object({
 export interface CoordinatorStatus extends Shape<typeof status> {}
 
 const discover = z.object({ kind: z.literal("discover") });
-export interface DiscoverRequest extends Shape<typeof discover> {}
 
 const discovered = z.object({
   kind: z.literal("discovered"),
@@ -562,11 +561,6 @@ const apiFlow = z.object({
   /** The next piece of the request's body. */
   body: optional(bytesMax(limits.API_PIECE_BYTES_MAX)),
 });
-/**
- * How many pieces of an answer the client has read, so that the coordinator does not send too far
- * ahead. `stop`: the client reads no further.
- */
-export interface ApiFlow extends Shape<typeof apiFlow> {}
 
 const live = z.object({
   kind: z.literal("live"),
@@ -622,7 +616,6 @@ const decisions = z.object({
 export interface DecisionsPublished extends Shape<typeof decisions> {}
 
 const commit = z.object({ kind: z.literal("commit"), index: whole, term: whole, commands: whole });
-export interface CommitPublished extends Shape<typeof commit> {}
 
 export const messageSchema = z.discriminatedUnion("kind", [
   propose,

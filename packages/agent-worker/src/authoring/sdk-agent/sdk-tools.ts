@@ -6,12 +6,12 @@
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { checkBySchema, isSchema } from "../answer-schema.ts";
-import type { ToolContext } from "../define-tool.ts";
+import type { ToolCallContext } from "../tool-options.ts";
 import type { Tool } from "../turn.ts";
 import type { ApprovalVerdict, OfSdk, SdkSettings } from "./sdk-types.ts";
 
 export type Tools = Readonly<Record<string, Tool>>;
-type ApprovalCall = Pick<ToolContext, "toolCallId" | "messages" | "turn">;
+type ApprovalCall = Pick<ToolCallContext, "toolCallId" | "messages" | "turn">;
 
 export interface RuledTool extends Tool {
   /** Decides in place of `needsApproval`. */

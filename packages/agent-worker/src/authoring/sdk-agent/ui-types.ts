@@ -1,13 +1,17 @@
 /** Gives a chat UI the types of an agent's tools. */
 import type { UIDataTypes, UIMessage } from "ai";
-import type { InstructedAgentConfig } from "../compat/team-config.ts";
+import type { AgentOptions } from "../agent-options.ts";
+import type { Instructions } from "../instructed-agent.ts";
 import type { InputOf, OutputOf } from "./sdk-types.ts";
 
 /**
  * What `defineAgent` returns for `AgentOptions`. `InferAgentUIMessage` reads the parameter. Agents
  * with different tools still fit one list.
  */
-export interface AgentWithTools<_Tools> extends InstructedAgentConfig {}
+export interface AgentWithTools<_Tools> extends AgentOptions {
+  /** What the model is told to do. A system message of the AI SDK has become its text. */
+  readonly instructions: Instructions;
+}
 
 /** The tools of an agent, or of a union of agents, as the third parameter of `UIMessage`. */
 export type InferAgentUITools<Agent> = {

@@ -150,22 +150,3 @@ export function isTransientRejection(error: TriadError): boolean {
   const errorText = `${error.message}\n${providerBodies.get(error) ?? ""}`;
   return NO_CREDIT.test(errorText) || isOutOfMoney(errorText);
 }
-
-/** Some providers report a wrong model name or API key with the status 400. */
-const WRONG_NAME_OR_KEY =
-  /model_not_found|(?:invalid|unknown) model|not a valid model|model (?:\S+ )?(?:does )?not (?:exist|found)|model identifier is invalid|api key (?:not valid|expired)|incorrect api key/i;
-
-/**
- * Whether a model's name or API key is clearly wrong. Spent credit, or a web page from a proxy,
- * does not show that.
- */
-export function refusesNameOrKey(error: TriadError): boolean {
-  if (error.code === "TRIAD_MODEL_UNKNOWN") return true;
-
-  const errorText = `${error.message}\n${providerBodies.get(error) ?? ""}`;
-  const { status } = Object(error.details);
-  if (status === 400) return WRONG_NAME_OR_KEY.test(errorText);
-  if (NO_ACCESS.test(errorText) || isOutOfMoney(errorText) || errorText.includes(WEB_PAGE))
-    return false;
-  return errorText.includes(NO_KEY) || [401, 403, 404].includes(status);
-}

@@ -6,10 +6,10 @@
 import { encodeModelResponse, type Json, type ModelResponse } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { GenerateOptions } from "../../authoring/turn.ts";
-import type { ToolRound } from "../../tool-round.ts";
 import { countTokens } from "../../core/index.ts";
 import type { InputPart, RecordedModelCall } from "../../effects/call.ts";
 import type { Model, ModelRequest, ToolSpec } from "../../model.ts";
+import type { ToolRound } from "../../tool-round.ts";
 import { isDeferred, isToolSearch, readFoundTools } from "../../tools/tool-search.ts";
 import type { GenerationPorts } from "../call-model.ts";
 import { toToolSpecs } from "../generate-options.ts";

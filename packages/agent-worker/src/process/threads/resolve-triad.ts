@@ -1,6 +1,6 @@
 /**
- * Lets a team file anywhere on disk import `triad` and `@triad/*`. If Node can't resolve them from
- * the team file, they are resolved from here. Hooks apply to one thread, so each thread's entry
+ * Lets a team file anywhere on disk import `triad`, and in a checkout also its parts. If Node can't
+ * resolve them from the team file, they are resolved from here. Hooks apply to one thread, so each thread's entry
  * must import this file before it loads a team.
  */
 import { registerHooks } from "node:module";
@@ -14,7 +14,6 @@ registerHooks({
     } catch (error) {
       // In a checkout or a global install, use the packages next to this one, and the package
       // `triad` around them.
-      if (specifier === "@triad/agent-worker") return { url: ownIndex(), shortCircuit: true };
       try {
         return next(specifier, { ...context, parentURL: NEIGHBOURS });
       } catch {
@@ -23,9 +22,3 @@ registerHooks({
     }
   },
 });
-
-/** This package's entry: TypeScript in a checkout, JavaScript when installed. */
-function ownIndex(): string {
-  const suffix = import.meta.url.endsWith(".ts") ? "ts" : "js";
-  return new URL(`../../index.${suffix}`, import.meta.url).href;
-}

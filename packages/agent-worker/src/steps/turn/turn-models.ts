@@ -24,7 +24,6 @@ import type {
   ToolGroup,
   Turn,
 } from "../../authoring/turn.ts";
-import { isPinned } from "../../stored/unpinned-steps.ts";
 import { enclosingTool } from "../../effects/enclosing-tool.ts";
 import { prefixError } from "../../effects/errors/thrown-error.ts";
 import { hashJson } from "../../effects/input/call-input.ts";
@@ -57,6 +56,7 @@ import type {
   TurnAtModel,
 } from "../../ports.ts";
 import { isCancelled } from "../../step-aborted.ts";
+import { isPinned } from "../../stored/unpinned-steps.ts";
 import { invalid } from "../../tools/arguments.ts";
 import { EqualCalls } from "../../tools/equal-calls.ts";
 import { isExecuted } from "../../tools/executed-tool.ts";

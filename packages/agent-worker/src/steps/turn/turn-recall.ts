@@ -3,9 +3,9 @@ import { type Dispatch, TriadError } from "@triad/protocol";
 import type { Recalled, RecallOptions } from "../../authoring/file-types.ts";
 import type { ByVectors } from "../../authoring/routing/vector-types.ts";
 import { markPrivate } from "../../effects/call-marks.ts";
-import { isPinned } from "../../stored/unpinned-steps.ts";
 import type { StepJournal } from "../../effects/journal/ports.ts";
 import { journalOfRunningCall } from "../../effects/running-call.ts";
+import { isPinned } from "../../stored/unpinned-steps.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";
 import { scoreByBuiltInVectors, scoreByEmbedding } from "../text-meaning.ts";
 import {

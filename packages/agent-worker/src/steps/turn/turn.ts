@@ -52,9 +52,9 @@ import type {
   Typed,
 } from "../../authoring/turn.ts";
 import { runChat } from "../../chat/run-chat.ts";
-import { isPinned } from "../../stored/unpinned-steps.ts";
 import { canBeKept, resumeRun } from "../../effects/journal/run-control.ts";
 import type { ReadableFiles } from "../../models/shown-files.ts";
+import { isPinned } from "../../stored/unpinned-steps.ts";
 import { callAgent, fanOut } from "../../tools/agent-calls.ts";
 import type { RateLimitPorts } from "../../tools/call-limits.ts";
 import type { CallPorts } from "../../tools/remote-call.ts";

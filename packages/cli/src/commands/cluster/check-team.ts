@@ -146,9 +146,6 @@ export function resolveTriadFromHere(): void {
         return next(specifier, context);
       } catch (error) {
         if (!/^(?:@triad\/|triad(?:\/|$))/.test(specifier)) throw error;
-        // The single published package contains it, but not under this name.
-        if (specifier === "@triad/agent-worker")
-          return { url: import.meta.resolve("@triad/agent-worker"), shortCircuit: true };
         return next(specifier, { ...context, parentURL: import.meta.url });
       }
     },

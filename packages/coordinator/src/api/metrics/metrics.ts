@@ -12,12 +12,12 @@
 
 import type { LoopLag } from "@triad/protocol";
 import {
-  ALL_ROUTE_REASONS,
   type ClusterView,
   END_STATUSES,
   type EndStatus,
   limits,
   REFUSALS,
+  ROUTE_REASONS,
 } from "@triad/protocol";
 import { listFaults } from "@triad/protocol/internal";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
@@ -294,14 +294,14 @@ export class Metrics {
       decisions,
       this.#agents,
       "reason",
-      new BoundedLabel(ALL_ROUTE_REASONS),
+      new BoundedLabel(ROUTE_REASONS),
     );
     this.steps = new AgentCounter(steps, this.#agents, "outcome", new BoundedLabel(STEP_OUTCOMES));
     this.stepSeconds = new AgentHistogram(stepSeconds, this.#agents);
     this.#agentSeries = [
       {
         remove: (agent) =>
-          ALL_ROUTE_REASONS.forEach((reason) => void decisions.remove({ agent, reason })),
+          ROUTE_REASONS.forEach((reason) => void decisions.remove({ agent, reason })),
       },
       {
         remove: (agent) =>

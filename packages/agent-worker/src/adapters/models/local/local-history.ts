@@ -1,8 +1,8 @@
 /** Converts a request to the chat history that node-llama-cpp takes. */
 import type { Json } from "@triad/protocol";
-import type { ToolRound } from "../../../tool-round.ts";
 import type { ModelRequest } from "../../../model.ts";
 import { type Output, readOutputContent } from "../../../models/output-size.ts";
+import type { ToolRound } from "../../../tool-round.ts";
 import type { LlamaFunctions, LlamaHistoryCall, LlamaHistoryItem } from "./llama-package.ts";
 
 /** A message of the AI SDK. Files are left out. */

@@ -17,7 +17,6 @@ import { locks } from "node:worker_threads";
 import { messageOf, TriadError } from "@triad/protocol";
 import type { Model, ModelRequest } from "../../../model.ts";
 import { type AnswerRequest, answeringModel } from "../../../models/answering-model.ts";
-import { historyOf } from "./local-history.ts";
 import {
   type Llama,
   type LlamaChat,
@@ -26,6 +25,7 @@ import {
   loadLlamaPackage,
   notInstalled,
 } from "./llama-package.ts";
+import { historyOf } from "./local-history.ts";
 import { toLlamaFunctions, toToolCalls } from "./local-tools.ts";
 
 /** For prompt and answer together. Less if the model was trained with less. */

@@ -7,13 +7,7 @@
  * coordinator from showing a committed task.
  */
 
-import {
-  ALL_ROUTE_REASONS,
-  ALL_WHEN_BUSY,
-  aggregateNames,
-  REFUSALS,
-  TASK_STATUSES,
-} from "@triad/protocol";
+import { aggregateNames, REFUSALS, ROUTE_REASONS, TASK_STATUSES, WHEN_BUSY } from "@triad/protocol";
 import { z } from "zod";
 import { fileView } from "./files.ts";
 import { facts, json, labels, optional, time, whole } from "./parts.ts";
@@ -41,7 +35,7 @@ export const scoreParts = z
   })
   .describe("They add up to the score.");
 export const candidateScore = z.object({ agent: z.string(), score: z.number(), parts: scoreParts });
-export const routeReason = z.enum(ALL_ROUTE_REASONS);
+export const routeReason = z.enum(ROUTE_REASONS);
 export const confidence = z.exactOptional(
   z
     .number()
@@ -456,7 +450,7 @@ export const scheduleView = z
     ),
     to: optional(z.string()),
     requires: optional(requirements),
-    whenBusy: optional(z.enum(ALL_WHEN_BUSY)),
+    whenBusy: optional(z.enum(WHEN_BUSY)),
     ...labels,
     addedAt: time.describe("ISO 8601, by the leader's clock. When it was added, or last replaced."),
     nextAt: optional(time).describe(

@@ -3,7 +3,7 @@
  * how the schemas are used.
  */
 
-import { ALL_EVENT_TYPES, type ConversationMessage } from "@triad/protocol";
+import { type ConversationMessage, TRANSCRIPT_EVENT_TYPES } from "@triad/protocol";
 import { z } from "zod";
 import { fileView } from "./files.ts";
 import { facts, optional, time, whole } from "./parts.ts";
@@ -30,7 +30,7 @@ export const transcriptEvent = z.object({
   id: z
     .string()
     .describe("SHA-256 of the event's canonical bytes, which include the previous event's id."),
-  type: z.enum(ALL_EVENT_TYPES),
+  type: z.enum(TRANSCRIPT_EVENT_TYPES),
   at: whole.describe("Milliseconds since the epoch, by the leader's clock."),
   task: z.string(),
   step: whole.describe(
