@@ -7,13 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { digestOf, manifestOf, type TeamDefinition } from "@triad/agent-worker";
-import {
-  type Command,
-  FEATURE_LEVEL,
-  type FeedbackRequest,
-  type NextMove,
-  type TeamManifest,
-} from "@triad/protocol";
+import { type Command, FEATURE_LEVEL, type FeedbackRequest, type NextMove } from "@triad/protocol";
 import { Planner } from "../../packages/coordinator/src/leader/commit/planner.ts";
 import { LiveIndex } from "../../packages/coordinator/src/leader/live/live-index.ts";
 import { Load } from "../../packages/coordinator/src/leader/live/load.ts";
@@ -39,18 +33,14 @@ export class RouterDesk implements AsyncDisposable {
     throw error;
   });
   readonly #index = new LiveIndex(
-    new TeamTexts((tx) =>
-      tx.level() < 2 ? new LetterMatch(tx, this.#manifest) : new MeaningMatch(tx),
-    ),
+    new TeamTexts((tx) => (tx.level() < 2 ? new LetterMatch(tx) : new MeaningMatch(tx))),
   );
   readonly #router: Router;
   readonly #planner: Planner;
-  #manifest: TeamManifest;
   #tasks = 0;
 
   /** @param level at feature level 1, texts are compared by their letters */
   constructor(team: TeamDefinition, level: number = FEATURE_LEVEL) {
-    this.#manifest = manifestOf(team);
     const index = this.#index;
     const rng = (): number => 0.5;
     this.#router = new Router({
@@ -70,7 +60,6 @@ export class RouterDesk implements AsyncDisposable {
 
   install(team: TeamDefinition): void {
     const manifest = manifestOf(team);
-    this.#manifest = manifest;
     const digest = digestOf(manifest);
     this.#propose({ type: "RegisterTeam", manifest, digest });
     this.#propose({

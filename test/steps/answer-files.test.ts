@@ -1,7 +1,6 @@
 /** An answer has the files of the work that was committed, and no others. */
 import { createHash } from "node:crypto";
 import { defineTeam } from "@triad/agent-worker";
-import type { Command } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import {
@@ -84,36 +83,26 @@ test.each([
   expect((await filesOf(cluster, task)).toSorted()).toEqual(idsOf(...expected).toSorted());
 });
 
-test.each(["this release", "feature level 3"])(
-  "two called agents keep their files of one name, with a caller of %s",
-  async (release) => {
-    const cluster = clusterWith({
-      async buyer(turn) {
-        await turn.fanOut(
-          ["seller1", "seller2", "broken"].map((to) => ({ to, input: "An offer." })),
-          { onError: "keep" },
-        );
-        return turn.finish({ output: "Two offers." });
-      },
-      seller1: seller("500", 1),
-      seller2: seller("5", 1),
-      async broken(turn) {
-        if (turn.step > 1) throw new Error("no prices");
-        await turn.file("nothing", "draft.txt");
-        return turn.handoff({ to: "broken" });
-      },
-    });
-    const unnamed = ({
-      files: _,
-      ...command
-    }: Extract<Command, { type: "StepFinished" }>): Command => command;
-    if (release !== "this release")
-      cluster.asSent = (command) =>
-        command.type === "StepFinished" && command.task === "t" ? unnamed(command) : command;
-    cluster.open("t", "Offers.");
-    expect((await filesOf(cluster, "t")).toSorted()).toEqual(idsOf("500", "5").toSorted());
-  },
-);
+test("two called agents keep their files of one name", async () => {
+  const cluster = clusterWith({
+    async buyer(turn) {
+      await turn.fanOut(
+        ["seller1", "seller2", "broken"].map((to) => ({ to, input: "An offer." })),
+        { onError: "keep" },
+      );
+      return turn.finish({ output: "Two offers." });
+    },
+    seller1: seller("500", 1),
+    seller2: seller("5", 1),
+    async broken(turn) {
+      if (turn.step > 1) throw new Error("no prices");
+      await turn.file("nothing", "draft.txt");
+      return turn.handoff({ to: "broken" });
+    },
+  });
+  cluster.open("t", "Offers.");
+  expect((await filesOf(cluster, "t")).toSorted()).toEqual(idsOf("500", "5").toSorted());
+});
 
 test("a recorded effect brings its file into a later start, and a later step replaces it by its name", async () => {
   let runs = 0;

@@ -28,16 +28,21 @@ test("parallel additions all count, also after a crash", async () => {
 
 test("a waiting round whose records have no call order keeps its changes, and repeats no call", async () => {
   const shop = new Shop({ add, count, confirm: { needsApproval: true } });
+  await shop.order([["add bed"]]);
+  // Each such call has seen only the cart from before the round, and has added its own item.
   shop.cluster.asSent = (command) => {
     if (command.type !== "EffectDone" || command.outcome.kind !== "returned") return command;
     const { overwritten: _, ...outcome } = command.outcome;
-    return { ...command, outcome };
+    const cart = outcome.facts?.["cart"] as string[] | undefined;
+    const facts = cart && { facts: { cart: ["bed", cart.at(-1) ?? ""] } };
+    return { ...command, outcome: { ...outcome, ...facts } };
   };
-  await shop.order([["add lamp", "count", "confirm"]]);
+  await shop.order([["add lamp", "add lamp", "add sofa", "count", "confirm"]]);
   shop.cluster.asSent = (command) => command;
+  shop.cluster.lose();
   await shop.answer("confirm");
-  expect(shop.cluster.facts("chat")).toEqual({ cart: ["lamp"], count: 1 });
-  expect(shop.payments).toHaveLength(3);
+  expect(shop.cluster.facts("chat")).toEqual({ cart: ["bed", "lamp", "lamp", "sofa"], count: 1 });
+  expect(shop.payments).toHaveLength(6);
 });
 
 test("between two messages, the call that ends last wins, and the model is told", async () => {

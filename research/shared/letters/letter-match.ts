@@ -2,13 +2,7 @@
  * The router of feature level 1, which experiments compare with. It routes by hashed letters, among
  * the agents with examples.
  */
-import {
-  embedText,
-  floatsFromBytes,
-  quantiseRouting,
-  ROUTING_DIM,
-  type TeamManifest,
-} from "@triad/protocol";
+import { embedText, floatsFromBytes, quantiseRouting, ROUTING_DIM } from "@triad/protocol";
 import type {
   MatchResult,
   RoutedText,
@@ -22,25 +16,28 @@ import { TextIndex } from "./text-index.ts";
 
 const NEAREST = 128;
 
+/** The frozen rules of level 1 store these fields, which today's records lack. */
+type LevelOneTeam = { readonly agents?: readonly string[]; readonly idf?: Uint8Array };
+type LevelOneAgent = { readonly manifest?: object; readonly prototypes?: readonly Uint8Array[] };
+
 export class LetterMatch implements TextMatch {
   readonly prefix: string = keys.agents;
   private readonly index = new TextIndex();
   private readonly idf: Float32Array;
-  private readonly prototypes: TeamManifest["prototypes"];
 
-  /** The state has neither the idf table nor the prototypes, so they come from the manifest. */
-  constructor(tx: StateReader, { idf, prototypes }: TeamManifest) {
+  constructor(tx: StateReader) {
+    const { agents = [], idf = new Uint8Array(0) }: LevelOneTeam = tx.team() ?? {};
     this.idf = floatsFromBytes(idf);
-    this.prototypes = prototypes;
-    for (const agent of tx.team()?.agents ?? []) this.refresh(tx, agent);
+    for (const agent of agents) this.refresh(tx, agent);
   }
 
   get takers(): number {
     return this.index.size;
   }
 
-  refresh(_tx: StateReader, agent: string): void {
-    this.index.set(agent, this.prototypes[agent] ?? []);
+  refresh(tx: StateReader, agent: string): void {
+    const { prototypes = [] }: LevelOneAgent = { ...tx.agent(agent) };
+    this.index.set(agent, prototypes);
   }
 
   embed(input: string): Uint8Array | undefined {

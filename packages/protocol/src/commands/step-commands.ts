@@ -95,8 +95,8 @@ export const stepFinished = z.object({
   /** After the input guardrails: the texts that enter the conversation in place of the user's. */
   rewritten: optional(rewrittenSchema),
   /**
-   * The files to attach to the answer: those made by the calls whose results this run has used. If
-   * absent, the files of all the step's calls are attached.
+   * The files to attach to the answer: those made by the calls whose results this run has used.
+   * Absent if the step has made no calls.
    */
   files: optional(answerFiles),
   /**

@@ -159,21 +159,15 @@ export function decodeDispatchBody(bytes: Uint8Array): DispatchBody {
 /**
  * Encodes a batch of commands as a log entry, with the log time that the leader assigned. Throws
  * for a time that no coordinator could read back.
- * @param isRoutine marks an entry that followers of the third release need not apply at once. Later
- *   releases read the mark, and never set it
  */
-export function encodeCommands(
-  at: number,
-  commands: readonly Command[],
-  isRoutine = false,
-): Uint8Array {
+export function encodeCommands(at: number, commands: readonly Command[]): Uint8Array {
   if (!isLogTime(at)) throw invalid("bad log time");
   // A copy, because the log keeps its newest entries. The packer's result is a view of a buffer
   // that also holds all other messages.
-  return new Uint8Array(packr.pack([isRoutine ? ROUTINE : ENVELOPE_VERSION, at, commands]));
+  return new Uint8Array(packr.pack([ENVELOPE_VERSION, at, commands]));
 }
 
-/** A routine entry has this number instead of the envelope's version. */
+/** Some entries of level 2 have this number instead of the envelope's version. */
 const ROUTINE = 2;
 
 const isLogTime = (at: unknown): at is number =>
