@@ -244,7 +244,7 @@ export interface ClusterView {
   readonly cluster: string;
   /** The name of its team. */
   readonly team?: string;
-  /** Always "1.1". The CLI of 1.1.0 assumes lower size limits without it. */
+  /** Always `1.1`. The CLI of 1.1.0 assumes lower size limits without it. */
   readonly defaults?: string;
   /** What this coordinator refuses because a setting is missing: `uploads` or `runtimeContext`. */
   readonly refuses?: readonly {
