@@ -19,14 +19,9 @@ export const toAnchor = (heading: string): string =>
     .replaceAll(/[^\p{L}\p{N} _-]/gu, "")
     .replaceAll(" ", "-");
 
-/**
- * The anchors of a page's headings, and those of its `<a id="…">` tags. Such a tag keeps links
- * working after a heading was renamed or moved.
- */
+/** The anchors of a page's headings. */
 export function listAnchors(page: string): readonly string[] {
-  return [...readProse(page).matchAll(/^#+ (.+)$|<a id="([^"]+)">/gm)].map(
-    ([, heading = "", id]) => id ?? toAnchor(heading),
-  );
+  return [...readProse(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) => toAnchor(heading));
 }
 
 /** Whether the target file exists and has this anchor. */
