@@ -6,8 +6,8 @@ import { writePackageCode } from "../../packages/triad/build/package-code.ts";
 const ROOT = resolve(import.meta.dirname, "..", "..");
 const BESIDE_CODE = [
   "{agent-worker,cli}/package.json",
-  "coordinator/frozen",
   "dashboard/dist/page",
+  "migrations/frozen",
   "protocol/data",
 ];
 

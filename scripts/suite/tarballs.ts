@@ -7,6 +7,7 @@
 
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { FEATURE_LEVEL } from "@triad/protocol";
 import { checkBundles } from "./bundle-checks.ts";
 import { assert, Checks } from "./checks.ts";
 import { LookoutRegistry } from "./lookout-registry.ts";
@@ -93,6 +94,20 @@ server.get("/books/:about", async (request) => {
 });
 console.log((await server.inject("/books/moths")).body);
 await server.close();
+`;
+
+/** For new data, data of the previous level, and its upgrade: the level, and whether the migrations were loaded. */
+const LEVELS = `
+import { registerHooks } from "node:module";
+let isLoaded = false;
+registerHooks({ load(url, context, next) { isLoaded ||= url.includes("/lib/migrations/"); return next(url, context); } });
+const { startTriad } = await import("triad");
+for (const [folder, holdLevel] of [[".new", false], [".old", true], [".old", false]]) {
+  const triad = await startTriad({ team: "library.ts", folder, holdLevel });
+  await (await triad.submit({ input: "a book about flies" })).result();
+  console.log((await triad.client.cluster()).level, isLoaded);
+  await triad.close();
+}
 `;
 
 /** Checks that need no cluster. */
@@ -195,6 +210,12 @@ async function checkServer(
     const { id, output } = JSON.parse(ran.out) as { readonly id: string; readonly output: string };
     assert(output.startsWith("Take a book about moths with you"), "server.ts", ran);
     task = id;
+  });
+  await checks.check("only old data loads the migrations, and is then upgraded", async () => {
+    writeFileSync(join(project, "levels.mjs"), LEVELS);
+    const ran = await outside.run(process.execPath, ["levels.mjs"], project);
+    const expected = `${FEATURE_LEVEL} false\n${FEATURE_LEVEL - 1} true\n${FEATURE_LEVEL} true`;
+    assert(ran.code === 0 && ran.out.trim() === expected, "levels.mjs", ran);
   });
   await checks.check(
     "startTriad says which Node it needs if the machine's own is too old",

@@ -117,8 +117,8 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
     /** `body` has a signal's data, and `value` its other fields. */
     isSignal: optional(z.literal(true)),
     /**
-     * The names of those `facts` that another call had changed in the meantime. Older records
-     * may lack it.
+     * The names of those `facts` that another call had changed in the meantime. Absent in the
+     * records of 1.1.0 and earlier whose changes must be merged.
      */
     overwritten: optional(frozen(z.array(z.string()))),
     /** The files that the call has made for the answer. They count if its step commits them. */

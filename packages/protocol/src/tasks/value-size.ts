@@ -10,11 +10,10 @@ export const FACTS_ADVICE: string =
  * @throws TriadError TRIAD_BODY_TOO_LARGE
  */
 export function checkValueSize(what: string, bytes: number): void {
-  const bytesMax = VALUE_BYTES_MAX;
-  if (bytes <= bytesMax) return;
+  if (bytes <= VALUE_BYTES_MAX) return;
   throw new TriadError(
     "TRIAD_BODY_TOO_LARGE",
-    `${what} ${bytes} bytes; at most ${bytesMax} are allowed. Send more as a file.`,
-    { bytes, bytesMax },
+    `${what} ${bytes} bytes; at most ${VALUE_BYTES_MAX} are allowed. Send more as a file.`,
+    { bytes, bytesMax: VALUE_BYTES_MAX },
   );
 }

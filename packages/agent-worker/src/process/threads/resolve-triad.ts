@@ -1,7 +1,7 @@
 /**
  * Lets a team file anywhere on disk import `triad`, and in a checkout also its parts. If Node can't
- * resolve them from the team file, they are resolved from here. Hooks apply to one thread, so each thread's entry
- * must import this file before it loads a team.
+ * resolve them from the team file, they are resolved from here. Hooks apply to one thread, so each
+ * thread's entry must import this file before it loads a team.
  */
 import { registerHooks } from "node:module";
 import { NEIGHBOURS } from "../../own-files.ts";
