@@ -65,7 +65,7 @@ interface Link {
 /** @throws TriadError TRIAD_STEP_INVALID */
 export function mcpLink(config: McpServer, user?: McpUser): McpLink {
   const server = typeof config === "string" ? parseServer(config) : config;
-  const { scope = user?.defaultScope ?? "step", idleMs } = server;
+  const { scope = user?.defaultScope ?? "conversation", idleMs } = server;
   if (scope !== "step" && scope !== "conversation")
     throw invalid('`scope` must be "step" or "conversation"');
   if (idleMs !== undefined && !(Number.isInteger(idleMs) && idleMs > 0 && idleMs <= IDLE_MS_MAX))
