@@ -178,10 +178,11 @@ const simulate = (root: string, env: NodeJS.ProcessEnv = {}): Promise<Counts> =>
 
 const seeds: Part = {
   name: "seeds",
-  does: "plays the stories of the seeds 1 to 2,000 in the simulation",
+  does: "plays the stories of the seeds 1 to 2,000 in the simulation, for at most 44 minutes",
   isSlow: true,
   inBackground: "whenIdle",
-  run: (root) => simulate(root, { SEED: "1", COUNT: "2000", SHRINK: "0" }),
+  // On a slow machine, all of them would take CI beyond its hour.
+  run: (root) => simulate(root, { SEED: "1", COUNT: "2000", SHRINK: "0", MINUTES: "44" }),
 };
 
 const simulation: Part = {

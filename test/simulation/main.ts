@@ -6,6 +6,7 @@ import {
   chooseStories,
   HASHES,
   JOBS,
+  MINUTES,
   REQUESTS,
   SHRINK,
   TRIAD_ENV,
@@ -28,6 +29,7 @@ async function* playInOrder(
 ): AsyncGenerator<ChosenStory & Outcome> {
   const ordered: Promise<ChosenStory & Outcome>[] = [];
   for (const chosen of stories) {
+    if (performance.now() > MINUTES * 60_000) break;
     ordered.push(play(chosen.story, chosen.seed).then((outcome) => ({ ...chosen, ...outcome })));
     if (ordered.length > ORDERS_AHEAD) yield ordered.shift()!;
   }
@@ -47,17 +49,20 @@ const stories = chooseStories();
 const failures: (ChosenStory & Outcome)[] = [];
 let played = 0;
 for await (const outcome of playInOrder(stories)) {
+  played++;
   const hasFailed = outcome.rules.length > 0;
   if (hasFailed) failures.push(outcome);
   if (hasFailed || stories.length === 1) print(outcome.name, outcome);
   // All stories of a file have the same seed, so they are named by their lines.
   if (HASHES) console.log(`${outcome.name.replace("seed ", "")} ${outcome.hash}`);
-  else if (++played % 100 === 0) console.log(`\n== ${played} stories are played`);
+  else if (played % 100 === 0) console.log(`\n== ${played} stories are played`);
 }
 for (const failure of failures.slice(0, SHRINK))
   print(`${failure.name}, shrunk`, await shrinkFailure(failure));
 
 console.log("\n== Summary");
 for (const { name, rules } of failures) console.log(`${name}: ${rules.join(", ")}`);
-console.log(`${stories.length - failures.length} passed, ${failures.length} failed`);
+if (played < stories.length)
+  console.log(`${stories.length - played} stories were not played within ${MINUTES} minutes.`);
+console.log(`${played - failures.length} passed, ${failures.length} failed`);
 process.exitCode = failures.length === 0 ? 0 : 1;

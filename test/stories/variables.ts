@@ -26,6 +26,7 @@ const variables = z
     KEPT_STEPS: z.string().regex(/^\d+$/, "must be a whole number").optional(),
     HASHES: z.stringbool().default(false),
     JOBS: wholeNumberFrom(1).default(availableParallelism()),
+    MINUTES: z.coerce.number().positive().default(Number.POSITIVE_INFINITY),
     PATIENCE: z.coerce.number().positive().optional(),
   })
   .safeParse(process.env);
@@ -35,7 +36,7 @@ if (!variables.success) {
 }
 const { SEED, COUNT = SEED ? 1 : 200, STORIES, KEPT_STEPS = "" } = variables.data;
 
-export const { SHRINK, REQUESTS, HASHES, JOBS } = variables.data;
+export const { SHRINK, REQUESTS, HASHES, JOBS, MINUTES } = variables.data;
 
 /** Further variables for Triad's processes. */
 export const TRIAD_ENV = { TRIAD_KEPT_STEPS: KEPT_STEPS };
