@@ -1,8 +1,10 @@
 /** A data directory can hold saved team code of an earlier release, with an older `defaults`. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
+import { FEATURE_LEVEL } from "@triad/protocol";
 import { freePorts } from "@triad/testkit";
+import { startTriad } from "triad";
 import { afterAll, expect, it } from "vitest";
 import { type Ran, runTriad } from "../../packages/cli/test/run-triad.ts";
 
@@ -55,6 +57,12 @@ it("runs saved code that now has another version, and says what to do if it is r
   expect(await triad("deploy")).toMatchObject({ code: 0 });
   expect(await triad("deploy", "--back")).toMatchObject({ code: 0 });
 
+  // After an upgrade, the abandoned code is stored under another version than the file has now.
+  const kept: string[] = JSON.parse(readFileSync(join(versions, "order.json"), "utf8"));
+  for (const name of readdirSync(versions))
+    if (![...kept, "order"].includes(basename(name, ".json")))
+      renameSync(join(versions, name), join(versions, "000000000000.json"));
+
   // Like a team without the line, whose version differs from the one that 1.1.0 computed.
   editSavedCode("second", "renamed");
   expect(await startAgain()).toMatchObject({ code: 0 });
@@ -68,4 +76,17 @@ it("runs saved code that now has another version, and says what to do if it is r
   expect(await startAgain()).toMatchObject({ code: 0 });
   expect(await triad("deploy", "--back")).toMatchObject(REFUSED);
   expect(await ask()).toContain("fixed");
+});
+
+it("`triad start` does not upgrade the data of a team that it rejects", async () => {
+  const data = join(folder, "one");
+  save("held");
+  await (await startTriad({ team, folder: data, holdLevel: true })).close();
+  writeFileSync(team, readFileSync(team, "utf8").replace("agents:", "defaults: '0.9', agents:"));
+  expect(await runTriad(["start", team, "--data-dir", data], { cwd: folder })).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("Delete the line"),
+  });
+  const { level } = JSON.parse(readFileSync(join(data, "c1", "identity.json"), "utf8"));
+  expect(level).toBe(FEATURE_LEVEL - 1);
 });

@@ -26,6 +26,16 @@ export async function checkTeam(
   team: string,
   workerVariables?: readonly string[],
 ): Promise<StoredTeamVersion> {
+  const { warnings, ...kept } = await loadTeamInChildProcess(team, workerVariables);
+  for (const line of warnings) note(line);
+  return kept;
+}
+
+/** @throws TriadError with what is wrong with the team. */
+export async function loadTeamInChildProcess(
+  team: string,
+  workerVariables?: readonly string[],
+): Promise<StoredTeamVersion & { readonly warnings: readonly string[] }> {
   const flags = workerVariables ? ["--worker-variables", workerVariables.join(",")] : [];
   const child = spawn(process.execPath, [ENTRY_FILE, "check-team", team, ...flags], {
     stdio: ["ignore", "ignore", "pipe", "pipe"],
@@ -45,10 +55,9 @@ export async function checkTeam(
     );
   });
   const [resultJson] = await Promise.all([resultText, ended]);
-  for (const line of stderr.split("\n")) if (line.startsWith(TEAM_WARNING)) note(line);
-
+  const warnings = stderr.split("\n").filter((line) => line.startsWith(TEAM_WARNING));
   const { version, code } = JSON.parse(resultJson) as Omit<StoredTeamVersion, "team">;
-  return { team, version, code };
+  return { team, version, code, warnings };
 }
 
 function teamError(team: string, stderr: string, killedBy: NodeJS.Signals | null): TriadError {

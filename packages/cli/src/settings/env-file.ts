@@ -67,8 +67,12 @@ export function loadEnvFile(
   const alreadySet = names.filter((name) => !SETTING.test(name) && env[name] !== undefined);
   const newNames = names.filter((name) => !SETTING.test(name) && env[name] === undefined);
   for (const name of newNames) addVariable(env, name, variables[name]);
+  const taken = [
+    ...newNames,
+    ...names.filter((name) => SETTING.test(name) && !settings.includes(name)),
+  ];
   return [
-    `read ${file}: ${newNames.length > 0 ? newNames.join(", ") : "no variable is taken from it"}`,
+    `read ${file}: ${taken.length > 0 ? taken.join(", ") : "no variable is taken from it"}`,
     ...(alreadySet.length > 0
       ? [`the environment wins over ${file}: ${alreadySet.join(", ")}`]
       : []),

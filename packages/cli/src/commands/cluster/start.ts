@@ -65,9 +65,5 @@ function loadVariables(log: Logger): void {
     return name in tokens;
   });
   for (const line of lines) log.info(line);
-  const names = Object.keys(tokens).join(", ");
-  if (names === "") return;
-
   Object.assign(process.env, tokens);
-  log.info(`read .env: ${names}`);
 }
