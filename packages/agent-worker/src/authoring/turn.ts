@@ -237,7 +237,10 @@ export interface GenerateOptions extends PromptOptions {
   readonly stream?: boolean;
   /** How random the answer is. Default: the agent's. */
   readonly temperature?: number;
-  /** The most tokens that the model may write. Default: the agent's. */
+  /**
+   * The most tokens that the model may write. If you set it, an answer that was cut off is returned
+   * with `cutShort`. Default: the agent's, and such an answer is an error.
+   */
   readonly outputTokensMax?: number;
   /**
    * What to do when the answer was lost with its worker, see {@link EffectOptions.onDoubt}.
@@ -251,7 +254,8 @@ export interface GenerateOptions extends PromptOptions {
   readonly tools?: Readonly<Record<string, Tool>>;
   /**
    * Maximum number of times the model is asked when it calls tools. In the last round it must
-   * answer without them. Default: 8.
+   * answer without them. If you set it, that answer is returned with `roundsSpent`. Default: 8, and
+   * such an answer is an error.
    */
   readonly roundsMax?: number;
   /**
@@ -298,12 +302,9 @@ export interface Generated {
    * recorded calls were not made again.
    */
   readonly toolCalls: readonly GeneratedToolCall[];
-  /**
-   * Set if the answer is incomplete: it reached `outputTokensMax` or the model's own limit
-   * (`length`), or the provider withheld the rest (`filter`).
-   */
+  /** `length` if the call has set `outputTokensMax`, and the answer was cut off. */
   readonly cutShort?: "length" | "filter";
-  /** The model used up its rounds and had to answer without further tools. */
+  /** The model used up the call's `roundsMax`, and had to answer without further tools. */
   readonly roundsSpent?: true;
   /** The answer as a value, if `schema` was given. */
   readonly output?: unknown;

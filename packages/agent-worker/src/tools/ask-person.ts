@@ -135,7 +135,7 @@ function parseWaitTime(deadline: number | string): number {
   const ms = durationMs(deadline);
   if (ms !== undefined) return ms;
   throw invalid(
-    `\`deadline\` must be a number of milliseconds or a text such as "30m", "12h" or "2d", not ${JSON.stringify(deadline)}`,
+    `\`deadline\` must be a time from now, in milliseconds or as a text such as "30m", "12h" or "2d", not ${JSON.stringify(deadline)}`,
   );
 }
 
