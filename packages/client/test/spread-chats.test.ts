@@ -16,7 +16,12 @@ const SENDERS: Readonly<Record<string, (fetch: Fetch) => () => Promise<boolean>>
   },
   chatHandler(fetch) {
     const handle = chatHandler({ urls, fetch });
-    return async () => (await handle(new Request("http://shop/api/chat", { method: "POST" }))).ok;
+    return async () =>
+      (
+        await handle(
+          new Request("http://shop/api/chat", { method: "POST", body: '{"messages":[]}' }),
+        )
+      ).ok;
   },
 };
 

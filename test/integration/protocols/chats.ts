@@ -103,8 +103,9 @@ async function read(
 }
 
 export function chatPageSuite(house: House): void {
+  const agents = ["waverer", "cashier", "hasty", "painter"];
   const handle = (url: string | URL | Request, init?: RequestInit): Promise<Response> =>
-    chatHandler({ url: house.url, token: house.keys.full })(new Request(url, init));
+    chatHandler({ url: house.url, token: house.keys.full, agents })(new Request(url, init));
   const api = "http://localhost/api/chat";
   const transport = new DefaultChatTransport({ api, fetch: handle });
   const send = (

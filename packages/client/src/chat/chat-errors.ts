@@ -1,6 +1,7 @@
 /**
- * Implements the option `onError` of `chatHandler`: replaces the messages of errors in a
- * coordinator's response, so that the browser sees only what the application allows.
+ * Hides the errors of tools and tasks in a coordinator's response to `chatHandler`. Their messages
+ * may quote anything, such as a URL with its password, so the browser gets only what `onError`
+ * returns.
  */
 
 import { SseParser } from "../sse-parser.ts";
@@ -9,13 +10,22 @@ import { takeBody } from "../take-body.ts";
 type Fields = Readonly<Record<string, unknown>>;
 type Mask = (text: string) => string;
 
+const HIDDEN = "An error occurred.";
+/** Most chunks are text, and are passed on without being parsed. */
+const MAY_HAVE_ERROR = /"(?:errorText|abort|data-agent)"/;
+
 /** Masks a stream, an opened chat or an error response. Never call this for a file's response. */
 export async function maskErrors(
   response: Response,
-  onError: (error: Error) => string,
+  onError: ((error: Error) => string | undefined) | undefined,
 ): Promise<Response["body"] | string> {
   const code = response.headers.get("triad-error-code");
-  const mask: Mask = (text) => String(onError(Object.assign(new Error(text), code && { code })));
+  const mask: Mask = (text) => {
+    const shown = onError?.(Object.assign(new Error(text), code && { code }));
+    if (typeof shown === "string") return shown;
+    // The message of a rejected request is Triad's own, and tells the user what to change.
+    return response.ok ? HIDDEN : text;
+  };
   const type = response.headers.get("content-type") ?? "";
   if (response.body === null) return null;
   if (type.startsWith("text/event-stream")) return response.body.pipeThrough(maskStream(mask));
@@ -38,7 +48,9 @@ function maskStream(mask: Mask): TransformStream<Uint8Array, Uint8Array<ArrayBuf
   return new TransformStream({
     transform(bytes, controller) {
       const events = parser.feed(decoder.decode(bytes, { stream: true })).map(({ data }) => {
-        const masked = data === "[DONE]" ? data : JSON.stringify(maskPart(JSON.parse(data), mask));
+        const masked = MAY_HAVE_ERROR.test(data)
+          ? JSON.stringify(maskPart(JSON.parse(data), mask))
+          : data;
         return `data: ${masked}\n\n`;
       });
       // The coordinator's comments keep proxies from closing a silent stream.

@@ -6,7 +6,7 @@
  * - H1: A request goes to the next coordinator only if one did not respond in time, or said that
  *   another one can (chat-forwarder.ts). The coordinator recognises a repeated try.
  * - H2: The browser's own headers, such as its cookies, are not forwarded.
- * - H3: If the server sets `user` or `agents`, the browser decides only its chat's id and messages.
+ * - H3: The browser decides only its chat's id, its messages, and which allowed agent gets them.
  * - H4: The routes of stored chats are forwarded only with `history: "stored"`.
  */
 import { CHAT_BODY_BYTES_MAX, type DeclaredContext, TriadError } from "@triad/protocol/words";
@@ -43,8 +43,7 @@ export interface ChatHandlerOptions extends ChatAdditions {
   readonly user?: (request: Request) => string | undefined | Promise<string | undefined>;
   /**
    * The agents that the browser may name in `model`. The first one gets the messages that name
-   * none. `"triad"` leaves the choice to the team. With `user`, the default is `["triad"]`. With
-   * either option, the browser can't send `system` messages or name a user.
+   * none. `"triad"` leaves the choice to the team. Default: `["triad"]`.
    */
   readonly agents?:
     | readonly string[]
@@ -63,11 +62,11 @@ export interface ChatHandlerOptions extends ChatAdditions {
     request: Request,
   ) => DeclaredContext<object> | undefined | Promise<DeclaredContext<object> | undefined>;
   /**
-   * Returns the text that the browser gets instead of an error of a tool, of a task, or of a
-   * rejected request. It is called again when a chat is opened. Default: the browser gets the
-   * error's own message.
+   * Returns the text that the browser gets for an error of a tool, of a task, or of a rejected
+   * request. It is called again when a chat is opened. Default, also if it returns no text: "An
+   * error occurred." for tools and tasks, and Triad's own message for a rejected request.
    */
-  readonly onError?: (error: Error) => string;
+  readonly onError?: (error: Error) => string | undefined;
   /** Sends the requests. Default: the global `fetch`. */
   readonly fetch?: Fetch;
 }
@@ -108,7 +107,7 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     urls = [],
     token,
     user,
-    agents = user && [TEAM],
+    agents = [TEAM],
     path = PATH,
     fetch = globalThis.fetch,
   } = options;
@@ -124,7 +123,7 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
   const key = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const forwarder = new ChatForwarder(addresses, fetch);
   return async (request) => {
-    const { pathname, search, searchParams } = new URL(request.url);
+    const { pathname, searchParams } = new URL(request.url);
     const route = pathname.slice(basePath.length);
     if (
       !pathname.startsWith(basePath) ||
@@ -156,10 +155,9 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
         status: 413,
       });
     const isMessage = method === "POST" && isRoot;
-    const filteredBody =
-      allowedAgents !== undefined && isMessage
-        ? allowedBody(buffered.body, allowedAgents, isStored)
-        : buffered.body; // Follows H3.
+    const filteredBody = isMessage
+      ? allowedBody(buffered.body, allowedAgents, isStored)
+      : buffered.body; // Follows H3.
     if (filteredBody instanceof Response) return filteredBody;
     const identityHeaders = [...headers].filter(
       ([name]) => name === "authorization" || name === "triad-user",
@@ -194,7 +192,7 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
     const query = isStored
       ? queryOf(Object.fromEntries([...searchParams].filter(([name]) => QUERY.includes(name))))
       : "";
-    const target = `/v1/chat${route}${allowedAgents === undefined && !isStored ? search : query}`;
+    const target = `/v1/chat${route}${query}`;
     const response = await (extendedBody === undefined
       ? forwarder.send(target, { method, headers, signal, ...(body && { body }) }, isMessage)
       : forwarder.send(
@@ -203,10 +201,7 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
           isMessage,
         ));
     const isFile = response.headers.has("content-disposition");
-    const responseBody =
-      options.onError === undefined || isFile
-        ? takeBody(response)
-        : await maskErrors(response, options.onError);
+    const responseBody = isFile ? takeBody(response) : await maskErrors(response, options.onError);
     return new Response(responseBody, {
       status: response.status,
       headers: pickHeaders(response, [...RESPONSE_HEADERS, ...FILE_HEADERS]),
