@@ -56,10 +56,13 @@ beforeEach(() => Object.assign(provider, { keys: [first], isDown: false, name: i
 const clock = { now: NOW, wallMs: () => clock.now };
 beforeEach(() => Object.assign(clock, { now: NOW }));
 
-function signIn(more: Partial<SignInOptions> = {}) {
+function signIn(more: Partial<SignInOptions> = {}, hasTenants = () => false) {
   const warnings: string[] = [];
   const options = { issuer, clientId: "triad", scope: "openid", rightsClaim: "roles", ...more };
-  return { people: new SignIn(options, clock, (message) => warnings.push(message)), warnings };
+  return {
+    people: new SignIn(options, clock, (message) => warnings.push(message), hasTenants),
+    warnings,
+  };
 }
 
 function token(claims: Readonly<Record<string, unknown>> = {}, key = first): Promise<string> {
@@ -169,6 +172,23 @@ describe("a person's token", () => {
     ["all spaces", { org: "*" }, { spaceClaim: "org" }, { space: "" }],
   ])("may name rights and a space by %s", async (_what, claims, options, expected) => {
     expect(await signIn(options).people.callerOf(await token(claims))).toMatchObject(expected);
+  });
+
+  it("reaches no tenant, unless a claim or the setting grants it", async () => {
+    let hasTenants = false;
+    const { people } = signIn({ chatRole: "customer" }, () => hasTenants);
+    const reader = await token();
+    expect(await people.callerOf(reader)).toMatchObject({ can: ["read"], space: "" });
+
+    hasTenants = true;
+    await expect(people.callerOf(reader)).rejects.toMatchObject({
+      code: "TRIAD_FORBIDDEN",
+      message: expect.stringContaining("TRIAD_OIDC_SPACE_CLAIM"),
+    });
+    const customer = await people.callerOf(await token({ roles: ["read", "customer"] }));
+    expect(customer.can).toEqual(["chat"]);
+    const granted = signIn({ spaceClaim: "*" }, () => hasTenants).people;
+    expect(await granted.callerOf(reader)).toMatchObject({ can: ["read"], space: "" });
   });
 
   it.each([

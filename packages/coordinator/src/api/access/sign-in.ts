@@ -5,7 +5,8 @@
  * - I1: The provider is asked only for its endpoints and its signing keys. While it is down, the
  *   known keys stay in use, so that signed-in people can keep working.
  * - I2: Whatever the claims do not grant is forbidden. If a tenant claim is configured, a token
- *   without it is rejected. Otherwise a forgotten claim would expose all tenants.
+ *   without it is rejected. If none is, and the cluster has tenants, a person can only `chat`, which
+ *   reaches nothing but their own data. Otherwise a forgotten claim would expose all tenants.
  * - I3: A token must have been issued to this client. Providers also put this client into the `aud`
  *   of other applications' tokens, and those applications must not act as their users here.
  * - I4: Any client may present a token whose audience is the MCP server's URL. Such a token is
@@ -27,7 +28,7 @@ export interface SignInOptions {
   /** The OAuth scope that the dashboard requests. */
   readonly scope: string;
   readonly rightsClaim: string;
-  /** The claim that names the person's tenant. If absent, people see all tenants. */
+  /** The claim that names the person's tenant. `*` lets everybody see all tenants. */
   readonly spaceClaim?: string;
   /** The claim with the person's name as a `user`. Default: `sub`. */
   readonly userClaim?: string;
@@ -83,6 +84,7 @@ export class SignIn {
   private readonly options: SignInOptions;
   private readonly clock: Pick<Clock, "wallMs">;
   private readonly warn: (message: string) => void;
+  private readonly hasTenants: () => boolean;
   private discovery: Promise<Discovery> | undefined;
   private keysReadAt = 0;
   /** Origins that the dashboard sends requests to when somebody signs in. */
@@ -92,7 +94,9 @@ export class SignIn {
     options: SignInOptions,
     clock: Pick<Clock, "wallMs">,
     warn: (message: string) => void,
+    hasTenants: () => boolean,
   ) {
+    this.hasTenants = hasTenants;
     this.options = options;
     this.clock = clock;
     this.warn = warn;
@@ -222,7 +226,15 @@ export class SignIn {
       throw refuse(
         `the claim "${rightsClaim}" of the token has none of the permissions ${RIGHTS.join(", ")}, and no role of TRIAD_OIDC_CHAT_ROLE.`,
       );
-    if (spaceClaim === undefined) return { who, can, space: "" };
+    if (spaceClaim === ALL_SPACES) return { who, can, space: "" };
+    if (spaceClaim === undefined) {
+      if (!this.hasTenants()) return { who, can, space: "" };
+      // Follows I2.
+      if (can.includes("chat")) return { who, can: ["chat"], space: "" };
+      throw refuse(
+        "this cluster has tenants, so TRIAD_OIDC_SPACE_CLAIM must name the claim with a person's tenant, or be * to show all tenants to everybody.",
+      );
+    }
     const [space = "", ...more] = readTenants(claims, spaceClaim);
     if (space === ALL_SPACES && more.length === 0) return { who, can, space: "" };
     if (more.length > 0 || !isSpace(space))
