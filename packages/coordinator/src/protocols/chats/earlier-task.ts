@@ -5,11 +5,12 @@
  * - E1: A task matches if it got the same history and wrote that message. It still matches after
  *   its chat has moved on, because users regenerate and edit.
  * - E2: In a chat with an id, the latest matching task is taken. Without an id, exactly one must
- *   match.
+ *   match. If too many tasks have the same history to compare them all, none is taken.
  * - E3: If the user is known, all matching tasks are their own. Then tasks with the same system
  *   messages are preferred, and after that tasks with an open question.
  */
 import { reaches } from "../../api/access/owners.ts";
+import { keys } from "../../rules/state/records/keys.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type AskedQuestion, findQuestion, isAnsweredWith } from "./asked-before.ts";
@@ -37,6 +38,9 @@ export interface Search {
   readonly isRepeatedIn: (task: TaskRecord) => boolean;
 }
 
+/** How many tasks are compared besides the newest ones of the request's record. */
+const OLDER_TASKS_MAX = 1_000;
+
 export function findEarlierTask(search: Search, lastAnswer: number): Earlier | undefined {
   const { state, request, digests } = search;
   const { said: messages, caller, inBody, inHeaders } = request;
@@ -58,7 +62,9 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
       names,
       history,
     );
-  const currentMatches = findTasksByDigest(state, digests.chat(history));
+  const findTasks = resolveChatNames(request).chat === undefined ? findAllTasks : findTasksByDigest;
+  const currentMatches = findTasks(state, digests.chat(history));
+  if (currentMatches === undefined) return undefined; // Follows E2.
   const isNamedInHeaders = inHeaders.chat !== undefined || inHeaders.user !== undefined;
   if (isNamedInHeaders && currentMatches.length > 0)
     return choose(currentMatches, resolveChatNames(request));
@@ -77,6 +83,17 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
 /** The oldest first. */
 export function findTasksByDigest(state: StateReader, digest: string): readonly TaskRecord[] {
   return (state.request(digest)?.tasks ?? []).flatMap(({ task }) => state.task(task) ?? []);
+}
+
+/** Also finds the tasks for which the request's record has no room. Undefined if they are too many. */
+function findAllTasks(state: StateReader, digest: string): readonly TaskRecord[] | undefined {
+  const older = state.first(keys.olderRequest(digest, ""), OLDER_TASKS_MAX + 1);
+  if (older.size > OLDER_TASKS_MAX) return undefined;
+  const newest = findTasksByDigest(state, digest);
+  const olderTasks = [...older.values()].flatMap(({ task }) =>
+    newest.some(({ id }) => id === task) ? [] : (state.task(task) ?? []),
+  );
+  return [...olderTasks, ...newest];
 }
 
 /** Follows E1. */

@@ -2,6 +2,9 @@
  * Maps the digest of a request to the tasks that it has opened. So a client that repeats a request
  * without an idempotency key can get the same task (requests.ts). Each task also lists its digests,
  * so that these entries are removed with it.
+ *
+ * A request's record has only its newest tasks. Each older one has a record of its own, because a
+ * chat without an id must know all tasks with its history to tell which one is its own.
  */
 import { limits } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -16,7 +19,10 @@ export function addRequestTask(app: Application, digest: string, entry: Requeste
   const { requests = [] } = task ?? {};
   if (task === undefined || (!isKnown && requests.length >= limits.REQUESTS_KEPT)) return;
   const others = (app.tx.request(digest)?.tasks ?? []).filter((other) => other.task !== entry.task);
-  putRequestTasks(app, digest, [...others, entry].slice(-limits.REQUESTS_KEPT));
+  const all = [...others, entry];
+  for (const older of all.slice(0, -limits.REQUESTS_KEPT))
+    app.tx.put(keys.olderRequest(digest, older.task), { task: older.task });
+  putRequestTasks(app, digest, all.slice(-limits.REQUESTS_KEPT));
   if (!isKnown) app.putTask({ ...task, requests: [...requests, digest] });
 }
 
@@ -39,5 +45,7 @@ export function forgetRequests(app: Application, { id, requests = [] }: TaskReco
         digest,
         tasks.filter(({ task }) => task !== id),
       );
+    const olderKey = keys.olderRequest(digest, id);
+    if (app.tx.get(olderKey) !== undefined) app.tx.remove(olderKey);
   }
 }
