@@ -83,9 +83,12 @@ services:
     command: [worker]
     # A stopped worker drains for up to TRIAD_DRAIN: it finishes its running steps and takes no new ones.
     stop_grace_period: 310s
-    secrets: [context-key]
+    secrets: [api-token, context-key]
     env_file: ./secrets/team.env
     environment:
+      # Protects the worker's /metrics.
+      TRIAD_API_TOKEN_FILE: /run/secrets/api-token
+      TRIAD_API_TOKEN_NEXT: ${TRIAD_API_TOKEN_NEXT:-}
       TRIAD_CONTEXT_KEY_FILE: /run/secrets/context-key
       TRIAD_DRAIN: 300s
       TRIAD_NATS_URL: nats://worker:${TRIAD_NATS_WORKER_PASSWORD:?run deploy/prepare.ts compose again}@nats:4222

@@ -1,4 +1,4 @@
-# Prometheus for deploy/compose. Unlike in prometheus.yml, the coordinators ask for the token, and the workers are found through DNS,
+# Prometheus for deploy/compose. Unlike in prometheus.yml, all processes ask for the token, and the workers are found through DNS,
 # because their number can change.
 global:
   scrape_interval: 5s
@@ -13,8 +13,8 @@ scrape_configs:
     static_configs:
       - targets: ["c1:7070", "c2:7071", "c3:7072"]
 
-  # A worker's /metrics needs no token, because only the containers can reach its port.
   - job_name: triad-worker
     metrics_path: /metrics
+    authorization: { credentials_file: /run/secrets/api-token }
     dns_sd_configs:
       - { names: [worker], type: A, port: 7170, refresh_interval: 5s }

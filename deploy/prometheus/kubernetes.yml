@@ -12,5 +12,6 @@ scrape_configs:
       - { names: [triad-coordinators], type: A, port: 7070, refresh_interval: 5s }
 
   - job_name: triad-worker
+    authorization: { credentials_file: /run/secrets/triad/token }
     dns_sd_configs:
       - { names: [triad-workers], type: A, port: 7170, refresh_interval: 5s }

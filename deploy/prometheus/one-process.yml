@@ -1,4 +1,4 @@
-# Prometheus for `triad start` on this machine, with TRIAD_WORKER_PORT=7170. Put the API token, or a key that may read, into the file below.
+# Prometheus for `triad start` on this machine, with TRIAD_WORKER_PORT=7170. Put the API token into the file below.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -11,4 +11,5 @@ scrape_configs:
     static_configs: [{ targets: ["127.0.0.1:7070"] }]
 
   - job_name: triad-worker
+    authorization: { credentials_file: /etc/prometheus/triad-token }
     static_configs: [{ targets: ["127.0.0.1:7170"] }]

@@ -2,7 +2,7 @@
 #
 #   prometheus --config.file=deploy/prometheus/prometheus.yml
 #
-# If the API has a token, add `authorization: { type: Bearer, credentials_file: FILE }` to the first job, and to each item of `http_sd_configs`.
+# If the API has a token, add `authorization: { type: Bearer, credentials_file: FILE }` to both jobs, and to each item of `http_sd_configs`.
 # Without `type`, Prometheus gets 401 for the list of workers.
 # For several cells, repeat each item of `static_configs` and `http_sd_configs` with the addresses of the next cell, and give it another `cluster`.
 global:

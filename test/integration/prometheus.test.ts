@@ -164,6 +164,7 @@ describe("a cluster that Prometheus scrapes", () => {
       expect((await fetch(`${url}/metrics`)).status).toBe(401);
     }
     expect(containers.healthy(new URL(containers.worker?.url ?? "").port)).toBe(0);
+    expect((await fetch(`${containers.worker?.url}/metrics`)).status).toBe(401);
     expect(containers.healthy(String(await freePorts(1)))).toBe(1);
   });
 

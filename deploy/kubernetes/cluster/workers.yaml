@@ -57,6 +57,9 @@ spec:
                 name: TRIAD_NATS_URL,
                 valueFrom: { secretKeyRef: { name: triad-nats, key: worker-url } },
               }
+            # Protects the worker's /metrics.
+            - { name: TRIAD_API_TOKEN_FILE, value: /run/secrets/triad/token }
+            - { name: TRIAD_API_TOKEN_NEXT_FILE, value: /run/secrets/triad/next-token }
             - { name: TRIAD_CONTEXT_KEY_FILE, value: /run/secrets/triad-context/key }
             - { name: TRIAD_WORKER_PORT, value: "7170" }
             - { name: TRIAD_DRAIN, value: 1h }
@@ -88,8 +91,10 @@ spec:
               capabilities: { drop: [ALL] },
             }
           volumeMounts:
+            - { name: api, mountPath: /run/secrets/triad, readOnly: true }
             - { name: context, mountPath: /run/secrets/triad-context, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
+        - { name: api, secret: { secretName: triad-api } }
         - { name: context, secret: { secretName: triad-context } }
         - { name: tmp, emptyDir: {} }

@@ -39,7 +39,7 @@ import { LeaderLink } from "./process/cluster/leader-link.ts";
 import { ModelQueue } from "./process/cluster/model-queue.ts";
 import { TextSharer } from "./process/cluster/text-sharer.ts";
 import { createTranscriptReader } from "./process/cluster/transcript-source.ts";
-import type { WorkerHealth } from "./process/http/worker-http.ts";
+import type { WorkerHealth, WorkerHttpSettings } from "./process/http/worker-http.ts";
 import { serveWorkerHttp, type WorkerHttp } from "./process/http/worker-http.ts";
 import { PrometheusMetrics } from "./process/http/worker-metrics.ts";
 import { type NatsCredentials, readCredentials } from "./process/nats/credentials.ts";
@@ -99,7 +99,7 @@ export interface WorkerOptions {
    * Address of `/metrics` and `/healthz`. Port 0 chooses a free one. Without it, they are not
    * served.
    */
-  readonly http?: { readonly host: string; readonly port: number };
+  readonly http?: WorkerHttpSettings;
   readonly log: Logger | Level | "silent";
   /** Write what steps log as plain text for a terminal instead of JSON. */
   readonly readableLog?: boolean;

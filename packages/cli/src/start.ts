@@ -50,7 +50,7 @@ export interface StartOptions {
    * false.
    */
   readonly holdLevel?: boolean;
-  /** Port of the worker's `/metrics` on `host`. It needs no token. Default: they are not served. */
+  /** Port of the worker's `/metrics` on `host`. It needs `token`, if that is set. Default: they are not served. */
   readonly workerPort?: number;
   /** Port of the HTTP API and the dashboard. Default: any free port. */
   readonly port?: number;

@@ -127,6 +127,7 @@ export class ContainerProcesses implements AsyncDisposable {
       TRIAD_WORKER_HOST: "127.0.0.1",
       TRIAD_TEAM: team,
       TRIAD_THREADS: "2",
+      TRIAD_API_TOKEN_FILE: this.tokenFile,
     });
   }
 

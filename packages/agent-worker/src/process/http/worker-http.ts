@@ -1,15 +1,27 @@
-/** The worker's HTTP server. It only serves `/metrics`, `/healthz` and `/readyz`. */
+/**
+ * The worker's HTTP server. It only serves `/metrics`, `/healthz` and `/readyz`. The metrics need the
+ * API token. Probes can't send one, so the other two routes are open.
+ */
+import { hash, timingSafeEqual } from "node:crypto";
 import type { ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
 import { TriadError } from "@triad/protocol";
 import type { Registry } from "prom-client";
 
 /** An `import` would also load Node's fetch, which costs a tenth of a second and 10 MB. */
 const { createServer } = process.getBuiltinModule("node:http");
 
-export interface WorkerHttpOptions {
+const LOOPBACK = /^(?:(?:::ffff:)?127\.|::1$)/;
+
+export interface WorkerHttpSettings {
   readonly host: string;
   /** 0 chooses a free port. */
   readonly port: number;
+  /** The bearer tokens that `/metrics` accepts. Without any, it is served only on loopback. */
+  readonly tokens?: readonly string[];
+}
+
+export interface WorkerHttpOptions extends WorkerHttpSettings {
   readonly registry: Registry;
   /** The body of `/healthz` and `/readyz`. */
   health(): WorkerHealth;
@@ -29,6 +41,7 @@ export interface WorkerHttp {
 
 /** @throws TriadError TRIAD_PORT_TAKEN */
 export async function serveWorkerHttp(options: WorkerHttpOptions): Promise<WorkerHttp> {
+  let isOnLoopback = false;
   const server = createServer((request, response) => {
     const path = (request.url ?? "/").split("?")[0];
     if (request.method !== "GET" && request.method !== "HEAD")
@@ -38,8 +51,12 @@ export async function serveWorkerHttp(options: WorkerHttpOptions): Promise<Worke
       const isReady = health.registered && health.versionFails !== true;
       return json(response, (path === "/healthz" ? health.ok : isReady) ? 200 : 503, health);
     }
-    if (path === "/metrics") return void metrics(options.registry, response);
-    refuse(response, "TRIAD_ROUTE_NOT_FOUND");
+    if (path !== "/metrics") return refuse(response, "TRIAD_ROUTE_NOT_FOUND");
+    const { tokens = [] } = options;
+    const isAllowed =
+      tokens.length === 0 ? isOnLoopback : hasToken(request.headers.authorization, tokens);
+    if (isAllowed) return void metrics(options.registry, response);
+    refuse(response.setHeader("www-authenticate", "Bearer"), "TRIAD_UNAUTHORIZED");
   });
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause: NodeJS.ErrnoException) => {
@@ -55,8 +72,8 @@ export async function serveWorkerHttp(options: WorkerHttpOptions): Promise<Worke
     });
     server.listen(options.port, options.host, () => resolve());
   });
-  const address = server.address();
-  const port = typeof address === "object" && address !== null ? address.port : options.port;
+  const { address, port } = server.address() as AddressInfo;
+  isOnLoopback = LOOPBACK.test(address);
   const host = options.host.includes(":") ? `[${options.host}]` : options.host;
   return {
     url: `http://${host}:${port}`,
@@ -68,6 +85,13 @@ export async function serveWorkerHttp(options: WorkerHttpOptions): Promise<Worke
   };
 }
 
+/** Compares digests, so that the time reveals neither a token nor its length. */
+function hasToken(authorization: string | undefined, tokens: readonly string[]): boolean {
+  const [, sent = ""] = /^Bearer +(\S+) *$/i.exec(authorization ?? "") ?? [];
+  const digest = hash("sha256", sent, "buffer");
+  return tokens.some((token) => timingSafeEqual(digest, hash("sha256", token, "buffer")));
+}
+
 async function metrics(registry: Registry, response: ServerResponse): Promise<void> {
   const text = await registry.metrics();
   response.writeHead(200, { "content-type": registry.contentType }).end(text);
@@ -75,7 +99,7 @@ async function metrics(registry: Registry, response: ServerResponse): Promise<vo
 
 function refuse(
   response: ServerResponse,
-  code: "TRIAD_METHOD_NOT_ALLOWED" | "TRIAD_ROUTE_NOT_FOUND",
+  code: "TRIAD_METHOD_NOT_ALLOWED" | "TRIAD_ROUTE_NOT_FOUND" | "TRIAD_UNAUTHORIZED",
 ): void {
   const error = new TriadError(code);
   json(response, error.status, { error: error.toBody() });

@@ -8,7 +8,12 @@ import { isToken, TriadError } from "@triad/protocol/words";
 import { CODE_FILE, isSupervised } from "../../cluster/cluster-children.ts";
 import { readStoredTeamVersion } from "../../cluster/kept-versions.ts";
 import { withOwnCredentials } from "../../nats/own-credentials.ts";
-import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
+import {
+  apiToken,
+  readConfigFile,
+  readNextToken,
+  resolveSettings,
+} from "../../settings/configuration.ts";
 import { readLoadTimeoutMs } from "../../settings/load-timeout.ts";
 import {
   checkHandOver,
@@ -93,6 +98,8 @@ async function work(flags: WorkerFlags): Promise<number> {
   const deployedVersion = isSupervised("worker")
     ? readStoredTeamVersion(process.env[CODE_FILE] ?? "")
     : undefined;
+  const token = apiToken();
+  const tokens = token === undefined ? [] : [token, readNextToken(process.env) ?? []].flat();
   const { runWorkerProcess } = await import("@triad/agent-worker/main");
   const options = {
     nats: await withOwnCredentials(settings.nats, "worker"),
@@ -101,7 +108,7 @@ async function work(flags: WorkerFlags): Promise<number> {
     log: settings.logLevel,
     skipModelCheck: settings.skipModelCheck,
     loadTimeoutMs: readLoadTimeoutMs(),
-    http: { host: settings.httpHost, port: settings.httpPort },
+    http: { host: settings.httpHost, port: settings.httpPort, tokens },
     ...(flags.cluster === undefined ? {} : { cluster: flags.cluster }),
     ...(settings.threads === undefined ? {} : { threads: settings.threads }),
     ...(settings.drain === undefined ? {} : { drainMs: settings.drain }),
