@@ -35,7 +35,7 @@ describe("with other settings", () => {
     mcpModelApproves: true,
     mcpStrict: true,
     team: "impatient.ts",
-    signIn: provider(),
+    signIn: provider({ spaceClaim: "*" }),
   });
   describe("an MCP client whose model may approve", () => trustedModelSuite(other));
   describe("the card", () => signInCardSuite(other));
