@@ -57,6 +57,7 @@ export function createOutcomeCommand(
         ...(again === undefined ? {} : { again }),
         ...(stack === undefined ? {} : { stack }),
         ...(mayBeTransient && { mayBeTransient }),
+        ...(outcome.usesCustomersKey && { usesCustomersKey: outcome.usesCustomersKey }),
       };
       return {
         command: {

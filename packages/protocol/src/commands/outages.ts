@@ -55,6 +55,8 @@ export const outageSchema = z.object({
   needsOperator: optional(z.literal(true)),
   /** Only a customer's own API key is at its limit. Feature levels before 8 ignore this field. */
   isCustomersFault: optional(z.literal(true)),
+  /** The step's code has chosen a model with a customer's API key. From feature level 11. */
+  usesCustomersKey: optional(z.literal(true)),
 });
 /** The outage for which a step gives up its worker. */
 export interface Outage extends Shape<typeof outageSchema> {}

@@ -158,6 +158,8 @@ export const stepFailed = z.object({
    * transient, so the step gets enough attempts to outlast an outage of a minute.
    */
   mayBeTransient: optional(z.literal(true)),
+  /** The step's code has chosen a model with a customer's API key. From feature level 11. */
+  usesCustomersKey: optional(z.literal(true)),
   assign,
 });
 /** Ends an attempt of a step with an error. */

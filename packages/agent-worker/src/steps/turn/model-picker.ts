@@ -28,6 +28,8 @@ interface PickerPorts {
 const unpriced = new BoundedMap<true>(1_024);
 
 export class ModelPicker {
+  /** Code has chosen a model with a `keyOwner` in this run of the step. */
+  usesCustomersKey = false;
   private readonly ports: PickerPorts;
 
   constructor(ports: PickerPorts) {
@@ -41,11 +43,25 @@ export class ModelPicker {
   async listModels(picked?: object): Promise<readonly ListedModel[]> {
     const { definition, stepTurn } = this.ports;
     const { name, pickModel } = definition;
-    if (picked === undefined && pickModel === undefined) return this.listDeclared();
+    if (picked === undefined && pickModel === undefined)
+      return (await this.listCustomersModels()) ?? this.listDeclared();
     const { facts, user } = stepTurn;
     const pick =
       picked ?? (await pickModel?.({ facts, user, runtimeContext: stepTurn.runtimeContext }));
-    return parseModelPick(pick, name).map((one) => this.describePicked(one));
+    const models = parseModelPick(pick, name).map((one) => this.describePicked(one));
+    this.usesCustomersKey ||= models.some(({ key }) => key?.owner === "customer");
+    return models;
+  }
+
+  /**
+   * A variant's model has the operator's key. So it takes the place of the agent's `model` function
+   * only in a request for which that function would use the operator's key too.
+   */
+  private async listCustomersModels(): Promise<readonly ListedModel[] | undefined> {
+    const asWritten = this.ports.team.get(this.ports.definition.name);
+    if (asWritten?.pickModel === undefined) return undefined;
+    const models = await new ModelPicker({ ...this.ports, definition: asWritten }).listModels();
+    return models[0]?.key === undefined ? undefined : models;
   }
 
   private listDeclared(): readonly ListedModel[] {

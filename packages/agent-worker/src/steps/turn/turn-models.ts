@@ -146,6 +146,10 @@ export class TurnModels {
     });
   }
 
+  get usesCustomersKey(): boolean {
+    return this.picker.usesCustomersKey;
+  }
+
   get usage(): Spent {
     return this.spent;
   }

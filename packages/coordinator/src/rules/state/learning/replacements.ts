@@ -1,6 +1,7 @@
 /** Finds the agents that can take over the step of an agent that has failed (failover.ts). */
 
 import { type AgentManifest, withoutTexts } from "@triad/protocol";
+import { PICKED_MODEL } from "@triad/protocol/internal";
 import type { Member, OpenStep } from "../records/records.ts";
 import { sortedKeys } from "../sorted-fields.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -15,6 +16,8 @@ export interface FailedStep {
   readonly agent: AgentManifest;
   /** All agents that have failed at this step, including that one. */
   readonly tried: readonly string[];
+  /** Only an agent whose `model` is a function may take the step. */
+  readonly needsModelFunction: boolean;
 }
 
 /** If there are `alternatives`, the leader makes the final choice among them. */
@@ -25,7 +28,7 @@ export interface Replacement extends Pick<Member, "alternatives"> {
 /** Finds the agents with the skills that the step requires, or else with all of the failed agent's. */
 export function findAgentsWithSameSkills(
   tx: StateReader,
-  { step, agent: failed, tried }: FailedStep,
+  { step, agent: failed, tried, needsModelFunction }: FailedStep,
 ): Replacement | undefined {
   const required = listRequiredSkills(step.requires ?? {});
   const skills = required.length > 0 ? required : sortedKeys(failed.capabilities);
@@ -35,6 +38,7 @@ export function findAgentsWithSameSkills(
   const unroutable = new Set(required.length > 0 ? [] : listUnroutableAgents(tx));
   const agents = listCapableAgents(tx, skills, asker)
     .filter((name) => name !== step.askedBy && !tried.includes(name) && !unroutable.has(name))
+    .filter((name) => !needsModelFunction || tx.agent(name)?.manifest.model === PICKED_MODEL)
     .slice(0, ALTERNATIVES_MAX);
   const [agent] = agents;
   return agent === undefined ? undefined : { agent, alternatives: { agents, skills } };

@@ -69,7 +69,7 @@ export function waitForService(
 
   let next: Member;
   let rotatedTask: TaskRecord | undefined;
-  const replacement = findReplacement(app.tx, task, member, outage.isCustomersFault);
+  const replacement = findReplacement(app.tx, task, member, outage);
   if (awaitedServices.length === 0 || replacement !== undefined) {
     next = endWait(unassignedMember, outage, "declined");
   } else if (app.at >= until) {

@@ -128,6 +128,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
     { ...member, state: "failed", fence: member.fence, error: command.error },
     command.error,
     command.assign,
+    command.usesCustomersKey,
   );
   return { ...ok, task: task.id };
 }
@@ -184,6 +185,7 @@ function failMember(
   failed: Member,
   error: TaskError,
   picks: StepFailed["assign"],
+  usesCustomersKey = false,
 ): void {
   if (task.undoing !== undefined) {
     askToUndo(app, task, error);
@@ -193,7 +195,7 @@ function failMember(
     settleEnsemble(app, replaceMember(task, failed), picks, false);
     return;
   }
-  const failedOverTask = failOverTask(app, task, failed, error);
+  const failedOverTask = failOverTask(app, task, failed, error, usesCustomersKey);
   if (failedOverTask !== undefined) {
     app.putTask(assignPicks(app, failedOverTask, picks));
     return;

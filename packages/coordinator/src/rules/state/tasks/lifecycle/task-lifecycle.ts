@@ -242,7 +242,11 @@ export function endTask(
   }
 
   // 3. Record the end.
-  const ended = createEndedRecord(task, status, ending, app.at);
+  const context = readRuntimeContext(tx, task);
+  const ended: TaskRecord = {
+    ...createEndedRecord(task, status, ending, app.at),
+    ...(context !== undefined && status !== "completed" && { hasLostContext: true }),
+  };
   // After this command, calls.ts cancels the open subagent calls of these, and answers the caller.
   if (isInGuardrailStep(task)) app.over.push({ task: task.id, step: CHECK_STEP });
   app.over.push({ task: task.id });
@@ -253,8 +257,7 @@ export function endTask(
   if (status !== "completed") addUnansweredTask(app, task.id, ended.failedStep?.members ?? []);
   watchFailedCaller(app, ended);
   tx.remove(keys.open(task.id));
-  if (task.background?.kind === "started")
-    app.endedStarts.push({ task: task.id, context: readRuntimeContext(tx, task) });
+  if (task.background?.kind === "started") app.endedStarts.push({ task: task.id, context });
   removeContext(app, task.id);
   rememberExchange(app, ended, conversation.lastAgent ?? "");
   if (task.scores === undefined) {
