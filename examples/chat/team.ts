@@ -35,6 +35,7 @@ const refund = defineTool({
   description: "pays an order back",
   inputSchema: z.object({ order: z.string() }),
   needsApproval: true,
+  answeredBy: "user", // The customer confirms it.
   execute: ({ order }, { key }) => ({ order, receipt: key.slice(0, 8) }),
 });
 
@@ -42,7 +43,6 @@ const giveVoucher = defineTool({
   description: "gives the customer a voucher, if a reviewer agrees",
   inputSchema: z.object({ euros: z.number() }),
   needsApproval: true,
-  answeredBy: "staff",
   execute: ({ euros }, { key }) => ({ euros, code: key.slice(0, 8) }),
 });
 

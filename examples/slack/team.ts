@@ -10,7 +10,6 @@ const refund = defineTool({
   needsApproval: true,
   // The bank pays once for each key, so a call that was cut off needs no second approval.
   onDoubt: "sameKey",
-  answeredBy: "staff",
   async execute({ order }, { key, abortSignal }) {
     if (BANK_URL === undefined) return `Order ${order} would be paid back, but there is no bank.`;
     const headers = { "content-type": "application/json", "idempotency-key": key };

@@ -167,7 +167,8 @@ test.each([
   ["has", []],
   ["lacks", [() => undefined]],
 ])("a note %s the reason for a denial, with the guardrails %j", async (verb, guardrails) => {
-  const shop = new Shop({ pay: APPROVED, send: APPROVED }, { guardrails });
+  const byUser = { ...APPROVED, answeredBy: "anyone" } as const;
+  const shop = new Shop({ pay: byUser, send: byUser }, { guardrails });
   const task = await shop.order([["pay", "send"]]);
   await shop.answer("pay", { no: "my own words" });
   await shop.cancel(task);

@@ -2,16 +2,24 @@
 import { defineAgent, defineTeam, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, it } from "vitest";
+import { z } from "zod";
 
 const ANSWERS_MAX = 30;
 
 /** Says yes to each question. `answers` is how many it has given so far. */
-async function agreeToAll(work: (turn: Turn, answers: number) => Promise<unknown>) {
+async function agreeToAll(work: (turn: Turn, answers: number) => Promise<unknown>, inTool = false) {
   const questions: string[] = [];
   const buyer = defineAgent({
     name: "buyer",
     instructions: "Buy.",
-    step: async (turn) => turn.finish({ output: String(await work(turn, questions.length)) }),
+    async step(turn) {
+      const execute = (): Promise<unknown> => work(turn, questions.length);
+      const { buy } = turn.tools({ buy: { inputSchema: z.object({}), execute } });
+      const result = await (inTool
+        ? buy.execute({}, { toolCallId: "c1", messages: [] })
+        : execute());
+      return turn.finish({ output: String(result) });
+    },
   });
   const team = defineTeam({ name: "shop", model: "openai:simulated", agents: [buyer] });
   const chat = testConversation(team, { model: () => "Done." });
@@ -34,6 +42,20 @@ it("a later question does not get the answer to a text of one that has failed", 
   expect(questions).toEqual([200, 201, 202, 200, 202].map((euros) => `Pay ${euros} euros?`));
   expect(output).toBe("failed,yes,yes");
 });
+
+it.each([false, true])(
+  "an answer is dropped when its question is asked again in other words (in a tool: %s)",
+  async (inTool) => {
+    const { questions } = await agreeToAll(
+      async (turn, answers) => [
+        await ask(turn, answers === 0 ? "Ship by air?" : "Ship by sea?"),
+        await ask(turn, "Ship by air?"),
+      ],
+      inTool,
+    );
+    expect(questions).toEqual(["Ship by air?", "Ship by sea?", "Ship by air?"]);
+  },
+);
 
 it("each of two consecutive questions is asked three times", async () => {
   const { questions, output } = await agreeToAll(async (turn, answers) => [

@@ -229,7 +229,7 @@ test("the next message knows what the members of an ensemble have called", async
 });
 
 test.each([
-  [{ tool: { answeredBy: "boss", needsApproval: true } }, 'must be "user" or "staff"'],
+  [{ tool: { answeredBy: "boss", needsApproval: true } }, 'must be "user", "staff" or "anyone"'],
   [{ tool: { answeredBy: "staff" } }, "no `needsApproval`"],
   [{ tool: { once: true, effect: false } }, "not recorded"],
   [{ tool: { timeoutMs: "5s" } }, "not a whole number"],

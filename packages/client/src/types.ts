@@ -124,7 +124,7 @@ export type EffectResolution = (
   /** The step that asked. A later step may ask something else with the same `n`. */
   readonly step?: number;
   /**
-   * The question's `questionId` in `waitingFor`. An answer with it never counts for another
+   * The question's `questionId` in `waitingFor`. Required once the task has asked more than one
    * question.
    */
   readonly questionId?: string;
@@ -138,7 +138,10 @@ export interface AnswerOptions {
   readonly n?: number;
   /** The member of an ensemble that asks. Default: any. */
   readonly member?: number;
-  /** With it, the answer is rejected if that question is over. Default: none. */
+  /**
+   * The answer is rejected if this question is closed. Required once the task has asked more than
+   * one question. Default: none.
+   */
   readonly questionId?: string | undefined;
   /**
    * The step that asks. A question's part has it in `asked`, which wins. Default: the current step.

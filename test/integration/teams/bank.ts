@@ -9,7 +9,7 @@ const fields = { description: "Pays.", inputSchema: z.object({ euros: z.number()
 const pay = defineTool({ ...fields, execute: ({ euros }) => `paid ${euros}` });
 const tools = {
   pay,
-  refund: { ...pay, needsApproval: true },
+  refund: { ...pay, needsApproval: true, answeredBy: "anyone" },
   order: { ...pay, needsApproval: true, answeredBy: "user" },
   credit: { ...pay, needsApproval: true, answeredBy: "staff" },
   discount: defineTool({

@@ -103,7 +103,12 @@ export const READERS: readonly AgentOptions[] = [
           throw Object.assign(new RangeError("REASON"), { status: 418 });
         },
       }),
-      sign: defineTool({ ...about, needsApproval: true, execute: () => "SIGNED" }),
+      sign: defineTool({
+        ...about,
+        needsApproval: true,
+        answeredBy: "anyone",
+        execute: () => "SIGNED",
+      }),
     },
   },
   { name: "helper", instructions: "Help the reader.", model, internal: true },

@@ -15,6 +15,7 @@ const agent = (name: string, run: (turn: Turn) => unknown) =>
 const refund = {
   inputSchema: z.object({}),
   needsApproval: true,
+  answeredBy: "anyone",
   execute: (_input: object, _options: object) => "R-650",
 };
 

@@ -55,8 +55,9 @@ async function overrunOnce(tool: string, key: string, signal: AbortSignal): Prom
   overdueKeys.delete(key);
 }
 
+/** For an approval, or a question with the choices yes and no. A reviewer is their default. */
 const addressTo = (side: Traits["asks"]) =>
-  side === "user" || side === "staff" ? { answeredBy: side } : {};
+  side === "staff" ? {} : ({ answeredBy: side === "user" ? side : "anyone" } as const);
 
 export const requireApproval = ({ approval }: Traits) =>
   approval && { needsApproval: true, ...addressTo(approval) };
@@ -138,6 +139,7 @@ export function createPayingTool(
         const again = " again".repeat((context as { equals?: number } | undefined)?.equals ?? 0);
         const answer = await turn.ask(`Pay ${price} for ${name}${again}?`, {
           choices: ["yes", "no"],
+          answeredBy: "anyone",
         });
         if (answer === "no") return LEFT_OUT;
       }

@@ -2,6 +2,7 @@
 
 import { limits } from "@triad/protocol";
 import { suggestOption } from "@triad/protocol/internal";
+import { ANSWERER_NAMES, isAnswerer } from "./answered-by.ts";
 import { findRetryProblem } from "./retry-options.ts";
 import type { Tool } from "./turn.ts";
 
@@ -93,8 +94,8 @@ export function findToolProblem(name: string, tool: Tool, isLoop: boolean): stri
 export function checkToolOptions(name: string, tool: Tool): string | undefined {
   const { answeredBy, needsApproval, once, timeoutMs, effect } = tool;
   const prefix = `the tool "${name}" has`;
-  if (answeredBy !== undefined && answeredBy !== "user" && answeredBy !== "staff")
-    return `${prefix} an unknown \`answeredBy\`; it must be "user" or "staff"`;
+  if (answeredBy !== undefined && !isAnswerer(answeredBy))
+    return `${prefix} an unknown \`answeredBy\`; it must be ${ANSWERER_NAMES}`;
   if (answeredBy !== undefined && needsApproval === undefined)
     return `${prefix} \`answeredBy\`, but no \`needsApproval\`; for its own questions, pass \`answeredBy\` to turn.ask`;
   for (const flag of ["once", "userMayEdit"] as const)

@@ -1,6 +1,8 @@
 /** The options of `defineTool`. Like those of an agent, they may only be extended. */
+
 import type { DeclaredContext, DeclaredFacts, OnDoubt } from "@triad/protocol";
 import type { FlexibleSchema, ModelMessage } from "ai";
+import type { AnsweredBy } from "./answered-by.ts";
 import type { Situation } from "./instructed-agent.ts";
 import type { RetryOptions } from "./retry-options.ts";
 import type { OfSdk, Settled } from "./sdk-agent/sdk-types.ts";
@@ -51,10 +53,10 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
     | boolean
     | ((input: Input, situation: Situation) => boolean | Promise<boolean>);
   /**
-   * Who approves a call: only the task's user, or only a reviewer (`"staff"`). Default: whoever has
-   * the permission `answer`.
+   * Who approves a call: a reviewer (`"staff"`), only the task's user (`"user"`), or whoever has the
+   * permission `answer` (`"anyone"`). Default: `"staff"`. In a chat agent, the user approves.
    */
-  readonly answeredBy?: "user" | "staff" | undefined;
+  readonly answeredBy?: AnsweredBy | undefined;
   /**
    * A user who approves a call may change its input to anything that the schema allows. Default:
    * false.

@@ -23,6 +23,7 @@ import type {
 } from "@triad/protocol";
 import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";
+import type { AnsweredBy } from "./answered-by.ts";
 import type { Recalled, RecallOptions, TurnFiles } from "./file-types.ts";
 import type { McpServer } from "./mcp-server.ts";
 import type { AnyModel, PickOptions } from "./models/model-pick.ts";
@@ -151,8 +152,8 @@ export interface Tool {
     | boolean
     | ((input: never, options: never) => boolean | PromiseLike<boolean>)
     | undefined;
-  /** Who answers its approval. See {@link AskOptions.answeredBy}. */
-  readonly answeredBy?: "user" | "staff" | undefined;
+  /** Who approves a call. Default: `"staff"`. */
+  readonly answeredBy?: AnsweredBy | undefined;
   /** A user who approves a call may change its arguments to anything that the schema allows. */
   readonly userMayEdit?: boolean | undefined;
   /**
@@ -423,10 +424,11 @@ export interface AskOptions {
    */
   readonly inChat?: boolean | "user";
   /**
-   * `"user"`: only the task's user answers, and needs no permission for it. `"staff"`: a user
-   * neither reads nor answers the question. Default: whoever has the permission `answer`.
+   * Who answers: a reviewer (`"staff"`), only the task's user (`"user"`), or whoever has the
+   * permission `answer` (`"anyone"`). Default: `"staff"` if the `choices` are yes and no and
+   * `inChat` is not set, and otherwise `"anyone"`.
    */
-  readonly answeredBy?: "user" | "staff";
+  readonly answeredBy?: AnsweredBy;
   /**
    * How long the question waits: milliseconds, or a text such as "30m", "12h" or "2d". Default: as
    * long as the task may run.
@@ -474,6 +476,8 @@ export interface CallOptions {
   readonly budgetUsd?: number;
   /** Headers for a remote agent, such as `authorization`. They are not recorded. Default: none. */
   readonly headers?: Readonly<Record<string, string>>;
+  /** Who answers the approvals that a remote agent asks for. Default: `"staff"`. */
+  readonly answeredBy?: AnsweredBy;
   /**
    * Identifies this call within the step. See {@link EffectOptions.id}. Default: its input
    * identifies it.

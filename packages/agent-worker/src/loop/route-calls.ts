@@ -6,6 +6,8 @@ import { hash } from "node:crypto";
 import type { LanguageModelV4StreamPart } from "@ai-sdk/provider";
 import { findParts, type ModelResponse } from "@triad/protocol";
 import { createCallId, type InputPiece, isUniqueCallId } from "@triad/protocol/internal";
+import { getApprover } from "../authoring/answered-by.ts";
+import type { Tool } from "../authoring/turn.ts";
 import type { History } from "./history.ts";
 import type { ToolSet } from "./round-context.ts";
 
@@ -89,6 +91,8 @@ function mayStream(name: string, tools: ToolSet): boolean {
   const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
   // A tool with `effect: false` has no record, so the browser would never see its call end.
   if (tool === undefined || tool.effect === false) return false;
-  const asksUser = Boolean(tool.needsApproval) || tool.execute === undefined;
-  return !asksUser || Object.values(tools).every(({ answeredBy }) => answeredBy !== "staff");
+  const asksReviewer = (one: Tool): boolean =>
+    Boolean(one.needsApproval) && getApprover(one) === "staff";
+  const asksUser = tool.needsApproval ? !asksReviewer(tool) : tool.execute === undefined;
+  return !asksUser || !Object.values(tools).some(asksReviewer);
 }

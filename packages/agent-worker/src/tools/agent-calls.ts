@@ -2,6 +2,7 @@
  * Implements `turn.call` and `turn.fanOut`, with which a step calls other agents. Each call is an
  * effect, so a step that starts again continues with the results that it already has.
  */
+
 import {
   checkValueSize,
   FACTS_ADVICE,
@@ -12,6 +13,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { checkBySchema, isSchema } from "../authoring/answer-schema.ts";
+import { getApprover } from "../authoring/answered-by.ts";
 import type {
   Called,
   Callee,
@@ -86,10 +88,11 @@ export function readCallInput(
 async function makeCall(call: CheckedCall, ports: CallPorts): Promise<Called<unknown>> {
   const { options, input, deadlineMs, address } = call;
   const { id, schema, headers = {} } = options;
+  const approver = getApprover(options);
   const result =
     address === undefined
       ? ((await ports.journal.run(buildSubagentCall(call, ports), notCalled)) as Called)
-      : await new RemoteCall({ address, input, headers, id, deadlineMs }, ports).run();
+      : await new RemoteCall({ address, input, headers, id, deadlineMs, approver }, ports).run();
   return schema === undefined
     ? result
     : { ...result, output: await parseCalledOutput(result, schema) };

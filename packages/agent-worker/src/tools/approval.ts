@@ -13,6 +13,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { type Checked, stringifyAnySchema } from "../authoring/answer-schema.ts";
+import { getApprover } from "../authoring/answered-by.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { ApprovalVerdict } from "../authoring/sdk-agent/sdk-types.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
@@ -102,7 +103,7 @@ export async function requestApproval<T extends RequestedCall>(
   const turn = stepTurn as LoopTurn;
   const { name, input, known: recordedInput = input, toolCallId, id } = use;
   const { userMayEdit } = use.tool;
-  const answeredBy = isStaffTry ? "staff" : use.tool.answeredBy;
+  const answeredBy = isStaffTry ? "staff" : getApprover(use.tool);
   const onlyStaffEdits = userMayEdit !== true;
   const text = JSON.stringify(recordedInput) ?? "";
   const questionOptions = {
@@ -113,7 +114,7 @@ export async function requestApproval<T extends RequestedCall>(
     equality: { digest: digestCall(name, recordedInput) },
     answer: {
       choices: CHOICES,
-      ...(answeredBy && { answeredBy }),
+      ...(answeredBy !== "anyone" && { answeredBy }),
       ...(onlyStaffEdits && { onlyStaffEdits }),
       ...(isRepeat ? describeFixedInput(name, text) : await describeEditableInput(use, text)),
     },
@@ -212,6 +213,7 @@ async function readDecision(given: unknown, use: RequestedCall, turn: LoopTurn):
   if (reason !== undefined) {
     const refusal = `a person did not allow this call of "${use.name}"`;
     if (reason === "") throw new ToolRefused(refusal);
+    // With the default, a user may have answered a question that 1.1.0 had asked.
     const needsCheck = use.tool.answeredBy !== "staff";
     throw new ToolRefused(
       `${refusal}. The reason: ${needsCheck ? await turn.checkTyped(reason) : reason}`,

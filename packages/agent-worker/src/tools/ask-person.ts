@@ -17,6 +17,7 @@ import {
   isSchema,
   stringifyAnySchema,
 } from "../authoring/answer-schema.ts";
+import { ANSWERER_NAMES, isAnswerer } from "../authoring/answered-by.ts";
 import { valueToText } from "../authoring/results/stored-value.ts";
 import type { AnswerSchema, AskOptions } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
@@ -94,10 +95,9 @@ function buildAnswerRules({
   deadline,
   otherwise,
   inChat,
-  answeredBy,
+  answeredBy = !inChat && isYesOrNo(choices) ? "staff" : "anyone",
 }: AskOptions): AnswerRules | undefined {
-  if (answeredBy !== undefined && answeredBy !== "user" && answeredBy !== "staff")
-    throw invalid('`answeredBy` must be "user" or "staff"');
+  if (!isAnswerer(answeredBy)) throw invalid(`\`answeredBy\` must be ${ANSWERER_NAMES}`);
   if (answeredBy === "staff" && inChat)
     throw invalid("a question for a reviewer can't have `inChat`");
   const rules = {
@@ -105,13 +105,20 @@ function buildAnswerRules({
     ...(schema === undefined ? {} : describeAnswerSchema(schema)),
     ...(inChat === true || inChat === "user" ? { inChat: true as const } : {}),
     ...(inChat === "user" || answeredBy === "user" ? { onlyUser: true as const } : {}),
-    ...(answeredBy && { answeredBy }),
+    ...(answeredBy !== "anyone" && { answeredBy }),
     ...(deadline === undefined ? {} : { withinMs: parseWaitTime(deadline) }),
     ...(otherwise === undefined ? {} : { otherwise: valueToText(otherwise, "otherwise") }),
   };
   if (otherwise !== undefined && deadline === undefined)
     throw invalid("`otherwise` needs a `deadline`: without one, the question waits forever");
   return Object.keys(rules).length === 0 ? undefined : rules;
+}
+
+/** Such a question is usually an approval, which the user must not give to themselves. */
+function isYesOrNo(choices: readonly string[] | undefined): boolean {
+  if (choices === undefined) return false;
+  const words = validateChoices(choices).map((choice) => choice.toLowerCase());
+  return words.toSorted().join() === "no,yes";
 }
 
 function validateChoices(choices: readonly string[]): readonly string[] {

@@ -12,6 +12,7 @@
  */
 
 import { approvalIn, type FactsDelta, TriadError, textOf } from "@triad/protocol";
+import type { AnsweredBy } from "../authoring/answered-by.ts";
 import type { Called } from "../authoring/turn.ts";
 import { CLOCK } from "../clock.ts";
 import type { ServiceCall } from "../effects/call.ts";
@@ -43,6 +44,7 @@ export interface RemoteRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly id: string | undefined;
   readonly deadlineMs: number | undefined;
+  readonly approver: AnsweredBy;
 }
 
 /** The remote task as it was at the time `at`. */
@@ -130,11 +132,12 @@ export class RemoteCall {
       : {};
     const question = fitQuestion(`${this.request.address.host} asks: ${snapshot.text}`);
     // A2A has no message type for approvals. A remote Triad is recognized by its usual wording.
+    const isApproval = approvalIn(snapshot.text) !== undefined;
     const answer = await askPerson(
       question,
-      { id: call.id, ...limit },
+      { id: call.id, ...limit, ...(isApproval && { answeredBy: this.request.approver }) },
       journal,
-      approvalIn(snapshot.text) === undefined ? "question" : "approval",
+      isApproval ? "approval" : "question",
     );
     this.answeredQuestions.add(snapshot.mark);
     return this.runEffect(call, async (agent, key) => {

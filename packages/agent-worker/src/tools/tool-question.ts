@@ -50,7 +50,7 @@ export interface GivenAnswer {
 /** One run of a tool's code. */
 interface AskingRun {
   /** The answers that this run has not used yet. */
-  readonly answers: GivenAnswer[];
+  answers: readonly GivenAnswer[];
   readonly resumesCall: boolean;
   readonly followsServerQuestion: boolean;
   readonly isRepeat: boolean;
@@ -122,6 +122,17 @@ export const followsServerQuestion = (): boolean =>
 /** Whether the journal or a person has decided that the running tool's call is made again. */
 export const repeatsCall = (): boolean => toolRuns.getStore()?.isRepeat === true;
 
+/** Whether the tool has asked in other words since. That answer must not count for a later question. */
+function isEarlierText(earlier: GivenAnswer, last: GivenAnswer): boolean {
+  const isKnownByText = ({ question: { id, isExact, signal } }: GivenAnswer): boolean =>
+    id === undefined && isExact !== true && signal === undefined;
+  return (
+    last.position !== undefined &&
+    earlier.position === last.position &&
+    [earlier, last].every(isKnownByText)
+  );
+}
+
 /** Returns the answer, or ends this run of the tool. Undefined if the caller is not a tool. */
 export function askFromTool(question: WaitCall & Question): Promise<unknown> | undefined {
   const run = toolRuns.getStore();
@@ -131,7 +142,9 @@ export function askFromTool(question: WaitCall & Question): Promise<unknown> | u
     run.endWith(question);
     return never();
   }
-  run.answers.splice(run.answers.indexOf(answer), 1);
+  const earlier = run.answers.slice(0, run.answers.indexOf(answer));
+  const used = [answer, ...earlier.filter((one) => isEarlierText(one, answer))];
+  run.answers = run.answers.filter((one) => !used.includes(one));
   run.usedAnswers++;
   return Promise.resolve(answer.value);
 }
@@ -150,7 +163,7 @@ export function runUntilQuestion(
 ): Promise<unknown> {
   const asked = Promise.withResolvers<QuestionResult>();
   const run: AskingRun = {
-    answers: [...answers],
+    answers,
     resumesCall: !isRepeat && answers.at(-1)?.question.sharing?.leavesCallRunning === true,
     followsServerQuestion: answers.some(({ question }) => question.sharing !== undefined),
     isRepeat,

@@ -23,7 +23,7 @@ function asking() {
   const api = new EffectApi({ state, write, reads: { current: async () => undefined, found } });
   state.apply([registerTeam(), registerWorker("w1", "b1")], 1_000);
   state.apply([openTask("t", { assign: [pick(state, "t", 1, "alice", "w1")] })], 1_000);
-  const ask = (question: string, at: number): string => {
+  const ask = (question: string, at: number, n = 1): string => {
     const fence = found("t").step?.members[0]?.fence ?? 0;
     const effect = {
       type: "EffectIntended",
@@ -31,7 +31,7 @@ function asking() {
       step: 1,
       member: 0,
       fence,
-      n: 1,
+      n,
       name: "ask",
       inputDigest: "",
     } as const;
@@ -41,7 +41,26 @@ function asking() {
   return { state, api, ask };
 }
 
+const REQUEST = { request: "r1", who: "owner" };
+const UNNAMED = { code: "TRIAD_QUESTION_REQUIRED" };
+
 describe("an answer", () => {
+  it("needs no id for the task's first question, but does for its second", async () => {
+    const { state, api, ask } = asking();
+    const yes = { kind: "said", text: "yes" } as const;
+    ask("Refund 20?", 2_000);
+    await api.resolve("t", { n: 1 }, yes, REQUEST);
+    state.apply([{ type: "Assign", assign: [pick(state, "t", 1, "alice", "w1")] }], 5_000);
+    ask("Refund 2,000?", 6_000, 2);
+
+    const next = { ...REQUEST, request: "r2" };
+    await expect(api.resolve("t", { n: 2 }, yes, next)).rejects.toMatchObject(UNNAMED);
+    expect(state.tx.effect("t", 1, 0, 2)?.state).toBe("asked");
+    // Only one question was ever asked at this position.
+    await api.resolve("t", { n: 2, step: 1 }, yes, next);
+    expect(state.tx.effect("t", 1, 0, 2)?.outcome).toMatchObject({ value: '"yes"' });
+  });
+
   it("is refused for a later question at the same place", async () => {
     const { state, api, ask } = asking();
     const first = ask("Refund 20?", 2_000);
@@ -70,6 +89,8 @@ describe("an answer", () => {
     ).rejects.toMatchObject({
       code: "TRIAD_EFFECT_NOT_WAITING",
     });
+    for (const unnamed of [{ n: 1 }, { n: 1, step: 1 }])
+      await expect(api.resolve("t", unnamed, yes, REQUEST)).rejects.toMatchObject(UNNAMED);
     await api.resolve("t", { n: 1, step: 1, questionId: second }, yes, {
       request: "right",
       who: "owner",

@@ -9,9 +9,9 @@ import { type Any, type Cluster, type ClusterOptions, until } from "./cluster.ts
 import type { Golden, LedgerLine } from "./golden.ts";
 
 /** A person's answer: for one effect, to call it again; otherwise a value that names who asked. */
-function wordOn({ n, name, agent, member, step }: Any): object {
+function wordOn({ n, name, agent, member, step, questionId }: Any): object {
   const word = name === "pay-ask" ? { repeat: true } : { done: { told: agent, of: name } };
-  return { ...word, member, idempotencyKey: `word on ${step}.${n} of ${agent}` };
+  return { ...word, member, questionId, idempotencyKey: `word on ${step}.${n} of ${agent}` };
 }
 
 /** Returns what is wrong with the stored batch, if there is one. */

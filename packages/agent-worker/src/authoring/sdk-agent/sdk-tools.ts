@@ -52,12 +52,10 @@ export function applyToolSettings(tools: Tools, settings: SdkSettings): Tools {
     if (typeof tool?.execute !== "function") return [name, tool];
     const toolWithContext = addContext(name, tool, settings.toolsContext?.[name]);
     const approvalRule = createApprovalRule(name, tools, settings);
-    return [
-      name,
-      approvalRule === undefined
-        ? toolWithContext
-        : { ...toolWithContext, needsApproval: true, approvalRule },
-    ];
+    if (approvalRule === undefined) return [name, toolWithContext];
+    // With the status "user-approval", the author has said that the user may decide.
+    const { answeredBy = "anyone" } = tool;
+    return [name, { ...toolWithContext, needsApproval: true, answeredBy, approvalRule }];
   });
   return Object.fromEntries(entries);
 }

@@ -25,7 +25,7 @@ export const createChangingQuestionError = (): Error =>
 export class ChangedQuestions {
   /** The records of questions that are over. Those with an outdated text stay unclaimed. */
   private readonly closed = new Set<RecordedEffect>();
-  /** The earlier texts of each question whose numbers have changed, with the record of its last text. */
+  /** The earlier texts of each question that has changed, with the record of its last text. */
   private readonly replaced = new Map<RecordedEffect, RecordedEffect>();
   private usedSeqs: ReadonlySet<number> | undefined;
   private readonly records: readonly RecordedEffect[];
@@ -93,8 +93,9 @@ export class ChangedQuestions {
     const hasMark = [last, ...earlier].some(({ like }) => isPossibleRepeat(like));
     for (const one of earlier) {
       const isAskedAgain = hasMark || !hasSameVersion(one.like, last.like);
-      // With other words, or after a used answer, `last` may as well be a question that was added.
-      if (isAskedAgain && differsOnlyInNumbers(one, last) && !this.wasUsed(one))
+      // `last` may also be a question that was added. The person is then asked once more, which is
+      // safer than an answer that counts for another question.
+      if (isAskedAgain && one.question !== last.question && !this.wasUsed(one))
         this.replaced.set(one, last);
     }
   }
@@ -118,12 +119,4 @@ export class ChangedQuestions {
     this.replaced.delete(record);
     if (this.matcher.isFree(record)) this.matcher.claim(record);
   }
-}
-
-function differsOnlyInNumbers(
-  { question: a }: RecordedEffect,
-  { question: b }: RecordedEffect,
-): boolean {
-  const dropNumbers = (text: string): string => text.replaceAll(/\d[\d.,]*/g, "");
-  return a !== undefined && b !== undefined && a !== b && dropNumbers(a) === dropNumbers(b);
 }

@@ -17,6 +17,7 @@ import { parseIntegerInRange } from "../../settings/values.ts";
 import { EXIT, errorLine, exitCodeOf } from "../../terminal/exit-code.ts";
 import { data, json, note } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
+import { sendConfirmed } from "./confirmed-answer.ts";
 import { readKeptCalls } from "./kept-calls.ts";
 import { eachTask, filterOf, type ListFlags } from "./list.ts";
 
@@ -53,11 +54,15 @@ export async function runTasksAnswer(
   const { reason } = flags;
   if (reason !== undefined && answer.trim().toLowerCase() !== "no")
     throw new TriadError("TRIAD_USAGE", "tasks answer: --reason requires the answer no");
-  const task = await (await connectCluster(flags)).answer(
-    id,
-    reason === undefined ? answer : { no: reason },
-    options,
-  );
+  const client = await connectCluster(flags);
+  const value = reason === undefined ? answer : { no: reason };
+  const task = await sendConfirmed(client, {
+    task: id,
+    n,
+    member,
+    proposal: `Answer ${JSON.stringify(answer)}`,
+    send: (question) => client.answer(id, value, { ...options, ...question }),
+  });
   if (flags.json === true) json(task);
   else data(`${task.task}  ${task.status}`);
   return EXIT.done;

@@ -7,6 +7,7 @@ import { connectCluster } from "../../connection/connect.ts";
 import { parseIntegerInRange } from "../../settings/values.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json, note } from "../../terminal/output.ts";
+import { sendConfirmed } from "./confirmed-answer.ts";
 import { type ResolveAllFlags, resolveAll } from "./resolve-all.ts";
 
 interface ResolveFlags extends ResolveAllFlags {
@@ -55,7 +56,14 @@ export async function runTasksResolve(
     ...(member === undefined ? {} : { member }),
     ...(flags.by === undefined ? {} : { by: flags.by }),
   };
-  const task = await client.resolveEffect(id, n, { ...resolution, ...questionFields });
+  const task = await sendConfirmed(client, {
+    task: id,
+    n,
+    member,
+    proposal: "Send this decision",
+    send: ({ n: _, ...question }) =>
+      client.resolveEffect(id, n, { ...resolution, ...questionFields, ...question }),
+  });
   if (repeat === true && task.endedAt !== undefined)
     note("The call was not made again, because its task has ended. It is recorded as failed.");
   if (flags.json === true) json(task);

@@ -280,12 +280,23 @@ export class UiChunks {
     if (isLast) yield this.start;
   }
 
+  /**
+   * A chat UI that ignores the data part would otherwise fall silent. A route of `client.streamChat`
+   * gets no text, because it would save that as the model's words.
+   */
+  private *showReview(): Generator<UIMessageChunk> {
+    if (this.options.marksCalls) {
+      yield* this.writeText("A reviewer is being asked.");
+      yield* this.endText();
+    }
+    yield { type: "data-waitsForStaff", data: {}, transient: true };
+  }
+
   private *end(part: Extract<AnyPart, { type: "waits" | "end" }>): Generator<UIMessageChunk> {
     yield* this.endText();
     for (const file of part.type === "end" ? (part.files ?? []) : [])
       yield { type: "data-file", id: file.id, data: file };
-    if (part.type === "waits" && part.forStaff === true)
-      yield { type: "data-waitsForStaff", data: {}, transient: true };
+    if (part.type === "waits" && part.forStaff === true) yield* this.showReview();
     yield { type: "finish-step" };
     if (part.type === "waits") yield { type: "finish", finishReason: "tool-calls" };
     else if (part.refusal !== undefined) yield { type: "finish", finishReason: "content-filter" };
