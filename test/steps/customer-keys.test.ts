@@ -81,3 +81,13 @@ describe.each([
     });
   });
 });
+
+test("a retry needs the `runtimeContext` that its task had", async () => {
+  const agents = [createAgent("desk", { model: byKey(400) })];
+  const chat = testConversation(defineTeam({ name: "shop", agents }));
+  expect((await chat.say("Hello", WITH_KEY)).status).toBe("failed");
+  await expect(chat.retry()).rejects.toMatchObject({
+    code: "TRIAD_TASK_NOT_RETRYABLE",
+    message: expect.stringContaining("without its `runtimeContext`"),
+  });
+});

@@ -58,6 +58,11 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
     const message = `task ${task.id} can't be retried: its caller has continued without it or can't be retried, so its work could be done twice`;
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
   }
+  // Without its context, the code could fall back on the operator's key or token.
+  if (task.hasLostContext && command.context === undefined) {
+    const message = `task ${task.id} can't be retried without its \`runtimeContext\`, which was removed when it failed; pass it to client.retry, or in the body of POST /v1/tasks/{id}/retry`;
+    return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
+  }
   const follower = findEndingFollower(tx, task);
   if (follower !== undefined) {
     const message = `task ${task.id} can't be retried yet: its background task ${follower.id} is still being cancelled and undone`;
@@ -133,7 +138,7 @@ export function reopenTask(
  */
 export function markTaskOpen(app: Application, task: TaskRecord): TaskRecord {
   const { tx } = app;
-  const { failedStep: _, keepsWork: _keepsWork, endedAt, ...rest } = task;
+  const { failedStep: _, keepsWork: _keepsWork, hasLostContext: _lost, endedAt, ...rest } = task;
   if (endedAt === null) throw new Error(`task ${task.id} has not ended`);
   countTask(app, task, 1);
   tx.put(keys.open(task.id), { openedAt: app.at });
