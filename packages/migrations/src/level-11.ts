@@ -1,4 +1,7 @@
-/** From level 11 on, all teams behave alike, whatever `defaults` they were stored with. */
+/**
+ * From level 11 on, all teams behave alike, whatever `defaults` they were stored with. Each tenant
+ * has an index of its open tasks.
+ */
 import type { State } from "./state.ts";
 
 const TEAM_FIELDS = ["defaults", "idf"];
@@ -9,7 +12,28 @@ function omit(record: object, fields: readonly string[]): object {
   return Object.fromEntries(Object.entries(record).filter(([name]) => !fields.includes(name)));
 }
 
+interface Task {
+  readonly openedAt: number;
+  readonly scores?: object;
+}
+
+function indexOpenTasks(state: State): void {
+  const add = (id: string, { openedAt, scores }: Task): void => {
+    if (scores !== undefined) return;
+    const space = /@([\w-]{1,40})$/.exec(id)?.[1] ?? "";
+    state.put(`opened/${space}/${String(openedAt).padStart(16, "0")}/${id}`, { openedAt });
+  };
+  // After a retry, only the task itself has the time of its first opening.
+  for (const key of state.list("open/").keys()) {
+    const id = key.slice("open/".length);
+    add(id, state.get(`task/${id}`) as Task);
+  }
+  for (const [key, rest] of state.list("rest/")) add(key.slice("rest/".length), rest as Task);
+}
+
 export function migrateToLevel11(state: State): void {
+  indexOpenTasks(state);
+
   const team = state.get("team");
   if (team !== undefined) state.put("team", omit(team, TEAM_FIELDS));
   for (const [key, version] of state.list("version/"))

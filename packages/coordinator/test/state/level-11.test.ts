@@ -1,5 +1,11 @@
 /** The upgrade of a team that 1.1.0 has stored without `defaults`, and so with the rules of 0.5.0. */
-import { type Command, encodeLevelEntry, FEATURE_LEVEL, type TeamManifest } from "@triad/protocol";
+import {
+  type Command,
+  encodeLevelEntry,
+  FEATURE_LEVEL,
+  spaceOf,
+  type TeamManifest,
+} from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { TeamWait } from "../../src/leader/duties/team-wait.ts";
 import { StateMachine } from "../../src/log/state-machine.ts";
@@ -11,6 +17,7 @@ import {
   fenceOf,
   MemoryState,
   manifest,
+  openTask,
   registerTeam,
   registerWorker,
   sha256,
@@ -138,6 +145,20 @@ it("the records of the team and its versions lose the fields that no rule reads"
   state.raise();
   expect(listFields()).toEqual([]);
   expect(state.agent("alice")).not.toHaveProperty("attempts");
+});
+
+it("the tasks that are open at the upgrade get their index, and leave it when they end", () => {
+  const state = new OldChats();
+  state.ask("t1");
+  state.run(openTask("t2@acme"));
+  const tasks = ["t1", "t2@acme"];
+  const listIndex = () => [...state.records.keys()].filter((key) => key.startsWith("opened/"));
+  state.raise();
+  expect(listIndex().sort()).toEqual(
+    tasks.map((id) => keys.spaceOpen(spaceOf(id), state.task(id)?.openedAt ?? 0, id)),
+  );
+  for (const task of tasks) state.run({ type: "EndTask", task, status: "cancelled", assign: [] });
+  expect(listIndex()).toEqual([]);
 });
 
 it("a new cluster gets only its level", () => {

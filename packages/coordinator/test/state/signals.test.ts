@@ -1,15 +1,32 @@
 /** The rules of signals: who gets one, how much that reads, and when its records go. */
 import { type Json, limits } from "@triad/protocol";
-import { expect, it, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { createSignalCommand } from "../../src/api/requests/signal-command.ts";
+import { showSignals } from "../../src/api/views/signal-view.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { waitsForTicks } from "../../src/rules/state/records/meta-record.ts";
-import { fenceOf, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
+import { listOldSignals } from "../../src/rules/state/store/old-signals.ts";
+import { getSignalId } from "../../src/rules/state/store/signal-store.ts";
+import { fenceOf, type MemoryState, openTask, pick, ready, sha256 } from "./memory-state.ts";
 
 const NOW = 2_000;
 
+const DAY_MS = limits.KEY_TTL_MS_DEFAULT;
+
+function open(state: MemoryState, task: string, at = NOW): void {
+  state.one(openTask(task, { assign: [pick(state, task, 1, "alice", "w1")] }), at);
+}
+
+function cancel(state: MemoryState, task: string): void {
+  state.one({ type: "EndTask", task, status: "cancelled", assign: [] }, NOW);
+}
+
 function openWaitingTask(state: MemoryState, task: string, name: string): void {
-  state.one(openTask(task, { assign: [pick(state, task, 1, "alice", "w1")] }), NOW);
+  open(state, task);
+  waitFor(state, task, name);
+}
+
+function waitFor(state: MemoryState, task: string, name: string, after = 0): void {
   const place = { task, step: 1, member: 0, fence: fenceOf(state, task), n: 1 };
   const wait = {
     kind: "sleep",
@@ -18,7 +35,7 @@ function openWaitingTask(state: MemoryState, task: string, name: string): void {
     onDoubt: "ask",
   } as const;
   state.one(
-    { type: "EffectIntended", ...place, ...wait, inputDigest: "", signal: { name, after: 0 } },
+    { type: "EffectIntended", ...place, ...wait, inputDigest: "", signal: { name, after } },
     NOW,
   );
 }
@@ -100,13 +117,76 @@ it("removes a signal at its age", () => {
   expect([readReceived(state, "t"), listSignalKeys(state)]).toEqual([1, []]);
 });
 
+describe("an expired signal", () => {
+  /** The task "early" is open when the signal arrives, and "late" is opened just after it. */
+  function expire(...data: readonly Json[]): MemoryState {
+    const state = ready();
+    open(state, "early");
+    for (const one of data) send(state, "x", one);
+    open(state, "late", NOW + 1);
+    for (const _ of data) state.one({ type: "Tick" }, NOW + 3 * DAY_MS);
+    return state;
+  }
+
+  it("reaches only the tasks that were open at its arrival", () => {
+    const state = expire("paid");
+    for (const task of ["early", "late"]) waitFor(state, task, "x");
+    expect([readReceived(state, "early"), readReceived(state, "late")]).toEqual([
+      "paid",
+      undefined,
+    ]);
+  });
+
+  it("reaches no later task while retention is paused", () => {
+    const state = ready();
+    send(state, "x", "paid");
+    state.one({ type: "Tick", awaitsTeamUntil: NOW + 2 * DAY_MS }, NOW + DAY_MS);
+    openWaitingTask(state, "late", "x");
+    expect([readReceived(state, "late"), send(state, "x", "paid").outcome]).toEqual([
+      undefined,
+      "ok",
+    ]);
+  });
+
+  it("comes before newer signals, and after one that did not fit", () => {
+    const state = expire("misfit", "paid");
+    const [misfit] = listOldSignals(state.tx, getSignalId(sha256, "", "x"), 1);
+    send(state, "x", "newer");
+    waitFor(state, "early", "x", misfit?.seq);
+    expect(readReceived(state, "early")).toBe("paid");
+  });
+
+  it("blocks no new signal", () => {
+    const state = expire(...Array.from({ length: limits.SIGNALS_PER_NAME_MAX }, (_, n) => n));
+    expect(state.records.get(keys.signalTotals(""))).toBeUndefined();
+    waitFor(state, "late", "x");
+    expect([send(state, "x", 0).outcome, readReceived(state, "late")]).toEqual(["ok", 0]);
+  });
+
+  it("is removed when those tasks have ended, whatever else is open", () => {
+    const state = expire(...Array.from({ length: 40 }, (_, n) => n));
+    open(state, "other@acme");
+    state.one({ type: "Tick" }, NOW + 4 * DAY_MS);
+    expect(showSignals(state.tx, "", "x", () => "").signals).toHaveLength(40);
+    cancel(state, "early");
+    for (const _ of [1, 2]) state.one({ type: "Tick" }, NOW + 4 * DAY_MS + 3_600_000);
+    expect([listSignalKeys(state), state.meta().nextExpiry]).toEqual([[], undefined]);
+  });
+
+  it("is deleted with its name", () => {
+    const state = expire("an account number");
+    state.one({ type: "RemoveSignals", space: "", name: "x" }, NOW);
+    expect(listSignalKeys(state)).toEqual([]);
+  });
+});
+
 it.each(["x", "another name"])(
   "leaves nothing of a deleted conversation that waited for %s",
   (name) => {
     const state = ready();
     openWaitingTask(state, "t", name);
     if (name === "x") send(state, "x", "an account number");
-    state.one({ type: "EndTask", task: "t", status: "cancelled", assign: [] }, NOW);
+    cancel(state, "t");
     state.one({ type: "ForgetConversation", conversation: "conversation-of-t" }, NOW);
     state.one({ type: "Tick" }, NOW);
     expect(listSignalKeys(state)).toEqual([]);
@@ -118,7 +198,7 @@ it("keeps the signal of a deleted chat for the tasks of others", () => {
   const state = ready();
   openWaitingTask(state, "t", "x");
   send(state, "x", "delivered");
-  state.one({ type: "EndTask", task: "t", status: "cancelled", assign: [] }, NOW);
+  cancel(state, "t");
   state.one(
     { type: "ForgetConversation", conversation: "conversation-of-t", keepsSignals: true },
     NOW,

@@ -4,6 +4,7 @@ import { iso } from "../../iso-time.ts";
 import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { readAskedEffects } from "../../rules/state/store/journal.ts";
+import { listOldSignals } from "../../rules/state/store/old-signals.ts";
 import {
   getSignalId,
   listKeptSignals,
@@ -15,6 +16,7 @@ import { sha256 } from "../../sha256.ts";
 import type { TextOf } from "./whole-texts.ts";
 
 const WAITS_SHOWN = 100;
+const OLD_SIGNALS_SHOWN = 100;
 
 function showWait(task: string, effect: EffectRecord | undefined): readonly AwaitedSignal[] {
   if (effect?.signal === undefined || effect.state !== "asked") return [];
@@ -41,7 +43,8 @@ export function showSignals(
   textOf: TextOf,
 ): SignalList {
   const id = getSignalId(sha256, space, name);
-  const signals = listKeptSignals(state, id).map((kept) => {
+  const stored = [...listOldSignals(state, id, OLD_SIGNALS_SHOWN), ...listKeptSignals(state, id)];
+  const signals = stored.map((kept) => {
     const { data, body, who } = readSignal(state, kept);
     return {
       data: JSON.parse(

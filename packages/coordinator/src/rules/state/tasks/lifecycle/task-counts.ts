@@ -2,7 +2,7 @@
  * Updates all counters of tasks in one place when a task opens or ends: those of the cluster, of
  * its tenant (`space`) and of its stored chat. Limits and status pages read these instead of
  * scanning tasks. Tasks that compute scores are counted apart, so that they take no room from
- * users' tasks.
+ * users' tasks. It also keeps the index of each tenant's open tasks, for old-signals.ts.
  */
 import { END_STATUSES, type EndStatus, spaceOf, type TaskStatus } from "@triad/protocol";
 import { addToShare } from "../../accounts/shares.ts";
@@ -34,6 +34,9 @@ export function countTask(app: Application, task: TaskRecord, change: 1 | -1): v
     ended: isEnd(status) ? { ...meta.ended, [status]: meta.ended[status] - change } : meta.ended,
   });
   addToShare(tx, spaceOf(task.id), { open: change, bytes });
+  const indexKey = keys.spaceOpen(spaceOf(task.id), task.openedAt, task.id);
+  if (change === 1) tx.put(indexKey, { openedAt: task.openedAt });
+  else tx.remove(indexKey);
   countInSpace(app, task, change);
   countInChat(app, task, change);
 }

@@ -14,7 +14,7 @@ import {
   checkSignalLimits,
   getSignalId,
   keepSignal,
-  listKeptSignals,
+  listUnexpiredSignals,
   readWaiters,
 } from "../../store/signal-store.ts";
 import { resumeStep } from "./park-step.ts";
@@ -25,9 +25,9 @@ const WAITERS_AT_ONCE = 32;
 export function sendSignal(app: Application, command: SendSignal): CommandResult {
   const { tx } = app;
   const id = getSignalId(app.sha256, command.space, command.name);
-  if (listKeptSignals(tx, id).some(({ digest }) => digest === command.digest))
+  if (listUnexpiredSignals(app, id).some(({ digest }) => digest === command.digest))
     return { outcome: "duplicate" };
-  const refusal = checkSignalLimits(tx, id, command);
+  const refusal = checkSignalLimits(app, id, command);
   if (refusal !== undefined || app.isDryRun) return refusal ?? ok;
   const signal = keepSignal(app, id, command);
   // A signal must not overtake an earlier one with the same name that is still pending.

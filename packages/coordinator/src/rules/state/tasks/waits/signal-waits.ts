@@ -4,7 +4,8 @@
  * Signals are numbered, and `after` is the last number that the wait ignores.
  *
  * - W1: A wait gets the first signal of its name after `after`, whether that came before or after
- *   the wait began. It does not use the signal up.
+ *   the wait began. It does not use the signal up. An expired signal counts only if the task, or
+ *   the task that has called it, was open at its arrival.
  * - W2: Only the step's code has the schema. If the data does not fit, it begins another wait, with
  *   a later `after` and the same deadline.
  * - W3: The wait is indexed as a waiter each time its step is suspended. So a step that was retried
@@ -15,8 +16,9 @@ import { type EffectOutcome, spaceOf } from "@triad/protocol";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { SignalRecord } from "../../records/signal-records.ts";
 import type { Application } from "../../store/application.ts";
+import { findRootTask } from "../../store/callers.ts";
 import type { JournalAddress } from "../../store/journal.ts";
-import { getSignalId, listKeptSignals, readSignal, setWaiter } from "../../store/signal-store.ts";
+import { findNextSignal, getSignalId, readSignal, setWaiter } from "../../store/signal-store.ts";
 import {
   createResult,
   createStoredResult,
@@ -38,7 +40,8 @@ function takeKeptSignal(app: Application, address: JournalAddress, effect: Effec
   if (effect.signal === undefined) throw new Error(`effect ${effect.n} waits for no signal`);
   const { name, after } = effect.signal;
   const id = getSignalId(app.sha256, spaceOf(address.task), name);
-  const next = listKeptSignals(app.tx, id).find(({ seq }) => seq > after);
+  const { openedAt } = findRootTask(app.tx, app.tx.task(address.task)!);
+  const next = findNextSignal(app, id, after, openedAt);
   if (next !== undefined) receiveSignal(app, address, effect, readSignal(app.tx, next));
   return next !== undefined;
 }
