@@ -89,6 +89,32 @@ it("keeps spaces apart, whatever the name is", () => {
   expect(tasks.map((task) => readReceived(state, task))).toEqual([undefined, 2, undefined]);
 });
 
+describe("a signal without a tenant", () => {
+  it("is refused if it can reach nobody but a tenant's task", () => {
+    const state = ready();
+    openWaitingTask(state, "t@acme", "x");
+    expect(send(state, "x", 1)).toMatchObject({
+      code: "TRIAD_BAD_REQUEST",
+      details: { space: "acme" },
+    });
+    expect([send(state, "y", 1).outcome, send(state, "x", 1, "globex").outcome]).toEqual([
+      "ok",
+      "ok",
+    ]);
+    cancel(state, "t@acme");
+    expect(send(state, "x", 1).outcome).toBe("ok");
+  });
+
+  it("is kept for an open task without a tenant, and is safe to repeat after that task", () => {
+    const state = ready();
+    openWaitingTask(state, "t@acme", "x");
+    open(state, "t");
+    expect(send(state, "x", 1).outcome).toBe("ok");
+    cancel(state, "t");
+    expect(send(state, "x", 1).outcome).toBe("duplicate");
+  });
+});
+
 it("refuses signals beyond the limit of a name, but no repetition", () => {
   const state = ready();
   for (let n = 0; n < limits.SIGNALS_PER_NAME_MAX; n++) send(state, "x", { a: n, b: 0 });

@@ -6,17 +6,21 @@
  * batch. The signal is then pending, and each tick (an empty command of the leader) resumes the
  * next batch.
  */
-import type { CommandResult, SendSignal } from "@triad/protocol";
+import { type CommandResult, type SendSignal, spaceOf } from "@triad/protocol";
+import { readShare } from "../../accounts/shares.ts";
+import type { EffectRecord } from "../../records/effect-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { SignalRecord, SignalWaiterRecord } from "../../records/signal-records.ts";
-import { type Application, ok } from "../../store/application.ts";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {
   checkSignalLimits,
   getSignalId,
   keepSignal,
   listUnexpiredSignals,
+  readTenantWaiters,
   readWaiters,
 } from "../../store/signal-store.ts";
+import type { StateReader } from "../../store/state-reader.ts";
 import { resumeStep } from "./park-step.ts";
 import { receiveSignal } from "./signal-waits.ts";
 
@@ -27,7 +31,7 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
   const id = getSignalId(app.sha256, command.space, command.name);
   if (listUnexpiredSignals(app, id).some(({ digest }) => digest === command.digest))
     return { outcome: "duplicate" };
-  const refusal = checkSignalLimits(app, id, command);
+  const refusal = checkTenant(tx, id, command) ?? checkSignalLimits(app, id, command);
   if (refusal !== undefined || app.isDryRun) return refusal ?? ok;
   const signal = keepSignal(app, id, command);
   // A signal must not overtake an earlier one with the same name that is still pending.
@@ -39,6 +43,23 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
     tx.put(keys.meta, { ...tx.meta(), hasPendingSignals: true });
   }
   return ok;
+}
+
+/**
+ * Refuses a signal without a tenant if only a tenant's task waits for its name, and no task without
+ * a tenant is open that could wait for it later. Its sender has forgotten to name the tenant.
+ */
+function checkTenant(
+  tx: StateReader,
+  id: string,
+  { space }: SendSignal,
+): CommandResult | undefined {
+  if (space !== "" || readShare(tx, space).open > 0) return undefined;
+  const waiter = readTenantWaiters(tx, id, WAITERS_AT_ONCE).find((one) => readWait(tx, one));
+  if (waiter === undefined) return undefined;
+  const tenant = spaceOf(waiter.task);
+  const message = `the signal names no tenant, so it would not reach the task of the tenant ${tenant} that waits for it; name the tenant with \`space\``;
+  return refuseCommand("TRIAD_BAD_REQUEST", message, { space: tenant });
 }
 
 /** Resumes the next batch of a pending signal's waiters. Called for each tick. */
@@ -64,13 +85,18 @@ function resumeSomeWaiters(app: Application, signal: SignalRecord): boolean {
   return due.length < WAITERS_AT_ONCE;
 }
 
-function resumeWaiter(app: Application, waiter: SignalWaiterRecord, signal: SignalRecord): void {
-  const { tx } = app;
+/** The waiter's record in its step's journal, unless the wait is over. */
+function readWait(tx: StateReader, waiter: SignalWaiterRecord): EffectRecord | undefined {
   const task = tx.task(waiter.task);
   const isOpen = task?.step?.n === waiter.step && task.undoing === undefined;
   const effect = isOpen ? tx.effect(waiter.task, waiter.step, waiter.member, waiter.n) : undefined;
-  tx.remove(keys.signalWaiter(signal.id, waiter));
-  if (effect?.state !== "asked") return;
+  return effect?.state === "asked" ? effect : undefined;
+}
+
+function resumeWaiter(app: Application, waiter: SignalWaiterRecord, signal: SignalRecord): void {
+  const effect = readWait(app.tx, waiter);
+  app.tx.remove(keys.signalWaiter(signal.id, waiter));
+  if (effect === undefined) return;
   receiveSignal(app, waiter, effect, signal);
   resumeStep(app, waiter, []);
 }
