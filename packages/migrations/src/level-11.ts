@@ -20,7 +20,7 @@ interface Task {
 function indexOpenTasks(state: State): void {
   const add = (id: string, { openedAt, scores }: Task): void => {
     if (scores !== undefined) return;
-    const space = /@([\w-]{1,40})$/.exec(id)?.[1] ?? "";
+    const space = /@([A-Za-z0-9][\w-]{0,39})$/.exec(id)?.[1] ?? "";
     state.put(`opened/${space}/${String(openedAt).padStart(16, "0")}/${id}`, { openedAt });
   };
   // After a retry, only the task itself has the time of its first opening.

@@ -356,10 +356,10 @@ describe("retention, and unusual teams", () => {
       2_100,
     );
     state.one({ type: "Tick" }, 2_650);
-    expect(state.tx.idempotency("k")).toBeUndefined();
-    expect(state.tx.idempotency("k2")).toBeDefined();
     expect(state.tx.task("t1")).toBeDefined();
     state.one({ type: "Tick" }, 3_100);
+    expect(state.tx.idempotency("k")).toBeUndefined();
+    expect(state.tx.idempotency("k2")).toBeDefined();
     expect(state.tx.task("t1")).toBeUndefined();
     expect(
       [...state.records.keys()].filter((key) => key.includes("t1") || key.includes("/c")),
@@ -376,8 +376,7 @@ describe("retention, and unusual teams", () => {
     );
     state.one(finished(state, "t"), 2_000);
     const planned = new Transaction(state);
-    // Its key is free again anyway.
-    const again = openTask("again", { conversation: "c", key: "k", requestDigest: "another" });
+    const again = openTask("again", { conversation: "c" });
     expect(applyCommand(planned, again, 9_000, sha256, true).result.outcome).toBe("ok");
     expect([...planned.writes().keys()].filter((key) => key.startsWith("event/"))).toEqual([]);
     state.one({ type: "Tick" }, 9_000);

@@ -6,7 +6,6 @@
 import { type CommandResult, labelsOf, limits, type OpenTask } from "@triad/protocol";
 import { checkRequestFiles, takeFiles } from "../features/files/files.ts";
 import { keys } from "../records/keys.ts";
-import { scheduleKeyRemoval } from "../retention/retention.ts";
 import { type Application, ok } from "../store/application.ts";
 import { findDuplicate } from "../tasks/lifecycle/admission.ts";
 import { openTask } from "../tasks/lifecycle/open-task.ts";
@@ -36,7 +35,7 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   const key = command.key ?? command.task;
   const followedTask = findAskingTask(app, command.conversation, answers.task);
   app.tx.put(keys.idempotency(key), { task: followedTask, requestDigest, at: app.at });
-  scheduleKeyRemoval(app, key, app.at);
+  app.tx.put(keys.answerKey(followedTask, app.seq), { at: app.at, id: key });
   const conversation = app.tx.conversation(command.conversation);
   if (conversation !== undefined) {
     // Recorded together with its question, because "four" alone means nothing to a later reader.

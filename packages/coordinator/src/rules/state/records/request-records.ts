@@ -29,4 +29,6 @@ export interface KeyRecord {
   readonly task: string;
   readonly requestDigest: string;
   readonly at: number;
+  /** The task's conversation. Set when the task is removed before its key. */
+  readonly conversation?: string;
 }

@@ -71,7 +71,7 @@ export function findDuplicate(
   return {
     outcome: "duplicate",
     task: byKey.task,
-    conversation: task?.conversation ?? "",
+    conversation: task?.conversation ?? byKey.conversation ?? "",
     status: task?.status ?? "completed",
   };
 }

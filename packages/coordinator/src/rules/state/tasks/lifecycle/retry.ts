@@ -143,8 +143,6 @@ export function markTaskOpen(app: Application, task: TaskRecord): TaskRecord {
   countTask(app, task, 1);
   tx.put(keys.open(task.id), { openedAt: app.at });
   removeEndedTask(app, task.id, endedAt);
-  // Its idempotency key must not expire while the task is open.
-  if (task.key !== null) tx.remove(keys.due("key", task.openedAt, task.key));
   const open: TaskRecord = {
     ...rest,
     phase: "open",
