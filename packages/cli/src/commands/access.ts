@@ -143,37 +143,32 @@ interface LimitFlags extends Flags {
   readonly usdPerMonth?: string;
 }
 
+const parseCount =
+  (max: number) =>
+  (word: string): Parsed<number> =>
+    parseIntegerInRange(word, 0, max);
+
+function parseUsd(word: string): Parsed<number> {
+  return word.trim() !== "" && Number.isFinite(Number(word)) && Number(word) >= 0
+    ? { ok: true, value: Number(word) }
+    : { ok: false, problem: `must be an amount such as 50, not "${word}"` };
+}
+
+const LIMIT_FLAGS = [
+  ["tasks", "--tasks", parseCount(65_536)],
+  ["activeTasks", "--active-tasks", parseCount(65_536)],
+  ["steps", "--steps", parseCount(65_536)],
+  ["tasksPerMinute", "--tasks-per-minute", parseCount(1_000_000)],
+  ["fileMib", "--file-mib", parseCount(1_000_000_000)],
+  ["usdPerMonth", "--usd-per-month", parseUsd],
+] as const;
+
 export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<number> {
-  const { tasks, activeTasks, steps, tasksPerMinute, fileMib, usdPerMonth } = flags;
-  const dollars = Number(usdPerMonth);
-  if (usdPerMonth !== undefined && !(usdPerMonth.trim() !== "" && dollars >= 0))
-    throw new TriadError(
-      "TRIAD_USAGE",
-      `--usd-per-month must be an amount such as 50, not "${usdPerMonth}"`,
-    );
-  const limits = {
-    ...(tasks === undefined
-      ? {}
-      : { tasks: unwrapFlag("--tasks", parseIntegerInRange(tasks, 0, 65_536)) }),
-    ...(activeTasks === undefined
-      ? {}
-      : { activeTasks: unwrapFlag("--active-tasks", parseIntegerInRange(activeTasks, 0, 65_536)) }),
-    ...(steps === undefined
-      ? {}
-      : { steps: unwrapFlag("--steps", parseIntegerInRange(steps, 0, 65_536)) }),
-    ...(tasksPerMinute === undefined
-      ? {}
-      : {
-          tasksPerMinute: unwrapFlag(
-            "--tasks-per-minute",
-            parseIntegerInRange(tasksPerMinute, 0, 1_000_000),
-          ),
-        }),
-    ...(fileMib === undefined
-      ? {}
-      : { fileMib: unwrapFlag("--file-mib", parseIntegerInRange(fileMib, 0, 1_000_000_000)) }),
-    ...(usdPerMonth === undefined ? {} : { usdPerMonth: dollars }),
-  };
+  const limits: Record<string, number | null> = {};
+  for (const [limit, flag, parse] of LIMIT_FLAGS) {
+    const word = flags[limit];
+    if (word !== undefined) limits[limit] = word === "none" ? null : unwrapFlag(flag, parse(word));
+  }
   const space = await (await connectCluster(flags)).limitSpace(name, limits);
   if (flags.json === true) json(space);
   else data(table(SPACE_COLUMNS, [formatTenantRow(space)]));

@@ -48,7 +48,7 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
   client(
     spaces
       .command("limit")
-      .description("set all limits of a tenant; those that are not given are removed")
+      .description("change the given limits of a tenant; the value `none` removes one")
       .argument("<name>", "tenant"),
   )
     .option("--tasks <n>", "maximum number of unfinished tasks")
@@ -141,10 +141,7 @@ function addChatCommands(program: Command, client: ClientFlags, done: Done): voi
     "remove",
     "count old chats, ask for confirmation, and remove them permanently; those with open tasks stay",
   )
-    .requiredOption(
-      "--older-than <time>",
-      "the time since their last use, such as 90d, 6mo or 1y; 6m is six minutes",
-    )
+    .requiredOption("--older-than <time>", "the time since their last use, such as 90d, 6mo or 1y")
     .option("--dry-run", "only count them")
     .option("--yes", "do not ask")
     .action(async (options) =>

@@ -3,7 +3,7 @@
  * own identity (/v1/me).
  */
 
-import { isSpace, spaceLimitsSchema, TriadError } from "@triad/protocol";
+import { isSpace, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
@@ -16,6 +16,7 @@ import {
   callerIdentity,
   deedView,
   keyRequest,
+  limitChangesSchema,
   newKeyView,
   spaceView,
   spaceWebhookRequest,
@@ -193,9 +194,9 @@ function registerSpaceRoutes(
     schema: {
       tags,
       operationId: "limitSpace",
-      summary: "Set all limits of a tenant. Those that are absent are removed.",
+      summary: "Change the limits of a tenant. Those that are absent stay, and `null` removes one.",
       params: idParamsSchema,
-      body: spaceLimitsSchema,
+      body: limitChangesSchema,
       response: {
         200: jsonAnswer("The tenant.", spaceView),
         ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
