@@ -7,7 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { warnOfIgnoredHoldLevel } from "../src/commands/project/dev.ts";
-import { loadEnvFile, loadNamedEnvFiles, unreadEnvFile } from "../src/settings/env-file.ts";
+import {
+  loadEnvFile,
+  loadNamedEnvFiles,
+  unreadEnvFile,
+  withRetentionOf,
+} from "../src/settings/env-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-env-"));
 const file = join(folder, ".env");
@@ -32,6 +37,15 @@ it("takes the keys of models, but no setting, and lets the environment win", () 
     "the environment wins over .env: SHOP",
     "settings are not taken from .env; set them in the environment: OTEL_SERVICE_NAME, TRIAD_API_TOKEN",
   ]);
+});
+
+it("takes the settings that delete data, unless the environment has them", () => {
+  const { said } = load("TRIAD_RETENTION=180d\nTRIAD_KEY_TTL=2d\nTRIAD_HTTP=80\nSHOP=file\n");
+  expect(said).toContain("read .env: SHOP, TRIAD_KEY_TTL, TRIAD_RETENTION\n");
+  expect(withRetentionOf(file, { TRIAD_RETENTION: "", TRIAD_KEY_TTL: "3d" })).toEqual({
+    TRIAD_RETENTION: "180d",
+    TRIAD_KEY_TTL: "3d",
+  });
 });
 
 it.each([
@@ -71,7 +85,7 @@ it("says nothing if there is no such file, or a folder of that name", () => {
 it("says that another command does not read the file", () => {
   writeFileSync(file, "A=1\n");
   expect([file, folder, join(folder, "none")].map(unreadEnvFile)).toEqual([
-    [expect.stringContaining("is not read")],
+    [expect.stringContaining("the team does not get")],
     [],
     [],
   ]);

@@ -1,7 +1,8 @@
 /**
  * Reads environment variables from `.env` and from the files of `--env-file`. `.env` is read
  * without being asked for, so only the team's variables are taken from it, such as the API keys of
- * models. A file of `--env-file` may also have Triad's own settings.
+ * models, and the settings that decide when data is deleted. A file of `--env-file` may also have
+ * Triad's other settings.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { parseEnv } from "node:util";
@@ -12,7 +13,9 @@ import { utf8Of } from "../run/text-bytes.ts";
  * Settings of Triad and of Node. A project's `.env` often has the values for production, which a
  * local run must not use.
  */
-const SETTING = /^(?:TRIAD_(?!MODEL_API_KEY$)|OTEL_|NODE_(?!ENV$))/;
+const SETTING = /^(?:TRIAD_(?!(?:MODEL_API_KEY|RETENTION|KEY_TTL)$)|OTEL_|NODE_(?!ENV$))/;
+/** If these were ignored, Triad would delete data that the operator means to keep. */
+export const RETENTION_NAMES = ["TRIAD_RETENTION", "TRIAD_KEY_TTL"] as const;
 const NAME = /^[A-Za-z_][\w.-]*$/;
 
 type Environment = Record<string, string | undefined>;
@@ -32,10 +35,21 @@ export function unloadEnvFiles(env: Environment): void {
   }
 }
 
-/** What a command that does not read the file tells the user about it. */
+/**
+ * The environment for Triad's settings, with those of the file that decide when data is deleted.
+ * The environment wins.
+ */
+export function withRetentionOf(file: string, env: Environment): Environment {
+  const variables: Environment = {};
+  loadEnvFile(file, variables);
+  const values = RETENTION_NAMES.map((name) => [name, env[name] || variables[name]]);
+  return { ...env, ...Object.fromEntries(values) };
+}
+
+/** What a command that does not give the file to the team tells the user about it. */
 export function unreadEnvFile(file: string): readonly string[] {
   const isThere = existsSync(file) && statSync(file).isFile();
-  return isThere ? [`${file} is not read, unless you add --env-file ${file}`] : [];
+  return isThere ? [`the team does not get ${file}, unless you add --env-file ${file}`] : [];
 }
 
 /**

@@ -17,6 +17,7 @@ import {
   type Setting,
 } from "../../settings/configuration.ts";
 import { readCoordinatorSettings } from "../../settings/coordinator-settings.ts";
+import { withRetentionOf } from "../../settings/env-file.ts";
 import { httpOrigins } from "../../settings/http-origins.ts";
 import {
   holdLevel,
@@ -130,7 +131,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     );
   const layers = {
     flags: { ...flags },
-    env: process.env,
+    env: withRetentionOf(".env", process.env),
     file: await readConfigFile(process.cwd()),
   };
   const settings = resolveSettings(SETTINGS, layers);

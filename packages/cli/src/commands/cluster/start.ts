@@ -11,7 +11,7 @@ import {
   readOneProcessSettings,
 } from "../../cluster/one-process-settings.ts";
 import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
-import { loadEnvFile } from "../../settings/env-file.ts";
+import { loadEnvFile, withRetentionOf } from "../../settings/env-file.ts";
 import { holdLevel, logLevel } from "../../settings/settings.ts";
 import { workerHost, workerPort } from "../../settings/worker-settings.ts";
 import { EXIT, errorLine } from "../../terminal/exit-code.ts";
@@ -25,7 +25,7 @@ export interface StartFlags extends OneProcessFlags {
 
 export async function runStart(team: string | undefined, flags: StartFlags): Promise<number> {
   const file = await readConfigFile(process.cwd());
-  const layers = { flags: { ...flags, team }, env: process.env, file };
+  const layers = { flags: { ...flags, team }, env: withRetentionOf(".env", process.env), file };
   const settings = resolveSettings({ logLevel, holdLevel, workerHost, workerPort }, layers);
   const log = pino(
     { level: settings.logLevel, hooks: { streamWrite: withUniqueKeys } },
@@ -56,7 +56,7 @@ export async function runStart(team: string | undefined, flags: StartFlags): Pro
   return cause instanceof Error ? EXIT.failed : EXIT.done;
 }
 
-/** Reads `.env`. Of Triad's own settings, only the API token is taken from it. */
+/** Reads `.env`. Of Triad's own settings, only the API token and the retention are taken. */
 function loadVariables(log: Logger): void {
   const hasToken = TOKEN_NAMES.some((name) => process.env[name]);
   const tokens: Record<string, string> = {};

@@ -21,7 +21,7 @@ import { stopCluster } from "../../cluster/stop-cluster.ts";
 import { acquireDataDirLock } from "../../cluster/up-lock.ts";
 import { redactNatsUrl } from "../../nats/nats-probe.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
-import { unreadEnvFile } from "../../settings/env-file.ts";
+import { unreadEnvFile, withRetentionOf } from "../../settings/env-file.ts";
 import * as settings from "../../settings/settings.ts";
 import { readState, type SupervisorState } from "../../supervisor/state-file.ts";
 import { EXIT, errorLine, exitCodeOf } from "../../terminal/exit-code.ts";
@@ -173,7 +173,7 @@ async function readSettings(flags: UpFlags): Promise<Settings> {
   const { detach: _detach, json: _json, from, ...settingFlags } = flags;
   const layers = {
     flags: settingFlags,
-    env: process.env,
+    env: withRetentionOf(".env", process.env),
     file: await readConfigFile(process.cwd()),
   };
   const {

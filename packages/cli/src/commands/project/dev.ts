@@ -13,7 +13,13 @@ import {
 import { makeDataFolder } from "../../files/make-folder.ts";
 import { SourceWatch } from "../../files/source-watch.ts";
 import { type Layers, readConfigFile } from "../../settings/configuration.ts";
-import { loadEnvFile, loadNamedEnvFiles, unloadEnvFiles } from "../../settings/env-file.ts";
+import {
+  loadEnvFile,
+  loadNamedEnvFiles,
+  RETENTION_NAMES,
+  unloadEnvFiles,
+  withRetentionOf,
+} from "../../settings/env-file.ts";
 import * as settings from "../../settings/settings.ts";
 import { parseIntegerInRange } from "../../settings/values.ts";
 import { feedOf, showTasks } from "../../tasks/dev-feed.ts";
@@ -39,7 +45,7 @@ export async function runDev(team: string | undefined, devFlags: DevFlags): Prom
   const { envFile: envFiles = [], inspect, inspectPort, ...flags } = devFlags;
   const layers = {
     flags: { ...flags, team },
-    env: process.env,
+    env: withRetentionOf(".env", process.env),
     file: await readConfigFile(process.cwd()),
   };
   const options = readOneProcessSettings("dev", layers);
@@ -160,6 +166,7 @@ function reloadOnSave(
   load: LoadState,
 ): () => void {
   const envPaths = [...envFiles, ".env"].map((file) => resolve(file));
+  const envAtStart = { ...process.env };
   let hasNewVariables = false;
   const saved = new Set<string>();
   let isReloading = false;
@@ -177,6 +184,14 @@ function reloadOnSave(
           unloadEnvFiles(process.env);
           for (const line of loadNamedEnvFiles(envFiles, process.env)) note(line);
           for (const line of loadEnvFile(".env", process.env)) note(line);
+          const changedName = RETENTION_NAMES.find(
+            (name) => process.env[name] !== envAtStart[name],
+          );
+          if (changedName !== undefined)
+            throw new TriadError(
+              "TRIAD_CONFIG_INVALID",
+              `${changedName} has changed; restart \`triad dev\` to use it`,
+            );
           hasNewVariables = false;
         }
         await running.reload();
