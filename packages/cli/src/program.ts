@@ -157,7 +157,10 @@ function addOneProcessOptions(command: Command, defaultPort: string): Command {
       "--retention <time>",
       "how long a task is kept after its end, such as 10m (default: 7d)",
     )
-    .option("--key-ttl <time>", "how long an idempotency key or a signal is kept (default: 24h)")
+    .option(
+      "--key-ttl <time>",
+      "how long an idempotency key or a signal lasts at least (default: 24h)",
+    )
     .option(
       "--drain <time>",
       "time that running steps get to finish when the process is stopped, such as 5m (default: 10s)",
@@ -293,7 +296,10 @@ function addClusterCommands(program: Command, done: Done): void {
       "--retention <time>",
       "how long a task is kept after its end, such as 10m (default: 7d)",
     )
-    .option("--key-ttl <time>", "how long an idempotency key or a signal is kept (default: 24h)")
+    .option(
+      "--key-ttl <time>",
+      "how long an idempotency key or a signal lasts at least (default: 24h)",
+    )
     .option(
       "--hold-level",
       "don't raise the feature level, so that you can still return to the previous version; see `triad level`",

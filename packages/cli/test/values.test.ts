@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { keyTtl, retention } from "../src/settings/settings.ts";
 import {
   parseAgeMs,
   parseDurationMs,
@@ -71,6 +72,19 @@ describe("an age", () => {
     (word) => expect(parseAgeMs(word).ok).toBe(false),
   );
 });
+
+it.each([retention, keyTtl])(
+  "$flag tells minutes from months, and refuses a bare m",
+  ({ parse }) => {
+    expect(["6min", "6mo", "6ms", "6000ms", "6m"].map(parse)).toEqual([
+      { ok: true, value: 360_000 },
+      { ok: true, value: 182.5 * 86_400_000 },
+      { ok: false, problem: expect.stringContaining("from 1s") },
+      { ok: true, value: 6_000 },
+      { ok: false, problem: 'must be "6min" for minutes or "6mo" for months, not "6m"' },
+    ]);
+  },
+);
 
 describe("a requirement", () => {
   it.each([

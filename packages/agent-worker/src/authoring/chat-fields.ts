@@ -1,5 +1,5 @@
 /** Validates a team's option `chats`, and defines the model call that writes a chat's title. */
-import { type ChatSettings, durationMs, SCORING_AGENT, TITLE_TASK } from "@triad/protocol";
+import { type ChatSettings, retentionMs, SCORING_AGENT, TITLE_TASK } from "@triad/protocol";
 import { z } from "zod";
 import { wholeCharacters } from "../core/index.ts";
 import type { ScoreDefinition } from "./definition.ts";
@@ -24,14 +24,14 @@ interface CheckedTeam extends ModelFields {
   readonly agents: readonly { readonly name: string }[];
 }
 
-const TIME = 'must be a time such as "365d"';
+const TIME = 'must be a time such as "365d" or "30min"; a bare "m" could mean minutes or months';
 
 export const chatsSchema: z.ZodType<ChatSettings> = z
   .strictObject({
     retention: z.exactOptional(
       z
         .union([z.number(), z.string()])
-        .transform(durationMs)
+        .transform(retentionMs)
         .pipe(z.number(TIME).int(TIME).min(1, TIME)),
     ),
     title: z.exactOptional(z.boolean()),

@@ -4,7 +4,7 @@ import { durationMs, TriadError } from "@triad/protocol";
 export function parseDuration(caller: string, what: string, duration: number | string): number {
   const ms = durationMs(duration);
   if (ms !== undefined) return ms;
-  const expected = 'a number of milliseconds or a text such as "30m", "12h" or "2 days"';
+  const expected = 'a time from now, in milliseconds or as a text such as "30m", "12h" or "2 days"';
   throw invalid(caller, `${what} must be ${expected}, not ${JSON.stringify(duration)}`);
 }
 

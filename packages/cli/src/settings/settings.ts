@@ -10,13 +10,13 @@ import type { Setting } from "./configuration.ts";
 import {
   type LogLevel,
   type Parsed,
-  parseAgeMs,
   parseDurationMs,
   parseHttpUrl,
   parseIntegerInRange,
   parseLogLevel,
   parseNatsUrl,
   parsePath,
+  parseRetentionMs,
 } from "./values.ts";
 
 /** Set through the environment only. 0 keeps no reserve. */
@@ -136,14 +136,14 @@ export const retention: Setting<number, undefined> = optional({
   flag: "--retention",
   env: "TRIAD_RETENTION",
   key: "retention",
-  parse: parseAgeMs,
+  parse: parseRetentionMs,
 });
-/** How long an idempotency key is kept after its request, and at least until its task ends. */
+/** How long an idempotency key lasts at least, and after how long a signal expires. */
 export const keyTtl: Setting<number, undefined> = optional({
   flag: "--key-ttl",
   env: "TRIAD_KEY_TTL",
   key: "keyTtl",
-  parse: parseAgeMs,
+  parse: parseRetentionMs,
 });
 
 /** How long a new task may wait before further ones are rejected. Absent: no limit. */

@@ -64,30 +64,52 @@ const AGE_UNITS: Readonly<Record<string, readonly [name: string, ms: number]>> =
   ms: ["millisecond", 1],
   s: ["second", 1_000],
   m: ["minute", 60_000],
+  min: ["minute", 60_000],
   h: ["hour", 3_600_000],
   d: ["day", DAY_MS],
   mo: ["month", (365 / 12) * DAY_MS],
   y: ["year", 365 * DAY_MS],
 };
 
-/** Like `parseAgeMs`, but also `6mo` and `1y`. `words` spells the unit out: "6 minutes". */
-export function parseLongAge(
-  word: string,
-): Parsed<{ readonly ms: number; readonly words: string }> {
-  const [, digits, unit = ""] = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|h|d|mo|y)$/.exec(word) ?? [];
+interface Age {
+  readonly ms: number;
+  /** With its unit spelled out: "6 minutes". */
+  readonly words: string;
+}
+
+function readAge(word: string): Age | undefined {
+  const [, digits, unit = ""] = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|min|h|d|mo|y)$/.exec(word) ?? [];
   const [name, unitMs = Number.NaN] = AGE_UNITS[unit] ?? [];
   const count = Number(digits);
   const ms = Math.round(count * unitMs);
   return ms >= AGE_MS_MIN && ms <= AGE_MS_MAX
-    ? good({ ms, words: `${count} ${name}${count === 1 ? "" : "s"}` })
-    : bad(`must be a duration from 1s to 10y, such as 24h, 90d, 6mo or 1y, not "${word}"`);
+    ? { ms, words: `${count} ${name}${count === 1 ? "" : "s"}` }
+    : undefined;
 }
 
-/** How long something is kept: `7d`, `24h`, `10m`, `30s`. */
+/**
+ * The age at which data is deleted: `30min`, `90d`, `6mo`, `1y`. A bare `m` is refused, because
+ * somebody who means months would lose that much history.
+ */
+export function parseDeletionAge(word: string): Parsed<Age> {
+  if (/\dm$/.test(word))
+    return bad(`must be "${word}in" for minutes or "${word}o" for months, not "${word}"`);
+  const age = readAge(word);
+  return age === undefined
+    ? bad(`must be a duration from 1s to 10y, such as 30min, 24h, 90d, 6mo or 1y, not "${word}"`)
+    : good(age);
+}
+
+export function parseRetentionMs(word: string): Parsed<number> {
+  const age = parseDeletionAge(word);
+  return age.ok ? good(age.value.ms) : age;
+}
+
+/** An age that deletes nothing: `7d`, `24h`, `10m`, `30s`. */
 export function parseAgeMs(word: string): Parsed<number> {
-  const age = parseLongAge(word);
-  return age.ok && !/mo|y/.test(word)
-    ? good(age.value.ms)
+  const age = readAge(word);
+  return age !== undefined && !/mo|y/.test(word)
+    ? good(age.ms)
     : bad(`must be a duration from 1s to 3650d, such as 30s, 10m, 24h or 7d, not "${word}"`);
 }
 

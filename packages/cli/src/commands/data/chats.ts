@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { plural, TriadError, toJsonLine } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
-import { parseLongAge } from "../../settings/values.ts";
+import { parseDeletionAge } from "../../settings/values.ts";
 import { confirm } from "../../terminal/confirm.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json, note } from "../../terminal/output.ts";
@@ -52,7 +52,7 @@ export async function runChatsExport(flags: ExportFlags): Promise<number> {
 }
 
 export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
-  const age = parseLongAge(flags.olderThan);
+  const age = parseDeletionAge(flags.olderThan);
   if (!age.ok) throw new TriadError("TRIAD_USAGE", `--older-than ${age.problem}`);
   const client = await connectCluster(flags);
   const usedBefore = new Date(Date.now() - age.value.ms);
