@@ -65,6 +65,10 @@ describe("the output of commands", () => {
     expect([errorLine(error), exitCodeOf(error)]).toEqual(["error TRIAD_USAGE: first; second", 2]);
     expect(exitCodeOf(new TriadError("TRIAD_CLUSTER_UNREACHABLE"))).toBe(3);
     expect(exitCodeOf(new TriadError("TRIAD_NOT_AVAILABLE"))).toBe(1);
+    const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
+    expect(errorLine(full)).toBe(
+      "error TRIAD_STORE_FAILED: the disk is full: no space left on device",
+    );
     expect([errorLine(new Error("oops")), exitCodeOf(new Error("oops"))]).toEqual([
       "error TRIAD_INTERNAL: oops",
       1,

@@ -4,6 +4,7 @@
  */
 import { inspect } from "node:util";
 import { type ErrorCode, messageOf, TriadError } from "@triad/protocol/words";
+import { translateFullDisk } from "../files/full-disk.ts";
 import { note } from "./output.ts";
 
 export const EXIT = { done: 0, failed: 1, usage: 2, unreachable: 3 } as const;
@@ -73,7 +74,8 @@ export function exitCodeOf(error: unknown): ExitCode {
 /**
  * `error TRIAD_…: message`, in one line. With TRIAD_DEBUG, the whole error with its stack follows.
  */
-export function errorLine(error: unknown): string {
+export function errorLine(thrown: unknown): string {
+  const error = translateFullDisk(thrown);
   const [code, message] =
     error instanceof TriadError
       ? [error.code, error.message]

@@ -12,7 +12,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { TriadError } from "@triad/protocol";
+import { messageOf, TriadError } from "@triad/protocol";
 
 /**
  * Reading stops after this time, and the rest counts as undamaged, because a start must not take an
@@ -92,10 +92,31 @@ export function translateStoreError(folder: string, error: unknown): unknown {
     : error;
 }
 
+export const isDamage = (error: unknown): error is TriadError =>
+  error instanceof TriadError && error.code === "TRIAD_STORE_CORRUPT";
+
+/** The error of a failed write to the state: TRIAD_STORE_FAILED, unless it means damage. */
+export function translateWriteError(folder: string, cause: unknown): TriadError {
+  const error = translateStoreError(folder, cause);
+  if (error instanceof TriadError) return error;
+  const message = `A write or sync to disk failed in ${folder}: ${messageOf(cause)}`;
+  return new TriadError("TRIAD_STORE_FAILED", message, undefined, { cause });
+}
+
+/** lmdb gives the reason for a failed commit as a promise, whose rejection would end the process. */
+export async function readCommitError(error: unknown): Promise<unknown> {
+  try {
+    await Object(error).commitError;
+    return error;
+  } catch (reason) {
+    return reason;
+  }
+}
+
 function createCorruptError(folder: string, why: string): TriadError {
   return new TriadError(
     "TRIAD_STORE_CORRUPT",
-    `The applied state in ${folder} is damaged: ${why}. The other coordinators keep running. Replace this one, and do not repair the file by hand.`,
+    `The applied state in ${folder} is damaged: ${why}. Replace this coordinator, or restore a backup if it is the only one. Do not repair the file by hand.`,
     { folder, why },
   );
 }
