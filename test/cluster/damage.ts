@@ -194,7 +194,7 @@ export function damageSuite(shared: () => TestCluster): void {
         );
       });
       expect(logOf(id)).toMatch(
-        /error TRIAD_STORE_CORRUPT: The applied state in [^\n]* is damaged: [^\n]*The other coordinators keep running/,
+        /error TRIAD_STORE_CORRUPT: The applied state in [^\n]* is damaged: [^\n]*Replace this coordinator/,
       );
       // It logs the reason before it exits, and the supervisor then sees the exit.
       await eventually("the supervisor says how it ended", () =>

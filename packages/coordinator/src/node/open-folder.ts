@@ -11,7 +11,7 @@ import type { CoordinatorOptions } from "../config.ts";
 import { heldTooLow } from "../leader/cluster-status/level-keeper.ts";
 import { type DataDir, openDataDir } from "../log/disk/data-dir.ts";
 import { readIdentity } from "../log/disk/identity.ts";
-import { checkState } from "../log/disk/state-check.ts";
+import { checkState, isDamage } from "../log/disk/state-check.ts";
 import { nextStateFolder, stateFolder } from "../log/disk/state-folder.ts";
 import { readCheckpoint } from "../log/disk/state-store.ts";
 import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
@@ -51,12 +51,36 @@ export function assertServed({
     throw heldTooLow(identity.level ?? 0, dataDir);
 }
 
-export function openFolder(
+/** Opens the folder. A damaged log is repaired first, if that loses nothing (log-repair.ts). */
+export async function openFolder(
+  options: CoordinatorOptions,
+  clock: NodeClock,
+  onFatal: (error: Error) => void,
+  log?: Pick<Logger, "warn">,
+): Promise<DataDir> {
+  assertServed(options);
+  const { dataDir } = options;
+  const repair = async (): Promise<boolean> =>
+    (await import("../log/disk/log-repair.ts")).repairLog(dataDir);
+  // A crash has interrupted a repair.
+  if (existsSync(`${dataDir}/log.next`)) await repair();
+  try {
+    return openIntactFolder(options, clock, onFatal);
+  } catch (error) {
+    if (!isDamage(error) || !(await repair())) throw error;
+    log?.warn(
+      { damage: error.details },
+      "the log was damaged, and is repaired; no data is lost, but check the disk",
+    );
+    return openIntactFolder(options, clock, onFatal);
+  }
+}
+
+function openIntactFolder(
   options: CoordinatorOptions,
   clock: NodeClock,
   onFatal: (error: Error) => void,
 ): DataDir {
-  assertServed(options);
   const { cluster, node, raftId } = options;
   const voters = [...(options.firstVoters ?? options.peers.map((peer) => peer.raftId))].sort(
     (a, b) => a - b,

@@ -210,6 +210,8 @@ async function listReadableStores(files: ClusterFiles): Promise<readonly string[
   const { logEnd } = await import("@triad/coordinator/backup");
   refuseRunning(files);
   const coordinators = files.readIdentity()?.coordinators ?? [];
+  // With nothing to compare, the backup itself reads the log, and may get past damage in it.
+  if (coordinators.length === 1) return coordinators.map(({ id }) => files.storeFolder(id));
   const stores: { readonly folder: string; readonly term: number; readonly index: number }[] = [];
   for (const { id } of coordinators) {
     const folder = files.storeFolder(id);

@@ -29,7 +29,7 @@ export function assertLooksSound(folder: string): void {
   }
   throw new TriadError(
     "TRIAD_STORE_CORRUPT",
-    `${path} is damaged: its header is invalid. The other coordinators keep running. Replace this one, and do not repair the file by hand.`,
+    `${path} is damaged: its header is invalid. Replace this coordinator, or restore a backup if it is the only one. Do not repair the file by hand.`,
     { file: path },
   );
 }

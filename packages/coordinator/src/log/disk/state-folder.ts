@@ -32,8 +32,8 @@ export function corruptState(folder: string, applied: number, firstIndex: number
   return new TriadError(
     "TRIAD_STORE_CORRUPT",
     `The applied state next to ${folder} ends at entry ${applied}, but the log begins at entry ${firstIndex}. The entries between are lost, ` +
-      "so this coordinator must not vote or answer. If the state folder was removed by hand, put it back. Otherwise replace this coordinator; " +
-      "the others keep running.",
+      "so this coordinator must not vote or answer. If the state folder was removed by hand, put it back. Otherwise replace this coordinator, " +
+      "or restore a backup if it is the only one.",
     { folder, applied, firstIndex },
   );
 }

@@ -88,7 +88,7 @@ interface ChainBreak {
   readonly reason: string;
 }
 
-function readSegment(disk: Disk, path: string, reusableBuffer?: Uint8Array): Uint8Array {
+export function readSegment(disk: Disk, path: string, reusableBuffer?: Uint8Array): Uint8Array {
   const file = disk.open(path, "read");
   try {
     return file.read(0, file.size(), reusableBuffer);

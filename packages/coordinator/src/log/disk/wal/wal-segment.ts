@@ -46,7 +46,7 @@ export function corruptLog(path: string, offset: number, reason: string): TriadE
   return new TriadError(
     "TRIAD_STORE_CORRUPT",
     `${path} is damaged at byte ${offset}: ${reason}. Synced data is lost, so this coordinator must not vote or answer. ` +
-      "The other coordinators keep running. Replace this one, and do not repair the file by hand.",
+      "Replace this coordinator, or restore a backup if it is the only one. Do not repair the file by hand.",
     { file: path, offset, reason },
   );
 }

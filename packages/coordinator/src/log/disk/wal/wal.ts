@@ -235,7 +235,7 @@ export class WriteAheadLog implements DurableLog {
       throw new TriadError(
         "TRIAD_STORE_CORRUPT",
         `${this.#options.folder} ends at entry ${this.#terms.lastIndex}, but entry ${index} was applied from it. The end of the log is ` +
-          "missing, so this coordinator must not vote or answer. The other coordinators keep running. Replace this one.",
+          "missing, so this coordinator must not vote or answer. Replace this coordinator, or restore a backup if it is the only one.",
         { folder: this.#options.folder, lastIndex: this.#terms.lastIndex, applied: index },
       );
     }
