@@ -1,17 +1,8 @@
 /** How long the idempotency key of a request lasts. */
-import { type Command, encodeLevelEntry, type OpenTask } from "@triad/protocol";
+import type { Command, OpenTask } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { StateMachine } from "../../src/log/state-machine.ts";
-import { Chats, DAY_MS } from "./chat-state.ts";
-import {
-  fenceOf,
-  finished,
-  type MemoryState,
-  openTask,
-  pick,
-  ready,
-  sha256,
-} from "./memory-state.ts";
+import { DAY_MS } from "./chat-state.ts";
+import { fenceOf, finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
 const NOW = 2_000;
 const HOUR_MS = DAY_MS / 24;
@@ -72,15 +63,4 @@ it("of a message that answers a question lasts as long as the task that asked", 
   expect(repeat(state, 7 * DAY_MS - 1, "a")).toEqual(["duplicate", "t", "c"]);
   state.one({ type: "Tick" }, NOW + 7 * DAY_MS);
   expect([...state.records.keys()].filter((key) => key.includes("key"))).toEqual([]);
-});
-
-it("of a task that ended before the upgrade lasts as long as that task", () => {
-  const state = new Chats(undefined, {}, 10);
-  state.run(request("t"));
-  state.run({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
-  state.keep(new StateMachine(state, sha256).apply(encodeLevelEntry(11)).writes);
-  state.pass(2 * DAY_MS);
-  expect(state.tx.idempotency("k")?.task).toBe("t");
-  state.pass(6 * DAY_MS);
-  expect(state.tx.idempotency("k")).toBeUndefined();
 });

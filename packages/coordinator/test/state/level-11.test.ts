@@ -161,6 +161,17 @@ it("the tasks that are open at the upgrade get their index, and leave it when th
   expect(listIndex()).toEqual([]);
 });
 
+it("the key of a task that has ended before the upgrade lasts as long as that task", () => {
+  const state = new OldChats();
+  state.run(openTask("t", { key: "k" }));
+  state.run({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
+  state.raise();
+  state.pass(2 * DAY_MS);
+  expect(state.tx.idempotency("k")?.task).toBe("t");
+  state.pass(6 * DAY_MS);
+  expect(state.tx.idempotency("k")).toBeUndefined();
+});
+
 it("a new cluster gets only its level", () => {
   const machine = new StateMachine(new MemoryState(0), sha256);
   expect([...machine.apply(encodeLevelEntry(FEATURE_LEVEL)).writes.keys()]).toEqual([keys.level]);
