@@ -270,6 +270,10 @@ it("a backup and a restore name context.key, and carry it if asked", async () =>
   await waitForQuestion(
     (await house.owner.submit({ input: "refund 1", runtimeContext: { token: "t" } })).id,
   );
+  expect(await triad("backup", "b.triad")).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/TRIAD_CONTEXT_KEY: .* is written, but 1 open task needs/),
+  });
   expect((await triad("backup", "b.triad", "--context-key", "b.key")).stderr).toContain(
     "has the cluster's context.key",
   );

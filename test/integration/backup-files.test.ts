@@ -76,6 +76,13 @@ it("keeps each byte of 2,000 files, although garbage is collected all the time",
   expect(restored.sort()).toEqual(FILES.map((bytes) => bytes.toString("base64")).sort());
 }, 600_000);
 
+it("has the files by default, and fails its check without them", async () => {
+  expect((await triad(["backup", "all.triad", "--url", url])).code).toBe(0);
+  const verified = await triad(["backup", "all.triad", "--verify", "--json"]);
+  expect(JSON.parse(verified.stdout)).toMatchObject({ files: FILES.length, missingFiles: 0 });
+  expect((await triad(["backup", "monday.triad", "--verify"])).code).toBe(1);
+});
+
 it("fetches a short file again", async () => {
   const files = (await filesOfBackup(join(folder, "monday.triad"))).slice(0, 1);
   let tries = 0;

@@ -326,7 +326,8 @@ it("takes its files along in a backup, and counts those that a restore lacks", a
     join(folder, "again"),
   ];
   await promisify(execFile)(process.execPath, again, { env: { ...env, ...place } });
-  expect(readFileSync(join(folder, "again", name))).toEqual(terms);
+  const copies = readdirSync(join(folder, "again"));
+  expect(copies.map((one) => readFileSync(join(folder, "again", one)))).toContainEqual(terms);
 });
 
 it("shows files and the user in the dashboard, where a person corrects a fact", async () => {

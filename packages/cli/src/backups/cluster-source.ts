@@ -56,10 +56,15 @@ async function fetchFromAnyCoordinator(
  * Downloads the state. A coordinator may first have to catch up or finish deletions, so the request
  * is repeated for as long as the coordinator reports progress.
  */
-export async function downloadBackup(urls: readonly string[]): Promise<AsyncIterable<Uint8Array>> {
+export async function downloadBackup(
+  urls: readonly string[],
+  withFiles: boolean,
+): Promise<AsyncIterable<Uint8Array>> {
   for (;;) {
     try {
-      return wrapStreamError(await fetchFromAnyCoordinator(urls, "/v1/backup"));
+      return wrapStreamError(
+        await fetchFromAnyCoordinator(urls, withFiles ? "/v1/backup" : "/v1/backup?files=false"),
+      );
     } catch (error) {
       if (!(error instanceof TriadError && "isProgressing" in Object(error.details))) throw error;
       note("waiting for the coordinator to catch up and finish its deletions");

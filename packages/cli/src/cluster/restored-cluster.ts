@@ -8,7 +8,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { BackupContents } from "@triad/coordinator/backup";
+import type { BackupContents, RestoredFile } from "@triad/coordinator/backup";
 import { TriadError } from "@triad/protocol/words";
 import { syncFolder } from "../files/durable-file.ts";
 import { makeFolder } from "../files/make-folder.ts";
@@ -29,7 +29,7 @@ export interface RestoreRequest {
 export async function restoreCluster(
   files: ClusterFiles,
   request: RestoreRequest,
-): Promise<ClusterIdentity> {
+): Promise<{ readonly identity: ClusterIdentity; readonly uploads: readonly RestoredFile[] }> {
   const { failedRestore, restoreMembers } = await import("@triad/coordinator/backup");
   assertEmpty(files);
   const isNew = !existsSync(files.dataDir);
@@ -50,13 +50,18 @@ export async function restoreCluster(
       node,
       raftId,
     }));
-    await restoreMembers({ file: request.file, cluster, members, progress: request.progress });
+    const uploads = await restoreMembers({
+      file: request.file,
+      cluster,
+      members,
+      progress: request.progress,
+    });
     for (const { id } of coordinators) renameSync(join(stagingFolder, id), files.storeFolder(id));
     syncFolder(files.dataDir);
     files.writeIdentity(identity); // R1
     files.markBootstrapped();
     rmSync(stagingFolder, { recursive: true, force: true });
-    return identity;
+    return { identity, uploads };
   } catch (error) {
     if (ownsDirectory && !existsSync(files.clusterFile)) removeRemains(files);
     throw failedRestore(files.dataDir, error);

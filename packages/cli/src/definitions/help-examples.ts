@@ -184,7 +184,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   backup: [
     "triad backup monday.triad",
     "triad backup /mnt/backups/monday.triad --url http://10.0.0.5:7070",
-    "triad backup monday.triad --files files --verify",
+    "triad backup monday.triad --verify",
     "triad backup rescue.triad --from /var/lib/triad/c2",
   ],
   restore: [

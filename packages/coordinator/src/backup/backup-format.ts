@@ -5,6 +5,7 @@
  *     records/<n>          format 2: the records of the state at one checkpoint (log/disk/record-copy.ts)
  *     state.mdb            format 1: the same as a file of lmdb
  *     chunks/<sha256>      each chunk of a large output that the state refers to
+ *     files/<sha256>       each uploaded or generated file, unless the backup was made without them
  *     contents.json        the origin of the backup, and the SHA-256 and length of each part
  *     contents.sha256      SHA-256 of contents.json
  *
@@ -18,6 +19,7 @@ export const PARTS = {
   state: "state.mdb",
   records: "records/",
   chunks: "chunks/",
+  files: "files/",
   contents: "contents.json",
   contentsDigest: "contents.sha256",
 } as const;
@@ -47,6 +49,32 @@ export interface BackupContents extends BackupOrigin {
   readonly chunks: { readonly count: number; readonly bytes: number; readonly sha256: string };
   /** Chunks that the state refers to but the source did not have. */
   readonly missingChunks: number;
+  /** Absent if the backup was made without its files. */
+  readonly files?: PackedFiles;
+}
+
+export interface FileProblem {
+  readonly problem: "missing" | "cut" | "changed" | "unreadable";
+  readonly reason?: string;
+}
+
+export interface FileFault extends FileProblem {
+  readonly id: string;
+  readonly object: string;
+  readonly bytes: number;
+}
+
+export interface PackedFiles {
+  /** The files that the state refers to. */
+  readonly count: number;
+  /** The size of the parts, and the hash of their names, concatenated. */
+  readonly bytes: number;
+  readonly sha256: string;
+  /** The files that the source did not have, and those that it did not deliver intact. */
+  readonly missing: number;
+  readonly damaged: number;
+  /** The first of those. */
+  readonly faults: readonly FileFault[];
 }
 
 /** @param level the feature level of the state */
@@ -120,6 +148,7 @@ function isContents(
     typeof takenAt === "string" &&
     [index, term, missingChunks].every(isCount) &&
     isPart(state) &&
-    isPart(chunks)
+    isPart(chunks) &&
+    (value["files"] === undefined || isPart(value["files"]))
   );
 }

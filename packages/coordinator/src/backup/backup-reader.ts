@@ -6,7 +6,7 @@
  * several entries of records, called slices. A chunk is a content-addressed blob, named by its
  * SHA-256. A piece is one buffer of bytes read from a part.
  */
-import { createHash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import { createReadStream, statSync } from "node:fs";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
@@ -36,6 +36,8 @@ export interface BackupReading {
     part: StatePart | { readonly chunk: string },
     piece: Uint8Array,
   ) => Promise<void>;
+  /** Receives each file with its SHA-256, after it has been checked. */
+  readonly takeFile?: (sha256: string, bytes: Uint8Array) => Promise<void>;
   /** Called with the bytes read so far and the size of the file. */
   readonly progress?: (read: number, size: number) => void;
 }
@@ -76,6 +78,8 @@ export async function readBackup(
 class Check {
   readonly #file: string;
   readonly #take: BackupReading["take"];
+  readonly #takeFile: BackupReading["takeFile"];
+  readonly #fileNamesHash = createHash("sha256");
   readonly #chunkNamesHash = createHash("sha256");
   #state: BackupContents["state"] | undefined;
   readonly #recordsHash = createHash("sha256");
@@ -86,7 +90,8 @@ class Check {
   /** Whether the file has identified itself as a backup. */
   begun = false;
 
-  constructor(file: string, { take }: BackupReading) {
+  constructor(file: string, { take, takeFile }: BackupReading) {
+    this.#takeFile = takeFile;
     this.#file = file;
     this.#take = take;
   }
@@ -110,7 +115,8 @@ class Check {
       if ((await this.#digest(name, body, { chunk })) !== chunk) throw this.#damaged(name);
       this.#chunkNamesHash.update(chunk);
       this.#chunks = { count: this.#chunks.count + 1, bytes: this.#chunks.bytes + size };
-    } else if (name === PARTS.contents) this.#contents = await this.#text(name, size, body);
+    } else if (name.startsWith(PARTS.files)) await this.#checkFile(name, body);
+    else if (name === PARTS.contents) this.#contents = await this.#text(name, size, body);
     else if (name === PARTS.contentsDigest) {
       const { text } = await this.#text(name, size, body);
       if (text.trim() !== this.#contents?.sha256) throw this.#damaged(PARTS.contents);
@@ -131,7 +137,23 @@ class Check {
       throw this.#damaged(this.#recordBytes > 0 ? PARTS.records : PARTS.state);
     if (chunks.count !== this.#chunks.count || chunks.sha256 !== this.#chunkNamesHash.digest("hex"))
       throw this.#damaged(PARTS.chunks);
+    if ((contents.files?.sha256 ?? hash("sha256", "")) !== this.#fileNamesHash.digest("hex"))
+      throw this.#damaged(PARTS.files);
     return contents;
+  }
+
+  async #checkFile(name: string, body: ReadableStream<Uint8Array>): Promise<void> {
+    const sha256 = name.slice(PARTS.files.length);
+    if (!/^[0-9a-f]{64}$/.test(sha256)) throw this.#unknown(name);
+    const digest = createHash("sha256");
+    const pieces: Uint8Array[] = [];
+    for await (const piece of this.#pieces(name, body)) {
+      digest.update(piece);
+      if (this.#takeFile !== undefined) pieces.push(piece);
+    }
+    if (digest.digest("hex") !== sha256) throw this.#damaged(name);
+    this.#fileNamesHash.update(sha256);
+    await this.#takeFile?.(sha256, Buffer.concat(pieces));
   }
 
   async #digest(

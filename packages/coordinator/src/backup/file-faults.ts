@@ -10,18 +10,12 @@ import { setTimeout as pause } from "node:timers/promises";
 import { messageOf, nameIn } from "@triad/protocol";
 import type { ObjectStore } from "../log/files/object-store.ts";
 import { copyFiles, type FileSource, type NamedFile } from "./backup-files.ts";
+import type { FileFault, FileProblem } from "./backup-format.ts";
 
 const CONCURRENCY = 8;
 const RETRY_BACKOFFS_MS = [50, 500];
 /** If so many files in a row can't even be opened, the source itself is down. */
-const UNREADABLE_IN_A_ROW_MAX = 100;
-
-interface Problem {
-  readonly problem: "missing" | "cut" | "changed" | "unreadable";
-  readonly reason?: string;
-}
-
-export type FileFault = NamedFile & Problem;
+export const UNREADABLE_IN_A_ROW_MAX = 100;
 
 /**
  * Copies all files that the source delivers whole, and returns the others.
@@ -34,15 +28,7 @@ export function backUpFiles(
 ): Promise<readonly FileFault[]> {
   let unreadableInARow = 0;
   return collectFaults(files, async (file) => {
-    let fault = await tryCopy(file, source, target);
-    for (const pauseMs of RETRY_BACKOFFS_MS) {
-      if (fault === undefined || fault.problem === "missing") {
-        break;
-      }
-      await pause(pauseMs);
-      fault = await tryCopy(file, source, target);
-    }
-
+    const fault = await copyWithRetries(file, source, target);
     unreadableInARow = fault?.problem === "unreadable" ? unreadableInARow + 1 : 0;
     if (unreadableInARow >= UNREADABLE_IN_A_ROW_MAX) {
       throw new Error(fault?.reason);
@@ -51,13 +37,27 @@ export function backUpFiles(
   });
 }
 
+export async function copyWithRetries(
+  file: NamedFile,
+  source: FileSource,
+  target: ObjectStore,
+): Promise<FileProblem | undefined> {
+  let fault = await tryCopy(file, source, target);
+  for (const pauseMs of RETRY_BACKOFFS_MS) {
+    if (fault === undefined || fault.problem === "missing") break;
+    await pause(pauseMs);
+    fault = await tryCopy(file, source, target);
+  }
+  return fault;
+}
+
 async function tryCopy(
   file: NamedFile,
   source: FileSource,
   target: ObjectStore,
-): Promise<Problem | undefined> {
+): Promise<FileProblem | undefined> {
   // What to report if the copy fails. It is updated as the read proceeds.
-  let fault: Problem = { problem: "missing" };
+  let fault: FileProblem = { problem: "missing" };
   let bytes = 0;
   // An error of the source is caught here, and just ends the stream early. So any error that
   // `copyFiles` throws comes from the target.
@@ -106,7 +106,7 @@ export function verifyFiles(
   });
 }
 
-function describeMismatch(file: NamedFile, bytes: number): Problem {
+function describeMismatch(file: NamedFile, bytes: number): FileProblem {
   if (bytes < file.bytes) {
     return { problem: "cut", reason: `it has ${bytes} of ${file.bytes} bytes` };
   }
@@ -115,7 +115,7 @@ function describeMismatch(file: NamedFile, bytes: number): Problem {
 
 function collectFaults(
   files: readonly NamedFile[],
-  check: (file: NamedFile) => Promise<Problem | undefined>,
+  check: (file: NamedFile) => Promise<FileProblem | undefined>,
 ): Promise<readonly FileFault[]> {
   const listFaults = async (file: NamedFile): Promise<readonly FileFault[]> => {
     const fault = await check(file);

@@ -5,16 +5,15 @@ export { folderStore } from "../log/files/folder-store.ts";
 export { type BackupProgress, writeBackup } from "./backup-file.ts";
 export {
   type CopiedFiles,
-  copyFiles,
   type FileSource,
-  filesIn,
   filesOfBackup,
   sourceOf,
   storeOf,
 } from "./backup-files.ts";
-export type { BackupContents } from "./backup-format.ts";
+export type { BackupContents, FileFault } from "./backup-format.ts";
 export { readBackup } from "./backup-reader.ts";
-export { backUpFiles, type FileFault, verifyFiles } from "./file-faults.ts";
+export { backUpFiles, verifyFiles } from "./file-faults.ts";
 export { backupFolder, logEnd } from "./folder-backup.ts";
 export { countOverdueIn, failedRestore, restoreMembers } from "./restore.ts";
+export { type RestoredFile, restoreFiles } from "./restored-files.ts";
 export { countLockedInBackup, countLockedTasks } from "./sealed-contexts.ts";

@@ -11,15 +11,17 @@ import { openDataDir } from "../log/disk/data-dir.ts";
 import type { Identity } from "../log/disk/identity.ts";
 import { checkState } from "../log/disk/state-check.ts";
 import { levelIn, stateFolder } from "../log/disk/state-folder.ts";
-import { readCheckpoint, readRecord, StateStore } from "../log/disk/state-store.ts";
+import { readCheckpoint, StateStore } from "../log/disk/state-store.ts";
 import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
 import { type ConfState, createConfState } from "../raft/types.ts";
 import { keys } from "../rules/state/records/keys.ts";
+import type { StateRecord } from "../rules/state/records/tables.ts";
 import { countOverdueChats } from "../rules/state/retention/overdue.ts";
 import { takeCheckpoint } from "../rules/state/store/checkpoint.ts";
 import { sha256 } from "../sha256.ts";
 import { type BackupContents, invalidBackup } from "./backup-format.ts";
 import { type BackupReading, readBackup } from "./backup-reader.ts";
+import { type RestoredFile, renameObjects } from "./restored-files.ts";
 import { StateWriter } from "./state-writer.ts";
 import { withFile } from "./with-file.ts";
 
@@ -38,13 +40,16 @@ export interface RestoreOptions {
   readonly progress?: BackupReading["progress"];
 }
 
-/** The file must have been read without an error before. If this throws, remove the folders. */
+/**
+ * The file must have been read without an error before. If this throws, remove the folders.
+ * @returns the files that the new cluster's store must get
+ */
 export async function restoreMembers({
   file,
   cluster,
   members,
   progress,
-}: RestoreOptions): Promise<void> {
+}: RestoreOptions): Promise<readonly RestoredFile[]> {
   const folders = members.map(({ folder }) => folder);
   for (const folder of folders) mkdirSync(stateFolder(folder), { recursive: true, mode: 0o700 });
   const contents = await unpack(file, folders, progress);
@@ -57,7 +62,7 @@ export async function restoreMembers({
     checkpoint.term !== contents.term
   )
     throw invalidBackup(file, `its state does not belong to entry ${contents.index}`);
-  await forgetMembers(firstStateFolder);
+  const files = await separateFromOldCluster(firstStateFolder, cluster);
   const level = levelIn(firstStateFolder);
   for (const other of others) {
     copyFileSync(`${firstStateFolder}/data.mdb`, `${other}/data.mdb`, constants.COPYFILE_FICLONE);
@@ -74,14 +79,20 @@ export async function restoreMembers({
     disk.syncFolder(stateFolder(folder));
     disk.syncFolder(folder);
   }
+  return files;
 }
 
-/** Removes the old cluster's members. The new cluster starts with its own. */
-async function forgetMembers(folder: string): Promise<void> {
-  if (readRecord(folder, keys.members) === undefined) return;
-  await withStore(folder, (store) => {
-    store.commit(new Map([[keys.members, undefined]]), store.applied);
-    takeCheckpoint(store, sha256);
+/** The new cluster starts with its own members, and its own objects in the file store. */
+function separateFromOldCluster(folder: string, cluster: string): Promise<readonly RestoredFile[]> {
+  return withStore(folder, (store) => {
+    const writes = new Map<string, StateRecord | undefined>();
+    if (store.get(keys.members) !== undefined) writes.set(keys.members, undefined);
+    const files = renameObjects(store, cluster, writes);
+    if (writes.size > 0) {
+      store.commit(writes, store.applied);
+      takeCheckpoint(store, sha256);
+    }
+    return files;
   });
 }
 

@@ -17,15 +17,16 @@ export function addBackupCommands(program: Command, done: (code: number) => void
     )
     .option(
       "--files <dir>",
-      "also copy the uploaded files into this folder; those that it has already are skipped",
+      "copy the uploaded files into this folder instead of the backup; those that it has already are skipped",
     )
+    .option("--no-files", "leave out the uploaded files, because you save their store yourself")
     .option(
       "--context-key <file>",
-      "also write the key that open tasks need for their `runtimeContext` into this file",
+      "the file that keeps the key for the `runtimeContext` of open tasks; it is written if it is missing",
     )
     .option(
       "--verify",
-      "write nothing, but check an existing backup and each file in --files; needs no cluster",
+      "write nothing, but check an existing backup and its files; needs no cluster",
     )
     .option("--json", "print JSON")
     .action(async (file: string, options) => {
@@ -41,10 +42,7 @@ export function addBackupCommands(program: Command, done: (code: number) => void
     .argument("<file>", "the backup file")
     .option("--data-dir <dir>", "an empty data directory for the cluster (default: .triad)")
     .option("--coordinators <n>", "number of coordinators (default: as many as before)")
-    .option(
-      "--files <dir>",
-      "the folder of `triad backup --files`; its files go to TRIAD_FILES, or else into the data directory",
-    )
+    .option("--files <dir>", "the folder of `triad backup --files`, or a copy of the old store")
     .option(
       "--context-key <file>",
       "the file of `triad backup --context-key`, or the old cluster's context.key",

@@ -4,7 +4,16 @@ import { plural, TriadError } from "@triad/protocol/words";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { note } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
-import { type BackupFlags, findFilesFolder, pathOf, progressOf, reportBackup } from "./backup.ts";
+import {
+  type BackupFlags,
+  countFaults,
+  findFilesFolder,
+  pathOf,
+  progressOf,
+  readPackedFiles,
+  reportBackup,
+  requireNoFiles,
+} from "./backup.ts";
 
 export async function runVerify(word: string, flags: BackupFlags): Promise<number> {
   if ((flags.url ?? flags.dataDir ?? flags.from ?? flags.contextKey) !== undefined) {
@@ -14,30 +23,37 @@ export async function runVerify(word: string, flags: BackupFlags): Promise<numbe
     );
   }
   const file = pathOf("FILE", word);
-  const folder = findFilesFolder(flags.files);
+  const folder = findFilesFolder(flags.files === false ? undefined : flags.files);
 
   const contents = await withProgress(`checking ${file}`, (say) =>
     readBackup(file, { progress: progressOf(say).checked }),
   );
-  const named = await filesOfBackup(file);
-  if (folder === undefined) {
-    if (named.length > 0) {
-      note(
-        `warning: the backup names ${plural(named.length, "file")}; to check them, add --files DIR`,
+  const checked =
+    folder === undefined
+      ? readPackedFiles(contents)
+      : await withProgress(`checking ${folder}`, async () => {
+          const named = await filesOfBackup(file);
+          return countFaults(named.length, await verifyFiles(named, folder));
+        });
+  reportBackup(file, contents, checked, flags.json === true);
+  if (checked === undefined) {
+    if (flags.files !== false)
+      await requireNoFiles(
+        file,
+        "TRIAD_BACKUP_INVALID",
+        "it does not contain; add --files DIR to check their folder, or --no-files",
       );
-    }
-    reportBackup(file, contents, undefined, flags.json === true);
     note("The backup's checksums are valid.");
     return EXIT.done;
   }
-
-  const faults = await withProgress(`checking ${folder}`, () => verifyFiles(named, folder));
-  const checked = { files: named.length, missingFiles: faults.length, faults };
-  reportBackup(file, contents, checked, flags.json === true);
-  if (faults.length > 0) {
+  if (checked.missingFiles > 0) {
+    const advice =
+      folder === undefined
+        ? "make a new backup"
+        : "delete the changed ones there, and make a new backup with the same --files";
     throw new TriadError(
       "TRIAD_BACKUP_INVALID",
-      `${folder} lacks an intact copy of ${plural(faults.length, "file")}; delete the changed ones there, and make a new backup with the same --files`,
+      `${folder ?? file} lacks an intact copy of ${plural(checked.missingFiles, "file")}; ${advice}`,
     );
   }
   note("The checksums of the backup and of its files are valid.");

@@ -9,10 +9,11 @@ import type {
   BackupProgress,
   CopiedFiles,
   FileFault,
+  FileSource,
 } from "@triad/coordinator/backup";
-import { messageOf, plural, TriadError } from "@triad/protocol/words";
+import { type ErrorCode, messageOf, plural, TriadError } from "@triad/protocol/words";
 import { downloadBackup, filesOfCluster, pauseRetention } from "../../backups/cluster-source.ts";
-import { findKey, writeKeyFile } from "../../backups/context-key-copy.ts";
+import { findKey, readKeyFile, writeKeyFile } from "../../backups/context-key-copy.ts";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
 import { refuseRunning } from "../../cluster/preflight.ts";
 import { clusterUrls } from "../../connection/connect.ts";
@@ -27,12 +28,15 @@ export interface BackupFlags {
   readonly url?: string;
   readonly dataDir?: string;
   readonly from?: string;
-  readonly files?: string;
+  /** Absent if the files go into the backup. */
+  readonly files?: string | false;
   readonly contextKey?: string;
   readonly json?: boolean;
 }
 
-interface CheckedFiles extends CopiedFiles {
+export interface CheckedFiles extends CopiedFiles {
+  /** Those of the missing files that the source has, but not intact. */
+  readonly damagedFiles: number;
   readonly faults: readonly FileFault[];
 }
 
@@ -41,7 +45,8 @@ type Origin = { readonly urls: readonly string[] } | { readonly from: string };
 
 export async function runBackup(path: string, flags: BackupFlags): Promise<number> {
   const file = pathOf("FILE", path);
-  const folder = flags.files === undefined ? undefined : pathOf("--files", flags.files);
+  const folder = typeof flags.files === "string" ? pathOf("--files", flags.files) : undefined;
+  const withFiles = flags.files === undefined;
   const keyFile =
     flags.contextKey === undefined ? undefined : pathOf("--context-key", flags.contextKey);
   const origin = await resolveOrigin(flags);
@@ -49,42 +54,67 @@ export async function runBackup(path: string, flags: BackupFlags): Promise<numbe
     folder !== undefined && "urls" in origin ? await pauseRetention(origin.urls) : undefined;
   const contents = await withProgress(`writing ${file}`, (say) =>
     "urls" in origin
-      ? backUpRunningCluster(file, origin.urls, progressOf(say))
-      : backUpStoppedCluster(file, origin.from, progressOf(say)),
+      ? backUpRunningCluster(file, origin.urls, withFiles, progressOf(say))
+      : backUpStoppedCluster(file, origin.from, withFiles, progressOf(say)),
   );
   const copied =
     folder === undefined
-      ? undefined
+      ? readPackedFiles(contents)
       : await withProgress(`copying files to ${folder}`, () =>
           copyUploadedFiles(file, origin, folder),
         );
-  if (keyFile !== undefined) await copyKey(file, keyFile, flags);
-  else if (flags.json !== true) note(WITHOUT_KEY);
-  if (copied === undefined && flags.json !== true) note(WITHOUT_FILES);
   reportBackup(file, contents, copied, flags.json === true);
+  const key = keyFile === undefined ? findKey([]) : await keepKey(file, keyFile, flags);
 
-  const { faults = [], files = 0 } = copied ?? {};
-  const missingCount = faults.filter(({ problem }) => problem === "missing").length;
-  if (missingCount > 0) {
-    note(
-      `warning: ${missingCount} of ${plural(files, "file is", "files are")} missing: the store has lost them, or somebody deleted them meanwhile`,
-    );
-  }
-  if (faults.length > missingCount) {
-    throw new TriadError(
+  if (copied !== undefined) checkCopiedFiles(file, origin, copied);
+  // A coordinator of the previous release sends no files.
+  else if (withFiles)
+    await requireNoFiles(
+      file,
       "TRIAD_BACKUP_FAILED",
-      `${file} is written, but ${plural(faults.length - missingCount, "file")} could not be copied completely; run the command again, and if that does not help, upload them again`,
+      "the coordinator has not sent; add --files DIR",
     );
-  }
+  await requireKey(file, key);
   return EXIT.done;
 }
 
-const WITHOUT_KEY =
-  "backups don't include context.key; if open tasks have a `runtimeContext`, keep that key too, or add --context-key FILE";
+/** The files in the backup itself. Undefined if it was made without them. */
+export function readPackedFiles({ files }: BackupContents): CheckedFiles | undefined {
+  if (files === undefined) return undefined;
+  const { count, missing, damaged, faults } = files;
+  return { files: count, missingFiles: missing + damaged, damagedFiles: damaged, faults };
+}
 
-/** Copies the key for `runtimeContext`. No HTTP route reveals it, so it must be on this machine. */
-async function copyKey(backup: string, keyFile: string, flags: BackupFlags): Promise<void> {
-  const { countLockedInBackup } = await import("@triad/coordinator/backup");
+/** Call this for a backup without its files. */
+export async function requireNoFiles(file: string, code: ErrorCode, why: string): Promise<void> {
+  const { length } = await (await import("@triad/coordinator/backup")).filesOfBackup(file);
+  if (length > 0) throw new TriadError(code, `${file} names ${plural(length, "file")} that ${why}`);
+}
+
+function checkCopiedFiles(file: string, origin: Origin, copied: CheckedFiles): void {
+  const { files, missingFiles, damagedFiles } = copied;
+  if (damagedFiles > 0) {
+    throw new TriadError(
+      "TRIAD_BACKUP_FAILED",
+      `${file} is written, but ${plural(damagedFiles, "file")} could not be copied completely; run the command again, and if that does not help, upload them again`,
+    );
+  }
+  if (missingFiles === 0) return;
+  const missing = `${missingFiles} of ${plural(files, "file is", "files are")} missing`;
+  // A stopped cluster deletes nothing meanwhile.
+  if ("from" in origin)
+    throw new TriadError(
+      "TRIAD_BACKUP_FAILED",
+      `${file} is written, but ${missing}; if the cluster used TRIAD_FILES, set it for this command too`,
+    );
+  note(`warning: ${missing}: the store has lost them, or somebody deleted them meanwhile`);
+}
+
+/**
+ * Copies the key for `runtimeContext` into its file, and returns it. No HTTP route reveals the key,
+ * so on another machine the file must have it already.
+ */
+async function keepKey(backup: string, keyFile: string, flags: BackupFlags): Promise<string> {
   const layers = {
     flags: { dataDir: flags.dataDir },
     env: process.env,
@@ -95,17 +125,29 @@ async function copyKey(backup: string, keyFile: string, flags: BackupFlags): Pro
       ? [resolveSettings({ dataDir }, layers).dataDir]
       : [flags.from, dirname(resolve(flags.from))],
   );
+  if (key === undefined && existsSync(keyFile)) return readKeyFile(keyFile);
   if (key === undefined)
     throw new TriadError(
       "TRIAD_CONTEXT_KEY",
       `${backup} is written, but no context.key was found; name the cluster's --data-dir, or set TRIAD_CONTEXT_KEY_FILE`,
     );
   writeKeyFile(keyFile, key);
+  note(`${keyFile} has the cluster's context.key; keep it apart from the backup`);
+  return key;
+}
+
+/** @param key the one that the operator keeps outside the data directory, if any */
+async function requireKey(backup: string, key: string | undefined): Promise<void> {
+  const { countLockedInBackup } = await import("@triad/coordinator/backup");
   const locked = await countLockedInBackup(backup, key);
-  note(
-    locked === 0
-      ? `${keyFile} has the cluster's context.key; keep it apart from the backup`
-      : `warning: the key in ${keyFile} does not open the \`runtimeContext\` of all open tasks (${locked} stay locked); is it this cluster's context.key?`,
+  if (locked === 0) return;
+  const problem =
+    key === undefined
+      ? "backups don't include it; say where it is kept, with --context-key FILE or TRIAD_CONTEXT_KEY_FILE"
+      : "the given key is a different one";
+  throw new TriadError(
+    "TRIAD_CONTEXT_KEY",
+    `${backup} is written, but ${plural(locked, "open task needs", "open tasks need")} the cluster's context.key for the \`runtimeContext\`, and ${problem}`,
   );
 }
 
@@ -124,22 +166,30 @@ async function copyUploadedFiles(
   origin: Origin,
   folder: string,
 ): Promise<CheckedFiles> {
-  const { backUpFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import(
-    "@triad/coordinator/backup"
-  );
+  const { backUpFiles, filesOfBackup, folderStore } = await import("@triad/coordinator/backup");
   try {
     const source =
-      "urls" in origin
-        ? filesOfCluster(origin.urls)
-        : sourceOf(await storeOf(process.env, locateUploads(origin.from)));
+      "urls" in origin ? filesOfCluster(origin.urls) : await filesOfFolder(origin.from);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const referencedFiles = await filesOfBackup(file);
     const faults = await backUpFiles(referencedFiles, source, folderStore(folder));
-    return { files: referencedFiles.length, missingFiles: faults.length, faults };
+    return countFaults(referencedFiles.length, faults);
   } catch (cause) {
     const message = `${file} is written, but ${folder} lacks some of its files: ${messageOf(cause)}`;
     throw new TriadError("TRIAD_BACKUP_FAILED", message, { file, folder }, { cause });
   }
+}
+
+export const countFaults = (files: number, faults: readonly FileFault[]): CheckedFiles => ({
+  files,
+  missingFiles: faults.length,
+  damagedFiles: faults.filter(({ problem }) => problem !== "missing").length,
+  faults,
+});
+
+async function filesOfFolder(from: string): Promise<FileSource> {
+  const { sourceOf, storeOf } = await import("@triad/coordinator/backup");
+  return sourceOf(await storeOf(process.env, locateUploads(from)));
 }
 
 /** @param from a data directory, or the folder of a coordinator in one */
@@ -183,10 +233,11 @@ export function megabytes(bytes: number): string {
 async function backUpRunningCluster(
   file: string,
   urls: readonly string[],
+  withFiles: boolean,
   progress: BackupProgress,
 ): Promise<BackupContents> {
   const { writeBackup } = await import("@triad/coordinator/backup");
-  return writeBackup(file, () => downloadBackup(urls), progress);
+  return writeBackup(file, () => downloadBackup(urls, withFiles), progress);
 }
 
 /**
@@ -196,13 +247,15 @@ async function backUpRunningCluster(
 async function backUpStoppedCluster(
   file: string,
   from: string,
+  withFiles: boolean,
   progress: BackupProgress,
 ): Promise<BackupContents> {
   const { backupFolder } = await import("@triad/coordinator/backup");
   const [folder = from, ...others] = existsSync(join(from, "cluster.json"))
     ? await listReadableStores(new ClusterFiles(from))
     : [from];
-  return backupFolder({ folder, others, file, http: addressesFor(folder), progress });
+  const files = withFiles ? await filesOfFolder(from) : undefined;
+  return backupFolder({ folder, others, file, files, http: addressesFor(folder), progress });
 }
 
 /** The readable folders, the one with the latest end of the log first. */
@@ -241,8 +294,6 @@ function addressesFor(folder: string): readonly string[] {
   return parentFiles.readIdentity()?.coordinators.map(({ http }) => http) ?? [];
 }
 
-const WITHOUT_FILES = "backups don't include uploaded files; if tasks have any, add --files DIR";
-
 export function reportBackup(
   file: string,
   contents: BackupContents,
@@ -250,7 +301,7 @@ export function reportBackup(
   asJson: boolean,
 ): void {
   const { cluster, takenAt, index, state, chunks, missingChunks } = contents;
-  const bytes = state.bytes + chunks.bytes;
+  const bytes = state.bytes + chunks.bytes + (contents.files?.bytes ?? 0);
   if (missingChunks > 0)
     note(
       `warning: ${plural(missingChunks, "chunk of a large output is", "chunks of large outputs are")} missing; their tasks are in the backup, their full texts are not`,
@@ -259,7 +310,7 @@ export function reportBackup(
     note(`the file ${id} (stored as ${object}) is ${problem}${reason ? `: ${reason}` : ""}`);
   }
   const files =
-    copied === undefined ? "" : `, and ${plural(copied.files - copied.missingFiles, "file")}`;
+    copied === undefined ? "" : `, with ${plural(copied.files - copied.missingFiles, "file")}`;
   if (asJson)
     json({ file, cluster, takenAt, index, bytes, chunks: chunks.count, missingChunks, ...copied });
   else

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
-import type { CopiedFiles } from "@triad/coordinator/backup";
+import type { CopiedFiles, RestoredFile } from "@triad/coordinator/backup";
 import { messageOf, plural, shellWord, TriadError } from "@triad/protocol/words";
 import { findKey, getKeyFile, readKeyFile, writeKeyFile } from "../../backups/context-key-copy.ts";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
@@ -41,7 +41,7 @@ export async function runRestore(path: string, flags: RestoreFlags): Promise<num
   const files = new ClusterFiles(settings.dataDir);
   const { readBackup } = await import("@triad/coordinator/backup");
   assertEmpty(files);
-  const { contents, identity } = await withProgress(
+  const { contents, identity, uploads } = await withProgress(
     `restoring ${file} into ${files.dataDir}`,
     async (say) => {
       const report = process.stderr.isTTY ? say : throttleProgress(say);
@@ -50,12 +50,12 @@ export async function runRestore(path: string, flags: RestoreFlags): Promise<num
         report(`${megabytes(read)} of ${megabytes(size)} restored`);
       return {
         contents,
-        identity: await restoreCluster(files, {
+        ...(await restoreCluster(files, {
           file,
           contents,
           coordinators: settings.coordinators,
           progress,
-        }),
+        })),
       };
     },
   );
@@ -70,10 +70,10 @@ export async function runRestore(path: string, flags: RestoreFlags): Promise<num
   } = identity;
   if (key !== undefined) writeKeyFile(getKeyFile(files.dataDir), key);
   await checkContextKey(files, first?.id ?? "");
-  const copied = await restoreFiles(files, first?.id ?? "", folder);
-  if (copied !== undefined && copied.missingFiles > 0)
+  const copied = await copyUploads(files, uploads, file, folder);
+  if (copied.missingFiles > 0)
     note(
-      `warning: ${copied.missingFiles} of ${plural(copied.files, "file is", "files are")} missing from ${getFileStoreLocation(files)}; copy them there, or their tasks lack them`,
+      `warning: ${copied.missingFiles} of ${plural(copied.files, "file is", "files are")} neither in the backup nor in ${getFileStoreLocation(files)}, so their tasks lack them; if you have them in a folder, restore again with --files DIR`,
     );
   const overdueChats = await checkRetention(files, first?.id ?? "");
   if (asJson === true)
@@ -138,30 +138,21 @@ async function checkContextKey(files: ClusterFiles, coordinator: string): Promis
 const getFileStoreLocation = (files: ClusterFiles): string =>
   process.env["TRIAD_FILES"] || files.filesFolder;
 
-/**
- * Copies the files if there is a folder, and counts those that the store lacks. Returns nothing if
- * the store can't be asked.
- */
-async function restoreFiles(
+/** Gives the new cluster's store its files, and counts those that no source has. */
+async function copyUploads(
   files: ClusterFiles,
-  coordinator: string,
+  uploads: readonly RestoredFile[],
+  archive: string,
   folder: string | undefined,
-): Promise<CopiedFiles | undefined> {
-  const { copyFiles, filesIn, folderStore, sourceOf, stateFolder, storeOf } = await import(
-    "@triad/coordinator/backup"
-  );
+): Promise<CopiedFiles> {
+  const { folderStore, restoreFiles, storeOf } = await import("@triad/coordinator/backup");
   try {
-    const referencedFiles = filesIn(stateFolder(files.storeFolder(coordinator)));
-    const source = folder === undefined ? undefined : sourceOf(folderStore(folder));
-    return await copyFiles(referencedFiles, source, await storeOf(process.env, files.filesFolder));
-  } catch (cause) {
-    if (folder !== undefined) {
-      const message = `the cluster is restored, but not all files; copy ${folder} to ${getFileStoreLocation(files)}: ${messageOf(cause)}`;
-      throw new TriadError("TRIAD_BACKUP_FAILED", message, { folder }, { cause });
-    }
-    note(
-      `warning: the files in ${getFileStoreLocation(files)} could not be checked: ${messageOf(cause)}`,
+    const from = { archive, folder: folder === undefined ? undefined : folderStore(folder) };
+    return await withProgress(`copying files to ${getFileStoreLocation(files)}`, async () =>
+      restoreFiles(uploads, from, await storeOf(process.env, files.filesFolder)),
     );
-    return undefined;
+  } catch (cause) {
+    const message = `the files could not be copied to ${getFileStoreLocation(files)}: ${messageOf(cause)}; remove ${files.dataDir}, and restore again`;
+    throw new TriadError("TRIAD_BACKUP_FAILED", message, { folder }, { cause });
   }
 }
