@@ -12,7 +12,9 @@ import { fileURLToPath } from "node:url";
 import type { SubmitOptions, SubmitRequest, Task, TriadClient } from "@triad/client";
 import { type TextOrObject, TriadError, type WithObjectInput } from "@triad/protocol/words";
 import type { OneProcess, OneProcessOptions } from "./cluster/one-process.ts";
-import { type Parsed, parseAgeMs, parseOrigins, parseToken } from "./settings/values.ts";
+import { translateFullDisk } from "./files/full-disk.ts";
+import { withRetentionOf } from "./settings/env-file.ts";
+import { type Parsed, parseOrigins, parseRetentionMs, parseToken } from "./settings/values.ts";
 
 const LOG_LEVELS = ["silent", "fatal", "error", "warn", "info", "debug", "trace"] as const;
 
@@ -62,11 +64,14 @@ export interface StartOptions {
   /** Number of threads that run the agents. Default: 1. */
   readonly threads?: number;
   /**
-   * How long a task is kept after its end, from "1s" to "3650d". The folder remembers it. Default:
-   * "7d".
+   * How long a task is kept after its end, from "1s" to "10y". The folder remembers it. Default:
+   * TRIAD_RETENTION of the environment or of `.env`, or else "7d".
    */
   readonly retention?: string;
-  /** How long an idempotency key is kept. The folder remembers it. Default: "24h". */
+  /**
+   * How long an idempotency key or a signal lasts at least. The folder remembers it. Default:
+   * TRIAD_KEY_TTL of the environment or of `.env`, or else "24h".
+   */
   readonly keyTtl?: string;
   /** What is logged to stderr, as lines of JSON. Default: "silent". */
   readonly log?: (typeof LOG_LEVELS)[number];
@@ -141,9 +146,10 @@ export class Triad implements AsyncDisposable {
 export async function startTriad(options: StartOptions): Promise<Triad> {
   checkRuntime();
   const { team, folder, port, origins, threads, log } = validateOptions(options);
+  const { TRIAD_RETENTION, TRIAD_KEY_TTL } = withRetentionOf(".env", process.env);
   const retentionOptions = {
-    retentionMs: parseAgeOption("retention", options.retention),
-    keyTtlMs: parseAgeOption("keyTtl", options.keyTtl),
+    retentionMs: parseAgeOption("retention", options.retention ?? (TRIAD_RETENTION || undefined)),
+    keyTtlMs: parseAgeOption("keyTtl", options.keyTtl ?? (TRIAD_KEY_TTL || undefined)),
   };
   const [{ ClusterFiles }, { startOneProcess }, { TriadClient: Client }, { pino }] =
     await Promise.all([
@@ -168,6 +174,8 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
       failure ??= error;
       void started?.close();
     },
+  }).catch((error: unknown) => {
+    throw translateFullDisk(error);
   });
   started = running;
   try {
@@ -296,8 +304,9 @@ function checkText(name: string, value: unknown, parse: (text: string) => Parsed
 
 function parseAgeOption(name: string, value: unknown): number | undefined {
   if (value === undefined) return undefined;
-  const parsed = typeof value === "string" ? parseAgeMs(value) : undefined;
-  if (parsed?.ok !== true) throw invalidOption(name, 'a time from "1s" to "3650d"', value);
+  const parsed = typeof value === "string" ? parseRetentionMs(value) : undefined;
+  if (parsed?.ok !== true)
+    throw invalidOption(name, 'a time from "1s" to "10y", such as "30min", "90d" or "6mo"', value);
   return parsed.value;
 }
 

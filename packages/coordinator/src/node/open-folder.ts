@@ -56,7 +56,7 @@ export async function openFolder(
   options: CoordinatorOptions,
   clock: NodeClock,
   onFatal: (error: Error) => void,
-  log?: Pick<Logger, "warn">,
+  log: Pick<Logger, "warn">,
 ): Promise<DataDir> {
   assertServed(options);
   const { dataDir } = options;
@@ -68,7 +68,7 @@ export async function openFolder(
     return openIntactFolder(options, clock, onFatal);
   } catch (error) {
     if (!isDamage(error) || !(await repair())) throw error;
-    log?.warn(
+    log.warn(
       { damage: error.details },
       "the log was damaged, and is repaired; no data is lost, but check the disk",
     );
