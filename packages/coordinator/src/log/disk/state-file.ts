@@ -16,6 +16,9 @@ export function openDatabase(path: string, readOnly = false, noSync = false): Da
   const overlappingSync = false;
   return open({
     path,
+    // Each write is an explicit batch. lmdb's own batches reject a promise that nobody can handle
+    // if the disk is full, which would end a program that runs Triad in its process.
+    eventTurnBatching: false,
     encoding: "binary",
     keyEncoder: STATE_KEYS,
     mapSize: MAP_BYTES,
