@@ -129,11 +129,14 @@ describe("the only coordinator", () => {
   );
 });
 
-it("a coordinator with peers refuses to start, because it may have lost a vote", async () => {
-  const folder = await createFolder([1, 2, 3]);
-  flipBit(folder, "entry 2");
-  await expect(open(folder)).rejects.toMatchObject({ code: "TRIAD_STORE_CORRUPT" });
-});
+it.each([[[1, 2, 3]], [[2]]])(
+  "a coordinator refuses to start with the voters %j, because it may have lost a vote",
+  async (voters) => {
+    const folder = await createFolder(voters);
+    flipBit(folder, "entry 2");
+    await expect(open(folder)).rejects.toMatchObject({ code: "TRIAD_STORE_CORRUPT" });
+  },
+);
 
 it("a state on a full disk fails with TRIAD_STORE_FAILED and the reason", async () => {
   const onFailure = vi.fn();

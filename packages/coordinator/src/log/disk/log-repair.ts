@@ -30,8 +30,10 @@ export function salvageSoleLog(
 ): SalvagedLog | undefined {
   const applied = readCheckpoint(state);
   if (applied === undefined) return undefined;
-  const members = readRecord(state, keys.members)?.members ?? identity.confState.voters;
-  const tail = members.length === 1 ? salvageLog(disk, log, applied.index) : undefined;
+  const members = readRecord(state, keys.members)?.members.map(({ raftId }) => raftId);
+  // A coordinator that is joining may know only of the one that it joins.
+  const isAlone = (members ?? identity.confState.voters).every((id) => id === identity.raftId);
+  const tail = isAlone ? salvageLog(disk, log, applied.index) : undefined;
   // Any other type of entry adds a peer.
   return tail?.entries.every(({ type }) => type === "EntryNormal")
     ? { entries: tail.entries, term: Math.max(tail.term, applied.term), applied }
