@@ -270,7 +270,10 @@ it("a backup and a restore name context.key, and carry it if asked", async () =>
   await waitForQuestion(
     (await house.owner.submit({ input: "refund 1", runtimeContext: { token: "t" } })).id,
   );
-  expect(await triad("backup", "b.triad")).toMatchObject({
+  const env = { TRIAD_URL: house.url, TRIAD_API_TOKEN: TOKEN };
+  expect(
+    await runCli(["backup", "b.triad"], { cwd: house.folder, env, timeoutMs: 120_000 }),
+  ).toMatchObject({
     code: 1,
     stderr: expect.stringMatching(/TRIAD_CONTEXT_KEY: .* is written, but 1 open task needs/),
   });
