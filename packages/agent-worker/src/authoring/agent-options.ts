@@ -44,8 +44,8 @@ export interface CommonAgentOptions {
   /** Settings for each request to the model, such as `temperature`. Default: each is the team's. */
   readonly settings?: ModelSettings;
   /**
-   * What the model costs, for budgets and reports. Default: the team's price for the team's model,
-   * else 0.
+   * What the model costs, for budgets and reports. Default: the team's price for the team's model.
+   * Under a budget, a model without a price is not called.
    */
   readonly price?: Price;
   /**

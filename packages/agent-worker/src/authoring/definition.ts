@@ -27,7 +27,7 @@ export interface AgentDefinition
   /** As the team declares it. */
   readonly embedding?: {
     readonly model: AnyEmbeddingModel;
-    readonly price: Price;
+    readonly price?: Price | undefined;
     readonly withinMs: number;
     readonly compares: boolean;
   };

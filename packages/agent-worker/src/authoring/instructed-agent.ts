@@ -70,7 +70,7 @@ export interface ModelChoice {
   /** A model of the AI SDK, or a name. */
   readonly model: AnyModel;
   /**
-   * Without it, the model costs nothing. The first model also takes the `price` beside the list.
+   * Without it, the model is not called under a budget. The first model also takes the `price` beside the list.
    */
   readonly price?: Price;
   /** Its rate limits, for the whole cluster. Default: none. */

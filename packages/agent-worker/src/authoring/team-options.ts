@@ -33,7 +33,8 @@ export interface TeamOptions {
    */
   readonly model?: Models | ModelFunction;
   /**
-   * What the team's model costs, for budgets and reports. Default: 0.
+   * What the team's model costs, for budgets and reports. Under a budget, a model without a price is
+   * not called. Default: none.
    * @example price: { inputUsdPerMillion: 0.4, outputUsdPerMillion: 1.6 }
    */
   readonly price?: Price;
@@ -135,7 +136,7 @@ export interface TeamOptions {
 export interface EmbeddingOptions {
   /** An embedding model of the AI SDK, or a name such as `"openai:text-embedding-3-small"`. */
   readonly model: AnyEmbeddingModel;
-  /** What the model costs. Default: 0. */
+  /** What the model costs. Under a budget, a model without a price is not called. Default: none. */
   readonly price?: { readonly inputUsdPerMillion: number };
   /**
    * How long routing and `turn.recall` wait for it. Then they use the built-in vectors. Default:

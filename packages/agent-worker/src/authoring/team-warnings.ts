@@ -4,21 +4,20 @@
  */
 import { type Described, withoutTexts } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "./define.ts";
-import { FREE, isFree, type Price } from "./models/price.ts";
+import { declaredModels, type TeamDefinition } from "./definition.ts";
+import { getModelLabel } from "./models/model-label.ts";
+import { isFree } from "./models/price.ts";
 import { formatNames, type JobAgent, listJobWarnings } from "./routing/job-warnings.ts";
 import type { SkilledTeam } from "./routing/skill-names.ts";
 import { type AgentSchemas, listSchemaWarnings } from "./schemas/schema-warnings.ts";
 
-type Agent = JobAgent &
-  AgentSchemas &
-  Partial<Pick<AgentDefinition, "price" | "changes" | "ignoresTelemetry">>;
+type Agent = JobAgent & AgentSchemas & Partial<Pick<AgentDefinition, "price" | "ignoresTelemetry">>;
 
 export function teamWarnings(team: SkilledTeam<Agent>): readonly string[] {
   const { agents } = team;
   return [
     ...listJobWarnings(team),
     ...textWarnings(agents),
-    ...priceWarnings(agents),
     ...agents.flatMap(feeWarnings),
     ...agents.flatMap(agentWarnings),
   ];
@@ -30,22 +29,21 @@ export function agentWarnings(agent: Agent): readonly string[] {
   return [...listSchemaWarnings(agent), ...(agent.ignoresTelemetry ? [telemetry] : [])];
 }
 
-const hasPrice = (price: Price | undefined): boolean => price !== undefined && !isFree(price);
-
-function priceWarnings(agents: readonly Agent[]): readonly string[] {
-  const changes = agents.flatMap((agent) =>
-    hasPrice(agent.price) ? [...(agent.changes ?? [])] : [],
+/** A manifest does not tell a missing price from a price of 0, so this needs the team itself. */
+export function priceWarnings({ agents }: TeamDefinition): readonly string[] {
+  // Judges are left out, because their cost counts against no budget.
+  const models = [...declaredModels({ agents }), ...agents.flatMap((one) => one.embedding ?? [])];
+  const labels = models.flatMap(({ model, price }) =>
+    model === undefined || price !== undefined ? [] : getModelLabel(model),
   );
-  const unpricedVariants = new Set(
-    changes.flatMap(([name, { price }]) => (price === FREE ? [name] : [])),
-  );
-  return [...unpricedVariants].map(
-    (name) => `the variant "${name}" has a \`model\` but no \`price\`, so its calls count as free`,
-  );
+  if (labels.length === 0) return [];
+  return [
+    `these models have no \`price\`, so their cost is not counted, and a task under a budget can't call them: ${[...new Set(labels)].join(", ")}`,
+  ];
 }
 
 function feeWarnings({ name, price, tools = {} }: Agent): readonly string[] {
-  const unpriced = Object.entries(hasPrice(price) ? tools : {}).filter(
+  const unpriced = Object.entries(isFree(price) ? {} : tools).filter(
     ([tool, { type, execute }]) =>
       type === "provider" && execute === undefined && !Object.hasOwn(price?.usdPerCall ?? {}, tool),
   );

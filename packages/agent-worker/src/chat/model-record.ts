@@ -9,7 +9,7 @@ import type {
   LanguageModelV4ToolCall,
 } from "@ai-sdk/provider";
 import { messageOf } from "@triad/protocol";
-import type { TokenCounts } from "../authoring/models/price.ts";
+import { readCacheWrites, type TokenCounts } from "../authoring/models/price.ts";
 import { CollectedAnswer } from "../models/stream-answer.ts";
 
 type Part = LanguageModelV4StreamPart;
@@ -90,6 +90,6 @@ export function readRecordedTokenCounts({ usage }: ModelRecord): TokenCounts {
     tokensIn: Number(inputTokens?.total ?? inputTokens) || 0,
     tokensOut: Number(outputTokens?.total ?? outputTokens) || 0,
     tokensInCached: inputTokens?.cacheRead ?? cachedInputTokens,
-    tokensInCacheWrite: inputTokens?.cacheWrite ?? 0,
+    tokensInCacheWrite: readCacheWrites(usage),
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Sends one request to a model and accounts for it: checks the task's budget, waits for a slot
+ * Sends one request to a model and accounts for it: reserves its cost, waits for a slot
  * within the model's rate limits, and computes the cost. Text, embeddings and probes all go through
  * here, so that they share the same limits and are priced in the same way.
  *
@@ -7,7 +7,6 @@
  * the recorded response and does not pay for it again.
  */
 
-import { TriadError } from "@triad/protocol";
 import {
   computeTokenCost,
   computeToolFees,
@@ -23,6 +22,7 @@ import {
   runningModelCall,
 } from "../effects/journal/hand-over.ts";
 import type { CallEnd } from "../ports.ts";
+import { reserveCost } from "./budget.ts";
 import { CallMeter, estimateTokens } from "./call-meter.ts";
 import { isCustomersFailure } from "./model-keys.ts";
 import { type ModelPorts, NOTHING_SPENT, type Spent } from "./model-ports.ts";
@@ -63,20 +63,6 @@ interface MeteredResult<T> extends Spent {
 const ASSUMED_OUTPUT_TOKENS = 256;
 
 /**
- * Throws if the task's budget is spent. Free models are always allowed. A running request is never
- * cut off, because its cost is known only at its end.
- *
- * Call this inside the effect, so that its result is recorded. The result depends on which parallel
- * calls have ended so far, and a replay must take the same path.
- */
-export function checkBudget({ budgetLeftUsd, price, effects }: ModelPorts): void {
-  const leftUsd = effects.log?.isBudgetSpent === true ? 0 : budgetLeftUsd();
-  if (leftUsd === undefined || isFree(price) || leftUsd > 0) return;
-  const message = "the task's budget is spent, so the model was not called";
-  throw new TriadError("TRIAD_BUDGET_EXCEEDED", message, { leftUsd: 0 });
-}
-
-/**
  * Returns the response with its tokens and its cost.
  * @throws what `request.send` throws
  */
@@ -85,6 +71,7 @@ export async function sendMeteredRequest<T>(
   ports: ModelPorts,
 ): Promise<MeteredResult<T>> {
   const { label, queue, send, measure } = request;
+  await reserveCost(request, ports);
   const releaseSlot = await acquireSlot(request, ports);
   const startedAtMs = ports.nowMs();
   const stopWaiting = ports.clock.waitFor(label);
@@ -169,7 +156,11 @@ function priceResponse(
  * Providers also bill a request that was aborted, or that failed in the middle of its response.
  * Returns undefined if this failure cost nothing.
  */
-function estimateCostOfFailure(error: unknown, meter: CallMeter, price: Price): Spent | undefined {
+function estimateCostOfFailure(
+  error: unknown,
+  meter: CallMeter,
+  price: Price | undefined,
+): Spent | undefined {
   if (isFree(price) || !meter.isBilled(error)) return undefined;
   const counts = meter.estimate();
   return { ...counts, costUsd: computeTokenCost(counts, price) };
@@ -183,6 +174,7 @@ function warnOfMissingCachePrice(
   counts: TokenCounts,
   { price, warn }: ModelPorts,
 ): void {
+  if (price === undefined) return;
   const missing = findMissingPrice(counts, price);
   const warned = warnedFields.get(price) ?? new Set();
   if (missing === undefined || warned.has(missing)) return;

@@ -11,7 +11,7 @@ import type { ByVectors, VectorOf } from "../authoring/routing/vector-types.ts";
 import { wholeCharacters } from "../core/index.ts";
 import { journalOfRunningCall } from "../effects/running-call.ts";
 import type { Embed, Model } from "../model.ts";
-import { checkBudget } from "./ask-model.ts";
+import { checkBudget } from "./budget.ts";
 import { requireEmbedder } from "./embed.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import { inTime, TeamVectors } from "./team-vectors.ts";
@@ -45,7 +45,7 @@ export function createVectorComparer(
   ) => {
     const text = wholeCharacters(gistOf(query));
     const compare = async (): Promise<Compared<T>> => {
-      checkBudget({ ...ports, price });
+      checkBudget(model, { ...ports, price });
       // The query has its own request. If the model rejects the query, that does not hold up the
       // other texts, which other steps need too.
       const [own, vectorOf] = await inTime(

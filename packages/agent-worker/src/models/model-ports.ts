@@ -3,7 +3,7 @@
  * and the ways to report costs. steps/turn/turn-models.ts creates these ports. A caller makes a
  * copy with the `price`, `key` and `limits` of the model that it is about to call.
  */
-import type { CallPaid, ModelLimits } from "@triad/protocol";
+import type { CallPaid, CommandResult, ModelLimits } from "@triad/protocol";
 import type { Price } from "../authoring/models/price.ts";
 import type { OutageWaits } from "../effects/retry/outages.ts";
 import type { PausePorts } from "../effects/timeouts/pause-step.ts";
@@ -28,7 +28,7 @@ export interface ModelPorts extends PausePorts, ToolPorts {
   /** Says whether the step may be suspended until an unavailable model is back. */
   readonly outages: OutageWaits;
 
-  readonly price: Price;
+  readonly price: Price | undefined;
   /** Whose API key is used, if the agent's code chose the model. Undefined for the operator's. */
   readonly key?: ModelKey | undefined;
   /** The rate limits, if the agent's code chose the model and gave it some. */
@@ -47,6 +47,12 @@ export interface ModelPorts extends PausePorts, ToolPorts {
    */
   readonly identifiesByParts: boolean;
 
+  /** Whether the task or its tenant has a budget. */
+  readonly hasBudget: boolean;
+  /** Asks the cluster to reserve a cost for the effect `n`. Absent if nothing needs to be reserved. */
+  readonly reserve: ((n: number, usd: number) => Promise<CommandResult>) | undefined;
+  /** Gives the step back to the cluster, once its running calls have ended. */
+  handOver(): void;
   /** What is left of the task's budget at this moment. Undefined if there is no budget. */
   budgetLeftUsd(): number | undefined;
   /** Adds the cost of a response to the step's usage, also when the response is replayed. */

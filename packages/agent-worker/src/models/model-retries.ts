@@ -23,7 +23,7 @@ import {
 } from "../core/failures/policy.ts";
 import { markReached } from "../effects/retry/outages.ts";
 import type { Model } from "../model.ts";
-import { checkBudget } from "./ask-model.ts";
+import { checkBudget } from "./budget.ts";
 import { type ModelKey, sharesBackoff } from "./model-keys.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { ProbeRoute } from "./probe-route.ts";
@@ -36,7 +36,7 @@ import { SuspectRequest } from "./suspect-request.ts";
 export interface ListedModel {
   /** As declared by the agent. The model itself is loaded on the first call. */
   readonly declared: string | undefined;
-  readonly price: Price;
+  readonly price?: Price | undefined;
   readonly withinMs?: number | undefined;
   /** The author's code chose the model for this request. Only then are `limits` and `key` set. */
   readonly isPicked?: true;
@@ -124,7 +124,7 @@ export class ModelRetries<T, Cut> implements ModelState {
     // model's queue, although their fallback is free.
     const getSharedBackoffMs = (error: unknown): number =>
       model === call.models.at(-1) && sharesBackoff(key) ? computeBackoffAfter(error, 0) : 0;
-    this.probePorts = { ...ports, price, key, limits, getSharedBackoffMs };
+    this.probePorts = { ...ports, price, key, limits, getSharedBackoffMs, reserve: undefined };
     this.ports = {
       ...ports,
       price,
@@ -202,7 +202,7 @@ export class ModelRetries<T, Cut> implements ModelState {
     { pauses, waitedMs, isProbe }: CallState,
   ): Promise<void> {
     const { model, ports, rejectionMessage: why, suspect } = this;
-    checkBudget(ports);
+    checkBudget(model.declared ?? "the model", ports);
     const { cut, reduction } = this.versions.get(form);
     const adapters: AdapterTry = {
       reduction,

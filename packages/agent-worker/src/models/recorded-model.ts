@@ -14,7 +14,7 @@ import type {
   LanguageModelV4GenerateResult,
   LanguageModelV4StreamPart,
 } from "@ai-sdk/provider";
-import type { TokenCounts } from "../authoring/models/price.ts";
+import { readCacheWrites, type TokenCounts } from "../authoring/models/price.ts";
 import { withoutThoughts } from "../core/index.ts";
 import type { RecordedModelCall } from "../effects/call.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
@@ -206,7 +206,7 @@ function toRecordedForm(
     tokensIn: inputTokens.total ?? 0,
     tokensOut: outputTokens.total ?? 0,
     tokensInCached: inputTokens.cacheRead ?? 0,
-    tokensInCacheWrite: inputTokens.cacheWrite ?? 0,
+    tokensInCacheWrite: readCacheWrites(result.usage),
   };
 }
 

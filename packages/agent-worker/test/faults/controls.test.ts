@@ -1,7 +1,6 @@
 /** How many controls are sent, and what serves in their place. */
 import { TriadError } from "@triad/protocol";
 import { expect, test, vi } from "vitest";
-import { FREE } from "../../src/authoring/models/price.ts";
 import type { Model } from "../../src/model.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
 import type { ModelPorts } from "../../src/models/model-ports.ts";
@@ -11,7 +10,6 @@ function createControls() {
   const send = vi.fn(async () => ({ tokensIn: 5, tokensOut: 1 }));
   const nowMs = vi.fn(() => 100);
   const ports: Partial<ModelPorts> = {
-    price: FREE,
     nowMs,
     clock: new ModelClock(nowMs),
     random: () => 0,

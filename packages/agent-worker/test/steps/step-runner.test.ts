@@ -647,6 +647,7 @@ describe("the budget of a task", () => {
       error: { code: "TRIAD_BUDGET_EXCEEDED", details: { leftUsd: 0 } },
     });
     expect(asked).toBe(0);
-    expect(await spend(0, 1, {})).toMatchObject({ kind: "finished", usage: { costUsd: 0 } });
+    const price = { inputUsdPerMillion: 0, outputUsdPerMillion: 0 };
+    expect(await spend(0, 1, { price })).toMatchObject({ kind: "finished", usage: { costUsd: 0 } });
   });
 });

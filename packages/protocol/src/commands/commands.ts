@@ -29,6 +29,7 @@ import { freeKey } from "./free-key.ts";
 import { noteCluster } from "./history.ts";
 import { noticesSent, setNoticeAddresses, setSpaceWebhook } from "./outbox.ts";
 import { noteRequest } from "./requests.ts";
+import { reserveCost } from "./reserve-cost.ts";
 import { forgetConversation, setConfig, tick } from "./retention-commands.ts";
 import { addSchedule, removeSchedule, startSlot } from "./schedule-commands.ts";
 import { storeTexts } from "./shared-texts.ts";
@@ -73,6 +74,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   // What a step calls and waits for
   effectIntended, // records a call before it is made, or asks a question
   effectDone, // records the outcome of a call
+  reserveCost, // reserves a part of a budget for a model call
   callPaid, // counts the cost of a model call that has no recorded outcome
   toolEnded, // records the outcome of a tool call that is not an effect itself
   storeTexts, // supplies long texts that recorded model calls refer to

@@ -196,6 +196,8 @@ export const dispatchBodySchema = z.object({
   deadlineAt: optional(whole),
   /** What is left of the task's budget for models. Absent if there is no budget. */
   budgetLeftUsd: optional(costUsd),
+  /** The monthly budget of the task's tenant covers this step. */
+  hasTenantBudget: optional(z.literal(true)),
   ensemble: z.boolean(),
   /** Effects of earlier starts with a known outcome. Absent if there are none. */
   effects: optional(list(journalEntrySchema, limits.EFFECTS_SENT_MAX)),

@@ -2,6 +2,7 @@
  * Sends a request to any model through the AI SDK. The SDK validates the request, parses the tool
  * calls, and builds the assistant message that the provider expects in later requests.
  */
+
 import type {
   LanguageModelV4,
   LanguageModelV4GenerateResult,
@@ -15,6 +16,7 @@ import type {
   ToolCall,
 } from "@triad/protocol";
 import { AISDKError, generateText, type ModelMessage } from "ai";
+import { readCacheWrites } from "../../authoring/models/price.ts";
 import type { Asked, CallOptions, Model } from "../../model.ts";
 import { OWN_PROVIDER } from "../../models/answering-model.ts";
 import { findRoundingProblem } from "../../tools/rounded-numbers.ts";
@@ -160,11 +162,10 @@ function toFinishReason(
 }
 
 /** The cost is added by the caller, who knows the price. */
-function toUsage({
-  inputTokens,
-  outputTokens,
-}: LanguageModelV4GenerateResult["usage"]): ModelUsage {
-  const { total: tokensIn = 0, cacheRead = 0, cacheWrite = 0 } = inputTokens;
+function toUsage(usage: LanguageModelV4GenerateResult["usage"]): ModelUsage {
+  const { inputTokens, outputTokens } = usage;
+  const { total: tokensIn = 0, cacheRead = 0 } = inputTokens;
+  const cacheWrite = readCacheWrites(usage);
   const { total: tokensOut = 0, reasoning = 0 } = outputTokens;
   return {
     tokensIn,

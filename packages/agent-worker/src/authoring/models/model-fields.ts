@@ -6,7 +6,7 @@ import type { ModelSettings, Models } from "../instructed-agent.ts";
 import { AGENT_FIELDS, type DeclaredModel, modelsOf } from "../instructed-fields.ts";
 import type { AnyModel } from "../turn.ts";
 import type { PickedModel } from "./model-pick.ts";
-import { FREE, type Price } from "./price.ts";
+import type { Price } from "./price.ts";
 
 /** A name, or a model object of the AI SDK with this method. */
 export function modelSchema<M>(method: "doGenerate" | "doEmbed"): z.ZodType<string | M> {
@@ -117,7 +117,7 @@ const NO_MODEL = {
 
 export function modelChange({
   model,
-  price: modelPrice = FREE,
+  price: modelPrice,
   limits: rateLimits,
 }: ModelFields): ModelChange {
   const [first, ...fallbacks] = modelsOf({

@@ -14,7 +14,7 @@ export type AnyModel = string | LanguageModelV4 | LanguageModelV3 | LanguageMode
 
 /** What Triad can't see in a model object. */
 export interface PickOptions {
-  /** What the model costs. Default: the price of the team's listed model with this name, else 0. */
+  /** What the model costs. Default: the price of the team's listed model with this name. */
   readonly price?: Price | undefined;
   /**
    * Its rate limits. With a `keyOwner`, they hold for that owner alone. Default: those of the

@@ -29,9 +29,12 @@ export interface TokenCounts {
   readonly tokensInCacheWrite?: number;
 }
 
+/** Outside a budget, a model without a price costs nothing. */
+const NO_COST: Price = { inputUsdPerMillion: 0, outputUsdPerMillion: 0 };
+
 export function computeTokenCost(
   { tokensIn, tokensOut, tokensInCached = 0, tokensInCacheWrite = 0 }: TokenCounts,
-  price: Price,
+  price: Price = NO_COST,
 ): number {
   const {
     inputUsdPerMillion: full,
@@ -49,7 +52,7 @@ export function computeTokenCost(
 }
 
 /** @param parts those of an answer, in either format of the AI SDK */
-export function computeToolFees(parts: unknown, { usdPerCall }: Price): number {
+export function computeToolFees(parts: unknown, { usdPerCall }: Price = NO_COST): number {
   if (usdPerCall === undefined || !Array.isArray(parts)) return 0;
   const names = (
     parts as readonly {
@@ -70,7 +73,7 @@ export const isFree = ({
   inputUsdPerMillion,
   outputUsdPerMillion,
   usdPerCall = {},
-}: Price): boolean =>
+}: Price = NO_COST): boolean =>
   [inputUsdPerMillion, outputUsdPerMillion, ...Object.values(usdPerCall)].every((usd) => usd === 0);
 
 /** Names the price that these counts need, if it is missing. */
@@ -86,4 +89,14 @@ export function findMissingPrice(
     : undefined;
 }
 
-export const FREE: Price = { inputUsdPerMillion: 0, outputUsdPerMillion: 0 };
+/**
+ * The tokens that a response has written to the provider's cache. The AI SDK's provider for
+ * OpenAI-compatible servers does not read them, so they come from the fields that OpenRouter and
+ * LiteLLM add.
+ */
+export function readCacheWrites(usage: unknown): number {
+  const { inputTokens, raw } = Object(usage);
+  const { prompt_tokens_details: details, cache_creation_input_tokens: created } = Object(raw);
+  const tokens = inputTokens?.cacheWrite ?? details?.cache_write_tokens ?? created;
+  return Number.isSafeInteger(tokens) && tokens > 0 ? tokens : 0;
+}

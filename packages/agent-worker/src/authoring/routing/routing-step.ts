@@ -51,7 +51,7 @@ const NO_RANKING: Choice = { confidence: 0, lessons: 0, candidates: [] };
 const OFFERED_TO_USER = 5;
 /** A user may write something else in place of an answer. The task must not wait for good then. */
 const ANSWER_WITHIN = "1d";
-const MODEL_PROBLEM = /^TRIAD_(?:MODEL_|REPLAY_MISS|BUDGET_EXCEEDED)/;
+const MODEL_PROBLEM = /^TRIAD_(?:MODEL_|REPLAY_MISS|BUDGET_EXCEEDED|PRICE_MISSING)/;
 
 export async function runRoutingStep(turn: RoutingTurn, plan: RoutingPlan): Promise<StepResult> {
   const builtIn = turn.choice ?? NO_RANKING;

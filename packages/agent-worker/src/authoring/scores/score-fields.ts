@@ -16,7 +16,7 @@ import type { AgentDefinition, ScoreDefinition } from "../definition.ts";
 import type { ModelSettings, Models } from "../instructed-agent.ts";
 import { aFunction } from "../instructed-fields.ts";
 import { MODEL_FIELDS, type ModelFields, modelChange } from "../models/model-fields.ts";
-import { FREE, type Price } from "../models/price.ts";
+import type { Price } from "../models/price.ts";
 import type { Turn } from "../turn.ts";
 import { createJudge } from "./judge.ts";
 import type { ScoreFunction } from "./score-types.ts";
@@ -155,7 +155,6 @@ export function scoringAgentOf(
     capabilities: {},
     examples: [],
     model: undefined,
-    price: FREE,
     timeoutMs: limits.TIMEOUT_MS_DEFAULT,
     retry: RETRY,
     concurrency: CONCURRENCY,

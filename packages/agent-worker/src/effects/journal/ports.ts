@@ -18,9 +18,10 @@ import type { PausePorts } from "../timeouts/pause-step.ts";
  *   or a service may be back.
  * - `again`: the step runs again, and this run counts as lost.
  * - `replay`: the step runs again, and this run does not count as lost.
+ * - `handOver`: as `replay`, once the running calls have ended (hand-over.ts).
  * - `rerun`: the code runs again at once, with the same dispatch (match/changed-calls.ts).
  */
-export type Halt = "parked" | "again" | "waits" | "rerun" | "replay";
+export type Halt = "parked" | "again" | "waits" | "rerun" | "replay" | "handOver";
 
 export interface StepJournal {
   /**

@@ -2,16 +2,14 @@
  * Finds the models for a request: the agent's own list, or those that the author's code chooses for
  * this request.
  */
-import { BoundedMap, type Dispatch, spaceOf } from "@triad/protocol";
-import type { Logger } from "pino";
+import { type Dispatch, spaceOf } from "@triad/protocol";
 import { type AgentDefinition, declaredModels } from "../../authoring/definition.ts";
-import type { DeclaredModel } from "../../authoring/instructed-fields.ts";
 import { parseModelPick } from "../../authoring/models/model-fields.ts";
 import { getModelLabel } from "../../authoring/models/model-label.ts";
 import type { PickedModel } from "../../authoring/models/model-pick.ts";
-import { FREE, isFree, type Price } from "../../authoring/models/price.ts";
 import type { AnyModel, Turn } from "../../authoring/turn.ts";
 import type { Model } from "../../model.ts";
+import { hasBudget } from "../../models/budget.ts";
 import { identifyKey } from "../../models/model-keys.ts";
 import type { ListedModel } from "../../models/model-retries.ts";
 
@@ -21,11 +19,7 @@ interface PickerPorts {
   readonly team: ReadonlyMap<string, AgentDefinition>;
   readonly stepTurn: Turn;
   model(agent: AgentDefinition, other?: AnyModel): Promise<Model>;
-  log(): Logger;
 }
-
-/** The models of whose missing price this thread has warned. */
-const unpriced = new BoundedMap<true>(1_024);
 
 export class ModelPicker {
   /** Code has chosen a model with a `keyOwner` in this run of the step. */
@@ -41,6 +35,13 @@ export class ModelPicker {
    * @throws TriadError TRIAD_STEP_INVALID, and what the agent's function throws
    */
   async listModels(picked?: object): Promise<readonly ListedModel[]> {
+    const models = await this.listAll(picked);
+    if (!hasBudget(this.ports.dispatch)) return models;
+    // A fallback that can't be called must not end a step that could wait for the preferred model.
+    return models.filter(({ price }, at) => at === 0 || price !== undefined);
+  }
+
+  private async listAll(picked?: object): Promise<readonly ListedModel[]> {
     const { definition, stepTurn } = this.ports;
     const { name, pickModel } = definition;
     if (picked === undefined && pickModel === undefined)
@@ -100,25 +101,12 @@ export class ModelPicker {
     const usesOperatorKey = listed !== undefined && picked.keyOwner === undefined;
     return {
       declared: label,
-      price: picked.price ?? this.findPrice(label, sources),
+      price: picked.price ?? sources.find((one) => one.price !== undefined)?.price,
       isPicked: true,
       limits,
       key: usesOperatorKey ? undefined : identifyKey(picked, limits, queueKey),
       withinMs: picked.withinMs ?? listed?.withinMs,
       load: () => load(definition, listed?.modelObject ?? picked.model),
     };
-  }
-
-  private findPrice(label: string, sources: readonly Partial<DeclaredModel>[]): Price {
-    const { dispatch, log } = this.ports;
-    const price = sources.find((one) => one.price !== undefined && !isFree(one.price))?.price;
-    if (price !== undefined) return price;
-    if (dispatch.budgetLeftUsd !== undefined && unpriced.get(label) === undefined) {
-      unpriced.set(label, true, 1);
-      log().warn(
-        `the chosen model ${label} has no price, so the budget does not limit it; return \`price\` beside \`model\``,
-      );
-    }
-    return FREE;
   }
 }

@@ -103,7 +103,7 @@ export abstract class TurnBase {
    * values when it matches a call with its record.
    */
   private readonly runContext: StepBegin;
-  private readonly halt: JournalPorts["halt"];
+  protected readonly halt: JournalPorts["halt"];
   /** Tracks what the step reads, to warn of likely mistakes. */
   protected readonly traps: StepTraps = new StepTraps();
 

@@ -35,6 +35,7 @@ import { shortenToolName } from "../../effects/tool-names.ts";
 import { generate, MORE_ROUNDS } from "../../loop/generate.ts";
 import { findLastUserText } from "../../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../../model.ts";
+import { createReserver, hasBudget } from "../../models/budget.ts";
 import { createVectorComparer } from "../../models/by-vectors.ts";
 import type { GenerationPorts } from "../../models/call-model.ts";
 import { describeCutShort, explainEarlyEnd } from "../../models/early-end.ts";
@@ -101,6 +102,7 @@ export interface TurnModelsPorts {
   signal(): AbortSignal;
   log(): Logger;
   readonly live: LiveOutput;
+  readonly handOver: ModelPorts["handOver"];
   nowMs(): number;
   /** @param other a model to use instead of the agent's own */
   model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
@@ -366,6 +368,9 @@ export class TurnModels {
       warn: (message) => ports.log().warn(message),
       price: definition.price,
       identifiesByParts: isPinned(dispatch),
+      hasBudget: hasBudget(dispatch),
+      reserve: createReserver(dispatch, ports.recorder),
+      handOver: ports.handOver,
       budgetLeftUsd: () =>
         dispatch.budgetLeftUsd === undefined
           ? undefined

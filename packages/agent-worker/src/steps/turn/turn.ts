@@ -283,6 +283,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       signal: () => this.stepSignal,
       log: () => this.workerLog,
       live: this.live,
+      handOver: () => this.halt("handOver"),
     });
     return this.lazyModels;
   }
@@ -329,8 +330,16 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       UNCHANGED_IN_KEPT_STEP.every((field) => next[field] === dispatch[field]);
     if (!isNext || !resumeRun(this.effects.stepRun, next)) return false;
     // All parts of the turn share this object. Its facts and events are pinned by the first effect.
-    const { fence, start, budgetLeftUsd, pastWaits, newer, sessions } = next;
-    Object.assign(dispatch, { fence, start, budgetLeftUsd, pastWaits, newer, sessions });
+    const { fence, start, budgetLeftUsd, hasTenantBudget, pastWaits, newer, sessions } = next;
+    Object.assign(dispatch, {
+      fence,
+      start,
+      budgetLeftUsd,
+      hasTenantBudget,
+      pastWaits,
+      newer,
+      sessions,
+    });
     return true;
   }
 

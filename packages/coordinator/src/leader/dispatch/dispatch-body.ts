@@ -8,6 +8,7 @@
  */
 
 import { type DispatchBody, type DispatchHead, limits } from "@triad/protocol";
+import { findTenantBudget } from "../../rules/state/accounts/spaces.ts";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import { describeTransfers } from "../../rules/state/learning/transfers.ts";
@@ -131,6 +132,7 @@ export function buildTaskDispatch(
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
     ...buildBudgetFields(tx, task, task.step),
+    ...(findTenantBudget(tx, task) !== undefined && { hasTenantBudget: true as const }),
 
     // The kind of step.
     ensemble: task.strategy.kind === "ensemble" && !isInGuardrailStep(task),

@@ -2,8 +2,8 @@
  * Counts what each tenant (`space`) uses, and enforces its limits. Only tasks that were opened from
  * outside count. The tasks that they call belong to them.
  *
- * Each call of a model counts when it ends, and no step begins once the month's budget is spent. So
- * only steps that are already running can exceed the limit.
+ * Each call of a model counts when it ends, and no step begins once the month's budget is spent.
+ * Running steps reserve the cost of each call (reserved-cost.ts).
  */
 import { type CommandResult, type LimitSpace, spaceOf } from "@triad/protocol";
 import type { SpaceRecord } from "../records/access-records.ts";
@@ -94,27 +94,27 @@ export function chargeSpace(
   tx.put(keys.space(space), { ...before, month: { ...before.month, usd: before.month.usd + usd } });
 }
 
-/**
- * Whether the task's next step waits, because its tenant has spent the money of this month. Undoing
- * and scores must not wait for that.
- */
-export function waitsForBudget(
+/** The monthly budget that covers the task's steps. Undoing and scores must not wait for money. */
+export function findTenantBudget(
   tx: StateReader,
   { id, undoing, scores }: TaskRecord,
-  at: number,
-): boolean {
+): number | undefined {
   const space = spaceOf(id);
-  const limitUsd =
-    space === "" || (undoing ?? scores) !== undefined
-      ? undefined
-      : tx.space(space)?.limits.usdPerMonth;
-  return limitUsd !== undefined && hasReached(readSpace(tx, space, at).month.usd, limitUsd);
+  if (space === "" || (undoing ?? scores) !== undefined) return undefined;
+  return tx.space(space)?.limits.usdPerMonth;
+}
+
+/** Whether the task's next step waits, because its tenant has spent the money of this month. */
+export function waitsForBudget(tx: StateReader, task: TaskRecord, at: number): boolean {
+  const limitUsd = findTenantBudget(tx, task);
+  if (limitUsd === undefined) return false;
+  return hasReached(readSpace(tx, spaceOf(task.id), at).month.usd, limitUsd);
 }
 
 /**
  * Allows for rounding: in floating point, ten calls of 0.10 dollars add up to slightly less than 1.
  */
-const hasReached = (usd: number, limitUsd: number): boolean => usd >= limitUsd * (1 - 1e-12);
+export const hasReached = (usd: number, limitUsd: number): boolean => usd >= limitUsd * (1 - 1e-12);
 
 export function limitSpace(app: Application, { space, limits }: LimitSpace): CommandResult {
   app.tx.put(keys.space(space), { ...readSpace(app.tx, space, app.at), limits });

@@ -3,6 +3,7 @@
  * what. "From level 4 on" names the feature level that added a field; older records lack it.
  */
 import type { Right, SpaceLimits } from "@triad/protocol";
+import type { Reservation } from "./records.ts";
 
 export interface AccessKeyRecord {
   /** The key's name, qualified with its tenant like any other id. */
@@ -35,6 +36,7 @@ export interface SpaceRecord {
    * Cost of the calls that were made in this month. Until level 2: of the tasks that ended in it.
    */
   readonly month: { readonly from: number; readonly usd: number };
+  readonly reserved?: readonly Reservation[];
 }
 
 export interface AuditRecord {
