@@ -202,6 +202,11 @@ const found = {
   isUndoneElsewhere: optional(z.literal(true)),
   /** The call was repeated because its result had been undone. From feature level 10. */
   repeatsUndone: optional(z.literal(true)),
+  /**
+   * The call has no undo, and came after one that was undone at this time. A person decides whether
+   * it is repeated. From feature level 11.
+   */
+  followsUndoAt: optional(whole),
   /** The id of the call of a tool with `effect: false` inside which the effect was made. */
   toolCall: optional(text(limits.KEY_LENGTH_MAX)),
   /** The cluster knows that its tool has returned (ToolEnded). */

@@ -166,6 +166,8 @@ export const dispatchBodySchema = z.object({
   files: optional(list(fileSchema, limits.FILES_MAX, 1)),
   /** Set if an agent has called the task. */
   called: optional(z.literal(true)),
+  /** A step has started the task without waiting for it, so output guardrails check its output. */
+  isBackground: optional(z.literal(true)),
   /** The conversation's sessions with MCP servers. */
   sessions: optional(mcpSessionsSchema),
   /** See `OpenTask` in commands/task-commands.ts. */

@@ -197,6 +197,11 @@ export interface EffectRecord {
   readonly wasHandled?: true;
   /** The call is repeated because its result was undone. From level 10 on. */
   readonly repeatsUndone?: true;
+  /**
+   * The call has no undo, and came after one that was undone at this time (calls-after-undo.ts). From
+   * level 11 on.
+   */
+  readonly followsUndoAt?: number;
 }
 
 /** A question whether a call has happened, for which no step waits (store/detached-questions.ts). */
