@@ -469,7 +469,7 @@ describe("a person's data", () => {
       cron: "0 8 1 1 *",
       task: { input: "remind me", user: "ada" },
     });
-    expect(await run("delete")).toMatchObject({
+    expect(await run("delete", "--space", "beta")).toMatchObject({
       code: 1,
       stderr: expect.stringContaining("TRIAD_CONVERSATION_BUSY"),
     });
@@ -479,10 +479,10 @@ describe("a person's data", () => {
     await eventually("both have ended", async () =>
       (await ofAda()).every(({ status }) => status === "completed"),
     );
-    const exported = await run("export");
+    const exported = await run("export", "--space", "beta");
     expect(exported.stdout.match(/yes, dear/g)?.length).toBeGreaterThan(1);
     expect(exported.stdout).toContain(called?.conversation);
-    expect(await run("delete")).toMatchObject({ code: 0 });
+    expect(await run("delete", "--space", "beta")).toMatchObject({ code: 0 });
     expect(await ofAda()).toEqual([]);
     expect((await send("web@beta", "GET", "/v1/conversations/adas")).status).toBe(404);
     expect((await owner.tasks({ q: "dear" })).tasks).toEqual([]);

@@ -91,7 +91,7 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
       .option("--conversation <id>", "one conversation")
       .option(
         "--space <name>",
-        "the tenant of the user or the conversation; needed if several tenants have the user",
+        "the tenant of the user or the conversation; default: that of your key, or none",
       )
       .option("--no-space", "the user who is in no tenant");
   const personal = program
