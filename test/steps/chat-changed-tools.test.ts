@@ -1,12 +1,13 @@
-/** A chat agent's replay that can no longer run a recorded call fails, and saves nothing. */
+/** A chat agent's replay that can no longer run a recorded call fails. The answer so far is saved and billed. */
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
-import { calling, inputSchema, openScene } from "./chat-scene.ts";
+import { calling, createModel, inputSchema, openScene } from "./chat-scene.ts";
 
 interface Change {
   /** Replaces the tool "ticket" in the replay. */
   readonly ticket?: object | null;
   readonly settings?: () => object;
+  readonly modelId?: string;
 }
 
 function open(version: 6 | 7, change: Change) {
@@ -19,6 +20,7 @@ function open(version: 6 | 7, change: Change) {
       const replayed = change.ticket === null ? {} : { ticket: { ...ticket, ...change.ticket } };
       return { ...(count > 1 ? replayed : { ticket }), crash: { inputSchema, execute: crash } };
     },
+    mainModel: ({ count }) => createModel((count > 1 && change.modelId) || "main"),
     settings: ({ count }) => (count > 1 && change.settings?.()) || {},
   });
   return { ...scene, execute };
@@ -26,28 +28,48 @@ function open(version: 6 | 7, change: Change) {
 
 const CHANGES: Readonly<Record<string, Change>> = {
   "the tool is missing": { ticket: null },
-  "the tool is not active": { settings: () => ({ activeTools: ["crash"] }) },
   "the tool rejects the input": { ticket: { inputSchema: z.object({ title: z.string() }) } },
 };
 
+function expectSavedAndBilled({ saved, bills, execute }: ReturnType<typeof open>): void {
+  expect(saved.map(({ parts }) => parts.filter((part) => "toolCallId" in part))).toMatchObject([
+    [{ type: "tool-ticket", output: "created" }, { type: "tool-crash" }],
+  ]);
+  expect(bills.map(Object.keys)).toEqual([["main"]]);
+  expect(execute).toHaveBeenCalledOnce();
+}
+
 describe.each([6, 7] as const)("with `ai` %i", (version) => {
   it.each(Object.entries(CHANGES))("the answer fails if %s", async (_name, change) => {
-    const { conversation, saved, execute } = open(version, change);
+    const scene = open(version, change);
+    const { conversation } = scene;
     const { error, chunks = [] } = await conversation.say("Hello");
     expect(error).toMatchObject({
       code: "TRIAD_EFFECT_MISMATCH",
       message: expect.stringContaining('"ticket"'),
     });
     expect(chunks.filter(({ type }) => type.endsWith("error"))).toEqual([]);
-    expect([saved, execute.mock.calls.length]).toEqual([[], 1]);
+    expectSavedAndBilled(scene);
     expect(conversation.modelRequests).toHaveLength(2);
   });
 
-  it("nothing is saved if a model call does not match its record", async () => {
-    const settings = () => ({ messages: [{ role: "user", content: "Something else." }] });
-    const { conversation, saved } = open(version, { settings });
-    expect((await conversation.say("Hello")).error?.code).toBe("TRIAD_EFFECT_MISMATCH");
-    expect(saved).toEqual([]);
+  it.each([
+    ["model", { modelId: "newer" }],
+    ["prompt", { settings: () => ({ messages: [{ role: "user", content: "Something else." }] }) }],
+  ])("the answer fails if the %s has changed", async (_name, change) => {
+    const scene = open(version, change);
+    expect((await scene.conversation.say("Hello")).error?.code).toBe("TRIAD_EFFECT_MISMATCH");
+    expectSavedAndBilled(scene);
+  });
+
+  it("nothing is saved if the message would lack a recorded call", async () => {
+    const { conversation, saved, execute } = open(version, {
+      settings: () => ({ activeTools: ["crash"] }),
+    });
+    const { error, chunks = [] } = await conversation.say("Hello");
+    expect(error?.message).toContain('"ticket"');
+    expect(chunks.filter(({ type }) => type.endsWith("error"))).toEqual([]);
+    expect([saved, execute.mock.calls.length]).toEqual([[], 1]);
   });
 
   it("the answer continues if another tool is missing, or a name was repaired", async () => {

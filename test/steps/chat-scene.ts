@@ -35,6 +35,10 @@ interface Given extends Pick<ConversationGiven, "model"> {
   /** The run in which `crash` loses the worker. Default: 1. */
   readonly crashingRun?: number;
   tools?(run: Run): object;
+  /** Runs in `onFinish`, between the save and the bill. */
+  afterSave?(run: Run): Promise<void>;
+  /** Default: a model with the id "main". */
+  mainModel?(run: Run): MockLanguageModelV3;
   /** More settings of `streamText`. */
   settings?(run: Run): object;
 }
@@ -42,15 +46,18 @@ interface Given extends Pick<ConversationGiven, "model"> {
 const expert = defineAgent({
   name: "expert",
   internal: true,
+  model: "openai:wise",
   async step(turn) {
     if (turn.input === "book") await turn.effect("book", {}, () => 1, { undo: () => undefined });
+    if (turn.input.startsWith("think")) await turn.generate({ prompt: "20" });
+    if (turn.input === "think") return turn.finish();
     await new Promise((resolve) => turn.signal.addEventListener("abort", resolve));
     return turn.finish();
   },
 });
 
 export function openScene(options: Given) {
-  const { version = 7, crashingRun = 1, tools, settings, ...given } = options;
+  const { version = 7, crashingRun = 1, tools, settings, afterSave, mainModel, ...given } = options;
   const sdk = SDKS[version];
   const saved: UIMessage[] = [];
   const bills: ReturnType<ChatTurn["usage"]>[] = [];
@@ -67,7 +74,7 @@ export function openScene(options: Given) {
     const run = { turn, count, crash };
     return sdk
       .streamText({
-        model: turn.model(createModel("main")),
+        model: turn.model(mainModel?.(run) ?? createModel("main")),
         tools: turn.tools((tools?.(run) ?? {}) as ToolSet),
         messages: await sdk.convertToModelMessages(messages),
         stopWhen: sdk.stepCountIs(9),
@@ -81,6 +88,7 @@ export function openScene(options: Given) {
         async onFinish({ responseMessage }) {
           if (turn.signal.reason?.isRestart) return;
           saved.push(responseMessage);
+          await afterSave?.(run);
           await turn.effect("bill", {}, () => void bills.push(turn.usage()));
         },
       });

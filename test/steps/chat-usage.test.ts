@@ -112,6 +112,22 @@ it("has the cached tokens, and the model calls inside an effect", async () => {
   expect(bills[0]?.["cheap"]).toEqual({ tokensIn: 9, tokensInCached: 8, tokensOut: 1 });
 });
 
+it("has the tokens of a subagent, from when the code has its answer", async () => {
+  const seen: string[][] = [];
+  const { conversation, bills } = openScene({
+    model: createScript(calling("delegate")),
+    tools: ({ turn }) => ({
+      delegate: tool(() => turn.call("expert", { input: "think" }), { effect: false }),
+    }),
+    settings: ({ turn }) => ({ prepareStep: () => void seen.push(Object.keys(turn.usage())) }),
+  });
+  await conversation.say("Hello");
+  expect(bills).toEqual([
+    { main: { tokensIn: 2, tokensOut: 200 }, wise: { tokensIn: 1, tokensOut: 20 } },
+  ]);
+  expect(seen).toEqual([[], [], ["main", "wise"]]);
+});
+
 describe("Stop", () => {
   const spent = { cheap: { tokensIn: 1, tokensOut: 3 }, main: { tokensIn: 1, tokensOut: 100 } };
 
@@ -149,9 +165,12 @@ describe("Stop", () => {
     const reply = conversation.say("Hello");
     const { state } = cluster.leader;
     await expect.poll(() => state.task(task)?.step?.members[0]?.state).toBe("parked");
+    if (input.startsWith("think"))
+      await expect.poll(() => conversation.modelRequests).toHaveLength(4);
     cluster.leader.demand({ type: "EndTask", task, status: "cancelled", assign: [] });
     if (failsReplay) {
       const error = { code: "TRIAD_AGENT_UNKNOWN", message: "no worker has the agent" };
+      cluster.leader.skip();
       const { fence = 0 } = state.task(task)?.step?.members[0] ?? {};
       const failure = { cause: "invalid", terminal: true, error, retryAt: 0 } as const;
       const step = { task, step: 1, member: 0, fence };
@@ -169,6 +188,11 @@ describe("Stop", () => {
       saved.flatMap(({ parts }) => parts.filter((part) => "toolCallId" in part)),
     ).toMatchObject([{ type: "tool-work", state: "output-available" }, { type: "tool-delegate" }]);
     expect(conversation.modelRequests).toHaveLength(3);
+  });
+
+  it("bills what a running subagent has used", async () => {
+    const { bills } = await stopDuringSubagent("think, and wait");
+    expect(bills[0]?.["wise"]).toEqual({ tokensIn: 1, tokensOut: 20 });
   });
 
   it("ends the task without a question if the replay fails", async () => {

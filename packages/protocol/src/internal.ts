@@ -10,14 +10,18 @@ export {
   type WaitingStepPage,
 } from "./api/waiting-steps.ts";
 export {
+  type CalledUsage,
   CHAT_ANSWER_NOTE,
   CHAT_APPROVALS_MAX,
+  CHAT_END_NOTE,
   CHAT_PIECES_MAX,
   CHATS_KEPT_BYTES_MAX,
   type ChatAgentRequest,
   type ChatApproval,
   type ChatSpan,
+  type ChatStopped,
   nameApproval,
+  STOP_REPORT_MS,
   TOOL_CHUNKS_FIELD,
 } from "./commands/chat-agents.ts";
 export {

@@ -1,7 +1,8 @@
 /**
  * Implements `turn.usage()`. A replay skips the code of a finished tool, so the model calls inside
  * it are read from their records. A record counts only once the code has got the result of its call
- * or of a tool around it, so that a replay sees the same sums as the first run.
+ * or of a tool around it, so that a replay sees the same sums as the first run. The same holds for
+ * a subagent, whose tokens the cluster has summed.
  */
 import { type Dispatch, type JournalEntry, loadOutcome, type StoredBody } from "@triad/protocol";
 import type { ChatTurn } from "../authoring/chat-agent.ts";
@@ -28,9 +29,12 @@ export class AnswerUsage {
   private readonly uncounted = new Map<number, ModelCall>();
   private readonly recordsByParent: Map<number | undefined, readonly { readonly n: number }[]>;
   private readonly sums = new Map<string, Record<(typeof COUNTS)[number], number>>();
+  /** The tokens of the subagents that don't count yet, by the ids of their tasks. */
+  private readonly called: Map<unknown, readonly ModelCall[]>;
   private loadFailure: { readonly error: unknown } | undefined;
 
-  private constructor({ effects = [], openEffects = [] }: Dispatch) {
+  private constructor({ effects = [], openEffects = [], calledUsage = [] }: Dispatch) {
+    this.called = Map.groupBy(calledUsage, ({ task }): unknown => task);
     this.recordsByParent = Map.groupBy([...effects, ...openEffects], ({ parent }) => parent);
   }
 
@@ -74,6 +78,24 @@ export class AnswerUsage {
     for (const n of this.uncounted.keys()) {
       this.addRecorded(n);
     }
+    for (const task of this.called.keys()) {
+      this.addCalled(task);
+    }
+  }
+
+  addCalled(task: unknown): void {
+    for (const call of this.called.get(task) ?? []) {
+      this.add(call);
+    }
+    this.called.delete(task);
+  }
+
+  /** Takes over the sums of the run that was stopped. */
+  restore(sums: ReturnType<ChatTurn["usage"]>): void {
+    this.sums.clear();
+    for (const [model, counts] of Object.entries(sums)) {
+      this.add({ model, ...counts });
+    }
   }
 
   /** @throws TriadError if a recorded response could not be read */
@@ -81,6 +103,10 @@ export class AnswerUsage {
     if (this.loadFailure !== undefined) {
       throw this.loadFailure.error;
     }
+    return this.readLoaded();
+  }
+
+  readLoaded(): ReturnType<ChatTurn["usage"]> {
     const sorted = [...this.sums].sort(([a], [b]) => (a < b ? -1 : 1));
     return Object.fromEntries(
       sorted.map(([model, { tokensInCached, tokensInCacheWrite, ...totals }]) => [
@@ -94,7 +120,7 @@ export class AnswerUsage {
     );
   }
 
-  private add(call: ModelCall): void {
+  add(call: ModelCall): void {
     const sum = this.sums.get(call.model) ?? {
       tokensIn: 0,
       tokensOut: 0,

@@ -50,7 +50,7 @@ export function recordWhole(answer: LanguageModelV4GenerateResult): ModelRecord 
 }
 
 export class StreamRecorder {
-  private readonly parts: Part[] = [];
+  readonly parts: Part[] = [];
 
   /** Joins the deltas of a text. */
   add(part: Part): void {

@@ -4,7 +4,7 @@
  * the model that the call has failed, although it has happened, and the model may make it again.
  *
  * Triad can't supply the result without the tool, which may hide fields from the model. So the
- * answer fails instead.
+ * answer fails instead. The replay that saves it then gets a substitute (recorded-tools.ts).
  */
 import type { LanguageModelV4CallOptions } from "@ai-sdk/provider";
 import { type Dispatch, TOOL_PREFIX, TriadError } from "@triad/protocol";

@@ -89,6 +89,8 @@ export class MemoryCluster {
   /** By task and member. */
   private readonly suspendedSteps = new Map<string, StartedStep>();
   private readonly lostFences = new Set<number>();
+  /** The stopped runs of chat agents that are still saving their answers. */
+  private readonly savingFences = new Set<Fence>();
   /**
    * Steps start in this async context. A mock may send a message, and the step for that message
    * must not count as a part of the mock's call.
@@ -138,13 +140,12 @@ export class MemoryCluster {
 
   /** Resolves when no step runs, or when `isEnough` says so. @throws what `fail` got */
   async quiet(isEnough: () => boolean = () => false): Promise<void> {
-    while (this.failure === undefined && this.running.size > 0 && !isEnough())
-      await this.nextChange.promise;
+    while (this.failure === undefined && this.isBusy && !isEnough()) await this.nextChange.promise;
     if (this.failure !== undefined) throw this.failure.error;
   }
 
   get isBusy(): boolean {
-    return this.running.size > 0;
+    return this.running.size + this.savingFences.size > 0;
   }
 
   /** Stops the cluster, because the test itself is wrong. No step learns of it. */
@@ -155,6 +156,7 @@ export class MemoryCluster {
 
   /** Simulates the loss of the worker with all its steps. Whatever they still send is ignored. */
   lose(): void {
+    for (const fence of this.savingFences) if (!this.running.has(fence)) this.abandonStep(fence);
     for (const [fence, { dispatch }] of [...this.running]) {
       const { task, step, member } = dispatch;
       this.abandonStep(fence);
@@ -287,15 +289,21 @@ export class MemoryCluster {
       const commandOrResult =
         (isWorkerAlive() ? await this.owner.intercept?.(command) : undefined) ?? command;
       if (isWorkerAlive())
-        return "type" in commandOrResult
-          ? this.leader.propose(this.toLogTime(commandOrResult))
-          : commandOrResult;
+        return "type" in commandOrResult ? this.apply(commandOrResult) : commandOrResult;
     } catch (error) {
       this.fail(error);
     } finally {
       this.notifyChange();
     }
     return new Promise<never>(() => undefined);
+  }
+
+  private apply(command: Command): CommandResult {
+    const result = this.leader.propose(this.toLogTime(command));
+    if (command.type !== "ChatStopped") return result;
+    if (result.outcome === "ok" && command.isDone !== true) this.savingFences.add(command.fence);
+    else this.savingFences.delete(command.fence);
+    return result;
   }
 
   /**
@@ -329,6 +337,7 @@ export class MemoryCluster {
 
   private abandonStep(fence: Fence): void {
     this.lostFences.add(fence);
+    this.savingFences.delete(fence);
     this.running.get(fence)?.start?.leave();
     this.release(fence);
   }

@@ -24,6 +24,10 @@ export const CHATS_KEPT_BYTES_MAX: number = 32 * 1024 * 1024;
 export const CHAT_APPROVALS_MAX = 1_024;
 /** The name of the notes that hold an answer's chunks. */
 export const CHAT_ANSWER_NOTE = "chat.answer";
+/** The note with which a run records that its stream has ended with an error, after `onFinish`. */
+export const CHAT_END_NOTE = "chat.end";
+/** How often a stopped run reports that it is still saving its answer. */
+export const STOP_REPORT_MS = 1_000;
 /**
  * If a tool has written chunks for the browser, its recorded result has this field beside `output`.
  */
@@ -94,6 +98,30 @@ export const chatApproval = z.object({
   effect: digest,
 });
 export interface ChatApproval extends Shape<typeof chatApproval> {}
+
+export const chatStopped = z.object({
+  type: z.literal("ChatStopped"),
+  task: id,
+  /** The fence that the run had when it was stopped. */
+  fence: whole,
+  /** Numbers the reports of this run. */
+  n: whole,
+  /** In the first report: what the run has streamed and used beyond its records. */
+  cutOff: optional(inline),
+  /** In the last report: the answer is saved, so it needs no replay. */
+  isDone: optional(z.literal(true)),
+});
+/** Says that a stopped run is saving and billing its answer. From level 11 on. */
+export interface ChatStopped extends Shape<typeof chatStopped> {}
+
+/** The tokens that one subagent of a chat agent has used of one model, with its own subagents. */
+export const calledUsageSchema = z.object({
+  task: id,
+  model: text(512),
+  tokensIn: whole,
+  tokensOut: whole,
+});
+export interface CalledUsage extends Shape<typeof calledUsageSchema> {}
 
 /**
  * Returns the text whose hash is an approval's key. The text names no chat, so the key is the same

@@ -14,7 +14,7 @@ import { noteShown } from "../conversation/transcript.ts";
 import { setVariant } from "../team/scores.ts";
 import type { Shape } from "../wire/schema-parts.ts";
 import { callPaid } from "./call-paid.ts";
-import { chatApproval } from "./chat-agents.ts";
+import { chatApproval, chatStopped } from "./chat-agents.ts";
 import { adoptChat, changeChat, noteExport, removeChats } from "./chats.ts";
 import {
   cancelBackground,
@@ -79,6 +79,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   toolEnded, // records the outcome of a tool call that is not an effect itself
   storeTexts, // supplies long texts that recorded model calls refer to
   chatApproval, // records that a chat agent asks for an approval, or uses one
+  chatStopped, // says that a stopped run of a chat agent is saving its answer
   freeKey, // lets the retry of a failed call have a new idempotency key
   effectResolved, // answers a question, or decides about a call whose outcome is unknown
   startBackground, // starts a task that the step does not wait for

@@ -7,7 +7,7 @@
  */
 
 import { z } from "zod";
-import { chatDispatchSchema, keptSpansSchema } from "../commands/chat-agents.ts";
+import { calledUsageSchema, chatDispatchSchema, keptSpansSchema } from "../commands/chat-agents.ts";
 import { resultSchema } from "../commands/command-result.ts";
 import { commandSchema } from "../commands/commands.ts";
 import {
@@ -242,6 +242,10 @@ export const dispatchBodySchema = z.object({
   asksLater: optional(z.literal(true)),
   /** With `undoes`: a chat agent's answer is replayed and then stopped, so that it can be saved. */
   replaysAfterStop: optional(z.literal(true)),
+  /** For that replay: what the stopped run has reported with `ChatStopped`. */
+  cutOff: optional(text(limits.INLINE_BODY_BYTES_MAX)),
+  /** For a chat agent: what its subagents have used. */
+  calledUsage: optional(z.array(calledUsageSchema).readonly()),
   pastWaits: optional(pastWaitsSchema),
   /**
    * The last start of this attempt that was suspended with `hasCaughtUp` (see StepWaits), and the

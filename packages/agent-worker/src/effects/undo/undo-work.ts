@@ -78,6 +78,16 @@ export class UndoWork {
     if (this.unreachedNumbers.size === 0) this.allReached.resolve();
   }
 
+  /** Whether the replay has left out a model's response or a tool's call. */
+  get lacksPartOfAnswer(): boolean {
+    return this.records.some(
+      ({ n, kind, parent }) =>
+        (kind === "model" || kind === "tool") &&
+        parent === undefined &&
+        this.unreachedNumbers.has(n),
+    );
+  }
+
   /**
    * Notes that the replay has reached a call. Returns true if the code must not get past it,
    * because the call has no final outcome or the undos have begun.

@@ -51,6 +51,7 @@ import type {
   Turn,
   Typed,
 } from "../../authoring/turn.ts";
+import type { RunningAnswer } from "../../chat/chat-ports.ts";
 import { runChat } from "../../chat/run-chat.ts";
 import { canBeKept, resumeRun } from "../../effects/journal/run-control.ts";
 import type { ReadableFiles } from "../../models/shown-files.ts";
@@ -97,6 +98,8 @@ const UNCHANGED_IN_KEPT_STEP = [
 ] as const;
 
 export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
+  /** For a chat agent, once its `chat` runs. */
+  answer: RunningAnswer | undefined;
   private callCount: CallPorts["callCount"] | undefined;
   /** Calls of agents that have not ended, each with the number of waits that had ended before. */
   private readonly openCalls = new Map<Promise<unknown>, number>();
@@ -187,6 +190,9 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       },
       readBody: (body) => this.readBody(body),
       sendLine: (line, mayJoin) => dependencies.emit(dispatch.fence, line, "chunks", mayJoin),
+      onAnswer: (answer) => {
+        this.answer = answer;
+      },
       paceParts: dependencies.paceParts,
       hasRoomFor: (line) => transient.take(line, () => this.workerLog) !== "",
     });

@@ -13,6 +13,7 @@ import { getPinnedView, type PinnedView } from "../../rules/state/conversations/
 import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import { describeTransfers } from "../../rules/state/learning/transfers.ts";
 import { isReport } from "../../rules/state/records/background-records.ts";
+import { keys } from "../../rules/state/records/keys.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
 import { answersAgent } from "../../rules/state/store/callers.ts";
 import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
@@ -102,6 +103,7 @@ export function buildTaskDispatch(
     : readKnownEffects(tx, id, step, member);
   const patches = readTaskPatches(tx, task, memberIndex);
   const runtimeContext = readRuntimeContext(tx, task);
+  const calledUsage = task.isForChatAgent && tx.get(keys.calledUsage(id))?.sums;
 
   const body: DispatchBody = {
     // The request and the conversation. `view.sees` is the number of the last visible event.
@@ -131,6 +133,7 @@ export function buildTaskDispatch(
     // What counts towards the task's limits.
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
+    ...(calledUsage && { calledUsage }),
     ...buildBudgetFields(tx, task, task.step),
     ...(findTenantBudget(tx, task) !== undefined && { hasTenantBudget: true as const }),
 

@@ -102,7 +102,7 @@ export function buildUndoFields(
   task: TaskRecord,
   effects: readonly JournalEntry[],
   openEffects: readonly Pick<JournalEntry, "n" | "call">[],
-): Pick<DispatchBody, "undoes" | "callsWithoutUndo" | "asksLater" | "replaysAfterStop"> {
+): Pick<DispatchBody, "undoes" | "callsWithoutUndo" | "asksLater" | "replaysAfterStop" | "cutOff"> {
   // An undo first does whatever needs no person, and asks its questions in a second pass.
   const asksLater = isInFirstPass(task);
   const finished = effects.filter(({ call }) => call !== undefined && hasNothingToUndo(tx, call));
@@ -114,6 +114,7 @@ export function buildUndoFields(
     undoes: true,
     ...(asksLater && { asksLater }),
     ...(task.replaysAfterStop && { replaysAfterStop: true }),
+    ...(task.stoppedRun?.cutOff !== undefined && { cutOff: task.stoppedRun.cutOff }),
     ...(callsWithoutUndo.length > 0 && { callsWithoutUndo }),
   };
 }

@@ -58,7 +58,7 @@ export async function resumeAnswer(
   // later one.
   const isUnwanted = task.phase === "ended" && !hasAnswerTo;
   // A stopped answer has no record of its chunks.
-  if (isUnwanted || task.status === "cancelled" || task.replaysAfterStop) {
+  if (isUnwanted || (task.undoing ?? task).status === "cancelled") {
     await call.reply.code(204).send();
     return;
   }

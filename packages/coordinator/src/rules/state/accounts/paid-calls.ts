@@ -3,7 +3,7 @@
  * cancelled. The provider bills that call, so the worker reports it with `CallPaid`. It counts for
  * the task, for the tasks that called it, and for its tenant (`space`).
  */
-import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
+import { type CallPaid, type CommandResult, modelName, modelOf } from "@triad/protocol";
 import { noteChatChange } from "../features/chats/chat-store.ts";
 import type { EffectRecord } from "../records/effect-records.ts";
 import type { TaskRecord } from "../records/records.ts";
@@ -11,6 +11,7 @@ import { type Application, ok } from "../store/application.ts";
 import { putJournal, readJournal } from "../store/journal.ts";
 import { chargeTask, NO_USAGE, refundTask, sumUsage } from "../store/usage.ts";
 import { chargeBudgets } from "./budget.ts";
+import { addCalledUsage } from "./called-usage.ts";
 import { addUsageOfUnrecorded } from "./usage-sums.ts";
 
 /**
@@ -47,6 +48,7 @@ export function applyCallPaid(app: Application, command: CallPaid): CommandResul
   // A model's label may begin with its server and "#", which the sums leave out.
   const model = command.model?.replace(/^.*#/s, "") ?? modelName(effect?.input) ?? "";
   addUsageOfUnrecorded(app, { agent }, model, command);
+  addCalledUsage(app, task.id, command.model ?? modelOf(effect?.input) ?? "", usage);
   // The estimated cost of an unanswered call is not taken from the budget. A silent model would use
   // up the money that its fallback model needs.
   const isEstimate = command.effect === undefined && !command.isAnswered;

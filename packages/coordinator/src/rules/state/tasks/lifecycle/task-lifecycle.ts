@@ -32,7 +32,7 @@ import { appendHistory, appendMessage } from "../../conversations/opening-events
 import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchFailedCaller, watchTasks } from "../../conversations/watched-tasks.ts";
 import { cancelFollowers } from "../../features/background/followers.ts";
-import { planReplayAfterStop } from "../../features/chats/replay-after-stop.ts";
+import { planReplayAfterStop, withoutReplay } from "../../features/chats/replay-after-stop.ts";
 import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
 import { selectRequestFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { rememberExchange } from "../../features/memory/user-memory.ts";
@@ -228,7 +228,10 @@ export function endTask(
   if (step !== null && ending.isUndone !== true)
     detachStepQuestions(app, before, step, undoes ? "undone" : "stopped");
   const undoing = { status, error: ending.error ?? null, step };
-  const stopping = planReplayAfterStop(tx, before, status, ending.isWorkerSilent === true);
+  const stopping =
+    ending.isUndone === true
+      ? withoutReplay(before)
+      : planReplayAfterStop(tx, before, status, ending.isWorkerSilent === true);
   if (undoes && beginUndo(app, stopping, conversation, undoing)) return;
 
   // 2. Stop the open step, and count its usage. That of a committed step was counted already.
@@ -244,7 +247,7 @@ export function endTask(
   // 3. Record the end.
   const context = readRuntimeContext(tx, task);
   const ended: TaskRecord = {
-    ...createEndedRecord(task, status, ending, app.at),
+    ...createEndedRecord(withoutReplay(task), status, ending, app.at),
     ...(context !== undefined && status !== "completed" && { hasLostContext: true }),
   };
   // After this command, calls.ts cancels the open subagent calls of these, and answers the caller.
