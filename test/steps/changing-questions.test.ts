@@ -13,7 +13,7 @@ async function agreeToAll(work: (turn: Turn, answers: number) => Promise<unknown
     name: "buyer",
     instructions: "Buy.",
     async step(turn) {
-      const execute = (): Promise<unknown> => work(turn, questions.length);
+      const execute = (..._call: object[]): Promise<unknown> => work(turn, questions.length);
       const { buy } = turn.tools({ buy: { inputSchema: z.object({}), execute } });
       const result = await (inTool
         ? buy.execute({}, { toolCallId: "c1", messages: [] })

@@ -80,8 +80,8 @@ export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] |
    */
   tools<Tools extends object | InlineTools>(tools: Tools, options?: ChatToolsOptions): Tools;
   /**
-   * The tokens of this request's finished calls of `turn.model`, by `modelId`. It includes the calls
-   * inside tools, also after a restart.
+   * The tokens of this request by `modelId`, also after a restart. It includes the calls inside tools,
+   * those of subagents, and an estimate for a call that Stop has cut off.
    * @example
    * defineChatAgent({
    *   name: "assistant",

@@ -1,4 +1,3 @@
-import { FREE } from "../../src/authoring/models/price.ts";
 import { OutageWaits } from "../../src/effects/retry/outages.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
 import { askModels } from "../../src/models/model-list.ts";
@@ -29,7 +28,7 @@ export function askByPolicy<T>(
     reportUnrecordedCost: () => undefined,
     ...given,
   };
-  const model = { declared: "m", price: FREE, load: () => Promise.reject(new Error("not needed")) };
+  const model = { declared: "m", load: () => Promise.reject(new Error("not needed")) };
   const send = async () => {
     const answer = await request();
     return { spent: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, accept: () => answer };

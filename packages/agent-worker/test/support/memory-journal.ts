@@ -41,7 +41,9 @@ export class MemoryJournal implements EffectRecorder {
   get said(): readonly string[] {
     const words = {
       EffectIntended: "intend",
+      ReserveCost: "reserve",
       CallPaid: "paid",
+      ChatStopped: "stopped",
       ChatApproval: "approval",
       ToolEnded: "tool ended",
       StartBackground: "start",
