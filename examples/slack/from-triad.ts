@@ -12,7 +12,9 @@ type Question = WaitingView & { readonly task: string };
 
 interface Notice {
   readonly type: string;
-  readonly data: Pick<TaskView, "replyTo" | "output" | "user"> & { readonly question?: Question };
+  readonly data: Pick<TaskView, "task" | "replyTo" | "output" | "user"> & {
+    readonly question?: Question;
+  };
 }
 
 /** A button carries all that its answer needs. */
@@ -82,7 +84,12 @@ function listPosts(
     return [() => slack.webClient.chat.postMessage(message)];
   }
   if (type === "task.waiting") return [];
-  const pieces = splitText(data.output ?? "Sorry, I could not finish that.");
+  // A webhook leaves out an output above 64 KiB.
+  const withoutOutput =
+    type === "task.completed"
+      ? `The answer is too long for Slack. Read it with triad tasks show ${data.task}`
+      : "Sorry, I could not finish that.";
+  const pieces = splitText(data.output ?? withoutOutput);
   return pieces.map((markdown) => () => slack.postMessage(thread, { markdown }));
 }
 

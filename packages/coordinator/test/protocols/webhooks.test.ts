@@ -2,10 +2,11 @@
  * The parts of webhooks: which messages the log keeps, in which order an address gets them, and how
  * they are signed.
  */
-import { limits } from "@triad/protocol";
+import { limits, type TaskView } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { type AddressPorts, AddressQueue } from "../../src/protocols/webhooks/address-queue.ts";
 import { keyOf, signedHeaders } from "../../src/protocols/webhooks/signature.ts";
+import { buildWebhookPayload } from "../../src/protocols/webhooks/webhook-payload.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "../state/memory-state.ts";
 
 describe("the outbox", () => {
@@ -91,6 +92,20 @@ describe("the outbox of a space", () => {
     );
     expect([state.task("t@acme"), state.list("told/").size]).toEqual([undefined, 0]);
   });
+});
+
+it.each([
+  [65_536, { output: "x".repeat(65_536) }],
+  [65_537, { cut: ["output"], wholeAt: "/v1/tasks/t" }],
+])("sends an output of %i bytes whole or not at all", async (bytes, fields) => {
+  const state = ready();
+  state.one({ type: "SetNoticeAddresses", addresses: ["a"] }, 1_000);
+  state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "w1")] }), 2_000);
+  state.one(finished(state, "t"), 2_100);
+  const task = async () => ({ output: "x".repeat(bytes) }) as TaskView;
+  const message = state.tx.outboxMessage(1)!;
+  const payload = await buildWebhookPayload(state.tx, { task, earlierTask: task }, message);
+  expect(JSON.parse(payload!.body).data).toEqual({ ...fields, event: expect.anything() });
 });
 
 describe("an address", () => {

@@ -31,8 +31,8 @@ export interface WebhookPayload {
 }
 
 /**
- * A text is truncated to this size. The body then lists the field in `cut`, and `wholeAt` has the
- * path at which the receiver can fetch the whole task.
+ * A larger output is left out, and a large input is truncated to this size. The body then lists the
+ * field in `cut`, and `wholeAt` has the path at which the receiver can fetch the whole task.
  */
 const TEXT_BYTES_MAX = 64 * 1_024;
 
@@ -86,7 +86,7 @@ async function buildTaskPayload(
     ...(snapshot === undefined &&
       task.waitingFor && { waitingFor: readWaitingFor(state, taskRecord) }),
     ...(space !== "" && { space }),
-    ...(output !== undefined && { output: truncate(output) }),
+    ...(output !== undefined && !isOutputCut && { output }),
     event,
     ...(isWaiting && { question: findQuestion(state, taskId, eventRecord) }),
   };
@@ -137,8 +137,6 @@ async function buildViewOfSnapshot(
 
 /** Returns as many whole characters as fit into TEXT_BYTES_MAX bytes of UTF-8. */
 function truncate(text: string): string {
-  // One UTF-16 code unit takes at most three bytes, so most texts need not be encoded.
-  if (text.length * 3 <= TEXT_BYTES_MAX) return text;
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(TEXT_BYTES_MAX));
   return text.slice(0, read);
 }
