@@ -224,14 +224,3 @@ it("an approval does not count for a changed text", async () => {
     [],
   ]);
 });
-
-it("warns once of a class whose instances are recorded as {}", async () => {
-  class Opaque {}
-  const desk = new Desk();
-  const read = toolOf(() => ({ handle: new Opaque() }));
-  await desk.begin({ tools: { first: read, second: read } });
-  expect([desk.state, desk.cluster.warnings]).toEqual([
-    expect.stringMatching(/^completed/),
-    [expect.stringContaining("result.handle is an instance of Opaque")],
-  ]);
-});

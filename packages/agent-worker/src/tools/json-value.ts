@@ -12,6 +12,16 @@ export function asJson(value: unknown): Json {
   ) as Json;
 }
 
+/** Like `asJson` for a value with a big integer, at which JSON would throw. Others stay as they are. */
+export function withoutBigInts(value: unknown): unknown {
+  try {
+    JSON.stringify(value);
+    return value;
+  } catch {
+    return asJson(value);
+  }
+}
+
 function toPlainValue(item: unknown): unknown {
   if (typeof item === "bigint") return String(item);
   if (item instanceof Set) return [...item];

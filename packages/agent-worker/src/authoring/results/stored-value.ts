@@ -19,18 +19,20 @@ export class UnstorableValue extends Error {
   override readonly name = "UnstorableValue";
 }
 
-/** Is told of an instance of a class of which nothing can be stored. */
-type OnEmptyInstance = (className: string, path: string) => void;
-
 /** Also recognizes the class of another implementation of `fetch`. */
 export const isResponse = (value: unknown): value is Response =>
   Object(value)[Symbol.toStringTag] === "Response";
 
-/** Empty for undefined. @throws UnstorableValue */
-export function valueToText(value: unknown, root: string, onEmpty?: OnEmptyInstance): string {
+/**
+ * Empty for undefined.
+ * @param needsFields refuses an instance of a class of which nothing can be stored, such as one with
+ *   only private fields, unless it is a part of another instance
+ * @throws UnstorableValue
+ */
+export function valueToText(value: unknown, root: string, needsFields = false): string {
   if (value === undefined) return "";
   try {
-    const copy = new ValueCopy(onEmpty);
+    const copy = new ValueCopy(needsFields);
     const plain = copy.of(value, root, false);
     return copy.isJson
       ? JSON.stringify(plain)
@@ -85,10 +87,10 @@ class ValueCopy {
   /** Finished and unfinished copies, so that circular references stay circular. */
   private readonly copies = new Map<object, unknown>();
   private readonly ancestors = new Set<object>();
-  private readonly onEmpty: OnEmptyInstance | undefined;
+  private readonly needsFields: boolean;
 
-  constructor(onEmpty: OnEmptyInstance | undefined) {
-    this.onEmpty = onEmpty;
+  constructor(needsFields: boolean) {
+    this.needsFields = needsFields;
   }
 
   /**
@@ -169,7 +171,10 @@ class ValueCopy {
       const { ok, status, statusText } = value;
       return Object.assign(copy, { ok, status, statusText });
     }
-    if (Object.keys(copy).length === 0) this.onEmpty?.(String(value.constructor?.name), path);
+    if (this.needsFields && !isOfClass && Object.values(value).every(isOmittedByJson))
+      throw new UnstorableValue(
+        `${path} is an instance of ${value.constructor?.name} without public fields`,
+      );
     return copy;
   }
 

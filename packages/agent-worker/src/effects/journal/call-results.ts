@@ -175,7 +175,9 @@ export class CallResults {
     const { log, phase, ports, replay, lastRecordedNumber } = this.stepRun;
     const { call, policy } = pending;
     const facts = call.kind === "tool" ? call.facts : undefined;
-    const plain = createOutcome({ name: call.name, facts }, value, marks, ports.warn);
+    // Nobody reads the result of an undo, and a model's response is not the author's to change.
+    const needsFields = call.kind === "tool" || (call.kind === "effect" && !call.undoes);
+    const plain = createOutcome({ name: call.name, facts }, value, marks, needsFields);
     const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
     const delivery = this.assignOrder(n, pending);
     // `reached` is the service that has responded.

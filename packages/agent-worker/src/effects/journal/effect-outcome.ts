@@ -22,9 +22,6 @@ import { UnstorableValue, valueToText } from "../../authoring/results/stored-val
 import type { RecordedFacts } from "../call.ts";
 import type { CallMarks } from "../call-marks.ts";
 
-/** The classes of which this thread has warned that their instances are recorded as `{}`. */
-const emptyClasses = new Set<string>();
-
 /** How much of a value the log holds if the value is stored in chunks. */
 export const BEGINNING_BYTES_MAX = 256;
 /**
@@ -43,12 +40,13 @@ const REPEATED_BYTES_MAX = 2_048;
  * what to return instead. That error has `isDone`, so that the call is not made again.
  * @param metadata what was collected while the call ran, such as the files that it has attached,
  * and whether it has read the user's private memory
+ * @param needsFields see `valueToText`
  */
 export function createOutcome(
   { name, facts: toolFacts }: { readonly name: string; readonly facts?: RecordedFacts | undefined },
   returned: unknown,
   metadata?: CallMarks,
-  warn?: (message: string) => void,
+  needsFields = false,
 ): EffectOutcome {
   const refuse = (reason: string, code = "TRIAD_BODY_INVALID", sizes = {}): EffectOutcome => {
     const message = `effect "${name}" was called, but its result can't be stored: ${reason}`;
@@ -56,13 +54,7 @@ export function createOutcome(
   };
   try {
     const { facts: toolChanges, overwritten } = toolFacts?.takeChanges() ?? {};
-    const value = valueToText(returned, "result", (className, path) => {
-      if (warn === undefined || emptyClasses.has(className)) return;
-      emptyClasses.add(className);
-      warn(
-        `effect "${name}": ${path} is an instance of ${className} without own fields, so it is recorded as {}. Return the plain data that you need`,
-      );
-    });
+    const value = valueToText(returned, "result", needsFields);
     const bytes = utf8Length(value);
     // A call changes the conversation's facts in two ways: a tool's code sets them, and Triad
     // updates those that describe the workspace if the call has changed its files.
