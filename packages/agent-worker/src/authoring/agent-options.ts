@@ -145,8 +145,8 @@ export interface AgentOptions<Tools = ToolTable>
    */
   readonly output?: AnswerSchema<unknown> | SdkOutput;
   /**
-   * How often models are asked in one task. In the last round, the model must answer. Default: the
-   * team's, else 100.
+   * How often models are asked in one task. In the last round, the model must answer. Outside a
+   * chat, the task then fails. Default: the team's, else 100.
    */
   readonly roundsMax?: number;
   /**

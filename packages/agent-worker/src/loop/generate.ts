@@ -17,7 +17,7 @@ import { mayHaveHappened } from "../effects/errors/unknown-outcome.ts";
 import { shortenToolNames } from "../effects/tool-names.ts";
 import type { Model, ModelRequest } from "../model.ts";
 import { callModel, type GenerationPorts, type ModelInvocation } from "../models/call-model.ts";
-import { assertHasText } from "../models/early-end.ts";
+import { assertHasText, createCutShortError, createSpentRoundsError } from "../models/early-end.ts";
 import { addFileReader, type ReadableFileList } from "../models/file-reader.ts";
 import { checkOptions, toToolSpecs } from "../models/generate-options.ts";
 import { rotateModels } from "../models/model-list.ts";
@@ -30,7 +30,7 @@ import { describeOutputSchema } from "../tools/typed-answer.ts";
 import { decide, INVALID_ANSWERS_MAX } from "./decide.ts";
 
 const ROUNDS_DEFAULT = 8;
-export const MORE_ROUNDS: string =
+const MORE_ROUNDS =
   "raise `roundsMax`. For long tasks, give the agent `instructions` instead of a `step`: it then has 100 rounds, or as many as you allow (docs/agents/agents.md)";
 
 export async function generate(
@@ -134,6 +134,18 @@ function addOutputSchema(
     (text) => text !== undefined,
   );
   return { ...request, system: instructions.join("\n\n"), schema };
+}
+
+/** An incomplete answer is an error, unless the call itself has set the limit that it has reached. */
+export function findIncompleteError(
+  { text, cutShort, roundsSpent }: Generated,
+  { outputTokensMax, roundsMax }: GenerateOptions,
+  model: string | undefined,
+): TriadError | undefined {
+  if (cutShort === "filter" || (cutShort === "length" && outputTokensMax === undefined))
+    return createCutShortError(cutShort, model, text);
+  if (roundsSpent !== true || roundsMax !== undefined) return undefined;
+  return createSpentRoundsError(`it has used all ${ROUNDS_DEFAULT} rounds; ${MORE_ROUNDS}`, text);
 }
 
 /** The text to return if the model still asks for tools in its last round. */

@@ -24,7 +24,12 @@ import {
 import { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { HandoffOptions, Turn } from "../authoring/turn.ts";
 import { shortenToolNames } from "../effects/tool-names.ts";
-import { assertHasText, describeCutShort } from "../models/early-end.ts";
+import {
+  assertHasText,
+  createCutShortError,
+  createSpentRoundsError,
+  describeCutShort,
+} from "../models/early-end.ts";
 import { addFileReader } from "../models/file-reader.ts";
 import { runTools } from "../models/run-tools.ts";
 import { bindToolSearch } from "../tools/tool-search.ts";
@@ -134,7 +139,7 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
   });
   switch (decision.kind) {
     case "answer":
-      warnOfForcedAnswer(turn.log, record, isFirstRound);
+      checkAnswer(context, modelCall, isFirstRound);
       return reportRound(context, response, {
         messages: createAnswerMessages(agent, modelCall),
         next: { kind: "finish", output: decision.output },
@@ -229,15 +234,31 @@ function warnOfLosses(log: Turn["log"], { response, record }: ModelCallResult): 
     log.warn(`the request to the model was shortened. ${leftOutWords(omitted)}`);
 }
 
-function warnOfForcedAnswer(
-  log: Turn["log"],
-  { isStuck, isLast, isStopped }: RequestPlan,
+/**
+ * A user in a chat can see that an answer is incomplete, and ask for the rest. Code can't.
+ * @throws TriadError TRIAD_MODEL_FAILED
+ */
+function checkAnswer(
+  { turn, dispatch }: RoundContext,
+  { response, record }: ModelCallResult,
   isFirstRound: boolean,
 ): void {
-  if (isStuck)
-    log.warn("the model's rounds made no progress, so it had to answer without further tool calls");
-  else if (isLast && !isStopped && !isFirstRound)
-    log.warn(
-      "the model used all its rounds and had to answer without further tool calls; to allow more, raise `roundsMax`",
-    );
+  const isForCode = dispatch.called === true || dispatch.isStandalone === true;
+  const cutShort = getCutShort(response);
+  if (isForCode && cutShort !== undefined)
+    throw createCutShortError(cutShort, record.model, response.text);
+
+  const reason = explainForcedAnswer(record, isFirstRound);
+  if (reason === undefined) return;
+  if (isForCode) throw createSpentRoundsError(reason, response.text);
+  turn.log.warn(`the model had to answer without further tool calls, because ${reason}`);
+}
+
+function explainForcedAnswer(
+  { isStuck, isLast, isStopped }: RequestPlan,
+  isFirstRound: boolean,
+): string | undefined {
+  if (isStuck) return "its rounds made no progress";
+  if (!isLast || isStopped || isFirstRound) return undefined;
+  return "it has used all its rounds; to allow more, raise `roundsMax`";
 }

@@ -21,6 +21,29 @@ export function createFilterError(model = "the model", text = ""): TriadError {
   });
 }
 
+/** For an answer that has a text, but not its end. */
+export function createCutShortError(
+  cutShort: CutShort,
+  model: string | undefined,
+  text: string,
+): TriadError {
+  if (cutShort === "filter") return createFilterError(model, text);
+  const message = `${model ?? "the model"}: ${describeCutShort(cutShort)}`;
+  const answer = text.slice(0, QUOTE_LENGTH_MAX);
+  return new TriadError("TRIAD_MODEL_FAILED", message, { retryable: false, cutShort, answer });
+}
+
+/** For an answer that the model had to give in place of further tool calls. */
+export function createSpentRoundsError(reason: string, text: string): TriadError {
+  const message = `the model's work is unfinished, because ${reason}`;
+  const answer = text.slice(0, QUOTE_LENGTH_MAX);
+  return new TriadError("TRIAD_MODEL_FAILED", message, {
+    retryable: false,
+    roundsSpent: true,
+    answer,
+  });
+}
+
 /**
  * What the AI SDK throws if it can't read a typed answer. It does not say that the answer ended
  * early.
@@ -85,7 +108,6 @@ export function assertHasText(
   throw new TriadError("TRIAD_MODEL_FAILED", message, { retryable: false });
 }
 
-/** For the log, if an answer is incomplete. */
 export function describeCutShort(cutShort: CutShort | undefined): string | undefined {
   if (cutShort === "length")
     return "the model's answer was cut off; raise `outputTokensMax`, up to the model's own limit";

@@ -71,6 +71,8 @@ export const openTask = z.object({
   type: z.literal("OpenTask"),
   /** A chat UI has sent the message, so agents may call tools that run in the browser. */
   hasPage: optional(z.literal(true)),
+  /** The request has named no conversation, and has not come from a chat. From feature level 11. */
+  isStandalone: optional(z.literal(true)),
   /** Begins the new conversation with a copy of the history that this earlier step saw. */
   fromStep: optional(z.object({ task: id, step: whole })),
   /** Set if an operator reruns a step as a test, for example with other instructions. */

@@ -168,6 +168,8 @@ export const dispatchBodySchema = z.object({
   called: optional(z.literal(true)),
   /** A step has started the task without waiting for it, so output guardrails check its output. */
   isBackground: optional(z.literal(true)),
+  /** The task is no message of a chat, so a program gets its output. From feature level 11. */
+  isStandalone: optional(z.literal(true)),
   /** The conversation's sessions with MCP servers. */
   sessions: optional(mcpSessionsSchema),
   /** See `OpenTask` in commands/task-commands.ts. */

@@ -32,13 +32,13 @@ import type { StepJournal } from "../../effects/journal/ports.ts";
 import type { OutageWaits } from "../../effects/retry/outages.ts";
 import type { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
 import { shortenToolName } from "../../effects/tool-names.ts";
-import { generate, MORE_ROUNDS } from "../../loop/generate.ts";
+import { findIncompleteError, generate } from "../../loop/generate.ts";
 import { findLastUserText } from "../../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../../model.ts";
 import { createReserver, hasBudget } from "../../models/budget.ts";
 import { createVectorComparer } from "../../models/by-vectors.ts";
 import type { GenerationPorts } from "../../models/call-model.ts";
-import { describeCutShort, explainEarlyEnd } from "../../models/early-end.ts";
+import { explainEarlyEnd } from "../../models/early-end.ts";
 import { embed } from "../../models/embed.ts";
 import { serializeMessages } from "../../models/given-messages.ts";
 import { ModelClock } from "../../models/model-clock.ts";
@@ -99,6 +99,8 @@ export interface TurnModelsPorts {
   readonly files: ReadableFiles;
   readonly storeResultFile: ResultFilePorts["storeResultFile"];
   effects(): StepJournal;
+  /** False if the step has already continued from this position, so that its replay must too. */
+  failsHere(): boolean;
   signal(): AbortSignal;
   log(): Logger;
   readonly live: LiveOutput;
@@ -160,15 +162,10 @@ export class TurnModels {
   async generate(options: GenerateOptions, prompt: () => string): Promise<Generated> {
     const { ports } = this;
     this.hasAsked = true;
-    const generated = await generate(buildRequest(options, prompt), options, this.generationPorts);
-    const { cutShort, roundsSpent } = generated;
-    if (cutShort !== undefined) ports.log().warn({ cutShort }, describeCutShort(cutShort));
-    if (roundsSpent === true)
-      ports
-        .log()
-        .warn(
-          `the model used all its rounds and had to answer without further tool calls; to allow more, ${MORE_ROUNDS}`,
-        );
+    const { generationPorts } = this;
+    const generated = await generate(buildRequest(options, prompt), options, generationPorts);
+    const error = findIncompleteError(generated, options, generationPorts.declared);
+    if (error !== undefined && ports.failsHere()) throw error;
     return generated;
   }
 

@@ -286,6 +286,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       files: this.readableFiles,
       storeResultFile: (content, name) => this.storeResultFile(content, name),
       effects: () => this.effects,
+      failsHere: () => this.waitChecks.failsHere(),
       signal: () => this.stepSignal,
       log: () => this.workerLog,
       live: this.live,

@@ -128,7 +128,7 @@ export class WaitChecks {
    * A task whose records show that it has passed the mistake must take the same path in a replay.
    * So the decision is recorded, unless it becomes part of a recorded call's outcome.
    */
-  private failsHere(): boolean {
+  failsHere(): boolean {
     const { journal, dispatch } = this.ports;
     if (journalOfRunningCall.getStore() !== undefined) return true;
     return journal.note(

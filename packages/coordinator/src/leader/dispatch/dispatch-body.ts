@@ -123,6 +123,9 @@ export function buildTaskDispatch(
     ...buildMemoryFields(tx, task, step, view.sees),
     ...(input.files === undefined ? {} : { files: input.files }),
     ...((answersAgent(task) || input.staffTry?.isCalled) && { called: true as const }),
+    ...((task.isStandalone || task.background?.kind === "started") && {
+      isStandalone: true as const,
+    }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
     ...buildChatFields(tx, task, input, sentChat),
     ...(isReport(task) && { isReport: true as const }),

@@ -423,6 +423,7 @@ export class ChatMessage {
     };
     const task = await this.session.open(submitRequest, sender, {
       history: locateUserMessages(history, observations, attached),
+      isChat: true,
       hasPage: this.request.hasPage === true,
       imported: history.flatMap(({ imported }) => imported ?? []),
       serverFacts: this.request.facts,

@@ -46,7 +46,8 @@ export interface TaskProgress {
 }
 
 /** What a chat adds to the request of a task. */
-interface ChatExtras extends Pick<SubmitOptions, "history" | "hasPage" | "imported" | "chatAgent"> {
+interface ChatExtras
+  extends Pick<SubmitOptions, "history" | "isChat" | "hasPage" | "imported" | "chatAgent"> {
   /** Facts from the application's server. Unlike a request's, the permission `chat` allows them. */
   readonly serverFacts?: SubmitRequest["facts"];
 }

@@ -259,6 +259,7 @@ function createTaskRecord(
     ...(command.staffTry && { isStaffTry: true }),
     ...(command.chatRequest && { isForChatAgent: true }),
     ...(command.isTemporary && { isTemporary: true }),
+    ...(command.isStandalone && { isStandalone: true }),
     ...(command.hasPage && { hasPage: command.hasPage }),
     ...(command.startAt === undefined || command.startAt <= app.at
       ? {}

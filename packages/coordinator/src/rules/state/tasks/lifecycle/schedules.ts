@@ -128,6 +128,7 @@ function openScheduledTask(
     type: "OpenTask",
     task,
     conversation: conversation ?? `c-${task}`,
+    ...(conversation === undefined && { isStandalone: true }),
     requestDigest: "",
     ...rest,
     assign,
