@@ -40,6 +40,7 @@ export interface RecordedModelPorts extends ModelPorts {
   listModels(): Promise<readonly ListedModel[]>;
   /** The id of the next call, if the author has given the model an `id`. */
   nextCallId(): string | undefined;
+  asked(request: LanguageModelV4CallOptions): void;
   /** Called with each answer, also with those of earlier starts. */
   answered(answer: LanguageModelV4GenerateResult): void;
   /** @throws the error of a tool that must end the step */
@@ -121,6 +122,7 @@ async function callRecorded(
   sendRequest: SendRequest,
 ): Promise<RecordedResult> {
   stepPorts.checkTools();
+  stepPorts.asked(options);
   const parsedPrompt = stepPorts.prompts.read(options, stepPorts.promptTokens);
   const { tools = [] } = options;
   // The call's input has only the names of the tools, so their definitions are hashed separately.

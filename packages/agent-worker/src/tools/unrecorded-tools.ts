@@ -8,30 +8,7 @@ import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 const HAND_OFF = /^transfer_(?:back_)?to_/;
 
 export class UnrecordedTools {
-  /** The tools of the AI SDK that `turn.tools` runs. */
-  readonly executable: Set<string> = new Set();
   private readonly exemptTools = new Set<string>();
-
-  private readonly executedCallIds = new Set<string>();
-
-  noteRun(toolCallId: string): void {
-    this.executedCallIds.add(toolCallId);
-  }
-
-  /**
-   * Warns of tool calls that never ran. The AI SDK returns a call that needs its `toolApproval` to
-   * the caller, and nobody is asked.
-   * @param answer the last model response of a step that has ended
-   */
-  *warnOfSkipped(answer: LanguageModelV4GenerateResult | undefined): Generator<string> {
-    for (const part of answer?.content ?? [])
-      if (
-        part.type === "tool-call" &&
-        this.executable.has(part.toolName) &&
-        !this.executedCallIds.has(part.toolCallId)
-      )
-        yield `the step has ended, but the model's call of "${part.toolName}" has not run. In a step, \`toolApproval\` asks nobody: give the tool \`needsApproval\`, or pass the agent's settings to defineAgent`;
-  }
 
   exempt(name: string): void {
     this.exemptTools.add(name);

@@ -988,11 +988,13 @@ test("an effect that times out is named, with the setting for more time", async 
 test("a call that ends after its step has returned is reported in the log", async () => {
   using _time = virtualTime();
   const { done, does } = ledger();
-  const starts = new StepStarts((turn) => {
-    for (const row of [1, 2])
-      void turn
+  const starts = new StepStarts(async (turn) => {
+    const losers = [1, 2].map((row) =>
+      turn
         .effect("charge", { row }, does("charged", row))
-        .then(() => turn.effect("mail", { row }, does("mailed", row)));
+        .then(() => turn.effect("mail", { row }, does("mailed", row))),
+    );
+    await Promise.race([...losers, "cached"]);
     return turn.finish();
   });
   expect(await starts.start()).toMatchObject({ kind: "finished" });

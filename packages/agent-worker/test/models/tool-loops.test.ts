@@ -240,15 +240,14 @@ test("turn.model reads a message once, unless it has changed in place", () => {
   expect(partOf()).not.toEqual(first);
 });
 
-test("a step that has spent `roundsMax` names `instructions`", async () => {
+test("a step that has spent its rounds names `instructions`", async () => {
   const starts = new StepStarts(async (turn) => {
     const read = { description: "reads", inputSchema: z.object({}), execute: () => "ok" };
-    return turn.finish({ output: (await turn.generate({ tools: { read }, roundsMax: 2 })).text });
+    return turn.finish({ output: (await turn.generate({ tools: { read } })).text });
   });
   starts.answer = (request) =>
     answerOf({ form: "turn.generate", rounds: 9, text: "Reading." }, request);
-  await starts.start();
-  expect(starts.logged.join()).toMatch(
+  expect(JSON.stringify(await starts.start())).toMatch(
     /raise `roundsMax`.*`instructions`.*docs\/agents\/agents\.md/,
   );
 });

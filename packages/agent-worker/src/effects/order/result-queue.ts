@@ -170,8 +170,6 @@ export class DeliveredResults {
   toolResults = 0;
   /** How often the code has read `turn.now()`. */
   timeReads = 0;
-  /** How many sleeps, answers and called agents the code has waited for. */
-  waits = 0;
   private seq: number;
   private readonly dispatch: Dispatch;
 
@@ -196,7 +194,6 @@ export class DeliveredResults {
     this.lastSeq = Math.max(this.lastSeq, seq);
     if (operation === "chat") this.answers++;
     if (operation === "execute_tool") this.toolResults++;
-    if (endedBy !== "worker") this.waits++;
     if (at === 0) return;
     this.latestAt = Math.max(this.latestAt ?? 0, at);
     if (endedBy !== "worker") this.waitedAt = Math.max(this.waitedAt ?? 0, at);

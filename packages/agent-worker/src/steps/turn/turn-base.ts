@@ -47,6 +47,7 @@ import { OperatorTrialJournal } from "../../tools/operator-trial-journal.ts";
 import { sleep } from "../../tools/sleep.ts";
 import { isInRecordedTool } from "../../tools/tool-question.ts";
 import { waitForSignal } from "../../tools/wait-for-signal.ts";
+import { UnawaitedCalls } from "../../tools/waits/unawaited-calls.ts";
 import { WaitChecks } from "../../tools/waits/wait-checks.ts";
 import { orderEventFields } from "../event-order.ts";
 import { hasAcceptedInput, StepInput } from "../step-input.ts";
@@ -70,6 +71,8 @@ export abstract class TurnBase {
   callTimeoutsSoFar: CallTimeouts | undefined;
   /** Undefined before the step's first question or wait for a signal. */
   waitChecksSoFar: WaitChecks | undefined;
+  /** Undefined before the step's first call. */
+  unawaitedCallsSoFar: UnawaitedCalls | undefined;
   /** Undefined unless the code has read `log` in a replay. */
   replayLogSoFar: ReplayLog | undefined;
   protected readonly dispatch: Dispatch;
@@ -384,8 +387,16 @@ export abstract class TurnBase {
     for (const problem of findMisspeltOptions(method, options)) this.workerLog.warn(problem);
   }
 
-  async sleep(time: number | string | Date): Promise<void> {
-    await sleep(time, this.callEffects("sleep"));
+  /** Makes a call that the step must await. */
+  protected track<T>(label: string, call: () => Promise<T>): Promise<T> {
+    this.unawaitedCallsSoFar ??= new UnawaitedCalls();
+    return this.unawaitedCallsSoFar.track(label, call());
+  }
+
+  sleep(time: number | string | Date): Promise<void> {
+    return this.track("`turn.sleep`", async () => {
+      await sleep(time, this.callEffects("sleep"));
+    });
   }
 
   get waitChecks(): WaitChecks {
@@ -398,11 +409,13 @@ export abstract class TurnBase {
     return this.waitChecksSoFar;
   }
 
-  async waitFor(name: string, options: WaitForOptions = {}): Promise<never> {
-    this.checkNames("waitFor", options);
-    const onReceive = this.waitChecks.beginSignalWait(name);
-    // The type follows from the schema, which has been checked.
-    return (await waitForSignal(name, options, this.callEffects("waitFor"), onReceive)) as never;
+  waitFor(name: string, options: WaitForOptions = {}): Promise<never> {
+    return this.track("`turn.waitFor`", async () => {
+      this.checkNames("waitFor", options);
+      const onReceive = this.waitChecks.beginSignalWait(name);
+      // The type follows from the schema, which has been checked.
+      return (await waitForSignal(name, options, this.callEffects("waitFor"), onReceive)) as never;
+    });
   }
 
   /**
@@ -426,11 +439,22 @@ export abstract class TurnBase {
   /** What a call needs to wait in the queue of a rate limit. */
   protected abstract get linePorts(): RateLimitPorts;
 
-  async effect<T>(
+  effect<T>(
     name: string,
     input: unknown,
     run: (key: string) => T | Promise<T>,
     options: EffectOptions = {},
+  ): Promise<T> {
+    return this.track(`the effect "${String(name)}"`, () =>
+      this.runEffect(name, input, run, options),
+    );
+  }
+
+  private async runEffect<T>(
+    name: string,
+    input: unknown,
+    run: (key: string) => T | Promise<T>,
+    options: EffectOptions,
   ): Promise<T> {
     this.checkNames("effect", options);
     this.randomness.beginBranch(name);

@@ -59,6 +59,7 @@ import type {
 import { isCancelled } from "../../step-aborted.ts";
 import { isPinned } from "../../stored/unpinned-steps.ts";
 import { invalid } from "../../tools/arguments.ts";
+import { type AcceptedCall, DroppedToolCalls } from "../../tools/dropped-tool-calls.ts";
 import { EqualCalls } from "../../tools/equal-calls.ts";
 import { isExecuted } from "../../tools/executed-tool.ts";
 import { readToolName, wrapForeignTool } from "../../tools/foreign-tools.ts";
@@ -120,6 +121,7 @@ export class TurnModels {
   readonly clock: ModelClock;
   readonly toolFacts: ToolFacts;
   readonly unrecordedCounts: UnrecordedCounts = new UnrecordedCounts();
+  readonly droppedCalls: DroppedToolCalls = new DroppedToolCalls();
   private readonly equalCalls: EqualCalls;
   /** Whether the step has asked a model for an answer. */
   hasAsked = false;
@@ -215,12 +217,6 @@ export class TurnModels {
     );
   }
 
-  /** Warns of tool calls in the last response that were never run. Call this when the step ends. */
-  warnOfSkippedCalls(): void {
-    for (const warning of this.unrecordedTools.warnOfSkipped(this.lastResponse?.answer))
-      this.ports.log().warn(warning);
-  }
-
   /** A model for the AI SDK whose calls are recorded as effects. */
   recorded(other?: AnyModel, { id, ...options }: StepModelOptions = {}): LanguageModelV4 {
     const { ports } = this;
@@ -252,7 +248,9 @@ export class TurnModels {
         prompts: this.prompts,
         nextCallId: () => (id === undefined ? undefined : this.numberCall(id)),
         listModels: () => this.picker.listModels(picked),
+        asked: (request) => this.droppedCalls.noteRequest(request),
         answered: (answer) => {
+          this.droppedCalls.noteAnswer(answer);
           this.hasAsked = true;
           for (const warning of this.unrecordedTools.warnings(this.lastResponse?.answer))
             ports.log().warn(warning);
@@ -294,13 +292,12 @@ export class TurnModels {
     const otherFrameworkTool = wrapForeignTool(name, tool, (use) => this.runTool(use));
     if (otherFrameworkTool === undefined && !isExecuted(name, tool)) return tool;
     if (otherFrameworkTool !== undefined) return otherFrameworkTool;
-    this.unrecordedTools.executable.add(name);
     const { needsApproval: _, toModelOutput: convert = toDefaultModelOutput, ...rest } = tool;
     /** Passes what `execute` has learned on to `toModelOutput`, by the id of the call. */
     const calls = new Map<string, CallChanges & { modelOutput?: ModelOutput }>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
       const { toolCallId } = options;
-      this.unrecordedTools.noteRun(toolCallId);
+      this.droppedCalls.noteRun(toolCallId);
       const call: CallChanges & { modelOutput?: ModelOutput } =
         tool.toModelOutput === undefined ? {} : { modelOutput: new ModelOutput(tool, toolCallId) };
       calls.set(toolCallId, call); // Some models use an id again.
@@ -331,7 +328,16 @@ export class TurnModels {
             );
       return usedInput.then(async (input) => addNote(await readOutput(input), note));
     };
-    return { ...rest, execute, toModelOutput: toModelOutput as typeof toDefaultModelOutput };
+    const onInputAvailable = (call: AcceptedCall): unknown => {
+      this.droppedCalls.noteAccepted(name, call);
+      return Object(tool).onInputAvailable?.(call);
+    };
+    return {
+      ...rest,
+      execute,
+      onInputAvailable,
+      toModelOutput: toModelOutput as typeof toDefaultModelOutput,
+    };
   }
 
   private async runTool(use: ToolUse): Promise<unknown> {

@@ -101,8 +101,6 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   /** For a chat agent, once its `chat` runs. */
   answer: RunningAnswer | undefined;
   private callCount: CallPorts["callCount"] | undefined;
-  /** Calls of agents that have not ended, each with the number of waits that had ended before. */
-  private readonly openCalls = new Map<Promise<unknown>, number>();
   /** The calls of `start` and `cancel` that have not ended. The step ends only after them. */
   readonly pendingStarts: Set<Promise<unknown>> = new Set();
   private lazyModels: TurnModels | undefined;
@@ -428,16 +426,14 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return (this.dispatch.files ?? []).map(orderFileFields);
   }
 
-  async file(
-    content: FileContent,
-    name: string,
-    { attach = true }: FileOptions = {},
-  ): Promise<FileView> {
-    return makeFile(content, name, attach, {
-      dispatch: this.dispatch,
-      files: this.storedFiles,
-      effects: this.callEffects("file"),
-    });
+  file(content: FileContent, name: string, options: FileOptions = {}): Promise<FileView> {
+    return this.track("`turn.file`", async () =>
+      makeFile(content, name, options.attach ?? true, {
+        dispatch: this.dispatch,
+        files: this.storedFiles,
+        effects: this.callEffects("file"),
+      }),
+    );
   }
 
   get workspace(): StepWorkspace {
@@ -502,7 +498,11 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     )) as never;
   }
 
-  async generate(callOptions: GenerateOptions = {}): Promise<never> {
+  generate(options: GenerateOptions = {}): Promise<never> {
+    return this.track("`turn.generate`", () => this.generateAsAgent(options));
+  }
+
+  private async generateAsAgent(callOptions: GenerateOptions): Promise<never> {
     const { tools: agentTools, workspace } = this.definition;
     const tools =
       workspace === undefined ? agentTools : withWorkspaceTools(agentTools ?? {}, this.definition);
@@ -564,7 +564,6 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
    * @param handsOff whether the step has returned a hand-off
    */
   warnOfTraps(handsOff: boolean): void {
-    this.lazyModels?.warnOfSkippedCalls();
     const { warned } = this.dependencies;
     const askedModel =
       this.lazyModels?.hasAsked === true &&
@@ -580,25 +579,33 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   handoff(options: HandoffOptions): HandoffResult {
     this.traps.madeHandoff();
     this.checkNames("handoff", options);
+    this.unawaitedCallsSoFar?.noteResult();
     return createHandoffResult(options);
   }
 
   finish(options: ResultOptions = {}): FinishResult {
     this.checkNames("finish", options);
+    this.unawaitedCallsSoFar?.noteResult();
     return createFinishResult(options);
   }
 
-  async call(callee: Callee, options: CallOptions & Typed<unknown>): Promise<never> {
+  call(callee: Callee, options: CallOptions & Typed<unknown>): Promise<never> {
     // The type follows from the schema, which has been checked.
-    return (await this.trackCall(callAgent(callee, options, this.callPorts("call")))) as never;
+    return this.track(
+      "`turn.call`",
+      async () => (await callAgent(callee, options, this.callPorts("call"))) as never,
+    );
   }
 
-  async fanOut(
+  fanOut(
     calls: readonly FanOutCall[],
     options: FanOutOptions & Typed<unknown> = {},
   ): Promise<never> {
     // The type follows from the options.
-    return (await this.trackCall(fanOut(calls, options, this.callPorts("fanOut")))) as never;
+    return this.track(
+      "`turn.fanOut`",
+      async () => (await fanOut(calls, options, this.callPorts("fanOut"))) as never,
+    );
   }
 
   start(callee: Callee, options: BackgroundOptions): Promise<string> {
@@ -624,26 +631,6 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
       findSchema: (agent) => dependencies.team.get(agent)?.input,
     };
-  }
-
-  private trackCall<T>(call: Promise<T>): Promise<T> {
-    const forget = (): void => void this.openCalls.delete(call);
-    this.openCalls.set(call, this.effects.stepRun.delivered.waits);
-    // The caller gets the same promise, and with it the error.
-    call.then(forget, forget);
-    return call;
-  }
-
-  /**
-   * Warns of calls that the step has not awaited. If the step has got the result of another wait
-   * since a call began, that call may just have lost a race, so it causes no warning.
-   */
-  warnOfUnawaitedCalls(): void {
-    if (![...this.openCalls.values()].includes(this.effectsSoFar?.stepRun.delivered.waits ?? 0))
-      return;
-    this.workerLog.warn(
-      "the step has ended without awaiting a `turn.call` or `turn.fanOut`, so that subagent is cancelled. For work in the background, use `turn.start` (docs/agents/background.md)",
-    );
   }
 
   private callPorts(method: string): CallPorts {
