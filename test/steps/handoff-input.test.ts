@@ -103,7 +103,7 @@ it("an agent keeps its input until a hand-off passes another, also for its undo"
   expect(await run(new SmallCluster(createTeam(...agents)))).toContain("UNKNOWN_AGENT");
 
   const ids = done.map(({ id }) => id);
-  expect(done.map(({ order }) => order)).toEqual([7, 8, 8, 7, 8, 8, 7]);
+  expect(done.map(({ order }) => order)).toEqual([7, 8, 8, 7, 8, 8, 8]);
   expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 1, 1, 0, 1, 5, 6]);
   expect(undone).toEqual(done);
 });
@@ -199,5 +199,36 @@ describe("a model's transfer of a task with a submitted input", () => {
       union,
     );
     expect(got).toEqual({ by: "voucher", order: 7 });
+  });
+});
+
+describe("a hand-off without an input passes on the latest one", () => {
+  const SUBMITTED = { order: 7, percent: 100 };
+  const review = (to: string) =>
+    defineAgent({
+      name: "review",
+      step: (turn) => turn.handoff({ to, input: { order: 7, percent: 20 } }),
+    });
+  const forward = (name: string, to: string) =>
+    defineAgent({ name, step: (turn) => turn.handoff({ to }) });
+
+  it.each([
+    ["refund", "20 % of 7"],
+    ["echo", '{"order":7,"percent":20}'],
+  ])("to %s", async (to, output) => {
+    const agents = [review("log"), forward("log", "notify"), forward("notify", to), refund, echo];
+    const chat = testConversation(createTeam(...agents));
+    expect((await chat.say(SUBMITTED, { to: "review" })).output).toBe(output);
+  });
+
+  it.each([
+    [{}, "20 % of 7"],
+    [{ order: 8 }, "20 % of 8"],
+  ])("through a model that passes %o", async (input, output) => {
+    const desk = defineAgent({ name: "desk", instructions: "Help.", handoffs: ["refund"] });
+    const team = createTeam(review("log"), forward("log", "desk"), desk, refund);
+    const model = [{ calls: [{ name: "transfer_to_refund", input }] }];
+    const chat = testConversation(team, { model });
+    expect((await chat.say(SUBMITTED, { to: "review" })).output).toBe(output);
   });
 });

@@ -30,6 +30,8 @@ export interface RoundContext {
   readonly memberRound?: number;
   loadInstructions(): Promise<string>;
   loadHistory(): Promise<History>;
+  /** The input that a hand-off passes on by default. */
+  loadHandoffInput(): Promise<string>;
   readonly loadOmittedCalls: LoadOmittedCalls;
   /** Those whose tools the step has listed so far. */
   getServers(): readonly UsedServer[];

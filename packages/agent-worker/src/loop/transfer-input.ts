@@ -1,5 +1,5 @@
 /** What a model passes to the tool `transfer_to_NAME`, and what the next agent gets of it. */
-import type { Dispatch, Json } from "@triad/protocol";
+import type { Json } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import { describeInputSchema } from "../authoring/input/input-schema.ts";
 import { parseInput } from "../authoring/input/parse-input.ts";
@@ -13,7 +13,7 @@ import { describeRequest } from "./subagent-request.ts";
 export interface TransferContext {
   readonly agent: Pick<AgentDefinition, "handoffs" | "handoffInputs" | "handoffSkills">;
   readonly team: ReadonlyMap<string, Pick<AgentDefinition, "description" | "input">>;
-  readonly dispatch: Pick<Dispatch, "input">;
+  loadHandoffInput(): Promise<string>;
 }
 
 type Schema = AnswerSchema<unknown>;
@@ -38,7 +38,7 @@ export async function describeTransfers(context: TransferContext): Promise<Trans
 }
 
 async function describeTransfer(context: TransferContext, to: string): Promise<Transfer> {
-  const { agent, dispatch } = context;
+  const { agent } = context;
   const { handoffInputs = {} } = agent;
   const declared = Object.hasOwn(handoffInputs, to) ? handoffInputs[to] : undefined;
   const receiver = findReceiverSchema(context, to);
@@ -47,9 +47,10 @@ async function describeTransfer(context: TransferContext, to: string): Promise<T
       ? { schema: declared, read: async (output) => ({ output }) }
       : WITHOUT_ARGUMENTS;
 
+  const input = await context.loadHandoffInput();
   return declared === undefined
-    ? createTypedTransfer(receiver, dispatch.input)
-    : createDeclaredTransfer(declared, receiver, dispatch.input);
+    ? createTypedTransfer(receiver, input)
+    : createDeclaredTransfer(declared, receiver, input);
 }
 
 /**

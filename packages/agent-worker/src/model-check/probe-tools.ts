@@ -21,7 +21,7 @@ export async function listProbeTools(
   agent: AgentDefinition,
   team: ReadonlyMap<string, AgentDefinition>,
 ): Promise<readonly ToolSpec[]> {
-  const context = { agent, team, dispatch: { input: "" } };
+  const context = { agent, team, loadHandoffInput: async () => "" };
   const tools: ToolSet = {
     ...bindToolSearch(shortenToolNames(withWorkspaceTools(agent.tools ?? {}, agent))),
     ...createAgentTools(agent, team, NO_TURN, () => undefined),

@@ -10,6 +10,18 @@ import type { ConversationMemory } from "./conversation-memory.ts";
 const sentInputs = new WeakMap<Dispatch, string>();
 
 /** A hand-off passes a string as JSON, in quotes (effects/journal/input-notes.ts). */
+const unquote = (sent: string): string => (sent.startsWith('"') ? JSON.parse(sent) : sent);
+
+/** For an agent without a `step`: the latest input that a hand-off has passed, or the task's. */
+export async function loadPassedInput(
+  { input, passedInput }: Dispatch,
+  memory: Pick<ConversationMemory, "readBody">,
+): Promise<string> {
+  if (passedInput?.kind !== "returned") return input;
+  const { value, body } = passedInput;
+  return unquote(body === undefined ? value : await memory.readBody(body));
+}
+
 function setInput(dispatch: Dispatch, text: string): void {
   if (dispatch.inputFromStep === undefined) {
     Object.assign(dispatch, { input: text });
@@ -17,7 +29,7 @@ function setInput(dispatch: Dispatch, text: string): void {
   }
   const sent = sentInputs.get(dispatch) ?? text;
   sentInputs.set(dispatch, sent);
-  Object.assign(dispatch, { input: sent.startsWith('"') ? JSON.parse(sent) : sent });
+  Object.assign(dispatch, { input: unquote(sent) });
 }
 
 /**

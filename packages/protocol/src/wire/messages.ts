@@ -126,6 +126,11 @@ export const dispatchBodySchema = z.object({
   inputFromStep: optional(whole),
   /** What the same agent has recorded of this input in an earlier step. */
   parsedInput: optional(outcomeSchema),
+  /**
+   * For an agent without a `step`, whose `input` is always the task's: the latest input that a
+   * hand-off has passed, as JSON.
+   */
+  passedInput: optional(outcomeSchema),
   requires: requirementsSchema,
   /**
    * 0: `facts` and `events` are complete. Otherwise they continue what this actor received before,

@@ -20,6 +20,7 @@ import { buildStepMessages, createReader } from "../../loop/step-messages.ts";
 import type { GenerationPorts } from "../../models/call-model.ts";
 import { withWorkspaceInstructions } from "../../workspace/workspace-tools.ts";
 import { createChoiceSchema } from "../judge-choice.ts";
+import { loadPassedInput } from "../load-request.ts";
 import type { TurnInTeam } from "./turn-dependencies.ts";
 import { checkMessageFits, getContextTokens } from "./turn-view.ts";
 
@@ -141,6 +142,7 @@ export class TurnLoop {
       generation: generation(),
       getServers: this.ports.servers,
       loadInstructions: () => this.readInstructions(),
+      loadHandoffInput: () => loadPassedInput(dispatch, dependencies.memory),
       loadOmittedCalls: createOmittedCallsLoader(dispatch, dependencies.memory.reader),
       async loadHistory() {
         if (history === undefined) checkMessageFits(dispatch, definition);

@@ -57,15 +57,17 @@ export function addStep(
     members,
     verdict,
     inputEffect,
+    inputStep,
   } = step;
   const optionalFields: RareParts | null =
-    output === event.text && members === null && verdict === undefined && inputEffect === undefined
+    output === event.text && members === null && verdict === undefined && (inputEffect ?? inputStep) === undefined
       ? null
       : {
           ...(output === event.text ? {} : { output }),
           members,
           ...(verdict === undefined ? {} : { verdict }),
           ...(inputEffect === undefined ? {} : { inputEffect }),
+          ...(inputStep === undefined ? {} : { inputStep }),
         };
   const usageTuple = [usage.tokensIn, usage.tokensOut, usage.costUsd] as const;
   const { startedAt, finishedAt, version = null, terms = null } = step;
@@ -147,6 +149,17 @@ export function readStep(
   if (row[VERSION] !== null) step.version = row[VERSION];
   if (row[TERMS]) step.terms = row[TERMS];
   return row[RARE_PARTS] === null ? step : { ...step, ...row[RARE_PARTS] };
+}
+
+/** The latest step up to `n` whose hand-off has passed an input. */
+export function findInputStep(
+  state: Pick<RecordStore, "get">,
+  task: string,
+  n: number,
+): number | undefined {
+  const page = n < 1 ? undefined : readPage(state, getPageKey(task, n));
+  const parts = page?.rows.find((row) => row[STEP_NUMBER] === n)?.[RARE_PARTS];
+  return parts?.inputEffect === undefined ? parts?.inputStep : n;
 }
 
 /** The number of steps before the page of this one. */

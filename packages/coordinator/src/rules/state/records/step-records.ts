@@ -76,11 +76,13 @@ export interface StepRecord {
    * 9 on.
    */
   readonly inputEffect?: number;
+  /** Without `inputEffect`: the latest earlier step that has one. From level 11 on. */
+  readonly inputStep?: number;
 }
 
 type Step = StepRecord;
 /** The fields that most steps lack. `output` is stored only if it differs from the event's text. */
-export type RareParts = Partial<Pick<Step, "output" | "members" | "verdict" | "inputEffect">>;
+export type RareParts = Partial<Pick<Step, "output" | "members" | "verdict" | "inputEffect" | "inputStep">>;
 
 export type StepRow = readonly [
   n: number,

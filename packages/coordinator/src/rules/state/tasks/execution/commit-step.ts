@@ -27,7 +27,7 @@ import type {
   TeamRecord,
 } from "../../records/records.ts";
 import { shareTexts } from "../../records/shared-texts.ts";
-import { addStep } from "../../records/step-pages.ts";
+import { addStep , findInputStep } from "../../records/step-pages.ts";
 import type { StepRecord } from "../../records/step-records.ts";
 import type { Application } from "../../store/application.ts";
 import { toEventText } from "../../store/bodies.ts";
@@ -256,6 +256,8 @@ function createStepRecord(
   team: TeamRecord,
   facts: FactsDelta,
 ): StepRecord {
+  const inputEffect = next.kind === "handoff" ? next.inputEffect : undefined;
+  const inputStep = findInputStep(app.tx, task.id, task.step.n - 1);
   return {
     n: task.step.n,
     agent,
@@ -281,7 +283,7 @@ function createStepRecord(
     members: options.members,
     ...(options.verdict === undefined ? {} : { verdict: options.verdict }),
     ...(version === undefined ? {} : { version }),
-    ...(next.kind === "handoff" && next.inputEffect && { inputEffect: next.inputEffect }),
+    ...(inputEffect ? { inputEffect } : inputStep && { inputStep }),
   };
 }
 
