@@ -1,10 +1,11 @@
 /** Code does not get a cut-off text or a spent tool loop as a success. */
+import type { ModelAnswer } from "@triad/protocol";
 import { stepCountIs } from "ai";
 import { defineAgent, defineTeam, defineTool, type GenerateOptions, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import type { ModelAnswer, ModelRequest } from "../../packages/agent-worker/src/model.ts";
+import type { ModelRequest } from "../../packages/agent-worker/src/model.ts";
 import { WaitChecks } from "../../packages/agent-worker/src/tools/waits/wait-checks.ts";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";

@@ -12,7 +12,10 @@ import { findInputStep } from "../../rules/state/records/step-pages.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { buildInputFields } from "./dispatch-fields.ts";
 
-type InputFields = Pick<DispatchBody, "input" | "inputBody" | "inputFromStep" | "parsedInput" | "passedInput">;
+type InputFields = Pick<
+  DispatchBody,
+  "input" | "inputBody" | "inputFromStep" | "parsedInput" | "passedInput"
+>;
 
 interface AgentStep {
   readonly task: TaskRecord;
@@ -66,7 +69,11 @@ function findSource(
 const isParsedInput = ({ kind, name, outcome }: EffectRecord): boolean =>
   kind === "note" && name === PARSED_INPUT_NOTE && outcome?.kind === "returned";
 
-function readPassedInput(tx: StateReader, task: string, step: number | undefined): EffectOutcome | undefined {
+function readPassedInput(
+  tx: StateReader,
+  task: string,
+  step: number | undefined,
+): EffectOutcome | undefined {
   if (step === undefined) return undefined;
   // `inputEffect` is the number of the journal record with the hand-off's input. Member 0 is the
   // step's only agent.

@@ -60,7 +60,10 @@ export function addStep(
     inputStep,
   } = step;
   const optionalFields: RareParts | null =
-    output === event.text && members === null && verdict === undefined && (inputEffect ?? inputStep) === undefined
+    output === event.text &&
+    members === null &&
+    verdict === undefined &&
+    (inputEffect ?? inputStep) === undefined
       ? null
       : {
           ...(output === event.text ? {} : { output }),

@@ -82,7 +82,9 @@ export interface StepRecord {
 
 type Step = StepRecord;
 /** The fields that most steps lack. `output` is stored only if it differs from the event's text. */
-export type RareParts = Partial<Pick<Step, "output" | "members" | "verdict" | "inputEffect" | "inputStep">>;
+export type RareParts = Partial<
+  Pick<Step, "output" | "members" | "verdict" | "inputEffect" | "inputStep">
+>;
 
 export type StepRow = readonly [
   n: number,

@@ -27,7 +27,7 @@ import type {
   TeamRecord,
 } from "../../records/records.ts";
 import { shareTexts } from "../../records/shared-texts.ts";
-import { addStep , findInputStep } from "../../records/step-pages.ts";
+import { addStep, findInputStep } from "../../records/step-pages.ts";
 import type { StepRecord } from "../../records/step-records.ts";
 import type { Application } from "../../store/application.ts";
 import { toEventText } from "../../store/bodies.ts";
