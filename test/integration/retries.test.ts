@@ -57,21 +57,6 @@ it("a pause stands in the tree and the metrics, and a cancellation ends it", PAT
   expect((await client.tree(id)).rows[2]).toMatchObject({ name: "read", state: "failed" });
 });
 
-it("`triad tasks retry` lists the calls that stay done after an undo", PATIENCE, async () => {
-  const { id } = await client.submit({ to: "converter", input: "Convert." });
-  for (const which of [[id], ["--all", "--find", "upload"]]) {
-    await cluster.outcome(id);
-    const { stderr } = await cluster.cli([
-      "tasks",
-      "retry",
-      ...which,
-      "--data-dir",
-      cluster.dataDir,
-    ]);
-    expect(stderr).toMatch(/stay done.*\n {2}convert \(2 calls\)\n.*empty `undo`/);
-  }
-});
-
 const runTasks = (...words: string[]) =>
   cluster.cli(["tasks", ...words, "--data-dir", cluster.dataDir]);
 const countQuestions = async (agent: string): Promise<number> =>

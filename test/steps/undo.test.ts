@@ -8,6 +8,13 @@ import type { Turn } from "../../packages/agent-worker/src/index.ts";
 import { openTask } from "../../packages/coordinator/test/state/memory-state.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
+/** Runs the task, and keeps each call that came after an undone one. */
+const settleAndKeep = (cluster: SmallCluster): Promise<boolean> =>
+  cluster.settle(
+    "t",
+    () => cluster.questions().map((one) => cluster.answer(one, '"keep"')).length > 0,
+  );
+
 test("a retry books again what was undone in earlier steps and in called agents, and sends no mail twice", async () => {
   const booked: string[] = [];
   const mails: string[] = [];
@@ -32,13 +39,16 @@ test("a retry books again what was undone in earlier steps and in called agents,
   const cluster = new SmallCluster(team);
   cluster.open("t", "Rome");
   for (const request of ["first retry", "second retry"]) {
-    expect([await cluster.settle("t"), cluster.task("t").status, booked, mails.toSorted()]).toEqual(
-      [true, "failed", [], all],
-    );
+    expect([
+      await settleAndKeep(cluster),
+      cluster.task("t").status,
+      booked,
+      mails.toSorted(),
+    ]).toEqual([true, "failed", [], all]);
     isDown = request === "first retry";
     cluster.apply({ type: "RetryTask", task: "t", request, assign: [] });
   }
-  expect(await cluster.settle("t")).toBe(true);
+  expect(await settleAndKeep(cluster)).toBe(true);
   expect([cluster.task("t").output, booked.toSorted(), mails.toSorted()]).toEqual([
     "paid",
     all,
@@ -124,7 +134,7 @@ test.each([
     ]);
     isDown = false;
     cluster.apply({ type: "RetryTask", task: "t", request: "r", assign: [] });
-    expect([await cluster.settle("t"), cluster.task("t").output, booked.toSorted()]).toEqual([
+    expect([await settleAndKeep(cluster), cluster.task("t").output, booked.toSorted()]).toEqual([
       true,
       "a room",
       ["three", "two"],

@@ -59,15 +59,6 @@ const patient = defineAgent({
   },
 });
 
-const converter = defineAgent({
-  name: "converter",
-  async step(turn) {
-    await turn.effect("folder", {}, () => null, { undo: () => undefined });
-    for (const clip of [1, 2]) await turn.effect("convert", clip, () => null);
-    throw new NonRetryableError("the upload is refused");
-  },
-});
-
 /** Its input is the error of its mails. */
 const mailer = defineAgent({
   name: "mailer",
@@ -114,5 +105,5 @@ const seller = defineAgent({
 
 export default defineTeam({
   name: "retries",
-  agents: [job, holder, patient, converter, mailer, booker, hasty, seller],
+  agents: [job, holder, patient, mailer, booker, hasty, seller],
 });

@@ -19,6 +19,8 @@ export async function answerThroughApi(
   const [, toUndo] = /\(effect (\d+)\) could not be undone/.exec(text) ?? [];
   if (question.stop !== undefined) await answerStop(play, question, options);
   else if (question.approval) await decideApproval(play, question, options);
+  // No undo of a story destroys the work of another call.
+  else if (question.choices?.includes("repeat")) await send(play, question, { answer: "keep" });
   else if (question.choices) await agree(play, question);
   else if (isBrowserCall(question)) await send(play, question, { done: { output: "yes" } });
   else if (toUndo !== undefined) await undoByHand(play, question, Number(toUndo));

@@ -34,7 +34,8 @@ export class ResultOrder {
   /** @param records in the order of their results */
   constructor(records: readonly RecordedEffect[]) {
     const completedRecords = records.filter(
-      ({ outcome, again }) => outcome !== undefined && again !== true,
+      ({ outcome, again, followsUndoAt }) =>
+        outcome !== undefined && again !== true && followsUndoAt === undefined,
     );
     this.positions = new Map(completedRecords.map(({ n }, position) => [n, position]));
     this.seqs = new Map(completedRecords.map(({ n, seq = 0 }) => [n, seq]));

@@ -12,9 +12,11 @@ import type { CallOrigin } from "../match/replay.ts";
 import { orderedCall } from "../order/call-order.ts";
 import { never } from "../order/phase.ts";
 import { createPolicy } from "../policy.ts";
+import { askAfterUndo } from "../undo/ask-after-undo.ts";
 import type { CallResults } from "./call-results.ts";
 import { startCall } from "./call-runner.ts";
 import type { PendingCall } from "./effect-log.ts";
+import type { StepJournal } from "./ports.ts";
 
 export async function matchCall(
   results: CallResults,
@@ -165,6 +167,14 @@ async function decideAndRun(
   if (typeof match !== "string") queue.noteReached(match.n);
   ports.onProgress?.(typeof match === "string" ? "new" : "recorded");
   if ("record" in decision && decision.record !== match) queue.noteReached(decision.record.n);
+
+  const undoneAt =
+    decision.kind === "replay" && !undoing ? decision.record.followsUndoAt : undefined;
+  if (decision.kind === "replay" && undoneAt !== undefined) {
+    const isRepeated = await askAfterUndo(stepRun.journal as StepJournal, call.name, undoneAt);
+    if (isRepeated)
+      return startCall(results, pending, { kind: "callAgain", record: decision.record });
+  }
   return startCall(results, pending, decision);
 }
 

@@ -18,7 +18,6 @@ import { EXIT, errorLine, exitCodeOf } from "../../terminal/exit-code.ts";
 import { data, json, note } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
 import { sendConfirmed } from "./confirmed-answer.ts";
-import { readKeptCalls } from "./kept-calls.ts";
 import { eachTask, filterOf, type ListFlags } from "./list.ts";
 
 /**
@@ -98,13 +97,7 @@ export async function runTasksChange(
     );
   if (isAll) return changeAll(change, filter, flags);
   const client = await connectCluster(flags);
-  if (change !== "retry") return changeEach(ids, flags, (id) => client[change](id));
-  return changeEach(ids, flags, async (id) => {
-    const keptCalls = await readKeptCalls(client, id);
-    const task = await client.retry(id);
-    if (keptCalls !== undefined) note(keptCalls);
-    return task;
-  });
+  return changeEach(ids, flags, (id) => client[change](id));
 }
 
 /** Finds all tasks first, so that one that fails again is not retried again. */
@@ -117,24 +110,15 @@ async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): 
     );
   const client = await connectCluster(flags);
   const tasks: ChangedTask[] = [];
-  const keptCalls = new Map<string, string>();
   await withProgress(`${change} all tasks that match`, async (say) => {
     const rows: TaskRow[] = [];
     await eachTask(client, { ...filter, status, oldChats: false }, (row) => rows.push(row) > 0);
     const ids = withoutCalled(rows);
     for (const batch of batchesOf(ids)) {
-      for (const id of change === "retry" ? batch : []) {
-        const lines = await readKeptCalls(client, id);
-        if (lines !== undefined) keptCalls.set(id, lines);
-      }
       tasks.push(...(await client.changeTasks(change, batch)));
       say(`${whole(tasks.length)} of ${whole(ids.length)}`);
     }
   });
-  for (const { task, error } of tasks) {
-    const lines = keptCalls.get(task);
-    if (lines !== undefined && error === undefined) note(lines);
-  }
   const refusals = tasks.flatMap(({ error }) => error ?? []);
   for (const { code, message } of refusals) note(`${code}: ${message}`);
   if (flags.json === true) json({ tasks });

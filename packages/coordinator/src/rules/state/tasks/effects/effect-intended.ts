@@ -121,7 +121,8 @@ function handleEarlierRecord(
   switch (effect.progress) {
     case "succeeded":
       // `again` marks a result that must not be used twice, such as one that ended its attempt.
-      if (before.again === true) return callWithNewKey(app, owner, before, command);
+      if (before.again === true || before.followsUndoAt !== undefined)
+        return callWithNewKey(app, owner, before, command);
       // The worker was sent this outcome with the step, and must use it (J1).
       return refuseCommand(
         "TRIAD_EFFECT_MISMATCH",

@@ -1,0 +1,29 @@
+/**
+ * An undo may also destroy the work of later calls, as when it removes the folder that has their
+ * files. So a retry does not simply replay those that have no undo of their own. It repeats a read.
+ * About a write, the worker asks an operator (its effects/undo/ask-after-undo.ts).
+ */
+import { isAgentsDeed } from "@triad/protocol";
+import { readEffect } from "../../records/effects/stored.ts";
+import type { Application } from "../../store/application.ts";
+import { type JournalAddress, writeEffect } from "../../store/journal.ts";
+import { hasAsked } from "../call-history/call-states.ts";
+
+/** @param undoneSeq the `seq` of the step's first undone result, or 0 if an earlier step has it */
+export function markCallsAfterUndo(
+  app: Application,
+  address: JournalAddress,
+  undoneSeq: number,
+): void {
+  for (const effect of app.tx.effects(address.task, address.step, address.member)) {
+    const { after = 0, undo, undoes, again, readOnly } = effect;
+    // A result that an operator has kept is older than the calls that the last retry has repeated.
+    const isLater = after >= undoneSeq || effect.followsUndoAt !== undefined;
+    if (!isLater || undo || undoes || again || !isAgentsDeed(effect)) continue;
+    if (readEffect(effect).progress !== "succeeded" || hasAsked(effect)) continue;
+    writeEffect(app, address, {
+      ...effect,
+      ...(readOnly ? { again: true } : { followsUndoAt: app.at }),
+    });
+  }
+}
