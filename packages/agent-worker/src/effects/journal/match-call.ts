@@ -12,7 +12,7 @@ import type { CallOrigin } from "../match/replay.ts";
 import { orderedCall } from "../order/call-order.ts";
 import { never } from "../order/phase.ts";
 import { createPolicy } from "../policy.ts";
-import { askAfterUndo } from "../undo/ask-after-undo.ts";
+import { askAfterUndo } from "./ask-after-undo.ts";
 import type { CallResults } from "./call-results.ts";
 import { startCall } from "./call-runner.ts";
 import type { PendingCall } from "./effect-log.ts";

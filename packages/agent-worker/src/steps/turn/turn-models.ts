@@ -59,7 +59,6 @@ import type {
 import { isCancelled } from "../../step-aborted.ts";
 import { isPinned } from "../../stored/unpinned-steps.ts";
 import { invalid } from "../../tools/arguments.ts";
-import { type AcceptedCall, DroppedToolCalls } from "../../tools/dropped-tool-calls.ts";
 import { EqualCalls } from "../../tools/equal-calls.ts";
 import { isExecuted } from "../../tools/executed-tool.ts";
 import { readToolName, wrapForeignTool } from "../../tools/foreign-tools.ts";
@@ -82,6 +81,7 @@ import { ToolFacts } from "../../tools/tool-facts.ts";
 import { parseToolInput } from "../../tools/tool-input.ts";
 import { isForModel, type ToolUse } from "../../tools/tool-use.ts";
 import { UnrecordedTools } from "../../tools/unrecorded-tools.ts";
+import { type AcceptedCall, DroppedToolCalls } from "../../tools/waits/dropped-tool-calls.ts";
 import { holdsText, type LiveOutput } from "../live-output.ts";
 import { ModelPicker } from "./model-picker.ts";
 import { getContextTokens } from "./turn-view.ts";

@@ -1,7 +1,7 @@
 /**
  * An undo may also destroy the work of later calls, as when it removes the folder that has their
  * files. So a retry does not simply replay those that have no undo of their own. It repeats a read.
- * About a write, the worker asks an operator (its effects/undo/ask-after-undo.ts).
+ * About a write, the worker asks an operator (its effects/journal/ask-after-undo.ts).
  */
 import { isAgentsDeed } from "@triad/protocol";
 import { readEffect } from "../../records/effects/stored.ts";

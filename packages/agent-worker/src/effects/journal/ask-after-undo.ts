@@ -3,9 +3,9 @@
  * with that undo. But it may also be a payment that must not be made twice. Only a person knows.
  */
 import { ASK_AGAIN, type QuestionCall } from "../call.ts";
-import type { StepJournal } from "../journal/ports.ts";
 import { orderedCall } from "../order/call-order.ts";
 import { never } from "../order/phase.ts";
+import type { StepJournal } from "./ports.ts";
 
 /** One answer holds for all calls of a name, so that a loop over many rows asks once. */
 const answers = new WeakMap<object, Map<string, Promise<unknown>>>();
