@@ -116,7 +116,7 @@ describe("prepareStep", () => {
     const prepareStep = (): object => ({ messages: [{ role: "user", content }] });
     const chat = testConversation(seats({ prepareStep }).team, { model: ["Done."] });
     await chat.say("Go.", { to: "seats" });
-    expect(chat.modelRequests.flatMap(lines)).toEqual([`user: &lt;${content.slice(1)}`]);
+    expect(chat.modelRequests.flatMap(lines)).toEqual([`user: ${content.replaceAll("<", "&lt;")}`]);
   });
 
   test.each([

@@ -41,7 +41,7 @@ export type { UncheckedAgent } from "./commands/team-commands.ts";
 export type { ChangedFacts, ToolEnded } from "./commands/tool-ended.ts";
 export type { UserFactHistory } from "./commands/user-memory.ts";
 export { createCallId, isUniqueCallId } from "./conversation/call-ids.ts";
-export { escapeAddedLinks } from "./conversation/file-lines.ts";
+export { escapeForgedTags, listOwnTags } from "./conversation/forged-tags.ts";
 export {
   type EventRange,
   encodeMarker,
@@ -57,6 +57,8 @@ export {
   type OpenCallState,
 } from "./conversation/interrupted-calls.ts";
 export { findOmissions } from "./conversation/left-out.ts";
+export { ANSWER_CHECK_NOTE, type AnswerVerdict } from "./conversation/message-check.ts";
+export { escapeNoteTagsInJson } from "./conversation/notes.ts";
 export {
   CALL_REPORT_START,
   OMITTED_CALLS_LENGTH_MAX,

@@ -5,6 +5,7 @@
 
 import { hash } from "node:crypto";
 import {
+  escapeNoteTags,
   findLeftOutParts,
   findParts,
   isShared,
@@ -273,7 +274,10 @@ function buildSystem(
   { agent, instructions, serverInstructions }: RequestInput,
   changes: Changes,
 ): string {
-  const text = (changes.instructions ?? instructions) + serverInstructions;
+  const own = changes.instructions ?? instructions;
+  // Instructions that code has put together may quote a user.
+  const isFixed = own === instructions && typeof agent.instructions !== "function";
+  const text = (isFixed ? own : escapeNoteTags(own)) + serverInstructions;
   return agent.output === undefined ? text : `${text}\n\n${describeOutputSchema(agent.output)}`;
 }
 

@@ -1,7 +1,7 @@
 /** Calls the author's `prepareStep` and `stopWhen`, and checks what they return. */
 
 import { type ConversationMessage, type Json, TriadError } from "@triad/protocol";
-import { escapeAddedLinks } from "@triad/protocol/internal";
+import { escapeForgedTags, listOwnTags } from "@triad/protocol/internal";
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
@@ -126,9 +126,10 @@ export async function runPrepareStep(
     ...(newMessages === undefined
       ? {}
       : {
-          messages: JSON.parse(
-            escapeAddedLinks(stringifyWithBytes(newMessages as ModelMessage[]), messages),
-          ) as readonly Json[],
+          messages: escapeForgedTags(
+            JSON.parse(stringifyWithBytes(newMessages as ModelMessage[])) as readonly Json[],
+            new Set(listOwnTags(messages)),
+          ),
         }),
   };
 }

@@ -1,6 +1,6 @@
 /** Checks the options of `turn.generate`. Unknown options are refused, never ignored. */
 
-import { TriadError } from "@triad/protocol";
+import { escapeNoteTags, TriadError } from "@triad/protocol";
 import { suggestOption } from "@triad/protocol/internal";
 import { isSchema } from "../authoring/answer-schema.ts";
 import { findToolProblem, isProviderTool, PROVIDER_OPTIONS } from "../authoring/tool-fields.ts";
@@ -73,9 +73,11 @@ export function toToolSpecs(tools: Readonly<Record<string, Tool>>): readonly Too
     );
     return {
       name,
-      description:
+      // It may come from an MCP server.
+      description: escapeNoteTags(
         (typeof description === "function" ? description({ context: {} } as never) : description) ??
-        "",
+          "",
+      ),
       inputSchema,
       ...(Object.keys(more).length === 0 ? {} : { more }),
     };

@@ -7,7 +7,6 @@ import type { FileView } from "../api/api-types.ts";
 import { isFile } from "../tasks/file.ts";
 import { parsedJson } from "../text/json-beginning.ts";
 import type { FilePart } from "./message.ts";
-import { escapeNoteTags } from "./notes.ts";
 
 const TAG = "<triad-file>";
 const LINE = /(<triad-file>[^<]*<\/triad-file>)/;
@@ -27,21 +26,6 @@ export function createLinkLines(files: readonly FilePart[]): string {
     .map(({ url, mediaType, filename }) => JSON.stringify({ url, mediaType, filename }))
     .map((link) => `${TAG}${link.replaceAll("<", "\\u003c")}</triad-file>\n`)
     .join("");
-}
-
-/** Matches a line of `createLinkLines` inside a JSON string, up to its closing tag. */
-const LINK_IN_JSON = /<triad-file>\{\\"url\\":[^<]*/g;
-
-/**
- * Escapes the link lines in `json` that `trusted` does not contain. A hook may add a retrieved
- * document to the messages, and its text must not become a URL that the provider fetches.
- */
-export function escapeAddedLinks(json: string, trusted: readonly object[]): string {
-  let known: ReadonlySet<string> | undefined;
-  return json.replace(LINK_IN_JSON, (link) => {
-    known ??= new Set(JSON.stringify(trusted).match(LINK_IN_JSON));
-    return known.has(link) ? link : escapeNoteTags(link);
-  });
 }
 
 /** Splits a text at its file lines, and inserts each file after the line that names it. */

@@ -10,6 +10,7 @@ import {
   SHAPED_CHECKS_MAX,
 } from "../limits.ts";
 import { storedObservationSchema } from "../tasks/task.ts";
+import type { Json } from "../text/json.ts";
 import { type StoredBody, storedBodySchema } from "../wire/body.ts";
 import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
@@ -63,3 +64,14 @@ export const checkSchema = z.object({
 });
 /** The parts of a request that its check can't find in the conversation yet. */
 export interface MessageCheck extends Shape<typeof checkSchema> {}
+
+/** The effect that records the verdict on an answer. Its input is the number of the question's effect. */
+export const ANSWER_CHECK_NOTE = "guardrails.answer";
+
+/** Empty if the answer has passed as it is. */
+export interface AnswerVerdict {
+  /** The answer with the texts that guardrails have rewritten. */
+  readonly answer?: Json;
+  /** What the user is told. */
+  readonly refusal?: string;
+}

@@ -5,6 +5,7 @@
 import { hash } from "node:crypto";
 import type { Client, Tool as Definition } from "@modelcontextprotocol/client";
 import { cutWithMark, shownAddress, TriadError, withoutLogins } from "@triad/protocol";
+import { escapeNoteTagsInJson } from "@triad/protocol/internal";
 import { jsonSchema } from "ai";
 import { z } from "zod";
 import type { McpServer, Tool, ToolCallOptions } from "../../authoring/turn.ts";
@@ -216,7 +217,8 @@ async function fetchToolList({ connection, label, token }: Link): Promise<ToolLi
  * the server declares that to be safe.
  */
 function createTool(definition: Definition, link: Link): Tool {
-  const { description, inputSchema, annotations } = definition;
+  // A model reads the descriptions of the tool and of its arguments.
+  const { description, inputSchema, annotations } = escapeNoteTagsInJson(definition);
   return {
     description: description ?? "",
     inputSchema: jsonSchema({

@@ -29,7 +29,7 @@ export const linkedFiles: LanguageModelMiddleware = {
   specificationVersion: "v4",
   async transformParams({ params, model }) {
     // Only requests of Triad's own agent loop have the field `released`, so it serves as their
-    // marker here. The loop escapes forged link lines (`escapeNoteTags`, `escapeAddedLinks`). Any
+    // marker here. The loop escapes forged link lines (`escapeNoteTags`, `escapeForgedTags`). Any
     // other request may contain raw user text, and is left alone.
     if ((params as CallOptions).asked?.().released === undefined) return params;
     if (!params.prompt.some(({ role, content }) => role === "user" && content.some(hasLink)))
