@@ -342,7 +342,7 @@ describe("a model with `background: true`", () => {
     expect(await chat.reports()).toMatchObject([{ output: "Bees dance." }]);
   });
 
-  test("has guardrails check only the user's messages and the answers to the user", async () => {
+  test("has guardrails check the user's messages, the answers, and the task's output", async () => {
     const checked: string[] = [];
     const guardrails = [(turn: Turn) => void checked.push(turn.input)];
     const outputGuardrails = [(_: Turn, answer: string) => void checked.push(answer)];
@@ -352,7 +352,13 @@ describe("a model with `background: true`", () => {
     await chat.say("Research bees.");
     await chat.signal("go");
     await chat.reports();
-    expect(checked).toEqual(["Research bees.", "Research bees.", "Started.", "Bees dance."]);
+    expect(checked).toEqual([
+      "Research bees.",
+      "Research bees.",
+      "Started.",
+      "</triad>null",
+      "Bees dance.",
+    ]);
   });
 
   test("leaves the conversation with the agent that keeps it, and is not scored", async () => {

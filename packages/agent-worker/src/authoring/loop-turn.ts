@@ -19,8 +19,8 @@ export interface LoopTurn extends Turn {
   readonly isCalled: boolean;
   /** The step chooses one of an ensemble's answers. */
   readonly isJudge: boolean;
-  /** Whether this is the check of the task's message, or the first step after it. */
-  readonly admission: Pick<Dispatch, "check" | "checked">;
+  /** Whether this is the check of the task's message or the first step after it, and who has asked. */
+  readonly admission: Pick<Dispatch, "check" | "checked" | "called" | "isBackground">;
   /**
    * The same turn, but `generate` has neither the agent's instructions nor its tools.
    * @param message replaces that of the task

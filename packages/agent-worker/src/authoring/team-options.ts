@@ -74,11 +74,14 @@ export interface TeamOptions {
    * 1 % better may be this many per cent slower. With 0, ratings don't count. Default: 6.
    */
   readonly ratingWeight?: number;
-  /** Guardrails that check each message before any agent gets it. Default: none. */
+  /**
+   * Guardrails that check each message, and each free-text answer of a user, before any agent gets
+   * it. Default: none.
+   */
   readonly guardrails?: readonly MessageGuardrail[];
   /**
-   * Guardrails that check each answer before the user gets it. No text is streamed then. Default:
-   * none.
+   * Guardrails that check each answer and each question before the user gets it, and the output of
+   * each background task. No text is streamed then. Default: none.
    */
   readonly outputGuardrails?: readonly AnswerGuardrail[];
   /**

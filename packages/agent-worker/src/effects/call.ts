@@ -152,6 +152,7 @@ export interface QuestionCall extends NamedCall {
   readonly equality?: EffectIntended["equality"];
   /** Set if a recorded tool asks. */
   readonly askingRun?: ToolRun | undefined;
+  readonly hooks?: Pick<CallHooks, "onRecord" | "onRepeat">;
 }
 
 /** Waits for a time, or for a signal. */

@@ -11,6 +11,7 @@ import {
 } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
+import { isForCaller } from "../authoring/guardrails.ts";
 import type { ShowOptions } from "../authoring/show-options.ts";
 import type { EffectJournal } from "../effects/journal/effect-journal.ts";
 import type { LiveChannel } from "../ports.ts";
@@ -31,8 +32,8 @@ interface Ports {
 }
 
 /** Whether nothing is streamed, because a guardrail must see the answer before the user does. */
-export const holdsText = ({ holdsText }: AgentDefinition, { called }: Dispatch): boolean =>
-  holdsText === true && called !== true;
+export const holdsText = ({ holdsText }: AgentDefinition, dispatch: Dispatch): boolean =>
+  holdsText === true && !isForCaller(dispatch);
 
 /**
  * The chat UI gets data as the part `data-NAME`. These names are reserved for Triad's own parts.

@@ -257,6 +257,11 @@ export const answerRulesSchema = z.object({
   answeredBy: optional(z.enum(["user", "staff"])),
   /** A user can't change the arguments in `tool`. */
   onlyStaffEdits: optional(z.literal(true)),
+  /**
+   * Input guardrails check the answer, so it enters the conversation only with their verdict. From
+   * feature level 11.
+   */
+  needsCheck: optional(z.literal(true)),
   /** How long the question waits. */
   withinMs: optional(whole.min(1)),
   /**

@@ -77,13 +77,18 @@ export function buildGuardrailFields(
   task: TaskRecord,
   input: InputRecord,
   agent: string,
-): Pick<DispatchBody, "check" | "checked" | "checkedFor"> {
+): Pick<DispatchBody, "check" | "checked" | "checkedFor" | "isBackground"> {
   if (isInGuardrailStep(task))
     return {
       check: { openedAt: task.openedAt, facts: input.facts, ...listEarlierMessages(input) },
     };
   // Input guardrails are for a user's words, and skip a report as they skip a subagent's result.
-  if (task.background !== undefined) return { checked: true, checkedFor: agent };
+  if (task.background !== undefined)
+    return {
+      checked: true,
+      checkedFor: agent,
+      ...(task.background.kind === "started" && { isBackground: true }),
+    };
   const checkedFor = task.check?.passedFor;
   // Only an agent's first step needs to know whose guardrails have passed the message.
   const mayBeAgentsFirstStep = task.rounds === undefined || task.handoffs > 0;

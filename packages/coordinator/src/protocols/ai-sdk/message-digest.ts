@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { wasRedacted } from "../chats/sent-text.ts";
 import { readUiMessage, type SentMessage } from "./ui-messages.ts";
 
 const hash = (content: unknown): string =>
@@ -27,7 +28,7 @@ export function digestMessage(message: SentMessage): string {
  * Compares a sent message with the digest of its first version. File URLs are ignored, because a
  * URL may be signed again or replace a data URL.
  * @param task the task that the first version opened. If its guardrails rewrote the text, the
- *   rewritten text matches too, because the chat UI may show and resend it
+ *   original and the rewritten text both match, because the chat UI may resend either
  */
 export function isSameMessage(
   state: StateReader,
@@ -40,7 +41,10 @@ export function isSameMessage(
   if (firstBytes && bytes ? firstBytes !== bytes : firstNames !== names) return false;
   if (text === firstText) return true;
   const input = state.input(task);
-  return input?.rewritten !== undefined && text === hash(getAgentInput(input).trim());
+  if ((input?.originals ?? input?.rewritten) === undefined) return false;
+  return (
+    text === hash(getAgentInput(input).trim()) || wasRedacted(state, task, readUiMessage(sent).text)
+  );
 }
 
 /**

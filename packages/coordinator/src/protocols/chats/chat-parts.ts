@@ -9,6 +9,7 @@ import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
 import type { UiDetail } from "../parts/ui-parts.ts";
 import type { PlainChatMessage } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";
+import { isTaskInput } from "./sent-text.ts";
 import { listSeenTexts, withoutRepetition } from "./without-repetition.ts";
 
 /** The notice gets its own step before the first one, so that a failed attempt can't retract it. */
@@ -34,6 +35,6 @@ export async function* followChatParts(
     : withoutRepetition(
         parts,
         answered,
-        listSeenTexts(chatMessages, ports.state.input(task)?.input),
+        listSeenTexts(chatMessages, (text) => isTaskInput(ports.state, task, text)),
       );
 }

@@ -11,11 +11,11 @@ import type { PlainChatMessage } from "./chat-request.ts";
 /** The assistant's paragraphs that the chat shows for the task with this input. */
 export function listSeenTexts(
   chatMessages: readonly PlainChatMessage[],
-  input: string | undefined,
+  isInput: (text: string) => boolean,
 ): readonly string[] {
   const opening = chatMessages
     .slice(0, -1)
-    .findLastIndex(({ by, text }) => by === "user" && text === input);
+    .findLastIndex(({ by, text }) => by === "user" && isInput(text));
   const assistantMessages =
     opening < 0 ? [] : chatMessages.slice(opening).filter(({ by }) => by === "assistant");
   return assistantMessages

@@ -6,7 +6,7 @@ import {
   warnOfEarlierCalls,
 } from "../../leader/questions/waiting-view.ts";
 import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
-import { formatQuestionId } from "../../rules/state/records/question-id.ts";
+import { formatQuestionId, formatQuestionPartId } from "../../rules/state/records/question-id.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { listStepQuestions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -27,7 +27,7 @@ export function toQuestion({ task, step, member }: Asker, effect: EffectRecord):
   const warning = warnOfEarlierCalls(effect);
   const questionId = formatQuestionId(effect);
   return {
-    id: `question-${task}-${step}-${member}-${n}-${questionId}`,
+    id: formatQuestionPartId({ task, step, member }, effect),
     task,
     asked: step,
     member,

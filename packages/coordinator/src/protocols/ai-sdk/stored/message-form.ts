@@ -77,10 +77,12 @@ export function encodeMessageForm(
 export function decodeMessageForm(id: string, form: string, text: string): UIMessage {
   const { parts, metadata } = JSON.parse(form) as Form;
   let offset = 0;
+  // The last part gets the rest, because a guardrail may have changed the text's length.
+  const last = parts.findLast((part) => typeof part.text === "number");
   const restoredParts = parts.map((part) => {
     if (typeof part.text !== "number") return part;
     offset += part.text;
-    return { ...part, text: text.slice(offset - part.text, offset) };
+    return { ...part, text: text.slice(offset - part.text, part === last ? undefined : offset) };
   });
   return {
     id,

@@ -39,10 +39,12 @@ import {
   wrapImported,
 } from "../../chats/history.ts";
 import { planRegeneration } from "../../chats/regenerated.ts";
+import { wasRedacted } from "../../chats/sent-text.ts";
 import { isInstructed } from "../../chats/unfinished-task.ts";
 import { listOpenQuestions } from "../../parts/questions.ts";
 import { Session } from "../../session/session.ts";
 import type { AnswerMessage } from "../chunks/answer-message.ts";
+import { createPortableId } from "../chunks/ui-ids.ts";
 import type { RoutePosition } from "../route/known-messages.ts";
 import { planShape } from "../route/plan-shape.ts";
 import {
@@ -443,8 +445,10 @@ export class StoredMessage {
   protected async reply(task: TaskRecord, question: AskedQuestion): Promise<Taken> {
     const reply = this.buildReply(question);
     const { asks } = this.asked.said.findLast(({ by }) => by === "assistant") ?? {};
-    // The chat UI still shows an earlier question, which somebody else has answered.
-    if (asks?.includes(question.id) === false)
+    // The chat UI still shows an earlier question, which somebody else has answered. A route's UI has
+    // the question under its portable id.
+    const ids = [question.id, createPortableId(task.id, question.id)];
+    if (asks?.some((id) => ids.includes(id)) === false)
       return this.recordReply(task.id, { ...reply, complaint: OVERTAKEN });
     const result = await this.recordReply(task.id, reply);
     const { complaint } = await this.request().answer(task, question);
@@ -457,8 +461,9 @@ export class StoredMessage {
    */
   protected async repeatReply(task: TaskRecord, reply: ChatReply): Promise<Taken> {
     const { state } = this.ports;
+    const { text } = this.plainMessage;
     if (
-      reply.text !== this.plainMessage.text ||
+      (reply.text !== text && !wasRedacted(state, task.id, text)) ||
       readChatMessage(state, task.id).replies?.at(-1)?.message !== reply.message
     )
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);

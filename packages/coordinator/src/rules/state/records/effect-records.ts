@@ -10,7 +10,9 @@ import type {
   AnswerRules,
   EffectIntended,
   EffectOutcome,
+  FileView,
   KindName,
+  Labels,
   OnDoubt,
   StoredBody,
   TaskError,
@@ -202,6 +204,15 @@ export interface EffectRecord {
    * level 11 on.
    */
   readonly followsUndoAt?: number;
+  /** The message that has answered, until the input guardrails have checked it. From level 11 on. */
+  readonly heldMessage?: AnswerMessage;
+}
+
+/** A message that answers a question, without its text. */
+export interface AnswerMessage extends Labels {
+  /** The task of the message's conversation that asked, or that called the agent that asked. */
+  readonly followedTask: string;
+  readonly files?: readonly FileView[];
 }
 
 /** A question whether a call has happened, for which no step waits (store/detached-questions.ts). */

@@ -55,10 +55,12 @@ export interface InputRecord {
    */
   readonly dropped?: readonly number[];
   /**
-   * The texts with which guardrails have replaced `input` and observations. Only views of the task
-   * show the originals.
+   * The texts with which guardrails have replaced `input` and observations. Written until level 10.
+   * From level 11 on, those fields have the rewritten texts themselves.
    */
   readonly rewritten?: Rewritten;
+  /** The digests of the texts that guardrails have replaced (redacted-texts.ts). From level 11 on. */
+  readonly originals?: readonly string[];
   /**
    * An edit makes a new version of a chat. These tasks belong to other versions, and this task's
    * model is told what they have done. From level 5 on.
@@ -96,7 +98,7 @@ export function listInputBodies({
 }
 
 /** Gives a message the text that a guardrail has written for it, if there is one. */
-export function applyRewrite<T extends Heard>(
+export function applyRewrite<T extends Pick<Heard, "text" | "body">>(
   message: T,
   rewrite: Rewritten[number] | undefined,
 ): T {

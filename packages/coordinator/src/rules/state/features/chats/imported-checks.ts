@@ -3,7 +3,7 @@
  * input guardrails like a new message. This appends them to the texts that the guardrails read
  * (`observations`), and then drops or rewrites them by the verdicts.
  */
-import type { Heard, MessageCheck, StepFinished } from "@triad/protocol";
+import { type Heard, type MessageCheck, parsedJson, type StepFinished } from "@triad/protocol";
 import { applyRewrite, type InputRecord } from "../../records/input-records.ts";
 
 /** The earlier messages of a request, as the guardrails get them. */
@@ -49,13 +49,22 @@ export function applyImportVerdicts(
       const isDropped = needsCheck === true && dropped?.includes(observationIndex) === true;
       if (key !== undefined && (isOfUser || !follows)) isAfterRefusedMessage = false;
       if (needsCheck && isOfUser) isAfterRefusedMessage = isDropped;
-      if (isDropped) return { ...message, events: [] };
+      const rewrite =
+        needsCheck && rewritten?.find(({ observation }) => observation === observationIndex);
+      const redacted = rewrite ? { ...message, shown: replaceText(shown, rewrite.text) } : message;
+      if (isDropped) return { ...redacted, events: [] };
       // The key is dropped, because the same text may later be the reply to another message.
       if (isAfterRefusedMessage && events.some(({ by }) => by === "assistant"))
         return { shown, events: events.filter(({ by }) => by !== "assistant") };
-      const rewrite =
-        needsCheck && rewritten?.find(({ observation }) => observation === observationIndex);
-      return { ...message, events: events.map((event) => applyRewrite(event, rewrite)) };
+      return { ...redacted, events: events.map((event) => applyRewrite(event, rewrite)) };
     }),
   };
+}
+
+/** Replaces the text parts of a `UIMessage`, which is given as JSON. */
+function replaceText(shown: string, text: string): string {
+  const message = Object(parsedJson(shown));
+  if (!Array.isArray(message.parts)) return shown;
+  const others = message.parts.filter((part: unknown) => Object(part).type !== "text");
+  return JSON.stringify({ ...message, parts: [...others, { type: "text", text }] });
 }

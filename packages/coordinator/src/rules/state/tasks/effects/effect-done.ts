@@ -17,6 +17,7 @@ import {
   listOutcomeBodies,
   seqOfOwn,
 } from "@triad/protocol";
+import { ANSWER_CHECK_NOTE } from "@triad/protocol/internal";
 import { chargeBudgets } from "../../accounts/budget.ts";
 import { noteCallOutcome } from "../../accounts/call-outcomes.ts";
 import { addUsageOfCall } from "../../accounts/usage-sums.ts";
@@ -39,6 +40,7 @@ import { replaceMember } from "../execution/assignment.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "../execution/step-owner.ts";
 import { updateOutageAfterCall } from "../failures/outages.ts";
 import { clearDeaths } from "../failures/suspects.ts";
+import { finishAnswerCheck } from "../lifecycle/message-check.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { checkEqualCalls } from "../repeats/equal-calls.ts";
 import { detachQuestions } from "../waits/detach-questions.ts";
@@ -93,6 +95,8 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   if (command.sessions !== undefined)
     noteSessions(app, command.task, owner.member.worker ?? "", command.sessions);
   chargeUsage(app, command);
+  if (before.kind === "note" && before.name === ANSWER_CHECK_NOTE && outcome.kind === "returned")
+    finishAnswerCheck(app, command, before, outcome);
   app.emit({
     kind: "journal",
     task: command.task,

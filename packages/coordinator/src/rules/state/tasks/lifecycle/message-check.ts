@@ -12,18 +12,38 @@
  *   overtakes it.
  * - K3: A check begins when its task's turn has come, so that guardrails see all that was said
  *   before. That of a message that steers or interrupts begins at once.
+ * - K4: A rewritten text replaces its original, also if a later guardrail refuses it.
+ *
+ * The step that has asked a question runs the guardrails on its answer, and records their verdict as
+ * an effect. K1 and K4 apply to that answer too.
  */
 
-import { CHECK_STEP, type StepFinished } from "@triad/protocol";
+import {
+  CHECK_STEP,
+  type EffectOutcome,
+  type Json,
+  parsedJson,
+  type StepFinished,
+  type StoredBody,
+  textOf,
+} from "@triad/protocol";
+import type { AnswerVerdict } from "@triad/protocol/internal";
 import { addUsageOfStep } from "../../accounts/usage-sums.ts";
+import { appendAnswer } from "../../conversations/answer-events.ts";
 import { putInput } from "../../conversations/input-store.ts";
+import { redactRequest, removeCallInputs } from "../../conversations/redacted-texts.ts";
 import { applyImportVerdicts } from "../../features/chats/imported-checks.ts";
+import { redactReply, redactTitle } from "../../features/chats/redacted-messages.ts";
 import { addAnswerFiles } from "../../features/files/answer-files.ts";
+import type { EffectRecord } from "../../records/effect-records.ts";
 import type { InputRecord } from "../../records/input-records.ts";
 import { keys } from "../../records/keys.ts";
+import { formatQuestionPartId } from "../../records/question-id.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { StepRecord } from "../../records/step-records.ts";
 import type { Application } from "../../store/application.ts";
+import { findRootTask } from "../../store/callers.ts";
+import { type JournalAddress, writeEffect } from "../../store/journal.ts";
 import { chargeTask, sumStepUsage } from "../../store/usage.ts";
 import { findVersionByWorkerId } from "../../store/version-lookup.ts";
 import { interruptEarlierTasks } from "./open-task.ts";
@@ -41,20 +61,11 @@ export function finishCheck(
     ...chargeTask(task, sumStepUsage(app.tx, task.id, task.step) ?? command.usage),
     step: null,
   };
+  storeVerdicts(app, task, command);
   if (command.refusal !== undefined) {
     refuseMessage(app, chargedTask, member, command);
     return;
   }
-  const input = app.tx.input(task.id);
-  if (input === undefined) throw new Error(`task ${task.id} has no input record`);
-  const { dropped = [], facts, rewritten } = command;
-  if (dropped.length + Object.keys(facts).length > 0 || rewritten !== undefined)
-    putInput(app, task, {
-      ...dropRefusedMessages(input, dropped),
-      ...applyImportVerdicts(input, command),
-      facts: { ...input.facts, ...facts },
-      ...(rewritten && { rewritten }),
-    });
   admitMessage(
     app,
     task,
@@ -68,6 +79,74 @@ export function finishCheck(
     },
     command.assign,
   );
+}
+
+function storeVerdicts(app: Application, task: TaskRecord, command: StepFinished): void {
+  const input = app.tx.input(task.id);
+  if (input === undefined) throw new Error(`task ${task.id} has no input record`);
+  const { dropped = [], facts, rewritten } = command;
+  if (dropped.length + Object.keys(facts).length === 0 && rewritten === undefined) return;
+  const checked = redactRequest(
+    app,
+    {
+      ...dropRefusedMessages(input, dropped),
+      ...(command.refusal === undefined && applyImportVerdicts(input, command)),
+      facts: { ...input.facts, ...facts },
+    },
+    rewritten ?? [],
+  ); // Follows K4.
+  putInput(app, task, checked);
+  if (checked.input !== input.input) redactTitle(app, task, input.input, checked.input);
+  if (rewritten !== undefined) removeCallInputs(app, command, () => true);
+}
+
+/** @param check the effect that has recorded the verdict on an answer */
+export function finishAnswerCheck(
+  app: Application,
+  address: JournalAddress,
+  check: EffectRecord,
+  outcome: Returned,
+): void {
+  const { task, step, member } = address;
+  const before = app.tx.effect(task, step, member, Number(check.input));
+  if (before?.outcome?.kind !== "returned") return;
+  const { heldMessage, ...question } = before;
+  // The rules can't read a verdict that is stored as a body. Only a rewritten answer is that long,
+  // and the whole verdict stands for it here.
+  const { answer, refusal }: AnswerVerdict = Object(parsedJson(outcome.value));
+  const rewritten = answer === undefined ? outcome.body && outcome : createOutcome(answer);
+  const message = readText(rewritten ?? before.outcome);
+  if (rewritten !== undefined) {
+    app.retain(rewritten.body);
+    app.release(before.outcome.body);
+    removeCallInputs(app, address, ({ parent }) => parent === question.n);
+    const rootTask = findRootTask(app.tx, app.tx.task(task) as TaskRecord);
+    redactReply(app, rootTask, formatQuestionPartId(address, question), message);
+  }
+  const enters = heldMessage !== undefined && refusal === undefined;
+  // A step sees the events up to the end of its last wait, so that wait ends with these events.
+  writeEffect(app, address, {
+    ...question,
+    outcome: rewritten ?? before.outcome,
+    ...(enters && { endedAt: app.at }),
+  });
+  if (enters) appendAnswer(app, address, question, { ...heldMessage, ...message });
+}
+
+type Returned = Extract<EffectOutcome, { kind: "returned" }>;
+
+const createOutcome = (answer: Json): Returned => ({
+  kind: "returned",
+  value: JSON.stringify(answer),
+});
+
+function readText({ value, body }: Returned): {
+  readonly text: string;
+  readonly body?: StoredBody;
+} {
+  if (body === undefined) return { text: textOf(parsedJson(value) ?? value) };
+  const { head, ...stored } = body;
+  return { text: head, body: stored };
 }
 
 /**
