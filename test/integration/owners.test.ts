@@ -350,8 +350,8 @@ describe("a person", () => {
   });
 });
 
-const runData = (word: string, user: string) =>
-  runCli(["data", word, "--user", user, "--url", house.url], {
+const runData = (word: string, user: string, tenant = ["--space", "acme"]) =>
+  runCli(["data", word, "--user", user, ...tenant, "--url", house.url], {
     cwd: house.folder,
     env: { TRIAD_API_TOKEN: TOKEN },
     timeoutMs: 60_000,
@@ -387,6 +387,10 @@ it("a server needs only `chat` for stored chats with files, and deletion finds a
   ).toContain("a medlar");
   await say("m2", "Keep a sloe");
   expect(await say("m2", "Keep a plum", { messageId: "m2" })).toContain("Kept a plum");
+  expect(await runData("delete", "Zoë", [])).toMatchObject({
+    stdout: "",
+    stderr: expect.stringContaining("--space acme"),
+  });
   expect(await runData("delete", "Zoë")).toMatchObject({ code: 0 });
   expect(await (await handle(new Request("http://localhost/api/chat"))).json()).toEqual({
     chats: [],
@@ -409,7 +413,9 @@ it("export and deletion find somebody who has only answered in another's ticket"
     })
   ).json;
   await staff.send("GET", `/v1/tasks/${task}?wait=60s`);
-  expect((await runData("export", "max")).stdout).toContain("Quince Lane");
+  const { stdout } = await runData("export", "max");
+  expect([stdout.includes("Quince Lane"), stdout.includes("Ask where")]).toEqual([true, false]);
+  expect((await runData("export", "staff")).stdout).toContain("Ask where");
   expect(await runData("delete", "max")).toMatchObject({
     code: 0,
     stdout: expect.stringContaining("deleted 1 conversation"),

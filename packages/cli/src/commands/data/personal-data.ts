@@ -2,7 +2,7 @@
  * `triad data export` and `triad data delete`: export or delete everything that the cluster stores
  * about a user or a conversation, including the tasks of subagents.
  */
-import type { FileView, TaskView, TriadClient, UserView } from "@triad/client";
+import type { FileView, TriadClient, UserView } from "@triad/client";
 import {
   type ConversationView,
   idIn,
@@ -18,6 +18,7 @@ import { cancelAndRemove, cancelOpenTasks, findOpenTasks, isGone } from "../../t
 import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json, jsonLine, note } from "../../terminal/output.ts";
 import { eachTask } from "../tasks/list.ts";
+import { listFilesOf, readConversationLines } from "./conversation-export.ts";
 
 export interface DataOwnerFlags extends ClusterFlags {
   readonly user?: string;
@@ -95,13 +96,15 @@ async function findUserData(
   const files = (await listFiles(client, { user, space })).filter(({ id }) => isInTenant(id));
   const ids = [...conversations, ...[...schedules, ...files].map(({ id }) => id)];
   const spaces = [...new Set([...ids.map(spaceOf), ...people.map((one) => one.space)])].sort();
-  if (spaces.length > 1) {
+  // Without a flag, the command means the tenant of its key, or no tenant. It never picks another.
+  const meant = space ?? (await client.me()).space ?? "";
+  if (spaces.some((name) => name !== meant)) {
     const choices = spaces
       .map((name) => (name === "" ? "--no-space" : `--space ${name}`))
       .join(", ");
     throw new TriadError(
       "TRIAD_USAGE",
-      `several tenants have a user ${user}; add one of these: ${choices}`,
+      `a tenant has a user ${user}; say which one you mean with one of these: ${choices}`,
       { spaces },
     );
   }
@@ -163,28 +166,21 @@ export async function runDataExport(flags: DataOwnerFlags): Promise<number> {
   const files = new Map<string, FileView>(userFiles.map((file) => [file.id, file]));
   for (const schedule of schedules) jsonLine({ schedule });
   if (remembered !== undefined) await exportMemory(client, remembered);
+  let exported = 0;
+  const shared = new Map<string, boolean>();
   // A set may grow while it is iterated. The conversations of called tasks are added.
   for (const id of conversations) {
-    const conversation = await client.conversation(id);
-    if (conversation.temporary) {
-      conversations.delete(id);
-      continue;
-    }
-    jsonLine({ conversation });
-    await exportWorkspace(client, conversation);
-    for (const file of await listFiles(client, { conversation: id }))
-      if (!files.has(file.id)) files.set(file.id, file);
-    for (const file of conversation.events.flatMap((event) => event.files ?? []))
-      files.set(file.id, file);
-    for (const { task: taskId } of conversation.tasks) {
-      const task = await client.task(taskId);
-      jsonLine({ task });
-      for (const file of task.outputFiles ?? []) files.set(file.id, file);
-      for (const step of await fetchSteps(client, task)) {
-        jsonLine({ step });
-        for (const { call } of step.effects ?? [])
-          if (call !== undefined) conversations.add(call.conversation);
-      }
+    for await (const line of readConversationLines(client, id, flags.user, shared)) {
+      jsonLine(line);
+      for (const file of listFilesOf(line)) files.set(file.id, file);
+      for (const { call } of "step" in line ? (line.step.effects ?? []) : [])
+        if (call !== undefined) conversations.add(call.conversation);
+      if (!("conversation" in line)) continue;
+      exported++;
+      if (line.isShared) continue;
+      await exportWorkspace(client, line.conversation);
+      for (const file of await listFiles(client, { conversation: id }))
+        if (!files.has(file.id)) files.set(file.id, file);
     }
   }
   for (const file of files.values()) jsonLine({ file });
@@ -192,26 +188,8 @@ export async function runDataExport(flags: DataOwnerFlags): Promise<number> {
     note(
       `the export names ${plural(files.size, "file")}; \`triad files get ID --out FILE\` saves one`,
     );
-  note(
-    `exported ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}`,
-  );
+  note(`exported ${plural(exported, "conversation")} and ${plural(schedules.length, "schedule")}`);
   return EXIT.done;
-}
-
-/** The committed steps, and the one that is open or failed, if there is one. */
-async function fetchSteps(
-  client: TriadClient,
-  { task, steps }: TaskView,
-): Promise<readonly Awaited<ReturnType<TriadClient["step"]>>[]> {
-  const committedSteps = await Promise.all(
-    steps.map(({ n }) => client.step(task, n, { request: false, whole: true })),
-  );
-  try {
-    return [...committedSteps, await client.step(task, steps.length + 1, { whole: true })];
-  } catch (error) {
-    if (error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND") return committedSteps;
-    throw error;
-  }
 }
 
 /**
