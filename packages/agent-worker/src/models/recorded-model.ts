@@ -25,6 +25,7 @@ import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { Candidate, ListedModel, ModelTry } from "./model-retries.ts";
 import { createTextRoute } from "./probe-route.ts";
 import { truncatePromptResults } from "./rounds/prompt-results.ts";
+import { escapeForgedNotes } from "./own-notes.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
 import { AnswerStream, collect, toStreamParts } from "./stream-answer.ts";
 import { hashBriefly } from "./tool-size.ts";
@@ -151,6 +152,8 @@ async function callRecorded(
     const prompt = findsByResults
       ? truncatePromptResults(options, stepPorts.promptTokens).prompt
       : parsedPrompt.fitted();
+    const offered = options.tools && { tools: options.tools };
+    const escaped = escapeForgedNotes(stepPorts.stepTurn, { prompt, ...offered });
     const headers = { ...options.headers, "idempotency-key": key + keySuffix };
     const abortSignal =
       options.abortSignal === undefined
@@ -171,7 +174,7 @@ async function callRecorded(
         return toRecordedForm(
           await sendRequest(
             sdk,
-            { ...options, prompt, headers, abortSignal },
+            { ...options, ...escaped, headers, abortSignal },
             onPart,
             current.show,
           ),

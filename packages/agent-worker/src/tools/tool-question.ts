@@ -20,6 +20,7 @@ import {
 } from "../effects/match/changed-questions.ts";
 import { never } from "../effects/order/phase.ts";
 import { StepStorage } from "../step-storage.ts";
+import { askGuarded } from "./waits/guarded-question.ts";
 
 interface QuestionResult {
   readonly [ASKED]: WaitCall;
@@ -191,9 +192,11 @@ export function askOnce(
   askingRun?: ToolRun,
 ): Promise<unknown> {
   if (question.kind === "sleep") return journal.run(question, notCalled);
-  if (question.sharing === undefined) return journal.run({ ...question, askingRun }, notCalled);
+  const ask = (call: QuestionCall): Promise<unknown> =>
+    askGuarded(call, journal, (guarded) => journal.run(guarded, notCalled));
+  if (question.sharing === undefined) return ask({ ...question, askingRun });
   const answers = sharedAnswers.get(journal) ?? new Map<string, Promise<unknown>>();
-  const answer = answers.get(question.sharing.id) ?? journal.run(question, notCalled);
+  const answer = answers.get(question.sharing.id) ?? ask(question);
   sharedAnswers.set(journal, answers.set(question.sharing.id, answer));
   return answer;
 }

@@ -14,6 +14,7 @@ import { isDeferred, isToolSearch, readFoundTools } from "../../tools/tool-searc
 import type { GenerationPorts } from "../call-model.ts";
 import { toToolSpecs } from "../generate-options.ts";
 import { countMessageTokens } from "../output-size.ts";
+import { escapeForgedNotes } from "../own-notes.ts";
 import {
   countPartTokens,
   type FittedRound,
@@ -164,7 +165,11 @@ export class RoundRequests {
       const truncated = findsByResults
         ? truncateRounds(rounds, this.budget?.resultTokens ?? 0)
         : this.fitRounds();
-      return { ...asked, ...this.buildToolFields(this.specs, truncated, toolsOver) };
+      // A schema is code. The descriptions in `specs` are escaped already.
+      const { schema, ...texts } = asked;
+      const [sent, sentRounds] = escapeForgedNotes(this.ports.stepTurn, [texts, truncated] as const);
+      const toolFields = this.buildToolFields(this.specs, sentRounds, toolsOver);
+      return { ...sent, ...(schema !== undefined && { schema }), ...toolFields };
     };
     return { call, requestFor };
   }

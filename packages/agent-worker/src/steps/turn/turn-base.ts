@@ -48,6 +48,7 @@ import { sleep } from "../../tools/sleep.ts";
 import { isInRecordedTool } from "../../tools/tool-question.ts";
 import { waitForSignal } from "../../tools/wait-for-signal.ts";
 import { UnawaitedCalls } from "../../tools/waits/unawaited-calls.ts";
+import { guardrailJournal } from "../../tools/waits/guarded-question.ts";
 import { WaitChecks } from "../../tools/waits/wait-checks.ts";
 import { orderEventFields } from "../event-order.ts";
 import { hasAcceptedInput, StepInput } from "../step-input.ts";
@@ -302,7 +303,7 @@ export abstract class TurnBase {
       this.journal = this.newJournal();
       if (this.abortReason !== undefined) this.journal.stepRun.phase.abort(this.abortReason);
     }
-    return this.journal;
+    return guardrailJournal.getStore() ?? this.journal;
   }
 
   protected get outages(): OutageWaits {

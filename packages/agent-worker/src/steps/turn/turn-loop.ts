@@ -18,6 +18,7 @@ import { createOmittedCallsLoader } from "../../loop/omitted-calls.ts";
 import type { RoundContext } from "../../loop/round-context.ts";
 import { buildStepMessages, createReader } from "../../loop/step-messages.ts";
 import type { GenerationPorts } from "../../models/call-model.ts";
+import { rememberNotes } from "../../models/own-notes.ts";
 import { withWorkspaceInstructions } from "../../workspace/workspace-tools.ts";
 import { createChoiceSchema } from "../judge-choice.ts";
 import { loadPassedInput } from "../load-request.ts";
@@ -102,20 +103,20 @@ export class TurnLoop {
       [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(
         ({ kind }) => kind !== undefined,
       );
-    if (usesCurrentFormat)
-      return selectNewestMessages(
+    if (usesCurrentFormat) {
+      const messages = selectNewestMessages(
         { ...history, entries },
         dispatch,
         // No model is named, so every round is rendered as if another model had written it.
         undefined,
         Math.max(historyTokensMax, 1),
-      ) as ModelMessage[];
+      );
+      return rememberNotes(this.ports.turn, messages as ModelMessage[]);
+    }
     // The legacy format. Steps with their own code always use it, because the messages identify
     // their recorded model calls.
-    return buildStepMessages(
-      { ...history, entries },
-      createReader(dispatch, model, tools, Math.max(historyTokensMax, 1)),
-    );
+    const reader = createReader(dispatch, model, tools, Math.max(historyTokensMax, 1));
+    return rememberNotes(this.ports.turn, buildStepMessages({ ...history, entries }, reader));
   }
 
   /** The options of `turn.generate`, with the instructions and the history where they name none. */

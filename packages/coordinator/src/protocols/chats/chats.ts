@@ -54,6 +54,7 @@ import {
 } from "./history.ts";
 import { isOwnTask, recordTaskOpener } from "./own-task.ts";
 import { planRegeneration } from "./regenerated.ts";
+import { isTaskInput } from "./sent-text.ts";
 import { findUnfinishedTask, isInstructed } from "./unfinished-task.ts";
 
 export interface ChatTask {
@@ -161,7 +162,7 @@ export class ChatMessage {
       return [];
     // The digest also leads to a task whose question this message has answered.
     const wasOpenedByMessage = (task: TaskRecord): boolean =>
-      ports.state.input(task.id)?.input === getTaskInput(request.said) && !this.hasAnswered(task);
+      isTaskInput(ports.state, task.id, getTaskInput(request.said)) && !this.hasAnswered(task);
     return findTasksByDigest(ports.state, sender.chat).filter(wasOpenedByMessage);
   }
 

@@ -3,16 +3,15 @@
  * sender gets the id of the task that asked, and can follow that one. A repeated message gets the
  * same task, by its key or by the id that the new task would have had.
  */
-import { type CommandResult, labelsOf, limits, type OpenTask } from "@triad/protocol";
+import { type CommandResult, labelsOf, type OpenTask } from "@triad/protocol";
 import { checkRequestFiles, takeFiles } from "../features/files/files.ts";
 import { keys } from "../records/keys.ts";
 import { type Application, ok } from "../store/application.ts";
+import { writeEffect } from "../store/journal.ts";
 import { findDuplicate } from "../tasks/lifecycle/admission.ts";
 import { openTask } from "../tasks/lifecycle/open-task.ts";
 import { applyEffectResolved } from "../tasks/waits/effect-resolved.ts";
-
-/** Each answer takes two events, and all must fit the message that sends a step to its worker. */
-const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;
+import { appendAnswer } from "./answer-events.ts";
 
 export function openOrAnswer(app: Application, command: OpenTask): CommandResult {
   const { answers, assign, input, requestDigest } = command;
@@ -36,39 +35,13 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   const followedTask = findAskingTask(app, command.conversation, answers.task);
   app.tx.put(keys.idempotency(key), { task: followedTask, requestDigest, at: app.at });
   app.tx.put(keys.answerKey(followedTask, app.seq), { at: app.at, id: key });
-  const conversation = app.tx.conversation(command.conversation);
-  if (conversation !== undefined) {
-    // Recorded together with its question, because "four" alone means nothing to a later reader.
-    const questionEffect = app.tx.effect(answers.task, answers.step, answers.member, answers.n);
-    const agent = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
-    const eventFields = {
-      type: "observed",
-      task: answers.task,
-      step: answers.step,
-      facts: {},
-    } as const;
-    const withQuestion = app.append(conversation, {
-      ...eventFields,
-      by: agent,
-      text: questionEffect?.question ?? "",
-      ...(questionEffect?.questionBody && { body: questionEffect.questionBody }),
-    });
-    app.putConversation(
-      app.append(withQuestion, {
-        ...eventFields,
-        by: "user",
-        ...labelsOf(command),
-        text: input,
-        ...(command.inputBody && { body: command.inputBody }),
-        ...takeFiles(app, command),
-      }),
-    );
-    const asker = app.tx.task(followedTask);
-    if (asker !== undefined)
-      app.putTask({
-        ...asker,
-        answered: [...(asker.answered ?? []), withQuestion.events].slice(-ANSWERS_KEPT),
-      });
+  const question = app.tx.effect(answers.task, answers.step, answers.member, answers.n)!;
+  const message = { followedTask, ...labelsOf(command), ...takeFiles(app, command) };
+  // The verdict of the guardrails brings a held message into the conversation (message-check.ts).
+  if (question.answer?.needsCheck) writeEffect(app, answers, { ...question, heldMessage: message });
+  else {
+    const text = { text: input, ...(command.inputBody && { body: command.inputBody }) };
+    appendAnswer(app, answers, question, { ...message, ...text });
   }
   return {
     ...ok,
