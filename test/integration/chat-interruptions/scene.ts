@@ -1,7 +1,9 @@
 /** Plays one answer without Triad, then again as a chat agent with interruptions, and compares the two. */
+
 import type { TriadClient } from "@triad/client";
 import { isToolUIPart, type UIMessage, type UIMessageChunk } from "ai";
 import fc from "fast-check";
+import type { ChatModelUsage } from "triad";
 import { expect } from "vitest";
 import { createTurnWithoutTriad } from "../chat-agent/without-triad.ts";
 import { PROVIDERS, SDKS } from "../teams/chat-app.ts";
@@ -192,15 +194,25 @@ export class Scene {
       expect(whole.progress.slice(0, progress.length)).toEqual(progress);
     }
 
-    // The title and each finished response are billed.
+    // The title and each finished response are billed, and a call that was cut off by an estimate.
     const isFinished = (name: string): boolean => /^model/.test(name) && name !== this.interrupted;
     const calls = [...backend.requests.keys()].filter(isFinished).length + 1;
     expect(backend.reports.save).toHaveLength(1);
-    expect(backend.reports.bill.flatMap(Object.values)).toEqual([
-      { tokensIn: 100 * calls, tokensOut: 10 * calls },
+    const bills: ChatModelUsage[] = backend.reports.bill.flatMap(Object.values);
+    const estimates = bills.map(({ tokensIn, tokensOut }) => ({
+      tokensIn: tokensIn - 100 * calls,
+      tokensOut: tokensOut - 10 * calls,
+    }));
+    const wasInTool = !/^model first-\d$/.test(this.interrupted);
+    const wasInOutage = this.script.interruption === "stopInOutage" && !wasInTool;
+    const wasCutOff = this.interrupted.startsWith("model") && !wasInOutage;
+    expect(estimates).toEqual([
+      {
+        tokensIn: expect.toSatisfy((tokens: number) => (wasCutOff ? tokens > 0 : tokens === 0)),
+        tokensOut: expect.toSatisfy((tokens: number) => (wasCutOff ? tokens >= 0 : tokens === 0)),
+      },
     ]);
 
-    const wasInTool = !/^model first-\d$/.test(this.interrupted);
     for (const id of [this.id, crypto.randomUUID()]) {
       expect((await this.continueChat(saved, id)).includes("may have happened")).toBe(wasInTool);
     }

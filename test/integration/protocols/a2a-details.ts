@@ -82,7 +82,8 @@ export function a2aDetailsSuite(house: House): void {
       for await (const { task, statusUpdate = task } of stream("", "SubscribeToTask", { id })) {
         const state = statusUpdate?.status.state.replace("TASK_STATE_", "");
         if (state !== undefined) states.push(state);
-        if (state === "INPUT_REQUIRED") await house.owner.answer(id, "yes");
+        if (state !== "INPUT_REQUIRED") continue;
+        await house.owner.answer(id, "yes", (await house.owner.task(id)).waitingFor?.[0]);
       }
       return states.join();
     };

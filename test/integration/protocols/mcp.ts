@@ -131,6 +131,7 @@ export function mcpSuite(house: House): void {
       to: `${house.url}/.well-known/agent-card.json?agent=cashier`,
       key: house.keys.full,
       input: "pay",
+      answeredBy: "anyone",
     });
     for (const order of [
       { message: "pay", agent: "cashier" },

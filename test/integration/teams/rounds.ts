@@ -139,6 +139,7 @@ const holdSeat = defineTool({
   description: "Holds a seat.",
   inputSchema: z.object({ seat: z.string() }),
   needsApproval: true,
+  answeredBy: "anyone",
   execute: () => "held",
 });
 const count = defineTool({

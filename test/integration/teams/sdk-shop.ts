@@ -134,7 +134,9 @@ export const createTools = (writer: UIMessageStreamWriter): ToolSet => ({
   refund: tool({ inputSchema, execute: run("PAID") }),
   gift: tool({ inputSchema, execute: run("GIVEN") }),
   loan: tool({ inputSchema, execute: run("LENT") }),
-  ticket: dynamicTool({ inputSchema, needsApproval: true, execute: run("OPENED") }),
+  ticket: Object.assign(dynamicTool({ inputSchema, needsApproval: true, execute: run("OPENED") }), {
+    answeredBy: "user",
+  }),
   pickDay: tool({ inputSchema, outputSchema: z.string() }),
   search: {
     type: "provider",

@@ -75,6 +75,15 @@ export class AnswerEnd {
     return unrecorded();
   }
 
+  /**
+   * Rejects at Stop. `ai` 6 ends its stream only after its running tools, so one that ignores its
+   * signal would hold up `onFinish`, and with it the chat's next message.
+   */
+  untilStop<T>(call: Promise<T>): Promise<T> {
+    const stopped = this.graceBegan.promise.then(() => Promise.reject(this.signal.reason));
+    return Promise.race([call, stopped]);
+  }
+
   private allowsUnrecordedCalls(): boolean {
     return this.cause === "stop";
   }
