@@ -42,7 +42,7 @@ const TIMES = [
   "1e3s",
   "NaNs",
   "30 s",
-  "5min",
+  "5mins",
   "1ns",
   "∞",
   "9".repeat(400),
@@ -50,6 +50,7 @@ const TIMES = [
   "1s1s",
   "99999999h",
 ];
+const RETENTIONS = [...TIMES, "6m"];
 const ADDRESSES = [
   "",
   "ftp://h",
@@ -127,7 +128,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--interval": TIMES,
   "--keep": PATHS,
   "--key": "any",
-  "--key-ttl": TIMES,
+  "--key-ttl": RETENTIONS,
   "--language": ["", "German,"],
   "--last": [...NUMBERS, "0"],
   "--limit": [...NUMBERS, "0", "10001"],
@@ -144,7 +145,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--quorum": [...NUMBERS, "0", "4"],
   "--reason": "any",
   "--require": ["", "=1", "a=-1", "a=NaN", "a=1e3", "a b=1", "a=", "a=1=1", "a=Infinity"],
-  "--retention": TIMES,
+  "--retention": RETENTIONS,
   "--pool": ["", "a b", "gpu,", "gpu=1"],
   "--pools": ["", "gpu", "gpu=", "=1", "gpu=-1", "gpu=65", "gpu=1,gpu=2", "default=1"],
   "--queue-wait": TIMES,
@@ -487,10 +488,10 @@ describe("environment variables and fields of triad.config.ts", () => {
     ["TRIAD_LOG_TAIL_BYTES", NUMBERS],
     ["TRIAD_LOG_BYTES_MAX", NUMBERS],
     ["TRIAD_LOG_LEVEL", ENUMS],
-    ["TRIAD_RETENTION", TIMES],
+    ["TRIAD_RETENTION", RETENTIONS],
     ["TRIAD_QUEUE_WAIT", TIMES],
     ["TRIAD_ERASE_INTERVAL", TIMES],
-    ["TRIAD_KEY_TTL", TIMES],
+    ["TRIAD_KEY_TTL", RETENTIONS],
   ])("refuse invalid values of %s for a coordinator", async (name, words) => {
     for (const word of words.filter((one) => one !== "")) {
       vi.stubEnv(name, word);
