@@ -89,7 +89,9 @@ it("gives a replay the sums that the first run had at the same point", async () 
 it("counts only this request, also if it continues a message", async () => {
   const { conversation, bills } = openScene({
     model: createScript(calling("pay")),
-    tools: ({ turn }) => ({ pay: tool(() => ask(turn, "cheap", "3"), { needsApproval: true }) }),
+    tools: ({ turn }) => ({
+      pay: tool(() => ask(turn, "cheap", "3"), { needsApproval: true, answeredBy: "user" }),
+    }),
   });
   await conversation.say("Pay.");
   await conversation.answer("yes");
