@@ -167,6 +167,28 @@ describe.each(Object.entries(ROUTES))("a page with %s", (_name, route) => {
     ]);
   });
 
+  it("keeps no redacted text, and takes its original for the same message", async () => {
+    const [page, log] = [new RoutePage(route), house.input()];
+    await page.sendMessage({ text: `CARD4222 ${log}` });
+    await page.sendMessage({ text: `askCard ${log}` });
+    await page.sendMessage({ text: "CARD4223" });
+    await page.sendMessage({ text: `hello ${log}` });
+    expect(page.error).toBeUndefined();
+    expect(page.text).toContain("HIDDEN");
+
+    const tasks = await listTasks(log);
+    expect(tasks.map(({ status }) => status)).toEqual(["completed", "completed", "completed"]);
+    expect(new Set(tasks.map(({ conversation }) => conversation)).size).toBe(1);
+    const views = [
+      page.text,
+      await Array.fromAsync(house.owner.chats.export()),
+      await house.owner.conversation(tasks[0]?.conversation ?? ""),
+      await Promise.all(tasks.map(({ task }) => house.owner.step(task, 1))),
+      tasks,
+    ];
+    expect(JSON.stringify(views).match(/.{0,200}CARD422.{0,50}/g)).toBeNull();
+  });
+
   it("can't type other arguments", async () => {
     const [page, log] = await begin(route, "letter");
     await page.sendMessage({ text: JSON.stringify({ arguments: { log } }) });

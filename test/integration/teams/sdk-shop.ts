@@ -199,6 +199,11 @@ const ofTriad = {
   letter: defineTool({ ...approved, userMayEdit: true, execute: run("SENT") }),
   unrecorded: defineTool({ ...approved, effect: false, execute: () => "DONE" }),
   discount: defineTool({ ...approved, answeredBy: "staff", execute: run("GRANTED") }),
+  askCard: defineTool({
+    description: "Asks for a card.",
+    inputSchema,
+    execute: (_input, { turn }) => turn.ask("Which card?", { inChat: true }),
+  }),
   audited: defineTool({
     ...approved,
     execute: (_input, { turn }) => turn.ask("Really?", { answeredBy: "staff" }),
