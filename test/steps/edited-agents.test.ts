@@ -190,6 +190,25 @@ it("nobody is asked about a finished call whose tool now needs approval", async 
   expect([state, desk.done]).toEqual([expect.stringMatching(/^completed.*receipt 1/), ["pay"]]);
 });
 
+it("added guardrails skip a question that a waiting step has acted on, and check the next", async () => {
+  const desk = new Desk();
+  const sell = async ({ turn }: ToolCallContext): Promise<unknown> => {
+    await turn.effect("pay", { card: await turn.ask("Card?") }, desk.pay);
+    await turn.waitFor("packed");
+    return turn.ask("Note?");
+  };
+  const tools = { sell: toolOf(sell, { effect: false }) };
+  await desk.begin({ tools });
+  await desk.answer("4111");
+  const guardrails = [({ input }: Turn) => ({ text: input.replace("4111", "[card]") })];
+  const outputGuardrails = [(_: Turn, text: string) => (text === "Card?" ? "No." : undefined)];
+  expect(await desk.deploy({ tools, guardrails, outputGuardrails })).toBe("Note?");
+  expect([await desk.answer("Use 4111."), desk.done]).toEqual([
+    expect.stringMatching(/^completed.*Use \[card\]/),
+    ["pay"],
+  ]);
+});
+
 it("a removed subagent keeps its answer", async () => {
   const desk = new Desk();
   await desk.begin({ tools: { wait }, calls: ["clerk"] });
