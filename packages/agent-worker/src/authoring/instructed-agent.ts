@@ -102,7 +102,7 @@ export type ToolTable = Readonly<Record<string, AgentTool | undefined>>;
 
 /** The text that goes on in place of the checked one. */
 export interface Rewrite {
-  /** It replaces the whole message or answer. The task's `input` keeps the original message. */
+  /** It replaces the whole message or answer. */
   readonly text: string;
 }
 
