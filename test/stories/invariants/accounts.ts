@@ -5,7 +5,7 @@
 import type { Play } from "../play.ts";
 import { findDisruption } from "../script/story.ts";
 import { keepsWork } from "../task-list.ts";
-import { TOKENS_PER_RESPONSE } from "../world/contract.ts";
+import { AGENTS, TOKENS_PER_RESPONSE } from "../world/contract.ts";
 import type { ModelRequest } from "../world/model.ts";
 import { tellsOfChangedChatAgent } from "./reading.ts";
 
@@ -64,6 +64,24 @@ export async function checkAccounts(play: Play): Promise<void> {
   // The view of a task that broke off is the most likely one to cause a 5xx.
   for (const { task, status } of tasks.rows) if (status !== "completed") await client.task(task);
   await checkExport(play);
+  await checkBills(play);
+}
+
+/** A chat agent bills each answer that has cost something once, however the answer ends. */
+async function checkBills({ story, world, tasks, client, trace }: Play): Promise<void> {
+  if (story.place !== "chatTool") return;
+  for (const { task } of tasks.rows.filter((row) => tasks.findRoot(row.task) === row.task)) {
+    const keys = new Set(world.bills.filter((bill) => bill.task === task).map(({ key }) => key));
+    if (keys.size > 1) trace.fail("accounts/billed-twice", trace.name(task));
+    if (
+      keys.size > 0 ||
+      !world.model.requests.some((one) => one.task === task && one.agent === AGENTS.chat)
+    )
+      continue;
+    const { usage } = await client.task(task);
+    if ((usage?.tokensOut ?? 0) >= TOKENS_PER_RESPONSE)
+      trace.fail("accounts/not-billed", trace.name(task));
+  }
 }
 
 /** The export of chats has each token of their tasks once, whatever was retried, edited or undone. */

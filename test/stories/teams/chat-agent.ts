@@ -11,10 +11,10 @@ import {
 } from "ai";
 import { type ChatTurn, defineChatAgent, type Tool, type Turn } from "triad";
 import type { Traits } from "../script/story.ts";
-import { AGENTS, type Inquiry, type Sender } from "../world/contract.ts";
+import { AGENTS, type Bill, type Inquiry, type Sender } from "../world/contract.ts";
 import { doJob } from "./job-code.ts";
 import { inputSchema } from "./paying-tool.ts";
-import { get, price, VERSION, WORLD_URL } from "./settings.ts";
+import { get, post, price, VERSION, WORLD_URL } from "./settings.ts";
 import { createTools, readSetup, toSender } from "./tools.ts";
 
 /** The AI SDK refuses a call that the user has left open. */
@@ -84,6 +84,10 @@ export const chatAgent = defineChatAgent<UIMessage, { messageId: string }>({
       originalMessages: messages,
       generateMessageId: () => body.messageId,
       onError: String,
+      async onFinish() {
+        if (turn.signal.reason?.isRestart) return;
+        await turn.effect("bill", {}, (key) => post<Bill>(sender.space, "bill", { task, key }));
+      },
     });
   },
 });

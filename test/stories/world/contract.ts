@@ -48,6 +48,12 @@ export interface Inquiry {
   readonly receipts: readonly string[];
 }
 
+/** What a chat agent sends at the end of each answer. */
+export interface Bill {
+  readonly task: string;
+  readonly key: string;
+}
+
 export interface UndoOrder {
   readonly result: string;
   readonly key: string;

@@ -48,6 +48,7 @@ export class WorldServer {
     if (route === "pay") return world.pay(JSON.parse(body), response);
     if (route === "inquire") return world.inquire(JSON.parse(body), response);
     if (route === "price") return void response.end(world.quote(JSON.parse(body)));
+    if (route === "bill") world.bills.push(JSON.parse(body));
     if (route === "overlap") world.overlaps++;
     if (route === "late-report") world.hasLateReport = true;
     if (route === "undo") return world.bank.undo(JSON.parse(body), response);

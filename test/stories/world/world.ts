@@ -8,7 +8,7 @@ import {
 import { listJobs, type Story } from "../script/story.ts";
 import type { Moment, Trace } from "../trace.ts";
 import { Bank, REFUSAL } from "./bank.ts";
-import type { Inquiry, PaymentOrder, Setup } from "./contract.ts";
+import type { Bill, Inquiry, PaymentOrder, Setup } from "./contract.ts";
 import { Gate } from "./gate.ts";
 import { SimulatedModel } from "./model.ts";
 
@@ -19,6 +19,7 @@ export class World {
   /** How many repeats have begun beside a call that still ran. */
   overlaps = 0;
   hasLateReport = false;
+  readonly bills: Bill[] = [];
   private readonly story: Story;
   private readonly trace: Trace;
   /** The receipts that the code of a job has got, with its task. */
