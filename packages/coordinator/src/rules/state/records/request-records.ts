@@ -32,3 +32,5 @@ export interface KeyRecord {
   /** The task's conversation. Set when the task is removed before its key. */
   readonly conversation?: string;
 }
+
+export type OlderRequestRecord = Pick<RequestedTask, "task">;
