@@ -155,7 +155,7 @@ function addOneProcessOptions(command: Command, defaultPort: string): Command {
     .option("--threads <n>", "threads for the agents (default: 1)")
     .option(
       "--retention <time>",
-      "how long a task is kept after its end, such as 10m (default: 7d)",
+      "how long a task is kept after its end, such as 30d (default: 7d)",
     )
     .option(
       "--key-ttl <time>",
@@ -294,7 +294,7 @@ function addClusterCommands(program: Command, done: Done): void {
     .option("--nats <url>", "address of a running nats-server to use (default: start one)")
     .option(
       "--retention <time>",
-      "how long a task is kept after its end, such as 10m (default: 7d)",
+      "how long a task is kept after its end, such as 30d (default: 7d)",
     )
     .option(
       "--key-ttl <time>",

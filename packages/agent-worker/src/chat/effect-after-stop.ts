@@ -1,5 +1,5 @@
 /**
- * Runs an effect after Stop with its own `timeoutMs` and retries. The task is cancelled by then, so
+ * Runs an effect after Stop with its own `timeoutMs` and retries. The step is stopped by then, so
  * nothing is recorded, and a crash ends the retries.
  */
 

@@ -201,7 +201,7 @@ export function apiToken(
 }
 
 /**
- * A second token that coordinators also accept, so that the token can be rotated.
+ * A second token that coordinators and workers also accept, so that the token can be rotated.
  * TRIAD_API_TOKEN_NEXT_FILE may name an empty file.
  */
 export function readNextToken(
