@@ -23,9 +23,9 @@ import { type Billable, type MeteredRequest, sendMeteredRequest } from "./ask-mo
 import { askModels } from "./model-list.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { Candidate, ListedModel, ModelTry } from "./model-retries.ts";
+import { escapeForgedNotes } from "./own-notes.ts";
 import { createTextRoute } from "./probe-route.ts";
 import { truncatePromptResults } from "./rounds/prompt-results.ts";
-import { escapeForgedNotes } from "./own-notes.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
 import { AnswerStream, collect, toStreamParts } from "./stream-answer.ts";
 import { hashBriefly } from "./tool-size.ts";

@@ -89,7 +89,7 @@ describe("replacing the state", () => {
     expect(() => settleState(dir, 50)).toThrow(
       expect.objectContaining({
         code: "TRIAD_STORE_CORRUPT",
-        message: expect.stringContaining("the others keep running"),
+        message: expect.stringContaining("Otherwise replace this coordinator"),
       }),
     );
     await make(stateFolder(dir), 49);

@@ -167,7 +167,10 @@ export class RoundRequests {
         : this.fitRounds();
       // A schema is code. The descriptions in `specs` are escaped already.
       const { schema, ...texts } = asked;
-      const [sent, sentRounds] = escapeForgedNotes(this.ports.stepTurn, [texts, truncated] as const);
+      const [sent, sentRounds] = escapeForgedNotes(this.ports.stepTurn, [
+        texts,
+        truncated,
+      ] as const);
       const toolFields = this.buildToolFields(this.specs, sentRounds, toolsOver);
       return { ...sent, ...(schema !== undefined && { schema }), ...toolFields };
     };
