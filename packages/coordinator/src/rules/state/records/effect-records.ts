@@ -197,7 +197,7 @@ export interface EffectRecord {
    * step later throws this error after all, that attempt always counts (counted-attempts.ts).
    */
   readonly wasHandled?: true;
-  /** The call is repeated because its result was undone. From level 10 on. */
+  /** The call is repeated because its result, or one before it, was undone. From level 10 on. */
   readonly repeatsUndone?: true;
   /**
    * The call has no undo, and came after one that was undone at this time (calls-after-undo.ts). From

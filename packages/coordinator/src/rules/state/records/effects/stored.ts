@@ -126,10 +126,11 @@ export function forgetTries(record: StoredEffect): EffectRecord {
   return rest;
 }
 
-/** Whether the next try of this call replaces an undone result, and not an error. */
+/** Whether the next try of this call replaces a result because of an undo, and not an error. */
 export function replacesUndoneResult(record: StoredEffect): boolean {
-  const { undone, repeatsUndone, again, outcome } = record;
-  if (outcome?.kind === "returned") return undone === true;
+  const { undone, repeatsUndone, followsUndoAt, readOnly, again, outcome } = record;
+  const followsUndo = followsUndoAt !== undefined || (readOnly && repeatsUndone && again);
+  if (outcome?.kind === "returned") return undone === true || followsUndo === true;
   return repeatsUndone === true && again !== true;
 }
 

@@ -21,9 +21,11 @@ export function markCallsAfterUndo(
     const isLater = after >= undoneSeq || effect.followsUndoAt !== undefined;
     if (!isLater || undo || undoes || again || !isAgentsDeed(effect)) continue;
     if (readEffect(effect).progress !== "succeeded" || hasAsked(effect)) continue;
+    // Like that of an undone call, the repeat of a read does not excuse code that leaves out a
+    // later write (abandoned-calls.ts of the worker).
     writeEffect(app, address, {
       ...effect,
-      ...(readOnly ? { again: true } : { followsUndoAt: app.at }),
+      ...(readOnly ? { again: true, repeatsUndone: true } : { followsUndoAt: app.at }),
     });
   }
 }
