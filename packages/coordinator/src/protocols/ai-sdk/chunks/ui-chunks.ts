@@ -285,7 +285,8 @@ export class UiChunks {
    * gets no text, because it would save that as the model's words.
    */
   private *showReview(): Generator<UIMessageChunk> {
-    if (this.options.marksCalls) {
+    // If the user has a question too, their answer continues this message, and the text would stay.
+    if (this.options.marksCalls && this.questions.size === 0) {
       yield* this.writeText("A reviewer is being asked.");
       yield* this.endText();
     }
