@@ -252,6 +252,16 @@ const workflows: Part = {
     }),
 };
 
+const benchmarks: Part = {
+  name: "benchmarks",
+  does: "only if named: runs each benchmark briefly, so that none breaks unnoticed; takes five minutes",
+  onRequest: true,
+  run: (root) =>
+    vitest(root, ["processes"], ["bench/shared/test/integration/benchmarks.test.ts"], {
+      TRIAD_TEST_BENCHMARKS: "all",
+    }),
+};
+
 const bucket: Part = {
   name: "bucket",
   does: "only if named: runs the tests of files against SeaweedFS; needs its program `weed` on the PATH",
@@ -280,6 +290,7 @@ export const PARTS: readonly Part[] = [
   experiments,
   released,
   workflows,
+  benchmarks,
   bucket,
   judges,
   providers,

@@ -221,11 +221,12 @@ describe.each([6, 7] as const)("with `ai` %i, a saved history continues", (versi
     expect(await continueChat(page)).toContain("may have happened");
   });
 
-  it("after a result that can't be sent", async () => {
+  it("after a result with a big integer", async () => {
     const page = new AppPage(house.owner, { version });
-    await page.say("count+draw");
-    expect(page.chat.error).toBeDefined();
-    expect(await continueChat(page)).toMatch(/rows.*7.*may have happened/);
+    await page.say("count");
+    expect(page.chat.error).toBeUndefined();
+    expect(page.chunks).toContainEqual(expect.objectContaining({ output: { rows: "7" } }));
+    expect(await continueChat(page)).toMatch(/rows.*7/);
   });
 
   it("after an approval that was never sent", async () => {

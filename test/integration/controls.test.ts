@@ -65,7 +65,10 @@ it("the recipes survive kill -9, and nothing has the user's token in clear", asy
 
   const house = { url, keys: { full: "" }, fetchWith: () => fetch };
   const customer = new Page(house, "for-staff", "defers");
-  expect([await customer.type("Go."), customer.tool()]).toEqual(["", undefined]);
+  expect([await customer.type("Go."), customer.tool()]).toEqual([
+    "A reviewer is being asked.",
+    undefined,
+  ]);
 
   // The approval of a called agent is an approval for the page, which gets no result of its tool.
   for (const approved of [true, false]) {

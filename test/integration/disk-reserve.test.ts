@@ -112,7 +112,10 @@ it.runIf(canMount())(
     });
 
     // An operator saves the chats, and then removes them.
-    expect(await (await fetch(`${running.url}/v1/backup`)).text()).toContain("contents.sha256");
+    // With files, the backup would pause all removals for two minutes.
+    expect(await (await fetch(`${running.url}/v1/backup?files=false`)).text()).toContain(
+      "contents.sha256",
+    );
     const freeBefore = await metric("triad_state_free_bytes");
     expect(await client.chats.removeOld({ usedBefore: new Date() })).toEqual({
       chats: 40,

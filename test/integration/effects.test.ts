@@ -25,6 +25,7 @@ interface Waiting {
   readonly n: number;
   readonly name: string;
   readonly question?: string;
+  readonly questionId?: string;
 }
 
 let ledger: EffectLedger;
@@ -273,7 +274,7 @@ describe("steps with effects", () => {
   }
 
   async function answer(task: string, waiting: Waiting): Promise<void> {
-    const body = decide(task, waiting);
+    const body = { ...decide(task, waiting), questionId: waiting.questionId };
     const said = await cluster.ask("POST", `/v1/tasks/${task}/effects/${waiting.n}`, { body });
     // 409: an earlier poll has already answered the same question.
     expect([200, 409], said.text).toContain(said.status);

@@ -160,7 +160,7 @@ it("a team that changes ten times under load runs every task exactly once, and a
   await expect
     .poll(async () => (await client.task(question.id)).waitingFor?.[0]?.question)
     .toBe("Shall I send it?");
-  await client.answer(question.id, "yes");
+  await client.answer(question.id, "yes", (await client.task(question.id)).waitingFor?.[0]);
   expect(await question.result()).toMatchObject({
     status: "completed",
     output: `version ${CHANGES}, yes`,

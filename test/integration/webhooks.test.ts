@@ -164,10 +164,11 @@ it("a space gets its own webhooks with its own secret, and each says what was th
     "task.completed": {
       status: "completed",
       replyTo: "19:a/b@thread;id=1",
-      output: "漆".repeat(21_845),
+      cut: ["output"],
     },
   });
-  expect(told["task.failed"]).not.toHaveProperty("output");
+  for (const type of ["task.failed", "task.completed"])
+    expect(told[type]).not.toHaveProperty("output");
   for (const { id: told, path, isSignedBy } of hooks)
     expect([
       told.startsWith(id),

@@ -51,9 +51,13 @@ it("triad start takes its settings, logs JSON, drains, and then closes the team"
   child.stderr.on("data", (text) => (log += text));
   await expect.poll(() => log).toContain('"msg":"ready"');
   expect((await fetch(`${url}/v1/tasks`)).status).toBe(401);
-  expect(await (await fetch(`http://127.0.0.1:${port + 1}/metrics`)).text()).toContain(
-    "triad_worker_",
-  );
+  expect(
+    await (
+      await fetch(`http://127.0.0.1:${port + 1}/metrics`, {
+        headers: { authorization: `Bearer ${token}` },
+      })
+    ).text(),
+  ).toContain("triad_worker_");
   const doctor = await runTriad(["doctor"], { cwd: folder, env: { TRIAD_API_TOKEN: token } });
   expect(doctor.out).toMatch(/^ok +workers/m);
   expect(doctor.out).not.toMatch(/refused by|^fail +ports/m);

@@ -124,8 +124,8 @@ export type EffectResolution = (
   /** The step that asked. A later step may ask something else with the same `n`. */
   readonly step?: number;
   /**
-   * The question's `questionId` in `waitingFor`. Required once the task has asked more than one
-   * question.
+   * The question's `questionId` in `waitingFor`. Required if the task has asked another question
+   * with the same number.
    */
   readonly questionId?: string;
   /** Who answers. Stored with the answer. */
@@ -139,8 +139,8 @@ export interface AnswerOptions {
   /** The member of an ensemble that asks. Default: any. */
   readonly member?: number;
   /**
-   * The answer is rejected if this question is closed. Required once the task has asked more than
-   * one question. Default: none.
+   * The answer is rejected if this question is closed. Required if the task has asked another
+   * question that the other options fit too. Default: none.
    */
   readonly questionId?: string | undefined;
   /**

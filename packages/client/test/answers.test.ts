@@ -24,7 +24,7 @@ describe("the client's methods for waiting and failed tasks", () => {
     const idempotencyKey = expect.stringMatching(/^r-/);
     expect(coordinator.asked.map(({ method, path, body }) => [`${method} ${path}`, body])).toEqual([
       ["GET /v1/tasks/t-1", {}],
-      ["POST /v1/tasks/t-1/effects/2", { answer: "yes", by: "ann", idempotencyKey }],
+      ["POST /v1/tasks/t-1/effects/2?unnamed=true", { answer: "yes", by: "ann", idempotencyKey }],
       ["POST /v1/tasks/t-1/effects/5", { done: { usd: 42 }, member: 1, idempotencyKey }],
     ]);
     task = { task: "t-1", status: "completed" };
@@ -32,9 +32,7 @@ describe("the client's methods for waiting and failed tasks", () => {
       code: "TRIAD_EFFECT_NOT_WAITING",
     });
     task = { ...waiting, waitingFor: [question, { ...question, n: 3, question: "To whom?" }] };
-    await expect(client.answer("t-1", "yes")).rejects.toThrow(
-      "2 and 1-0 (Refund 42?), 3 and 1-0 (To whom?)",
-    );
+    await expect(client.answer("t-1", "yes")).rejects.toThrow("2 (Refund 42?), 3 (To whom?)");
   });
 
   it("retry a task, list tasks and read a step", async () => {

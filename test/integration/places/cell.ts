@@ -124,7 +124,7 @@ export class Cell {
   /** Answers the open question, and returns its text. */
   async answer(value: string): Promise<string> {
     const [{ task, waiting }] = this.questions as [OpenQuestion];
-    await this.observer.client.answer(task, value);
+    await this.observer.client.answer(task, value, waiting);
     await this.settle();
     return waiting.question ?? "";
   }

@@ -153,7 +153,7 @@ export function testAllChats(house: House): void {
         stderr: expect.stringMatching(/found 3 chats.*for 1 second;.*1 chat will stay/),
       });
       for (const [age, words] of [
-        ["600m", "600 minutes"],
+        ["600min", "600 minutes"],
         ["6mo", "6 months"],
         ["1y", "1 year"],
       ] as const) {

@@ -108,7 +108,7 @@ function createTools({ turn, body }: ChatRequest<ai7.UIMessage, Settings>): ai7.
         yield* ["loading", "ready"];
       },
     },
-    // JSON has no big integers, so this result can't be sent to the browser.
+    // JSON has no big integers, so the browser gets a string.
     count: { inputSchema, execute: () => lookUp().then(() => ({ rows: 7n })) },
     card: { inputSchema, execute: () => turn.writer.write({ type: "data-card", data: 1 }) ?? "ok" },
     expert: {

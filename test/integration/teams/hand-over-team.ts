@@ -52,7 +52,8 @@ async function runProgram(turn: Turn): Promise<unknown> {
       return Promise.race([call("b"), turn.sleep("1h")]);
     case "unawaited":
       await call("a");
-      void call("b");
+      // The call is still open when the step returns, as the loser of a race.
+      await Promise.race([call("b"), Promise.resolve()]);
       return undefined;
     case "generate":
       await turn.generate({ prompt: toPrompt(program, "a") });

@@ -16,6 +16,11 @@ const UPGRADE_STEPS: readonly (readonly [string, string])[] = [
   ['from "@triad/agent-worker/testing"', 'from "triad/testing"'],
   ['from "@triad/agent-worker"', 'from "triad"'],
   ['from "@triad/client"', 'from "triad/client"'],
+  // The manual gives a tenant of this project a budget.
+  [
+    '  model: simulatedModel(),\n  entry: "orders",',
+    '  model: simulatedModel(),\n  price: { inputUsdPerMillion: 0, outputUsdPerMillion: 0 },\n  entry: "orders",',
+  ],
 ];
 /** Two of the release's test helpers took the value of `defaults` from an internal module. */
 const HELPER_EDIT = [

@@ -49,7 +49,13 @@ it("knows every benchmark", () => {
   expect(Object.keys(RUNS)).toEqual(names.map((name) => (name === "main" ? "path" : name)).sort());
 });
 
-it.runIf(process.platform === "linux").for(Object.entries(RUNS))(
+/** CI runs the two that check figures. `scripts/test benchmarks` runs all. */
+const CHOSEN = Object.entries(RUNS).filter(
+  ([name]) =>
+    process.env["TRIAD_TEST_BENCHMARKS"] === "all" || ["counts", "publish"].includes(name),
+);
+
+it.runIf(process.platform === "linux").for(CHOSEN)(
   "bench %s",
   async ([name, [args, printed]], { signal }) => {
     const program = name === "path" ? ["main.ts", name] : [`${name}.ts`];

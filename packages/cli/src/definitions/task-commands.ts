@@ -200,7 +200,7 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
     )
     .option(
       "--question <id>",
-      "the `questionId` that `tasks show` prints; a script needs it once the task has asked more than one question",
+      "the `questionId` that `tasks show` prints; a script needs it if the answer fits another question that the task has asked",
     )
     .option("--member <m>", "the number of the ensemble's member, if several ask")
     .action(async (id: string, answer: string, options) =>
@@ -259,7 +259,7 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
     .option("--yes", "with --all: don't ask for confirmation")
     .option(
       "--question <id>",
-      "the `questionId` that `tasks show` prints; a script needs it once the task has asked more than one question",
+      "the `questionId` that `tasks show` prints; a script needs it if the answer fits another question that the task has asked",
     )
     .option("--member <m>", "the number of the ensemble's member, if several wait")
     .option("--by <name>", "who decides; stored with the decision")

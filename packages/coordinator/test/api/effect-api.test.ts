@@ -45,19 +45,21 @@ const REQUEST = { request: "r1", who: "owner" };
 const UNNAMED = { code: "TRIAD_QUESTION_REQUIRED" };
 
 describe("an answer", () => {
-  it("needs no id for the task's first question, but does for its second", async () => {
+  it("that names no question counts for the task's first, but not for its second", async () => {
     const { state, api, ask } = asking();
     const yes = { kind: "said", text: "yes" } as const;
     ask("Refund 20?", 2_000);
-    await api.resolve("t", { n: 1 }, yes, REQUEST);
+    await api.resolve("t", { n: 1, isUnnamed: true }, yes, REQUEST);
     state.apply([{ type: "Assign", assign: [pick(state, "t", 1, "alice", "w1")] }], 5_000);
     ask("Refund 2,000?", 6_000, 2);
 
     const next = { ...REQUEST, request: "r2" };
-    await expect(api.resolve("t", { n: 2 }, yes, next)).rejects.toMatchObject(UNNAMED);
+    await expect(api.resolve("t", { n: 2, isUnnamed: true }, yes, next)).rejects.toMatchObject(
+      UNNAMED,
+    );
     expect(state.tx.effect("t", 1, 0, 2)?.state).toBe("asked");
-    // Only one question was ever asked at this position.
-    await api.resolve("t", { n: 2, step: 1 }, yes, next);
+    // Only one question was ever asked with this number.
+    await api.resolve("t", { n: 2 }, yes, next);
     expect(state.tx.effect("t", 1, 0, 2)?.outcome).toMatchObject({ value: '"yes"' });
   });
 

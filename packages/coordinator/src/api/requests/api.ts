@@ -14,6 +14,8 @@ export interface AskedEffect extends Answerer {
   readonly member?: number;
   /** The question that was read. A retried step may ask again at the same position. */
   readonly questionId?: string;
+  /** `n` was only looked up, so the sender has named no question. */
+  readonly isUnnamed?: boolean;
   /** See EffectResolved. */
   readonly isUser?: true;
   readonly expectsMessage?: boolean;

@@ -14,22 +14,22 @@ interface Position {
 }
 
 /**
- * For an answer without a `questionId`. With `step`, it names a position, at which a retry may have
- * asked again. Without, it may be meant for any question of the task.
+ * For an answer without a `questionId`. Later steps and retries use the same numbers again, so what
+ * it names must fit only one of all questions that the task has ever asked.
+ * @param named empty if the sender has not even named the number
  * @throws TriadError TRIAD_QUESTION_REQUIRED
  */
 export function checkOnlyQuestion(
   state: StateReader,
   task: TaskRecord,
-  target: Partial<Position>,
+  named: Partial<Position>,
 ): void {
   const asked = listAskedPositions(state, task).filter(
     ({ step, member, n }) =>
-      target.step === undefined ||
-      (target.step === step && target.n === n && (target.member ?? member) === member),
+      (named.n ?? n) === n && (named.step ?? step) === step && (named.member ?? member) === member,
   );
   if (asked.length <= 1) return;
-  const message = `Task ${task.id} has asked ${asked.length} questions, so this answer may be meant for another one. Send the \`questionId\` of the question that you have read.`;
+  const message = `This answer fits ${asked.length} questions that task ${task.id} has asked. Send the \`questionId\` of the question that you have read.`;
   throw new TriadError("TRIAD_QUESTION_REQUIRED", message);
 }
 
