@@ -391,7 +391,7 @@ describe("a space", () => {
     await owner.limitSpace("gamma", { tasksPerMinute: 0 });
     const refused = await send("web@gamma", "POST", "/v1/tasks", { input: "one more" });
     expect([refused.status, (await refused.json()).error.code]).toEqual([429, "TRIAD_SPACE_LIMIT"]);
-    await owner.limitSpace("gamma", { tasksPerMinute: null, usdPerMonth: 0 });
+    await owner.limitSpace("gamma", { usdPerMonth: 0 });
     const spent = await send("web@gamma", "POST", "/v1/tasks", { input: "one more" });
     const { retryAt } = (await spent.json()).error.details;
     expect(Date.now() + 1_000 * Number(spent.headers.get("retry-after"))).toBeGreaterThanOrEqual(

@@ -4,7 +4,6 @@
  */
 import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
-import type { Price } from "triad";
 
 type Request = Parameters<MockLanguageModelV4["doStream"]>[0];
 type Message = Request["prompt"][number];
@@ -90,15 +89,8 @@ function respond(request: Request) {
   return { part, finishReason: { unified, raw: undefined } } as const;
 }
 
-/**
- * The model with its price, which a budget requires.
- * @param wordMs how long the model takes for each word
- */
-export function simulatedModel(wordMs = 0): [{ model: MockLanguageModelV4; price: Price }] {
-  return [{ model: createModel(wordMs), price: { inputUsdPerMillion: 0, outputUsdPerMillion: 0 } }];
-}
-
-function createModel(wordMs: number): MockLanguageModelV4 {
+/** @param wordMs how long the model takes for each word */
+export function simulatedModel(wordMs = 0): MockLanguageModelV4 {
   return new MockLanguageModelV4({
     provider: "simulated",
     modelId: "shop",

@@ -74,7 +74,7 @@ test("the simulated model of a new project drafts examples", async () => {
 });
 
 test("the simulated model of a new project chooses as the routing model", async () => {
-  const [{ model }] = simulatedModel();
+  const model = simulatedModel();
   const agents = ["orders", "refunds"].map((name) => ({ name, instructions: "Help." }));
   const routing = { model, modelBelow: 1 };
   const team = defineTeam({ name: "shop", model, routing, agents });

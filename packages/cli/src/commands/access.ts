@@ -164,12 +164,16 @@ const LIMIT_FLAGS = [
 ] as const;
 
 export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<number> {
-  const limits: Record<string, number | null> = {};
+  const changes: Record<string, number | undefined> = {};
   for (const [limit, flag, parse] of LIMIT_FLAGS) {
     const word = flags[limit];
-    if (word !== undefined) limits[limit] = word === "none" ? null : unwrapFlag(flag, parse(word));
+    if (word !== undefined)
+      changes[limit] = word === "none" ? undefined : unwrapFlag(flag, parse(word));
   }
-  const space = await (await connectCluster(flags)).limitSpace(name, limits);
+  const client = await connectCluster(flags);
+  // The request sets all limits, so it must repeat those that stay.
+  const before = (await client.spaces()).find(({ space }) => space === name);
+  const space = await client.limitSpace(name, { ...before?.limits, ...changes });
   if (flags.json === true) json(space);
   else data(table(SPACE_COLUMNS, [formatTenantRow(space)]));
   return EXIT.done;

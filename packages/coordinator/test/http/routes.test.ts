@@ -227,11 +227,3 @@ test("a request is logged at level debug, and not at info", async () => {
   expect(h.logged.filter(({ level }) => level >= 30)).toEqual([]);
   expect(h.logged.some(({ msg }) => msg === "request")).toBe(true);
 });
-
-test("POST /v1/spaces/{id} changes only the limits that it names", async () => {
-  const change = async (limits: object) => (await post("/v1/spaces/acme", limits)).json().limits;
-  await Promise.all([change({ usdPerMonth: 200 }), change({ steps: 8 })]);
-  expect(await change({ tasks: 5 })).toEqual({ usdPerMonth: 200, steps: 8, tasks: 5 });
-  expect(await change({ steps: null })).toEqual({ usdPerMonth: 200, tasks: 5 });
-  expect((await post("/v1/spaces/acme", { steps: -1 })).statusCode).toBe(400);
-});

@@ -3,7 +3,7 @@
  * own identity (/v1/me).
  */
 
-import { isSpace, TriadError } from "@triad/protocol";
+import { isSpace, spaceLimitsSchema, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
@@ -16,7 +16,6 @@ import {
   callerIdentity,
   deedView,
   keyRequest,
-  limitChangesSchema,
   newKeyView,
   spaceView,
   spaceWebhookRequest,
@@ -194,9 +193,9 @@ function registerSpaceRoutes(
     schema: {
       tags,
       operationId: "limitSpace",
-      summary: "Change the limits of a tenant. Those that are absent stay, and `null` removes one.",
+      summary: "Set all limits of a tenant. Those that are absent are removed.",
       params: idParamsSchema,
-      body: limitChangesSchema,
+      body: spaceLimitsSchema,
       response: {
         200: jsonAnswer("The tenant.", spaceView),
         ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),

@@ -4,7 +4,6 @@
  */
 import { isId, isSpace, KEY_RIGHTS, limits, RIGHTS, spaceLimitsSchema } from "@triad/protocol";
 import { z } from "zod";
-import type { LimitChanges } from "../../access/access-api.ts";
 import { ID_RULE, tokenRule } from "../request-rules.ts";
 import { optional, time, whole } from "./parts.ts";
 
@@ -155,13 +154,3 @@ export const signInProvider = z
   })
   .describe("An OpenID Connect provider.")
   .meta({ id: "SignInProvider" });
-
-/** A change of a tenant's limits. An absent limit stays, and `null` removes one. */
-export const limitChangesSchema: z.ZodType<LimitChanges> = z.strictObject(
-  Object.fromEntries(
-    Object.entries(spaceLimitsSchema.shape).map(([name, schema]) => {
-      const limit = schema.unwrap();
-      return [name, z.exactOptional(limit.nullable().describe(limit.description ?? ""))];
-    }),
-  ),
-);

@@ -15,8 +15,11 @@ export function markCallsAfterUndo(
   address: JournalAddress,
   undoneSeq: number,
 ): void {
+  const { upgradedAt = 0 } = app.tx.meta();
   for (const effect of app.tx.effects(address.task, address.step, address.member)) {
     const { after = 0, undo, undoes, again, readOnly } = effect;
+    // Stored work goes on as under the release that has recorded it.
+    if (upgradedAt === "pending" || (effect.startedAt ?? 0) < upgradedAt) continue;
     // A result that an operator has kept is older than the calls that the last retry has repeated.
     const isLater = after >= undoneSeq || effect.followsUndoAt !== undefined;
     if (!isLater || undo || undoes || again || !isAgentsDeed(effect)) continue;
