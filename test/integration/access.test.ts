@@ -387,6 +387,14 @@ describe("a space", () => {
     for (const { task } of opened) await send("web@acme", "DELETE", `/v1/tasks/${task}`);
   });
 
+  it("keeps the limits that `triad spaces limit` does not name", async () => {
+    await owner.limitSpace("delta", { usdPerMonth: 200, tasks: 5 });
+    const flags = ["--steps", "8", "--tasks", "none", "--json", "--url", triad.url];
+    const options = { cwd: folder, env: { TRIAD_API_TOKEN: TOKEN }, timeoutMs: 30_000 };
+    const { stdout } = await runCli(["spaces", "limit", "delta", ...flags], options);
+    expect(JSON.parse(stdout).limits).toEqual({ usdPerMonth: 200, steps: 8 });
+  });
+
   it("has limits, and a refusal names them", async () => {
     await owner.limitSpace("gamma", { tasksPerMinute: 0 });
     const refused = await send("web@gamma", "POST", "/v1/tasks", { input: "one more" });

@@ -160,6 +160,9 @@ it("a team that changes ten times under load runs every task exactly once, and a
   await expect
     .poll(async () => (await client.task(question.id)).waitingFor?.[0]?.question)
     .toBe("Shall I send it?");
+  await expect(client.answer(question.id, "yes")).rejects.toMatchObject({
+    code: "TRIAD_QUESTION_REQUIRED",
+  });
   await client.answer(question.id, "yes", (await client.task(question.id)).waitingFor?.[0]);
   expect(await question.result()).toMatchObject({
     status: "completed",
