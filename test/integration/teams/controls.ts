@@ -76,6 +76,7 @@ export const digestOf = (token: unknown): string => hash("sha256", String(token)
 const callApi = defineTool({
   ...about,
   needsApproval: true,
+  answeredBy: "anyone",
   execute: (_input, { runtimeContext }) => digestOf(runtimeContext["token"]),
 });
 
