@@ -101,7 +101,7 @@ function describeStart(folder: string, configuredTeam: string | undefined): stri
   const folderOption = `--data-dir ${shellWord(folder)}`;
   return [
     `start it with \`triad up ${folderOption} --team ${file}\``,
-    `Without a nats-server, use \`triad dev ${file} ${folderOption}\`.`,
+    `To run it in one process, use \`triad start ${file} ${folderOption}\`, or \`triad dev\`.`,
     teamFile === undefined
       ? "FILE is the team file that the old cluster ran."
       : `If the old cluster ran another team file than ${file}, name that one.`,
