@@ -163,7 +163,7 @@ it("triad dev shows an agent's question and the command to answer it", () => {
   expect(taskLines(view).split("\n").slice(1)).toEqual([
     "      clerk asks: Refund it?",
     "        the answer must be: yes or no",
-    "        answer with: triad tasks answer t-1 yes",
+    "        answer with: triad tasks answer t-1 yes --effect 1",
   ]);
 });
 

@@ -109,7 +109,7 @@ it.each([{ flags: [] }, { flags: ["--stream"] }])(
       ...flags,
     );
     const said = expect.stringMatching(
-      /^the task waits for a person: a asks: Refund it\?\n {2}answer with: triad tasks answer t-1 ANSWER --url http:\S+\n$/,
+      /^the task waits for a person: a asks: Refund it\?\n {2}answer with: triad tasks answer t-1 ANSWER --effect 2 --url http:\S+\n$/,
     );
     expect(ran).toEqual({ code: 0, out: "all\n", err: said });
   },
@@ -119,7 +119,7 @@ it("triad submit prints the question of an agent that the task called", async ()
   const awaits = [{ task: "t-2", conversation: "c-2", status: "waiting", agent: "b", costUsd: 0 }];
   const ran = await submit([], { ...DONE, status: "running", awaits });
   expect(ran.err).toMatch(
-    /^the task waits for a person: b asks: Which one\?\n {2}answer with: triad tasks answer t-2 ANSWER --url http:\S+\n$/,
+    /^the task waits for a person: b asks: Which one\?\n {2}answer with: triad tasks answer t-2 ANSWER --effect 1 --url http:\S+\n$/,
   );
 });
 

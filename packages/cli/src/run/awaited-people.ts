@@ -38,12 +38,10 @@ export async function watchAwaitedPeople(
           row.waitingFor !== undefined && !row.waitingFor.detached && running.has(lineOf(row)),
       );
       batch.counted(new Set(waiting.map(lineOf)).size);
-      for (const { task, waiting: asked, isOnly } of waiting.flatMap(rowQuestions)) {
+      for (const { task, waiting: asked } of waiting.flatMap(rowQuestions)) {
         const key = `${task}/${asked.step}/${asked.n}`;
         if (!reported.has(key))
-          batch.say(
-            `task ${task} waits for a person: ${questionLines(task, asked, isOnly).join("\n")}`,
-          );
+          batch.say(`task ${task} waits for a person: ${questionLines(task, asked).join("\n")}`);
         reported.add(key);
       }
     } catch {

@@ -44,9 +44,7 @@ export function taskLines(
       : [`      ${styled("red", clip(`${error.code}: ${error.message}`, COLUMNS - 6))}`];
   const refused = refusal === undefined ? [] : [`      ${refusalWords(refusal)}`];
   // Questions are not cut, because the user answers them from here.
-  const asked = waitingFor.flatMap((waiting) =>
-    questionLines(task, waiting, waitingFor.length === 1),
-  );
+  const asked = waitingFor.flatMap((waiting) => questionLines(task, waiting));
   return [
     first,
     ...lines,

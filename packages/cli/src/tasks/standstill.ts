@@ -53,8 +53,6 @@ export function describeSignalWait({ name, until, misfit }: AwaitedSignal): stri
 export interface TaskQuestion {
   readonly task: string;
   readonly waiting: WaitingView;
-  /** Whether this is the task's only question. */
-  readonly isOnly: boolean;
 }
 
 /** Called tasks that are checked per level. A person answers only one at a time anyway. */
@@ -67,7 +65,7 @@ export function rowQuestions({
   alsoWaitingFor = [],
 }: TaskRow): readonly TaskQuestion[] {
   const all = waitingFor === undefined ? [] : [waitingFor, ...alsoWaitingFor];
-  return all.map((waiting) => ({ task, waiting, isOnly: all.length === 1 }));
+  return all.map((waiting) => ({ task, waiting }));
 }
 
 /** The questions of a task and of the tasks that it called. */
@@ -80,7 +78,6 @@ export async function questionsOf(
   const directQuestions = waitingFor.map((waiting) => ({
     task,
     waiting,
-    isOnly: waitingFor.length === 1,
   }));
   const subagentQuestions: TaskQuestion[] = [];
   for (const call of awaits.slice(0, SUBAGENTS_MAX)) {
@@ -108,15 +105,11 @@ function splitStop(
 }
 
 /** The full question, its possible answers, and the command to answer it. */
-export function questionLines(
-  task: string,
-  waiting: WaitingView,
-  isOnly: boolean,
-): readonly string[] {
+export function questionLines(task: string, waiting: WaitingView): readonly string[] {
   const { n, name, agent, question, choices = [], until, input, schema, error } = waiting;
   const shape = choices.length === 0 ? answerShape(schema) : choices.map(shellWord).join(" or ");
   const questionFlag = waiting.questionId === undefined ? "" : ` --question ${waiting.questionId}`;
-  const flags = (isOnly ? "" : ` --effect ${n}`) + questionFlag;
+  const flags = ` --effect ${n}${questionFlag}`;
   const isJson = choices.length === 0 && shape !== undefined && /^[{[]/.test(shape);
   const answer = isJson ? "'JSON'" : shellWord(choices[0] ?? "ANSWER");
   const stop = waiting.stop === undefined ? undefined : splitStop(question ?? "");

@@ -23,8 +23,8 @@ export async function watchForStall(
       await pause(waitMs, undefined, { signal });
       const view = await task.view({ signal });
       const asked = await questionsOf(client, view, signal);
-      for (const { task: by, waiting, isOnly } of asked) {
-        const lines = questionLines(by, waiting, isOnly);
+      for (const { task: by, waiting } of asked) {
+        const lines = questionLines(by, waiting);
         once(
           `${by}/${waiting.step}/${waiting.member}/${waiting.n}`,
           `the task waits for a person: ${lines.join("\n")}`,

@@ -23,7 +23,7 @@ function asking() {
   const api = new EffectApi({ state, write, reads: { current: async () => undefined, found } });
   state.apply([registerTeam(), registerWorker("w1", "b1")], 1_000);
   state.apply([openTask("t", { assign: [pick(state, "t", 1, "alice", "w1")] })], 1_000);
-  const ask = (question: string, at: number, n = 1): string => {
+  const ask = (question: string, at: number, n = 1, more = false): string => {
     const fence = found("t").step?.members[0]?.fence ?? 0;
     const effect = {
       type: "EffectIntended",
@@ -35,7 +35,7 @@ function asking() {
       name: "ask",
       inputDigest: "",
     } as const;
-    state.apply([{ ...effect, onDoubt: "ask", question }], at);
+    state.apply([{ ...effect, onDoubt: "ask", question, ...(more && { more }) }], at);
     return taskView(state, found("t"), [], () => "").waitingFor?.[0]?.questionId ?? "";
   };
   return { state, api, ask };
@@ -60,6 +60,22 @@ describe("an answer", () => {
     expect(state.tx.effect("t", 1, 0, 2)?.state).toBe("asked");
     // Only one question was ever asked with this number.
     await api.resolve("t", { n: 2 }, yes, next);
+    expect(state.tx.effect("t", 1, 0, 2)?.outcome).toMatchObject({ value: '"yes"' });
+  });
+
+  it("with only an id is refused if a question of the same moment had that id too", async () => {
+    const { state, api, ask } = asking();
+    const yes = { kind: "said", text: "yes" } as const;
+    ask("Refund 20?", 2_000, 1, true);
+    const questionId = ask("Refund 2,000?", 2_000, 2);
+    await api.resolve("t", { n: 1, questionId }, yes, REQUEST);
+
+    const next = { ...REQUEST, request: "r2" };
+    await expect(
+      api.resolve("t", { n: 2, questionId, isUnnamed: true }, yes, next),
+    ).rejects.toMatchObject(UNNAMED);
+    expect(state.tx.effect("t", 1, 0, 2)?.state).toBe("asked");
+    await api.resolve("t", { n: 2, questionId }, yes, next);
     expect(state.tx.effect("t", 1, 0, 2)?.outcome).toMatchObject({ value: '"yes"' });
   });
 

@@ -30,10 +30,10 @@ export async function sendConfirmed<T>(client: TriadClient, answer: Answer<T>): 
       ({ n, member }) => (answer.n ?? n) === n && (answer.member ?? member) === member,
     );
     if (open === undefined) throw error;
-    note(questionLines(answer.task, open, waitingFor.length === 1).join("\n"));
+    note(questionLines(answer.task, open).join("\n"));
     const { n, step, member, questionId = "" } = open;
     if (await confirm(`${answer.proposal}?`)) return answer.send({ n, step, member, questionId });
-    const message = `nothing was answered, because task ${answer.task} has asked more than one question; to answer the one above, add --question ${questionId}`;
+    const message = `nothing was answered, because task ${answer.task} has asked more than one question; to answer the one above, add --effect ${n} --question ${questionId}`;
     throw new TriadError("TRIAD_QUESTION_REQUIRED", message);
   }
 }

@@ -75,8 +75,8 @@ export async function runTasksList(flags: ListFlags): Promise<number> {
       ),
     );
   const questions = rows.flatMap(rowQuestions);
-  for (const { task, waiting, isOnly } of questions.slice(0, QUESTIONS_SHOWN)) {
-    const [question = "", ...instructions] = questionLines(task, waiting, isOnly);
+  for (const { task, waiting } of questions.slice(0, QUESTIONS_SHOWN)) {
+    const [question = "", ...instructions] = questionLines(task, waiting);
     data(
       ["", clip(question, Math.min(windowColumns(), QUESTION_COLUMNS)), ...instructions].join("\n"),
     );

@@ -110,8 +110,7 @@ async function print(
   printScores(task);
   const questions = await questionsOf(client, task);
   if (questions.length > 0) data("");
-  for (const { task: by, waiting, isOnly } of questions)
-    data(questionLines(by, waiting, isOnly).join("\n"));
+  for (const { task: by, waiting } of questions) data(questionLines(by, waiting).join("\n"));
   const stallReason =
     task.endedAt === undefined && questions.length === 0
       ? describeStall(task, await client.cluster())

@@ -14,7 +14,7 @@ export interface AskedEffect extends Answerer {
   readonly member?: number;
   /** The question that was read. A retried step may ask again at the same position. */
   readonly questionId?: string;
-  /** `n` was only looked up, so the sender has named no question. */
+  /** `n` was only looked up, so the sender has not named it. */
   readonly isUnnamed?: boolean;
   /** See EffectResolved. */
   readonly isUser?: true;

@@ -3,6 +3,7 @@
  * the task, or clicks twice, must not approve a call that they have never seen.
  */
 import { limits, TriadError } from "@triad/protocol";
+import { formatQuestionId } from "../../rules/state/records/question-id.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { listDetachedQuestions } from "../../rules/state/store/detached-questions.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -29,7 +30,29 @@ export function checkOnlyQuestion(
       (named.n ?? n) === n && (named.step ?? step) === step && (named.member ?? member) === member,
   );
   if (asked.length <= 1) return;
-  const message = `This answer fits ${asked.length} questions that task ${task.id} has asked. Send the \`questionId\` of the question that you have read.`;
+  const message = `This answer fits ${asked.length} questions that task ${task.id} has asked. Send the \`questionId\` that \`waitingFor\` had for the question that you have read.`;
+  throw new TriadError("TRIAD_QUESTION_REQUIRED", message);
+}
+
+/**
+ * For an answer that has a `questionId`, but no number. Questions that a step asks at the same
+ * moment share their id.
+ * @param found the open question with this id
+ * @throws TriadError TRIAD_QUESTION_REQUIRED
+ */
+export function checkUnsharedId(
+  state: StateReader,
+  task: TaskRecord,
+  found: Omit<Position, "member">,
+  questionId: string,
+): void {
+  const isShared = listAskedPositions(state, task).some(({ step, member, n }) => {
+    if (step !== found.step || n === found.n) return false;
+    const effect = state.effect(task.id, step, member, n);
+    return effect !== undefined && formatQuestionId(effect) === questionId;
+  });
+  if (!isShared) return;
+  const message = `Task ${task.id} has asked several questions at once, which share this \`questionId\`. Also send the number \`n\` of the question that you have read.`;
   throw new TriadError("TRIAD_QUESTION_REQUIRED", message);
 }
 
