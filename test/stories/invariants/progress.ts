@@ -29,6 +29,14 @@ function wasBlockedUntilItsEnd({ story, world }: Play, { error, endedAt }: TaskR
   );
 }
 
+/** A model that repeats failed calls can use up the rounds of `turn.generate`. The last has no tools. */
+function hasSpentItsRounds({ world }: Play, { task, error }: TaskRow): boolean {
+  const roundsMax = /has used all (\d+) rounds/.exec(error?.message ?? "")?.[1];
+  if (roundsMax === undefined) return false;
+  const rounds = world.model.requests.filter((sent) => sent.task === task && sent.move.calls);
+  return rounds.length >= Number(roundsMax) - 1;
+}
+
 /** @param last the task of the last message, which meets no fault */
 export function checkOutcomes(play: Play, last: TaskRow | undefined): void {
   const { tasks, trace, cancelled } = play;
@@ -37,7 +45,10 @@ export function checkOutcomes(play: Play, last: TaskRow | undefined): void {
   for (const row of tasks.rows) {
     const { task, status, error } = row;
     const text = JSON.stringify(error ?? null);
-    const hasReason = isPlanned(play.story, text) || wasBlockedUntilItsEnd(play, row);
+    const hasReason =
+      isPlanned(play.story, text) ||
+      wasBlockedUntilItsEnd(play, row) ||
+      hasSpentItsRounds(play, row);
     if (status === "failed" && !hasReason)
       trace.fail("progress/fails-without-reason", `${trace.name(task)}: ${error?.message}`);
     if (status === "completed" && cancelled.has(task))
