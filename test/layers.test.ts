@@ -93,7 +93,6 @@ const RULES_THAT_IMPORT_FEATURES: readonly string[] = [
   "state/retention/removal-batches.ts",
   "state/retention/removal.ts",
   "state/retention/retention.ts",
-  "state/tasks/call-history/call-lists.ts",
   "state/tasks/effects/effect-intended.ts",
   "state/tasks/ensembles/member-answers.ts",
   "state/tasks/execution/assignment.ts",
@@ -106,6 +105,7 @@ const RULES_THAT_IMPORT_FEATURES: readonly string[] = [
   "state/tasks/lifecycle/retry.ts",
   "state/tasks/lifecycle/task-counts.ts",
   "state/tasks/lifecycle/task-lifecycle.ts",
+  "state/tasks/repeats/call-index.ts",
   "state/tasks/subagents/call-context.ts",
   "state/tasks/subagents/calls.ts",
   "state/tasks/undo/undo.ts",
@@ -145,8 +145,7 @@ it("the folders of effects import only from folders further down in their table"
   expect(wrongImports).toEqual([]);
 });
 
-const STORED_FLAGS =
-  /\b(?:isWatchDoubt|isSpent|staysOpen|keyHeir|isSuperseded|isKeyFreed|undoneBy|doubt)\b/;
+const STORED_FLAGS = /\b(?:isWatchDoubt|isSpent|staysOpen|doubt)\b/;
 
 /** These files name the public field `doubt` of a recording. In quotes, it is a metric's label. */
 const PUBLIC_NAMES: readonly string[] = [
@@ -161,7 +160,8 @@ it("only the schemas, and one file on each side, name the stored flags of an eff
   const files = globSync("packages/*/src/**/*.ts", { cwd: root }).filter(namesFlag);
   expect(files.filter((file) => !PUBLIC_NAMES.includes(file)).sort()).toEqual([
     "packages/agent-worker/src/effects/stored.ts",
-    "packages/coordinator/src/rules/state/records/effects/stored.ts",
+    "packages/coordinator/src/rules/state/records/effect-flags.ts",
+    "packages/migrations/src/level-11-writes.ts",
     "packages/protocol/src/commands/effect-commands.ts",
     "packages/protocol/src/tasks/effects.ts",
   ]);

@@ -76,7 +76,7 @@ test("a task from before level 10 keeps its results", async () => {
   const { cluster } = await run("call:old > wait new", [2]);
   cluster.remove("patches/task");
   const tx = new Transaction(cluster.state);
-  loadMigrations().migrate(tx, 10);
+  loadMigrations().migrate(tx, 10, () => "");
   expect(Object.values(readTaskPatches(tx, cluster.task("task"), 0)!.results)).toEqual([true]);
 });
 

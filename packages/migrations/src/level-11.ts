@@ -2,7 +2,8 @@
  * From level 11 on, all teams behave alike, whatever `defaults` they were stored with. Each tenant
  * has an index of its open tasks.
  */
-import type { State } from "./state.ts";
+import { migrateWrites } from "./level-11-writes.ts";
+import type { DeriveKey, State } from "./state.ts";
 
 const TEAM_FIELDS = ["defaults", "idf"];
 /** Only the routing of older `defaults` and of level 1 has read them. */
@@ -31,8 +32,9 @@ function indexOpenTasks(state: State): void {
   for (const [key, rest] of state.list("rest/")) add(key.slice("rest/".length), rest as Task);
 }
 
-export function migrateToLevel11(state: State): void {
+export function migrateToLevel11(state: State, deriveKey: DeriveKey): void {
   indexOpenTasks(state);
+  migrateWrites(state, deriveKey);
 
   const team = state.get("team");
   if (team !== undefined) state.put("team", omit(team, TEAM_FIELDS));

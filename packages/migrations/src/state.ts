@@ -9,3 +9,10 @@ export interface State {
   put(key: string, record: object): void;
   remove(key: string): void;
 }
+
+/** Derives a call's idempotency key from its address. Services store these keys, so it never changes. */
+export type DeriveKey = (
+  place: { readonly task: string; readonly step: number; readonly member: number },
+  n: number,
+  round: number,
+) => string;

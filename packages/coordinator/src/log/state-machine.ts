@@ -8,6 +8,7 @@
  *   always match its level.
  */
 import {
+  encodeEffectKey,
   type Command,
   decodeCommands,
   FEATURE_LEVEL,
@@ -82,7 +83,8 @@ export class StateMachine {
     const isNew = tx.meta().seq === 0 && level > 10;
     // Two leaders may each have proposed the same level.
     for (let next = this.level + 1; next <= level; next++) {
-      if (!isNew) loadMigrations().migrate(tx, next);
+      if (!isNew)
+        loadMigrations().migrate(tx, next, (...call) => this.sha256(encodeEffectKey(...call)));
       tx.put(keys.level, { level: next });
       this.current = { level, rules };
     }

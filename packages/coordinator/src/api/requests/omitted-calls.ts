@@ -12,20 +12,19 @@ import {
 } from "@triad/protocol/internal";
 import { toToolCall } from "../../rules/state/conversations/call-notes.ts";
 import { readWatched } from "../../rules/state/conversations/watched-tasks.ts";
+import { getKey } from "../../rules/state/ledger/writes.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import {
   CallSearch,
   describeCallState,
   type FoundCall,
-  hasPassedKey,
   mayChangeSomething,
   summarizeCalls,
 } from "../../rules/state/tasks/call-history/call-search.ts";
 import { isStanding } from "../../rules/state/tasks/call-history/call-states.ts";
 import { findWorkState } from "../../rules/state/tasks/call-history/work-states.ts";
 import { countMembers } from "../../rules/state/tasks/execution/members.ts";
-import { getKey } from "../../rules/state/tasks/repeats/idempotency-keys.ts";
 import { sha256 } from "../../sha256.ts";
 import { Pace } from "../views/pace.ts";
 
@@ -161,16 +160,16 @@ class CallCollector {
 }
 
 /**
- * A call that has passed on its key counts as one with its repeat. But the reader may know nothing
+ * A replaced call counts as one with its repeat. But the reader may know nothing
  * of that repeat, so the call is left out only if the list has another one with its key.
  */
 function countKeysOnce(calls: readonly FoundCall[]): FoundCall[] {
-  const passed = calls.filter((call) => hasPassedKey(call) && isStanding(call.state));
+  const passed = calls.filter((call) => call.isReplaced && isStanding(call.state));
   const byKey = new Map(passed.map((call) => [getCallKey(call), call]));
   if (byKey.size > 0)
-    for (const call of calls) if (!hasPassedKey(call)) byKey.delete(getCallKey(call));
+    for (const call of calls) if (!call.isReplaced) byKey.delete(getCallKey(call));
   const withoutRepeat = new Set(byKey.values());
-  return calls.filter((call) => !hasPassedKey(call) || withoutRepeat.has(call));
+  return calls.filter((call) => !call.isReplaced || withoutRepeat.has(call));
 }
 
 const getCallKey = ({ task, step, member, effect }: FoundCall): string =>

@@ -15,6 +15,7 @@ import {
   readUserFactHistory,
   readUserFactsAt,
 } from "../../rules/state/features/memory/user-facts.ts";
+import { ownsUndo } from "../../rules/state/ledger/holders.ts";
 import {
   getAgentInput,
   getAgentInputBody,
@@ -100,7 +101,7 @@ export function buildGuardrailFields(
 
 /**
  * For a step that undoes its work: names the subagent calls that have nothing to undo, or that wait
- * for a person and so come later.
+ * for a person and so come later. It also names the calls whose write another call undoes or needs.
  */
 export function buildUndoFields(
   tx: StateReader,
@@ -114,7 +115,11 @@ export function buildUndoFields(
   const waiting = [...effects, ...openEffects].filter(
     ({ call }) => asksLater && call !== undefined && isUndoWaiting(tx, tx.task(call)),
   );
-  const callsWithoutUndo = [...finished, ...waiting].map(({ n }) => n);
+  const { n: step = 0, members = [] } = task.step ?? {};
+  const ofOthers = tx
+    .effects(task.id, step, members.length - 1)
+    .filter((effect) => !ownsUndo(tx, effect) && effect.undoes === undefined);
+  const callsWithoutUndo = [...finished, ...waiting, ...ofOthers].map(({ n }) => n);
   return {
     undoes: true,
     ...(asksLater && { asksLater }),

@@ -1,7 +1,8 @@
 /** Reads the records of early feature levels, which a task keeps for as long as it is stored. */
-import { limits } from "@triad/protocol";
-import { UNDO_BY_HAND } from "@triad/protocol/internal";
-import type { EffectRecord } from "../state/records/effect-records.ts";
+import { type EffectOutcome, limits } from "@triad/protocol";
+import { type KeyUse, UNDO_BY_HAND } from "@triad/protocol/internal";
+import type { EffectAddress, EffectRecord } from "../state/records/effect-records.ts";
+import type { WriteRecord } from "../state/records/write-records.ts";
 
 /**
  * Until level 1, each answer ended the step's run, and the next run asked its questions again.
@@ -25,3 +26,34 @@ export function isUnmarkedUndo(
   if (undone === undefined) return false;
   return isByHand || name === `undo ${undone.name}`.slice(0, limits.NAME_LENGTH_MAX);
 }
+
+/**
+ * Level 10 has no ledger, and keeps on each effect what is now known of its write. Its rules write
+ * these fields until the cluster raises its level, and the migration then removes them.
+ */
+interface Level10Effect extends EffectRecord {
+  readonly keyUse?: KeyUse;
+  readonly writes?: readonly string[];
+  readonly decidedOutcome?: EffectOutcome;
+  readonly isKeyFreed?: true;
+  readonly isSuperseded?: true;
+  readonly undoneBy?: EffectAddress;
+}
+
+export function readLevel10Write(effect: Level10Effect): Partial<WriteRecord> {
+  const { keyUse, writes, decidedOutcome, isKeyFreed, undone } = effect;
+  return {
+    ...(keyUse && !undone && { state: keyUse }),
+    ...((isKeyFreed ?? decidedOutcome) && { state: "freed" }),
+    ...(writes && { requests: writes }),
+    ...(decidedOutcome && { decided: decidedOutcome }),
+  };
+}
+
+export const wasSupersededAtLevel10 = ({ isSuperseded }: Level10Effect): boolean =>
+  isSuperseded === true;
+
+export const isUndoneElsewhereAtLevel10 = ({ undoneBy, isSuperseded }: Level10Effect): boolean =>
+  (undoneBy ?? isSuperseded) !== undefined;
+
+export const hasLedger = (level: number): boolean => level >= 11;

@@ -22,10 +22,10 @@ import {
 } from "@triad/protocol";
 import { answererWords, PICKED_MODEL } from "@triad/protocol/internal";
 import { iso } from "../../../iso-time.ts";
+import { hasAsked } from "../../../rules/state/records/effect-flags.ts";
 import type { EffectRecord } from "../../../rules/state/records/effect-records.ts";
 import {
   getEffectState,
-  hasAsked,
   isDenied,
   type StepState,
 } from "../../../rules/state/tasks/call-history/call-states.ts";

@@ -3,13 +3,12 @@
  * a repeat of the call gets the same one.
  */
 import type { HeldKeyView } from "@triad/protocol";
+import { readWrite } from "../../../rules/state/ledger/writes.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { CallSearch } from "../../../rules/state/tasks/call-history/call-search.ts";
-import {
-  type ListedCall,
-  readListedCall,
-} from "../../../rules/state/tasks/repeats/listed-calls.ts";
+import { holdsKey } from "../../../rules/state/tasks/repeats/free-key.ts";
+import { readState } from "../../../rules/state/tasks/repeats/open-writes.ts";
 
 export function listHeldKeys(state: StateReader, root: TaskRecord): readonly HeldKeyView[] {
   const failed = new CallSearch(state)
@@ -18,23 +17,24 @@ export function listHeldKeys(state: StateReader, root: TaskRecord): readonly Hel
   return failed.flatMap(({ task, step, member, effects, ...call }) =>
     effects.flatMap((effect) => {
       const place = { task: task.id, step, member };
-      const listed = readListedCall(state, { task, place, effect }, "effect");
+      const callState = readState(state, { task, place, effect });
       // An effect that has succeeded inside a failed tool has no stored error.
-      if (listed?.holdsKey !== true || listed.state === "done") return [];
+      if (callState === "done" || !holdsKey(state, { task, place, effect })) return [];
+      const { requests } = readWrite(state, effect);
       return {
         task: task.id,
         id: [step, member, effect.n, effect.fence].join("."),
         tool: call.name,
         input: call.input ?? "",
-        state: listed.state,
-        writes: effect.writes ?? [],
-        warning: writeWarning(listed),
+        state: callState,
+        writes: requests ?? [],
+        warning: writeWarning(callState, requests),
       };
     }),
   );
 }
 
-function writeWarning({ state, effect: { writes } }: ListedCall): string {
+function writeWarning(state: HeldKeyView["state"], writes: readonly string[] | undefined): string {
   const sentences = [
     writes === undefined
       ? "No request of this call is known to have succeeded."

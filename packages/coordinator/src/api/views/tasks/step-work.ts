@@ -18,6 +18,7 @@ import {
 } from "@triad/protocol";
 import { iso } from "../../../iso-time.ts";
 import type { HistoryReader } from "../../../ports.ts";
+import { readWrite } from "../../../rules/state/ledger/writes.ts";
 import type { EffectRecord, FailureRecord } from "../../../rules/state/records/effect-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { listJournalSteps } from "../../../rules/state/store/guardrail-state.ts";
@@ -108,7 +109,7 @@ export async function stepWork(
   for (const { effect, member, inCheck, callState } of listed) {
     if (effect.n > last) break;
     const view = await effectView(
-      await loadParts(effect, budget, readBody),
+      await loadParts(applyDecision(history, effect), budget, readBody),
       member,
       budget,
       readBody,
@@ -148,6 +149,12 @@ export async function stepWork(
   };
 }
 
+/** People see the result that an operator has found, although the step has got an error. */
+function applyDecision(state: StateReader, effect: EffectRecord): EffectRecord {
+  const { decided } = readWrite(state, effect);
+  return decided?.kind === "returned" ? { ...effect, state: "done", outcome: decided } : effect;
+}
+
 /** Reads the effects in slices, because a step may have ten thousand. */
 export async function readPacedStep(
   state: StateReader,
@@ -163,7 +170,7 @@ export async function readPacedStep(
     if (pace.shouldYield(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
       await pace.yield();
   }
-  return { tx, work, isCommitted, unfinished, effects };
+  return { tx, task: task.id, work, isCommitted, unfinished, effects };
 }
 
 /** By their numbers. */
@@ -254,8 +261,7 @@ async function effectView(
   readBody: ReadBody,
 ): Promise<EffectView> {
   const { n, name, attempt, input, question, answer, by, who, startedAt, endedAt } = effect;
-  const outcome = effect.decidedOutcome ?? effect.outcome;
-  const state = effect.decidedOutcome?.kind === "returned" ? "done" : effect.state;
+  const { outcome, state } = effect;
   // A call whose outcome is unknown keeps its error, also if nobody has answered its question.
   const outcomeFields =
     outcome === null

@@ -17,7 +17,6 @@ import {
   type FoundCall,
   findAgent,
   hasLastingEffect,
-  hasPassedKey,
   isAgentCall,
 } from "../tasks/call-history/call-search.ts";
 import { isInUndo } from "../tasks/call-history/call-states.ts";
@@ -98,7 +97,7 @@ function needsReport(
 ): boolean {
   const wasReported = call.id in told || isStale === true;
   // A repeat has taken this call over, and is reported in its place.
-  if (hasPassedKey(call)) return false;
+  if (call.isReplaced) return false;
   if (!wasReported && isInUndo(call.state) && isFromBeforeNotes(tx, call)) return false;
   // For a call of a subagent, only an undo is reported. The subagent's own calls are judged one by
   // one.

@@ -18,11 +18,11 @@ import type {
   TaskError,
   Usage,
 } from "@triad/protocol";
-import type { CallState, ChangedFacts, ErrorKind, Fence, KeyUse } from "@triad/protocol/internal";
+import type { CallState, ChangedFacts, ErrorKind, Fence } from "@triad/protocol/internal";
 
 /**
  * A call that a step has made or is about to make, as it is stored with its task. To decide by its
- * state, read it with `readEffect` (effects/stored.ts), which also knows its further flags.
+ * state, use effect-flags.ts, which also knows its further flags.
  */
 export interface EffectRecord {
   /** The number of the call within the step, from 1. */
@@ -119,10 +119,7 @@ export interface EffectRecord {
   /** The number of the recorded tool call inside which this call was made. From level 9 on. */
   readonly parent?: number;
   readonly signal?: NonNullable<EffectIntended["signal"]>;
-  /**
-   * The idempotency key that the call has taken over from an equal call, or derived from the key of
-   * its `parent`. It applies only while `round` is 0.
-   */
+  /** The idempotency key that is derived from that of `parent`. It applies while `round` is 0. */
   readonly key?: string;
   /** For an approval: the calls with the same tool and input that ran before it was answered. */
   readonly earlierCalls?: readonly EarlierCall[];
@@ -131,28 +128,13 @@ export interface EffectRecord {
   /** How the tool's call has ended, if this is its last record (tool-ends.ts). From level 6 on. */
   readonly toolEnd?: EffectOutcome;
   /**
-   * What all tries have done with the call's idempotency key, and which of their write requests
-   * have succeeded. See EffectDone. From level 7 on, like the fields below.
-   */
-  readonly keyUse?: KeyUse;
-  readonly writes?: readonly string[];
-  /**
    * For a call: a person has edited its arguments. For an approval: the approval proposes the
-   * arguments of such an earlier edit.
+   * arguments of such an earlier edit. From level 7 on, like the next field.
    */
   readonly edit?: NonNullable<EffectIntended["edit"]>;
   /** For an approval: this user's latest calls of the tool, and whether the question lists them. */
   readonly recent?: { readonly calls: readonly RecentCall[]; readonly isInQuestion: boolean };
-  /**
-   * For an approval: the idempotency keys of earlier calls, if the approval has told its reader
-   * that the new call will reuse them.
-   */
-  readonly promisedKeys?: readonly string[];
-  /** `key` comes from a call that may have happened. From level 8 on, like the fields below. */
-  readonly sharesKey?: true;
-  /** The other outermost tasks whose failed calls have used this `key` before. */
-  readonly keyOrigins?: readonly string[];
-  /** The random values that the code drew before this call. */
+  /** The random values that the code drew before this call. From level 8 on, like the fields below. */
   readonly draws?: NonNullable<EffectIntended["draws"]>;
   /**
    * Set on the question that is asked when a step stops because its changed code no longer fits its
@@ -179,19 +161,10 @@ export interface EffectRecord {
   readonly error?: TaskError;
   /** See EffectIntended. From level 10 on, like the fields below. */
   readonly askDigest?: string;
-  /** The call was not made, because an operator was deciding about an equal call. */
-  readonly isBlocked?: true;
-  /**
-   * What an operator has found out after the step had already got the call's error. Replays still
-   * get `outcome`.
-   */
-  readonly decidedOutcome?: EffectOutcome;
   /** For display: the earlier tries that `tries` lacks, the oldest first (earlier-tries.ts). */
   readonly earlierTries?: readonly EarlierTry[];
   /** With `toolEnd`: the facts that the tool has changed. */
   readonly changedFacts?: ChangedFacts;
-  /** The `equality.digest` of the write whose key this one has taken over after an edit. */
-  readonly editedFrom?: string;
   /**
    * The call has ended an attempt and failed again, but the step has continued after that. If the
    * step later throws this error after all, that attempt always counts (counted-attempts.ts).
@@ -206,6 +179,13 @@ export interface EffectRecord {
   readonly followsUndoAt?: number;
   /** The message that has answered, until the input guardrails have checked it. From level 11 on. */
   readonly heldMessage?: AnswerMessage;
+  /** The call's idempotency key, if the ledger has a write for it. From level 11 on. */
+  readonly write?: string;
+  /**
+   * The call was not made: its tool has `once` and an equal call came first, or an operator was
+   * deciding about an equal call. From level 11 on.
+   */
+  readonly preventedBy?: "once" | "operator";
 }
 
 /** A message that answers a question, without its text. */

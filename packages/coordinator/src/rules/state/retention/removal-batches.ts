@@ -14,6 +14,7 @@ import { unlistConversation } from "../accounts/owners.ts";
 import { expireTask } from "../features/chats/chat-retention.ts";
 import { releaseFiles } from "../features/files/files.ts";
 import { removeNote } from "../features/memory/user-facts.ts";
+import { leaveWrite } from "../ledger/writes.ts";
 import type { EffectRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type {
@@ -113,9 +114,12 @@ function removeStepJournals(
   // The countdown ends at 1, so the journal of the input guardrails (step 0) goes with it.
   const steps = step === 1 ? [step, CHECK_STEP] : [step];
   for (let member = 0; member < members; member++) {
-    const effects = steps.flatMap((n) =>
-      removeEffects(app, { task: id, step: n, member }, BATCH_SIZE),
-    );
+    const effects = steps.flatMap((n) => {
+      const place = { task: id, step: n, member };
+      const removed = removeEffects(app, place, BATCH_SIZE);
+      for (const effect of removed) leaveWrite(app, { place, effect });
+      return removed;
+    });
     budget.records -= effects.length;
     removeDependents(app, removal, effects, budget);
     if (steps.some((n) => app.tx.journal(id, n, member) !== undefined)) return false;

@@ -9,7 +9,7 @@
 
 import { CHECK_STEP, isAgentsDeed, kindOf, parsedJson } from "@triad/protocol";
 import { CALL_REPORT_START } from "@triad/protocol/internal";
-import { readKey } from "../../records/effects/stored.ts";
+import { isReplaced } from "../../ledger/holders.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { listUndoableSteps } from "../../store/undo-index.ts";
@@ -146,7 +146,9 @@ function listUndoneParts(step: StepState, { state, effects }: Call): readonly Ca
     if (inTool === undefined || effect.call !== undefined) return [];
     const partState = getEffectState(step, effect);
     const part = { name: effect.name, toolCall: undefined, input: undefined, hasBegun: true };
-    return isInUndo(partState) ? { ...part, state: partState, effect, effects: [effect] } : [];
+    if (!isInUndo(partState)) return [];
+    const replaced = isReplaced(step.tx, effect);
+    return { ...part, state: partState, isReplaced: replaced, effect, effects: [effect] };
   });
 }
 
@@ -162,12 +164,9 @@ export function findAgent(tx: StateReader, { task, step, member }: FoundCall): s
 export const isAgentCall = ({ effect }: Call): boolean =>
   effect.call !== undefined && effect.inTool === undefined;
 
-/** Whether a repeat has taken over this call's idempotency key. The two then count as one call. */
-export const hasPassedKey = ({ effect }: Call): boolean => readKey(effect).is === "passedOn";
-
 /** Whether the call may have changed something outside, or still may. */
 export const hasLastingEffect = (call: Call): boolean =>
-  isStanding(call.state) && !hasPassedKey(call) && mayChangeSomething(call);
+  isStanding(call.state) && !call.isReplaced && mayChangeSomething(call);
 
 /** Whether the call is of a kind that may change something outside, regardless of its state. */
 export const mayChangeSomething = (call: Call): boolean =>

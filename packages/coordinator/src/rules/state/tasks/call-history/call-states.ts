@@ -10,12 +10,15 @@
  */
 
 import { approvedCall, calledName, isAgentsDeed, kindOf } from "@triad/protocol";
-import { type CallState, isQuestionOutcome } from "@triad/protocol/internal";
+import type { CallState } from "@triad/protocol/internal";
+import { holdsWrite, isReplaced, listOtherHolders } from "../../ledger/holders.ts";
+import { readWrite } from "../../ledger/writes.ts";
+import { hasAsked, hasUnknownTry, readProgress } from "../../records/effect-flags.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { hasUnknownTry, readEffect, readUndo } from "../../records/effects/stored.ts";
 import type { TaskRecord } from "../../records/records.ts";
+import { readPlacedEffects } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { findWorkState, type WorkState } from "./work-states.ts";
+import { findWorkState, needsItsWork, type WorkState } from "./work-states.ts";
 
 export interface Call {
   readonly name: string;
@@ -29,6 +32,8 @@ export interface Call {
   readonly state: CallState;
   /** False while the call has only an approval, and has not run. */
   readonly hasBegun: boolean;
+  /** Another call has the same idempotency key, or has prevented this one. The two count as one. */
+  readonly isReplaced: boolean;
   /** Its last record, with the outcome of the whole call. */
   readonly effect: EffectRecord;
   /** All its records, in the order in which its code makes them. */
@@ -38,6 +43,7 @@ export interface Call {
 /** What the states of a step's calls depend on, beside their own records. */
 export interface StepState {
   readonly tx: StateReader;
+  readonly task: string;
   readonly work: WorkState;
   /** The step's code has run to its end. */
   readonly isCommitted: boolean;
@@ -67,6 +73,7 @@ export function readStepState(
   const isOver = state === "finished" || state === "failed";
   return {
     tx,
+    task: task.id,
     work,
     isCommitted: step <= task.steps && hasFinished(tx, task, step, member),
     unfinished: isOver ? "unknown" : state === "assigned" ? "running" : "waiting",
@@ -147,9 +154,6 @@ const getName = (effect: EffectRecord): string =>
 export const isDenied = ({ outcome }: EffectRecord): boolean =>
   outcome !== null && (outcome.kind === "threw" || /^("no"|\{"no":)/.test(outcome.value));
 
-/** A tool that asks a person ends its record with the question, and goes on in a later one. */
-export const hasAsked = ({ outcome }: EffectRecord): boolean => isQuestionOutcome(outcome);
-
 function leavesCallOpen(effect: EffectRecord): boolean {
   // A tool that has thrown may go on in the step's next attempt.
   if (effect.toolEnd?.kind === "returned") return false;
@@ -157,7 +161,7 @@ function leavesCallOpen(effect: EffectRecord): boolean {
   return effect.inTool !== undefined || hasAsked(effect);
 }
 
-function createCall(step: StepState, effects: readonly EffectRecord[]): Call {
+export function createCall(step: StepState, effects: readonly EffectRecord[]): Call {
   const last = effects.at(-1) as EffectRecord;
   const { inTool, toolEnd } = last;
   const isTool = kindOf(last) === "tool" || kindOf(last) === "browser";
@@ -168,6 +172,7 @@ function createCall(step: StepState, effects: readonly EffectRecord[]): Call {
     toolCall: (inTool ?? last).toolCall,
     input: (inTool ?? approvedCall(last))?.arguments ?? (isTool ? firstRun?.input : undefined),
     effects,
+    isReplaced: isReplaced(step.tx, last),
   };
   // An approved tool with `effect: false` may leave no record. If its step is committed, it has
   // run.
@@ -217,14 +222,13 @@ function getStateFromInnerEffects(
  * nothing is `failed`, and has nothing to undo. Otherwise an undo overrides the recorded outcome.
  */
 export function getEffectState(step: StepState, record: EffectRecord): CallState {
-  const effect = readEffect(record);
-  const { progress, undo } = effect;
-  if (effect.kind === "action" && effect.decidedOutcome !== undefined)
-    return effect.decidedOutcome.kind === "threw" ? "failed" : "done";
-  const willRetry = progress === "backoff" && step.unfinished !== "unknown" && undo.is !== "done";
+  const progress = readProgress(record);
+  const { decided } = readWrite(step.tx, record);
+  if (decided !== undefined) return decided.kind === "threw" ? "failed" : "done";
+  const willRetry = progress === "backoff" && step.unfinished !== "unknown" && !record.undone;
   if (willRetry) return step.unfinished;
   const hasThrown = record.outcome?.kind === "threw";
-  if (hasThrown && (!effect.hasUnknownTry || record.readOnly)) return "failed";
+  if (hasThrown && (!hasUnknownTry(record) || record.readOnly)) return "failed";
   const undoState = getUndoState(step, record);
   if (undoState !== undefined) return undoState;
   if (hasThrown || isAnsweredByMessage(record)) return "unknown";
@@ -241,27 +245,25 @@ const isAnsweredByMessage = (record: EffectRecord): boolean =>
 
 function getUndoState(step: StepState, record: EffectRecord): "undoing" | "undone" | undefined {
   const { tx } = step;
-  const undo = readUndo(record);
   if (record.call !== undefined) {
     // A called task that had nothing to undo stays completed.
-    const isUndone = undo.is === "done" && record.outcome !== null;
+    const isUndone = record.undone && record.outcome !== null;
     return isUndone && tx.task(record.call)?.status !== "completed" ? "undone" : undefined;
   }
-  switch (undo.is) {
-    case "none":
-      return undefined;
-    case "done":
-      return "undone";
-    case "handedOver": {
-      const [id, heirStep, member, n] = undo.to;
-      const [task, heir] = [tx.task(id), tx.effect(id, heirStep, member, n)];
-      return task && heir && getUndoState(readStepState(tx, task, heirStep, member), heir);
-    }
-    case "owed":
-      if (step.work !== "undoing") return undefined;
-      // The step's other undos may wait for a person long after this one has ended.
-      return hasUndone(step, record) ? "undone" : "undoing";
+  const { state, undoneIn } = readWrite(tx, record);
+  if (state === "undone") return "undone";
+  // The step's other undos may wait for a person long after this one has ended.
+  const [owner] = undoneIn === undefined ? [] : readPlacedEffects(tx, [undoneIn]);
+  if (owner !== undefined) {
+    const { task, place, effect } = owner;
+    const isUndone = hasUndone(readStepState(tx, task, place.step, place.member), effect);
+    return isUndone ? "undone" : "undoing";
   }
+  if (!record.undo || step.work !== "undoing" || !holdsWrite(tx, record)) return undefined;
+  const isNeeded = listOtherHolders(tx, record).some(
+    ({ task }) => task.id !== step.task && needsItsWork(tx, task),
+  );
+  return isNeeded ? undefined : hasUndone(step, record) ? "undone" : "undoing";
 }
 
 /** The inputs of each step's finished undos. */

@@ -4,6 +4,7 @@
  * is `completed`, but its booking is undone if its caller fails.
  */
 import type { ParentRecord, TaskRecord } from "../../records/records.ts";
+import { listCallChain } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 
 /**
@@ -17,6 +18,13 @@ export function findWorkState(tx: StateReader, task: TaskRecord): WorkState {
   return caller === undefined
     ? getOwnState(task)
     : getCalledState(task, caller, findWorkState(tx, caller));
+}
+
+/** Whether the task relies on its calls: it goes on, or it and its callers have ended without an undo. */
+export function needsItsWork(tx: StateReader, task: TaskRecord): boolean {
+  const keepsItsCalls = ({ phase, status, keepsWork }: TaskRecord): boolean =>
+    phase !== "ended" || status === "completed" || keepsWork === true;
+  return findWorkState(tx, task) !== "undoing" && listCallChain(tx, task).every(keepsItsCalls);
 }
 
 function getOwnState({ undoing, phase }: TaskRecord): WorkState {

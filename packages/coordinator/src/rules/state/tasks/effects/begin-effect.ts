@@ -19,13 +19,8 @@ import {
 } from "@triad/protocol";
 import { isInputNote } from "@triad/protocol/internal";
 import { noteActingTask } from "../../conversations/acting-tasks.ts";
+import { keepUnknownTry, replacesUndoneResult } from "../../records/effect-flags.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import {
-  hasUnknownTry,
-  markUnknown,
-  readKeyHistory,
-  replacesUndoneResult,
-} from "../../records/effects/stored.ts";
 import type { Member } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { putJournal, readJournal, writeEffect } from "../../store/journal.ts";
@@ -34,7 +29,6 @@ import { releaseInputTexts, retainInputTexts } from "../../store/sent-texts.ts";
 import type { OwnedStep } from "../execution/step-owner.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { compareWithEqualCalls } from "../repeats/equal-calls.ts";
-import { inheritStepKey } from "../repeats/repeated-effects.ts";
 import { openCall } from "../subagents/calls.ts";
 import { describeFailedUndo, isFailedUndo } from "../undo/failed-undos.ts";
 import { FOR_OPERATOR } from "../undo/undo-by-hand.ts";
@@ -108,16 +102,13 @@ export function beginEffect(
     putJournal(app, command, { ...readJournal(app.tx, command), hasAskCalls: true });
   // Adds what earlier calls with the same tool and input mean for it, such as a warning in its
   // approval.
-  const recordWithRepeats = compareWithEqualCalls(app, task, command, newRecord);
+  const call = { task, place: command, effect: newRecord, previous: previousRecord };
+  const compared = compareWithEqualCalls(app, { ...call, repeats: command.repeats });
   // `draws` are the random values that the code drew before this call. Those of the first try stay.
   const draws = previousRecord?.draws ?? command.draws;
   const record = {
-    ...inheritStepKey(
-      app,
-      command,
-      draws ? { ...recordWithRepeats, draws } : recordWithRepeats,
-      previousRecord,
-    ),
+    ...compared,
+    ...(draws && { draws }),
     ...retainInputTexts(app, command),
     ...(previousRecord && replacesUndoneResult(previousRecord) && { repeatsUndone: true as const }),
   };
@@ -126,7 +117,8 @@ export function beginEffect(
   app.release(previousRecord?.questionBody, previousRecord?.argumentsBody);
   releaseInputTexts(app, previousRecord);
 
-  if (question !== undefined) return waitForAnswer(app, owner, record, command);
+  const needsOperator = record.error !== undefined && record.preventedBy === undefined;
+  if (question !== undefined || needsOperator) return waitForAnswer(app, owner, record, command);
   if (subagentCall !== undefined) {
     // The undo of a subagent's work names the task that did the work.
     const calledTaskId = subagentCall.undoes ?? subagentCall.task;
@@ -192,7 +184,7 @@ function createEffectRecord(
   command: EffectIntended,
   earlier: EarlierTries,
 ): EffectRecord {
-  const { round, undoes, key, equality } = earlier;
+  const { round, undoes } = earlier;
   const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
   // A person may have to say whether this call has happened, or undo it by hand.
   const mayNeedRepair =
@@ -233,12 +225,9 @@ function createEffectRecord(
     ...(command.parent !== undefined && { parent: command.parent }),
     ...(command.key !== undefined && { key: command.key }),
     ...(command.edit && { edit: command.edit }),
-    ...readKeyHistory(earlier),
     ...(earlier.failedTries !== undefined && { failedTries: earlier.failedTries }),
     ...(earlier.tries && { tries: earlier.tries }),
     ...(earlier.retryUntil !== undefined && { retryUntil: earlier.retryUntil }),
-    // A key that was taken over from an equal call holds only for the same tool and input.
-    ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
   };
-  return hasUnknownTry(earlier) ? markUnknown(record) : record;
+  return keepUnknownTry(record, earlier);
 }

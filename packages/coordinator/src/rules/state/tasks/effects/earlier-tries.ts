@@ -8,7 +8,6 @@ import { limits } from "@triad/protocol";
 import { isQuestionOutcome } from "@triad/protocol/internal";
 import { shortenError } from "../../accounts/call-outcomes.ts";
 import type { EarlierTry, EffectRecord } from "../../records/effect-records.ts";
-import { readKey } from "../../records/effects/stored.ts";
 
 /** Returns `next` with all tries of `previous`, which it replaces at the log time `at`. */
 export function keepEarlierTries(
@@ -30,12 +29,11 @@ export function keepEarlierTries(
 
 /** Whether a worker has made the call, and no list has that try yet. */
 function hasUnlistedTry(effect: EffectRecord): boolean {
-  const { state, outcome, question, call, retryAt, isBlocked } = effect;
+  const { state, outcome, question, call, retryAt, preventedBy } = effect;
   // A subagent's task has its own attempts.
   if (question !== null || call !== undefined) return false;
   const isListed = retryAt !== undefined || state === "released";
-  const wasPrevented =
-    isBlocked === true || (outcome === null && readKey(effect).is === "passedOn");
+  const wasPrevented = preventedBy !== undefined;
   // A tool that has only asked a person continues with the answer.
   return !isListed && !wasPrevented && (outcome === null || !isQuestionOutcome(outcome));
 }

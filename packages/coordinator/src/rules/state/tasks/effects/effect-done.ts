@@ -22,8 +22,9 @@ import { chargeBudgets } from "../../accounts/budget.ts";
 import { noteCallOutcome } from "../../accounts/call-outcomes.ts";
 import { addUsageOfCall } from "../../accounts/usage-sums.ts";
 import { noteSessions } from "../../conversations/mcp-sessions.ts";
+import { recordTry } from "../../ledger/writes.ts";
+import { endTry, leavesOpen } from "../../records/effect-flags.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { endTry, leavesOpen } from "../../records/effects/stored.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {
   computeNextSeq,
@@ -42,7 +43,6 @@ import { updateOutageAfterCall } from "../failures/outages.ts";
 import { clearDeaths } from "../failures/suspects.ts";
 import { finishAnswerCheck } from "../lifecycle/message-check.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
-import { checkEqualCalls } from "../repeats/equal-calls.ts";
 import { detachQuestions } from "../waits/detach-questions.ts";
 import { countOutcomeBytes } from "./results.ts";
 import { isKnownTry, noteEndOfTry } from "./retry-records.ts";
@@ -75,8 +75,11 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   }
 
   // 2. Store the outcome.
-  const refusal = recordOutcome(app, command, {
-    ...noteEndOfTry(endTry(omitStack(before), command), command, app.at),
+  const refusal = checkOutcomeSize(app, command, before);
+  if (refusal !== undefined) return refusal;
+  const call = recordTry(app, { place: command, effect: omitStack(before) }, command);
+  recordOutcome(app, command, {
+    ...noteEndOfTry(endTry(call, command), command, app.at),
     seq: command.seq ?? computeNextSeq(app.tx, command, seqOfOwn(owner.member.start)),
     ...(at === undefined ? {} : { at }),
     ...(command.stack !== undefined && { stack: command.stack }),
@@ -84,7 +87,6 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     ...(command.errorKind && { errorKind: command.errorKind }),
     ...(command.retryUntil !== undefined && { retryUntil: command.retryUntil }),
   });
-  if (refusal !== undefined) return refusal;
 
   // 3. Update what depends on it.
   if (command.asksOperator) askOperator(app, owner, command);
@@ -118,31 +120,33 @@ function askOperator(app: Application, { task, member }: OwnedStep, command: Eff
   app.putTask(task);
 }
 
-/**
- * Writes an outcome if it is within the limits. Otherwise returns the refusal and changes nothing.
- */
-function recordOutcome(
+/** Returns a refusal if the outcome is above a limit. */
+function checkOutcomeSize(
   app: Application,
   command: EffectDone,
   before: EffectRecord,
 ): CommandResult | undefined {
-  const { outcome } = command;
-  const outcomeBytes = countOutcomeBytes(outcome);
+  const outcomeBytes = countOutcomeBytes(command.outcome);
   if (outcomeBytes > limits.INLINE_BODY_BYTES_MAX) {
     return refuseCommand(
       "TRIAD_BODY_TOO_LARGE",
       `the ${outcomeBytes} bytes of an effect's result are above ${limits.INLINE_BODY_BYTES_MAX}`,
     );
   }
-  const journal = readJournal(app.tx, command);
-  const bytes = journal.bytes + outcomeBytes;
+  const bytes = readJournal(app.tx, command).bytes + outcomeBytes;
   if (bytes > limits.EFFECTS_BYTES_MAX && before.undoes === undefined) {
     return refuseCommand(
       "TRIAD_EFFECTS_TOO_LARGE",
       `the results of this step's effects come to ${bytes} bytes, above ${limits.EFFECTS_BYTES_MAX}`,
     );
   }
-  putJournal(app, command, { ...journal, bytes });
+  return undefined;
+}
+
+function recordOutcome(app: Application, command: EffectDone, before: EffectRecord): void {
+  const { outcome } = command;
+  const journal = readJournal(app.tx, command);
+  putJournal(app, command, { ...journal, bytes: journal.bytes + countOutcomeBytes(outcome) });
   app.retain(...listOutcomeBodies(outcome));
   writeEffect(app, command, {
     ...before,
@@ -151,7 +155,6 @@ function recordOutcome(
     outcome,
     endedAt: app.at,
   });
-  return undefined;
 }
 
 /** Notes that the step makes progress, what the call has used, and whether it has failed. */
@@ -170,10 +173,7 @@ function updateCallStatistics(
     return;
   }
   // A call that was prevented because of an equal call has not failed.
-  const isPrevented =
-    command.outcome.kind === "threw" &&
-    (effect.isBlocked ?? checkEqualCalls(app.tx, owner.task, command, command.n)?.isDuplicate);
-  if (!isPrevented) noteCallOutcome(app, owner.member, effect, command);
+  if (effect.preventedBy === undefined) noteCallOutcome(app, owner.member, effect, command);
 }
 
 /** A step that makes progress is no longer suspected of crashing its workers (suspects.ts). */

@@ -18,14 +18,16 @@ import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
 import { findExhaustedBudget } from "../../accounts/budget.ts";
 import { checkChatQuestion } from "../../features/chats/chat-agents.ts";
 import { noteChatWait } from "../../features/chats/chat-store.ts";
-import type { EffectRecord } from "../../records/effect-records.ts";
+import { findWrite, isClosed, renewKey } from "../../ledger/writes.ts";
 import {
   clearFailure,
   forgetTries,
   markUnknown,
-  readEffect,
+  needsDecision,
+  readProgress,
   replacesUndoneResult,
-} from "../../records/effects/stored.ts";
+} from "../../records/effect-flags.ts";
+import type { EffectRecord } from "../../records/effect-records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {
   isUndelivered,
@@ -33,9 +35,10 @@ import {
   readJournal,
   writeEffect,
 } from "../../store/journal.ts";
+import { getAddress, isSameAddress } from "../../store/placed-effects.ts";
 import { markUndoable } from "../../store/undo-index.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "../execution/step-owner.ts";
-import { checkEqualCalls } from "../repeats/equal-calls.ts";
+import { describeCallToWorker } from "../repeats/equal-calls.ts";
 import { continueCall, openCall } from "../subagents/calls.ts";
 import { cancelMarkedCall } from "../subagents/cancel-calls.ts";
 import { parkStep } from "../waits/park-step.ts";
@@ -55,7 +58,9 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   if (awaitsHumanDecision(app, command)) return { ...reply, isAsked: true };
 
   // The worker also learns of an earlier call with the same tool and input, and of a spent budget.
-  const equalCall = checkEqualCalls(app.tx, owner.task, command, command.n);
+  const effect = app.tx.effect(command.task, command.step, command.member, command.n);
+  const equalCall =
+    effect && describeCallToWorker(app.tx, { task: owner.task, place: command, effect });
   const withEqualCall = equalCall === undefined ? reply : { ...reply, equalCall };
   const isBudgetSpent = findExhaustedBudget(app.tx, owner.task) !== undefined;
   return isBudgetSpent ? { ...withEqualCall, isBudgetSpent } : withEqualCall;
@@ -114,11 +119,8 @@ function handleEarlierRecord(
   before: EffectRecord,
   command: EffectIntended,
 ): CommandResult {
-  const effect = readEffect(before);
-  const key = effect.kind === "action" ? effect.key.is : "own";
-  if (effect.undo.is === "done" || key === "freed")
-    return callWithNewKey(app, owner, before, command);
-  switch (effect.progress) {
+  if (before.undone) return callWithNewKey(app, owner, before, command);
+  switch (readProgress(before)) {
     case "succeeded":
       // `again` marks a result that must not be used twice, such as one that ended its attempt.
       if (before.again === true || before.followsUndoAt !== undefined)
@@ -133,7 +135,7 @@ function handleEarlierRecord(
     case "unknown":
       subtractOutcome(app, command, before);
       // The failed call may still have taken effect, so a person decides before it is repeated.
-      if (effect.needsDecision && effect.onDoubt === "ask") {
+      if (needsDecision(before) && before.onDoubt === "ask") {
         const error = before.outcome?.kind === "threw" && { error: before.outcome.error };
         return waitForAnswer(app, owner, { ...clearFailure(before), ...error }, command);
       }
@@ -144,12 +146,25 @@ function handleEarlierRecord(
       return waitForAnswer(app, owner, before, command);
     case "intended":
       // An equal call had come first, so this one was not made.
-      if (key === "passedOn") return beginEffect(app, owner, command, before, before);
+      if (before.preventedBy !== undefined) return beginEffect(app, owner, command, before, before);
+      if (before.onDoubt === "sameKey" && hasWriteChanged(app, command, before))
+        return beginEffect(app, owner, command, markUnknown(before), before);
       return {
         ...handleUnknownOutcome(app, owner, before, command),
         ...(hasTimedOut(app, command, before) && { hasTimedOut: true }),
       };
   }
+}
+
+/** Whether the call's key has been freed since, or another call has sent it. */
+function hasWriteChanged(
+  { tx }: Application,
+  place: JournalAddress,
+  effect: EffectRecord,
+): boolean {
+  const newest = findWrite(tx, effect)?.uses.at(-1);
+  if (newest === undefined) return false;
+  return isClosed(tx, effect) || !isSameAddress(newest, getAddress({ place, effect }));
 }
 
 /** Whether the call's attempt has run out of time. A crash ends no attempt. */
@@ -175,10 +190,7 @@ function callWithNewKey(
   command: EffectIntended,
 ): CommandResult {
   subtractOutcome(app, command, before);
-  // An inherited `key` no longer applies. It stays, so that the key's first call can find this one.
-  const { round, key, equality } = before;
-  const earlier = { round: round + 1, ...(key && equality && { key, equality }) };
-  return beginEffect(app, owner, command, earlier, before);
+  return beginEffect(app, owner, command, { round: before.round + 1 }, before);
 }
 
 /**
@@ -195,12 +207,9 @@ function handleUnknownOutcome(
   const repeated = markUnknown(keepEarlierTries(before, before, app.at));
   switch (before.onDoubt) {
     case "sameKey":
-      return markIntended(app, owner, {
-        ...repeated,
-        ...(before.keyUse && { keyUse: "used" }),
-      });
+      return markIntended(app, owner, repeated);
     case "repeat":
-      return markIntended(app, owner, { ...repeated, round: before.round + 1 });
+      return markIntended(app, owner, renewKey(app, { place: command, effect: repeated }));
     case "ask":
       // A chat agent can't wait. Its worker fails the call without making it, and an operator is
       // asked then (`asksOperator`).

@@ -14,7 +14,7 @@
 import type { CommandResult } from "@triad/protocol";
 import type { ToolEnded } from "@triad/protocol/internal";
 import { type Application, ok } from "../../store/application.ts";
-import { putEffect } from "../call-history/call-lists.ts";
+import { putEffect } from "../../store/placed-effects.ts";
 import { findOwnedStep, isOwned } from "../execution/step-owner.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 
@@ -26,7 +26,7 @@ export function applyToolEnded(app: Application, command: ToolEnded): CommandRes
   if (last !== undefined) {
     const { outcome, changedFacts } = command;
     const effect = { ...last, toolEnd: outcome, ...(changedFacts && { changedFacts }) };
-    putEffect(app, { task, place: command, effect });
+    putEffect(app, { place: command, effect });
     updateOpenApprovals(app, task, last);
     app.emit({ kind: "journal", task: task.id, outcome: "toolEnded" });
   }

@@ -11,7 +11,7 @@ import { indexCalledFacts } from "../../store/called-facts.ts";
 import { isIndexed, readSearch } from "../../store/step-index.ts";
 import type { Transaction } from "../../store/transaction.ts";
 import { markUndoable, unmarkUndoable } from "../../store/undo-index.ts";
-import { canUndo } from "../undo/undoable.ts";
+import { hasUndo } from "../undo/undoable.ts";
 import { countMembers } from "./members.ts";
 
 /** Continues to build the task's index, and returns whether the index is complete. */
@@ -35,7 +35,7 @@ function indexStep(tx: Transaction, task: TaskRecord, n: number, budget: WorkBud
   }
   budget.records -= countMembers(task) + effects.length;
   if (effects.some(({ undone }) => undone === true)) unmarkUndoable(tx, task.id, n, true);
-  if (effects.some((effect) => canUndo(tx, effect))) markUndoable(tx, task.id, n);
+  if (effects.some((effect) => hasUndo(tx, effect))) markUndoable(tx, task.id, n);
   if (n !== CHECK_STEP && n <= task.steps) indexCalledFacts(tx, task, n);
   return true;
 }

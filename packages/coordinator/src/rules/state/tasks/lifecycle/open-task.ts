@@ -27,7 +27,7 @@ import type { ConversationRecord, ParentRecord, TaskRecord } from "../../records
 import { checkRemoval } from "../../retention/forget.ts";
 import { type Application, ok } from "../../store/application.ts";
 import { hasInputGuardrails } from "../../store/guardrail-state.ts";
-import { linkOriginConversations } from "../call-history/call-lists.ts";
+import { linkOriginConversations } from "../repeats/call-index.ts";
 import type { CallContext } from "../subagents/call-context.ts";
 import { checkAdmission, countRequestBytes, countStoredBytes, findDuplicate } from "./admission.ts";
 import { countTask } from "./task-counts.ts";

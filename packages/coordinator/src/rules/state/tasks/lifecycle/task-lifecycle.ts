@@ -228,11 +228,10 @@ export function endTask(
   if (step !== null && ending.isUndone !== true)
     detachStepQuestions(app, before, step, undoes ? "undone" : "stopped");
   const undoing = { status, error: ending.error ?? null, step };
-  const stopping =
-    ending.isUndone === true
-      ? withoutReplay(before)
-      : planReplayAfterStop(tx, before, status, ending.isWorkerSilent === true);
-  if (undoes && beginUndo(app, stopping, conversation, undoing)) return;
+  if (undoes && ending.isUndone !== true) {
+    const stopping = planReplayAfterStop(tx, before, status, ending.isWorkerSilent === true);
+    if (beginUndo(app, stopping, conversation, undoing)) return;
+  }
 
   // 2. Stop the open step, and count its usage. That of a committed step was counted already.
   const task =

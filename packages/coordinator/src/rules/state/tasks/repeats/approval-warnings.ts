@@ -12,54 +12,36 @@
  * W3: If a person had edited that earlier call, the approval proposes the edited arguments. The
  * model may ask for 650 euros again, but the key belongs to the 65 that were approved.
  */
-import { approvedCall, calledName, kindOf } from "@triad/protocol";
+import { approvedCall, kindOf } from "@triad/protocol";
 import { writeApprovalQuestion } from "@triad/protocol/internal";
 import { truncateText } from "../../conversations/notes.ts";
+import { isReplaced } from "../../ledger/holders.ts";
+import { listSenders } from "../../ledger/writes.ts";
 import type { EarlierCall, EffectRecord, RecentCall } from "../../records/effect-records.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
+import { isSameEffect, type PlacedEffect, putEffect } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import {
-  isSameEffect,
-  isSameToolCall,
-  listRelatedConversations,
-  type PlacedEffect,
-  putEffect,
-  readList,
-  writeList,
-} from "../call-history/call-lists.ts";
 import { formatResult } from "../call-history/call-results.ts";
-import { isStanding } from "../call-history/call-states.ts";
-import { findKeyBorrower, findKeyHolder, listKeys, usesKey } from "./idempotency-keys.ts";
+import { type Call, isStanding } from "../call-history/call-states.ts";
 import {
+  addToList,
   compareStarts,
-  type ListedCall,
+  findToolListName,
   listDigests,
-  readEqualCallsOfChat,
-  readListedCall,
-} from "./listed-calls.ts";
+  listNames,
+  readEqualCalls,
+  readListOfChat,
+} from "./call-index.ts";
+import { areSiblings, findOpenWrite, findToolCall, readStepOfCall } from "./open-writes.ts";
 
 const CALLS_SHOWN = 5;
 const SHOWN_LENGTH_MAX = 200;
 
-/** The names of the lists. Open approvals are listed by their digest, and by their tool. */
-const getToolListName = (tool: string): string => `tool ${encodeURIComponent(tool.toWellFormed())}`;
-const getApprovalListName = (callListName: string): string => `asked ${callListName}`;
-
-/** Returns the name of the list of this tool's calls, if the tool may need an approval. */
-function findToolListName(effect: EffectRecord): string | undefined {
-  const { inTool, equality } = effect;
-  if (inTool?.digest !== undefined) return getToolListName(inTool.name);
-  return equality?.mayNeedApproval && getToolListName(calledName(effect));
-}
-
-export function indexCallOfTool(app: Application, newCall: PlacedEffect): void {
-  const listName = findToolListName(newCall.effect);
-  if (listName === undefined) return;
-  const root = findRootTask(app.tx, newCall.task);
-  const others = readList(app.tx, root, listName).filter((one) => !isSameToolCall(one, newCall));
-  writeList(app, root, listName, [...others, newCall]);
+/** A listed record may be an effect inside a tool. `call` is the tool's whole call. */
+interface ShownCall extends PlacedEffect {
+  readonly call: Call;
 }
 
 /**
@@ -74,16 +56,17 @@ export function indexApproval(
 ): EffectRecord {
   const { tx } = app;
   const root = findRootTask(tx, newApproval.task);
-  const addToIndex = (listName: string): readonly PlacedEffect[] => {
-    const otherApprovals = readOpenApprovals(tx, root, listName).filter(
-      (one) => !isSameEffect(one, newApproval),
-    );
-    writeList(app, root, getApprovalListName(listName), [...otherApprovals, newApproval]);
-    return otherApprovals;
-  };
-  addToIndex(getToolListName(approvedCall(newApproval.effect)?.name ?? ""));
-  const isAskedTwice = addToIndex(digest).some(({ task }) => task.id !== newApproval.task.id);
-  const keyHolder = findKeyHolder(tx, newApproval, readEqualCallsOfChat(tx, root, digest));
+  const isOtherOpen = (other: PlacedEffect): boolean =>
+    isOpen(other) && !isSameEffect(other, newApproval);
+  const isAskedTwice = readListOfChat(tx, root, listNames.approvals(digest)).some(
+    (other) =>
+      isOtherOpen(other) &&
+      other.task.id !== newApproval.task.id &&
+      findRootTask(tx, other.task).conversation === root.conversation,
+  );
+  for (const name of [listNames.tool(approvedCall(newApproval.effect)?.name ?? ""), digest])
+    addToList(app, root, listNames.approvals(name), newApproval, isOtherOpen);
+  const keyHolder = findKeyHolder(tx, newApproval, digest);
   // `toolCall` is the model's id for the call. An approval without it asks whether to retry a call
   // that has already run, so its arguments can't change.
   const isNewCall = newApproval.effect.toolCall !== undefined;
@@ -91,7 +74,7 @@ export function indexApproval(
     ? proposeEdit(newApproval.effect, keyHolder?.effect.edit)
     : newApproval.effect;
   return {
-    ...addWarnings(app, root, { ...newApproval, effect }),
+    ...addWarnings(tx, { ...newApproval, effect }),
     ...(isAskedTwice && { isAskedTwice }),
   };
 }
@@ -126,16 +109,8 @@ export function applyProposedEdit(approval: EffectRecord, answer: string): strin
   return edited !== undefined && answer === '"yes"' ? `{"arguments":${edited}}` : answer;
 }
 
-function readOpenApprovals(
-  tx: StateReader,
-  root: TaskRecord,
-  listName: string,
-  conversation?: string,
-): readonly PlacedEffect[] {
-  return readList(tx, root, getApprovalListName(listName), conversation).filter(
-    ({ task, place, effect }) => effect.state === "asked" && task.step?.n === place.step,
-  );
-}
+const isOpen = ({ task, place, effect }: PlacedEffect): boolean =>
+  effect.state === "asked" && task.step?.n === place.step;
 
 /**
  * Refreshes the warnings (W1). Call this when a call begins, ends or is undone, or when its
@@ -147,67 +122,66 @@ export function updateOpenApprovals(
   changedEffect: EffectRecord,
 ): void {
   const { tx } = app;
-  const listNames = [...listDigests(changedEffect), findToolListName(changedEffect) ?? []].flat();
-  if (listNames.length === 0) return;
+  const names = [...listDigests(changedEffect), findToolListName(changedEffect) ?? []].flat();
+  if (names.length === 0) return;
   const root = findRootTask(tx, task);
-  for (const conversation of listRelatedConversations(tx, root))
-    for (const openApproval of listNames.flatMap((listName) =>
-      readOpenApprovals(tx, root, listName, conversation),
-    ))
-      putEffect(app, {
-        ...openApproval,
-        effect: addWarnings(app, findRootTask(tx, openApproval.task), openApproval),
-      });
+  for (const name of names)
+    for (const approval of readListOfChat(tx, root, listNames.approvals(name)).filter(isOpen))
+      putEffect(app, { ...approval, effect: addWarnings(tx, approval) });
 }
 
-/**
- * Recomputes an approval's warnings (W1, W2). `promisedKeys` are the idempotency keys that the
- * approval has said the new call will reuse.
- */
-function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEffect): EffectRecord {
-  const { tx } = app;
-  const {
-    earlierCalls: _earlier,
-    recent: _recent,
-    promisedKeys,
-    ...approval
-  } = openApproval.effect;
-  const equalCalls = readEqualCallsOfChat(
+/** Predicts the earlier call whose idempotency key the approved call gets (W2). */
+function findKeyHolder(
+  tx: StateReader,
+  approval: PlacedEffect,
+  digest: string,
+): PlacedEffect | undefined {
+  // A tool with `effect: false` is listed by its last effect, and each of its effects has a key.
+  const calls = readEqualCalls(tx, findRootTask(tx, approval.task), digest).flatMap((listed) => {
+    const tool = listed.effect.inTool && findToolCall(readStepOfCall(tx, listed), listed.effect);
+    return tool?.effects.map((effect) => ({ ...listed, effect })) ?? listed;
+  });
+  return findOpenWrite(tx, approval, calls);
+}
+
+/** Empty if another record stands for the call. */
+function readShownCall(tx: StateReader, listed: PlacedEffect): readonly ShownCall[] {
+  const { effect } = listed;
+  const call = isReplaced(tx, effect)
+    ? undefined
+    : findToolCall(readStepOfCall(tx, listed), effect);
+  // A tool that has asked a person goes on in a later record. Only its last record counts.
+  const isContinued = effect.inTool === undefined && call?.effect.n !== effect.n;
+  return call === undefined || isContinued ? [] : [{ ...listed, call }];
+}
+
+/** Recomputes an approval's warnings (W1, W2). */
+function addWarnings(tx: StateReader, openApproval: PlacedEffect): EffectRecord {
+  const { earlierCalls: _earlier, recent: _recent, ...approval } = openApproval.effect;
+  const root = findRootTask(tx, openApproval.task);
+  const { digest = "" } = approval.edit ?? approval.equality ?? {};
+  const equalCalls = readEqualCalls(tx, root, digest).flatMap((one) => readShownCall(tx, one));
+  const earlierCalls = equalCalls.filter(({ call }) => isStanding(call.state)).slice(-CALLS_SHOWN);
+  const keyHolder = findKeyHolder(tx, openApproval, digest);
+  const senders = keyHolder === undefined ? [] : listSenders(tx, keyHolder);
+  const callWithSameKey = equalCalls.findLast((one) =>
+    senders.some((use) => areSiblings(use, one)),
+  );
+
+  const otherCallsOfTool = readListOfChat(
     tx,
     root,
-    (approval.edit ?? approval.equality)?.digest ?? "",
-  );
-  const usesPromisedKey = (call: ListedCall): boolean =>
-    usesKey(call) && listKeys(app, call).some((key) => promisedKeys?.includes(key));
-  // Predicts which earlier call's idempotency key the approved call will get (W2). A holder has
-  // failed or has no result, and passes its key on to a repeat. A borrower is another task's call
-  // that has taken over this task's key in that way. The order must match that of `chooseKey` in
-  // idempotency-keys.ts.
-  const callWithSameKey =
-    findKeyHolder(tx, openApproval, equalCalls) ??
-    findKeyBorrower(tx, openApproval, equalCalls) ??
-    (promisedKeys && equalCalls.findLast(usesPromisedKey));
-  const earlierCalls = equalCalls.filter(({ state }) => isStanding(state)).slice(-CALLS_SHOWN);
-
-  const toolListName = getToolListName(approvedCall(approval)?.name ?? "");
-  const otherCallsOfTool = listRelatedConversations(tx, root)
-    .flatMap((conversation) => readList(tx, root, toolListName, conversation))
-    .filter((one) => !equalCalls.some((call) => isSameToolCall(call, one)))
-    .flatMap((one) => readListedCall(tx, one, "tool") ?? []);
+    listNames.tool(approvedCall(approval)?.name ?? ""),
+  )
+    .filter((one) => !equalCalls.some((call) => areSiblings(call, one)))
+    .flatMap((one) => readShownCall(tx, one));
   const calls = [...equalCalls, ...otherCallsOfTool]
     .sort(compareStarts)
     .filter((call, i, all) => call === callWithSameKey || i >= all.length - CALLS_SHOWN);
-  // A tool with `effect: false` has a key for each effect inside it. A repeat takes these over one
-  // at a time, so the keys that were promised before must stay in the list.
-  const keys = [
-    ...(promisedKeys ?? []),
-    ...(callWithSameKey ? listKeys(app, callWithSameKey) : []),
-  ];
   if (calls.length === 0) return approval;
 
   return {
     ...approval,
-    ...(keys.length > 0 && { promisedKeys: [...new Set(keys)] }),
     ...(earlierCalls.length > 0 && { earlierCalls: earlierCalls.map(toEarlierCall) }),
     recent: {
       calls: calls.map((call) =>
@@ -218,20 +192,21 @@ function addWarnings(app: Application, root: TaskRecord, openApproval: PlacedEff
   };
 }
 
-function toRecentCall(listed: ListedCall, hasSameKey: boolean, isEarlierCall: boolean): RecentCall {
-  const { task, effect, state, call } = listed;
-  const input = truncateText(call?.input ?? effect.input ?? "", SHOWN_LENGTH_MAX);
-  return { task: task.id, at: effect.startedAt ?? 0, state, input, hasSameKey, isEarlierCall };
+function toRecentCall(shown: ShownCall, hasSameKey: boolean, isEarlierCall: boolean): RecentCall {
+  const { task, effect, call } = shown;
+  const { state, input = effect.input ?? "" } = call;
+  const at = effect.startedAt ?? 0;
+  const shownInput = truncateText(input, SHOWN_LENGTH_MAX);
+  return { task: task.id, at, state, input: shownInput, hasSameKey, isEarlierCall };
 }
 
-function toEarlierCall({ task, effect, state, call }: ListedCall): EarlierCall {
+function toEarlierCall({ task, effect, call }: ShownCall): EarlierCall {
+  const { state } = call;
   const earlier = { task: task.id, at: effect.startedAt ?? 0 };
   if (state === "undoing")
     return { ...earlier, state: effect.state === "done" ? "done" : "unknown", isBeingUndone: true };
   if (state !== "done") return { ...earlier, state: state === "unknown" ? state : "waiting" };
-  // `effect` is the listed record, which may be an effect inside a tool. `call.effect` then stands
-  // for the whole tool call. Only the tool's result is shown.
-  const outcome = kindOf(effect) === "tool" ? effect.outcome : call?.effect.outcome;
+  const { outcome } = call.effect;
   const result = outcome?.kind === "returned" ? formatResult(outcome) : "";
   return { ...earlier, state, ...(result && { result: truncateText(result, SHOWN_LENGTH_MAX) }) };
 }

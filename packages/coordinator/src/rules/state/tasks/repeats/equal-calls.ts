@@ -1,191 +1,164 @@
 /**
  * A model may call the same tool with the same input twice, for example to repeat a payment that
- * has timed out. These rules keep it from happening twice unnoticed. call-lists.ts finds such equal
- * calls.
+ * has timed out. When a call begins, this compares it with such equal calls:
  *
- * An effect is the journal record of a call, and `digest` is the hash of its tool and input. A call
- * stands if it has happened or still may, and is not undone. `root` is the outermost caller of a
- * task.
- *
- * - Q1: An approval shows the calls that have run before (approval-warnings.ts).
- * - Q2: The repeat of a failed call takes over its idempotency key (idempotency-keys.ts).
- * - Q3: With `once`, a step asks for an earlier result before it calls. Two steps may both find
- *   none, so the intent of the second is told that it is a duplicate, and it waits for the result.
- *   Within a step, the worker decides.
+ * - It is not made while an operator decides about an equal call with `onDoubt: "ask"`. That
+ *   service has no idempotency keys, so a repeat would pay twice.
+ * - With `once`, it is not made if an equal call of its task has begun (once-calls.ts).
+ * - Otherwise it may get the idempotency key of an equal call (choose-key.ts).
+ * - An approval shows the equal calls (approval-warnings.ts).
  */
 
-import { type CommandResult, type EffectOutcome, isAgentsDeed, kindOf } from "@triad/protocol";
-import { waitsForOutsideEvent } from "../../conversations/conversation-order.ts";
-import { findLastModelCall, isInRounds } from "../../conversations/pinned-view.ts";
+import { type CommandResult, isAgentsDeed, kindOf } from "@triad/protocol";
+import {
+  findWrite,
+  isLookup,
+  isRunOf,
+  leaveWrite,
+  listSenders,
+  readWrite,
+} from "../../ledger/writes.ts";
+import { getGivenKey, hasUnknownTry, mayHaveHappened } from "../../records/effect-flags.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { getInheritedKey, hasUnknownTry, passKey, readKey } from "../../records/effects/stored.ts";
-import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
-import type { JournalAddress } from "../../store/journal.ts";
+import { isDetached } from "../../store/detached-questions.ts";
+import { isSameEffect, type PlacedEffect } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import {
-  isSameEffect,
-  isSameStep,
-  isSameToolCall,
-  type PlacedEffect,
-  writeList,
-} from "../call-history/call-lists.ts";
 import { isStanding } from "../call-history/call-states.ts";
-import { indexApproval, indexCallOfTool } from "./approval-warnings.ts";
-import { blockOrListCall } from "./blocked-calls.ts";
-import { indexWriteOfTool } from "./edited-writes.ts";
-import { chooseKey, hasSameRoot } from "./idempotency-keys.ts";
+import { FOR_OPERATOR } from "../undo/undo-by-hand.ts";
+import { lacksOutcome } from "../waits/detach-questions.ts";
+import { indexApproval } from "./approval-warnings.ts";
 import {
-  type ListedCall,
+  addToList,
+  findToolListName,
   listDigests,
+  listNames,
   readEqualCalls,
-  readEqualCallsOfChat,
-} from "./listed-calls.ts";
-import { indexResultLookup, isLookup } from "./shared-calls.ts";
+  readListOfChat,
+} from "./call-index.ts";
+import { chooseKey, type NewCall } from "./choose-key.ts";
+import { isDuplicate, reuseWrite } from "./once-calls.ts";
+import { areSiblings, maySendKey, readState } from "./open-writes.ts";
 
-/** The equal calls that stand, of the task and all that share its root. The oldest comes first. */
-function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): readonly ListedCall[] {
-  const root = findRootTask(tx, task);
-  return readEqualCalls(tx, root, digest).filter(
-    (call) => isStanding(call.state) && findRootTask(tx, call.task).id === root.id,
-  );
-}
+const MAY_REPEAT_SEVERAL =
+  "After a deployment, this call may be the repeat of more than one earlier write of its tool, so its idempotency key is not known.";
 
 /**
- * A repeat may take over the key of a call with an unknown outcome, but not while a person is being
- * asked what happened.
+ * Returns the record of an effect that begins, with what the equal calls add to it. If the record
+ * has an `error`, an operator must first say whether the call has been made.
  */
-const hasUnknownOutcome = ({ state, effect }: ListedCall): boolean =>
-  state === "unknown" && effect.state !== "asked";
-
-/**
- * Whether the worker of this step learns of the call through its own replay. After an undo, a round
- * asks its model again, and so never replays the calls of the model's previous response.
- */
-function isKnownToStep(tx: StateReader, call: ListedCall, address: JournalAddress): boolean {
-  if (!isSameStep(call.place, address) || call.effect.decidedOutcome) return false;
-  // A replay skips the calls inside a tool that has ended.
-  if (call.state === "done" && call.effect.parent !== undefined) return false;
-  const agent = call.task.step?.members[address.member]?.agent ?? "";
-  if (call.state !== "done" || !isInRounds(tx, call.task, agent)) return true;
-  // Each run of a step has a higher fence than the one before.
-  const { fence: answerFence = 0 } = findLastModelCall(tx, address) ?? {};
-  return call.effect.fence >= answerFence;
-}
-
-/**
- * Empty if an equal call stands, but no result is to be expected soon: it may wait for a person.
- */
-interface Lookup {
-  /** The result of another step's call, to be reused. */
-  readonly outcome?: EffectOutcome;
-  /** Another step is making the call now, or is undoing it. */
-  readonly isRunning?: true;
-  /** No call stands in the way of a new one. */
-  readonly isFree?: true;
-}
-
-/**
- * For a tool with `once`: whether another step of the task has made this call, or is making it
- * (Q3).
- */
-export function lookUpEqualCall(
-  tx: StateReader,
-  task: TaskRecord,
-  address: JournalAddress,
-  digest: string,
-): Lookup {
-  const calls = readCallsOfTask(tx, task, digest);
-  const done = calls.find((call) => call.state === "done" && !isKnownToStep(tx, call, address));
-  const outcome = done?.effect.decidedOutcome ?? done?.effect.outcome;
-  if (outcome != null) return { outcome };
-  const [oldest] = calls;
-  if (oldest === undefined || isSameStep(oldest.place, address) || hasUnknownOutcome(oldest))
-    return { isFree: true };
-  const isWithWorker = oldest.effect.state === "intended" || oldest.effect.retryAt !== undefined;
-  const isCalling = oldest.state === "running" && isWithWorker;
-  const isUndoing = oldest.task.undoing !== undefined && !waitsForOutsideEvent(tx, oldest.task);
-  return isCalling || isUndoing ? { isRunning: true } : {};
-}
-
-/** Lists an effect that begins. Returns its record with what the equal calls add to it. */
-export function compareWithEqualCalls(
-  app: Application,
-  task: TaskRecord,
-  place: JournalAddress,
-  effect: EffectRecord,
-): EffectRecord {
-  const { equality } = effect;
-  const newCall = { task, place, effect };
-  if (equality !== undefined && kindOf(effect) === "approval")
-    return indexApproval(app, newCall, equality.digest);
-  if (equality !== undefined && isLookup(effect)) indexResultLookup(app, newCall, equality.digest);
-  // Only calls of a tool or a service are listed.
-  if (!isAgentsDeed(effect)) return effect;
-  const blocked = blockOrListCall(app, newCall);
-  if (blocked !== undefined) return blocked;
-
-  // Without a rule, the call is only listed, so that approvals can show it (Q1).
-  const record = equality?.rule === undefined ? effect : applyRule(app, newCall, equality.digest);
-  for (const digest of listDigests(record)) indexCall(app, newCall, digest);
-  indexCallOfTool(app, newCall);
-  indexWriteOfTool(app, newCall);
+export function compareWithEqualCalls(app: Application, call: NewCall): EffectRecord {
+  const { effect, previous } = call;
+  const record = isAgentsDeed(effect) ? beginCall(app, call) : beginOtherEffect(app, call);
+  if (previous?.write !== undefined && previous.write !== record.write)
+    leaveWrite(app, { ...call, effect: previous });
   return record;
 }
 
-/** Marks the call as a duplicate (Q3), or else chooses its idempotency key (Q2). */
-function applyRule(app: Application, newCall: PlacedEffect, digest: string): EffectRecord {
+function beginOtherEffect(app: Application, call: NewCall): EffectRecord {
+  const { effect } = call;
+  if (effect.equality === undefined) return effect;
+  if (kindOf(effect) === "approval") return indexApproval(app, call, effect.equality.digest);
+  return isLookup(effect) ? reuseWrite(app, call, effect.equality.digest) : effect;
+}
+
+function beginCall(app: Application, call: NewCall): EffectRecord {
   const { tx } = app;
-  const others = readEqualCallsOfChat(tx, findRootTask(tx, newCall.task), digest).filter(
-    (call) => !isSameEffect(call, newCall),
-  );
-  const isUnderWay = (call: ListedCall): boolean =>
-    isStanding(call.state) &&
-    hasSameRoot(tx, call, newCall) &&
-    !isKnownToStep(tx, call, newCall.place) &&
-    !hasUnknownOutcome(call);
-  const isDuplicate = newCall.effect.equality?.rule === "once" && others.some(isUnderWay);
-  return isDuplicate ? passKey(newCall.effect) : chooseKey(app, newCall, others);
-}
+  const { effect, previous } = call;
+  const { equality, askDigest, inTool } = effect;
+  // Most effects are plain ones in their first try.
+  if ((equality ?? askDigest ?? inTool ?? previous ?? call.repeats) === undefined) return effect;
+  const root = findRootTask(tx, call.task);
+  const prevent = (preventedBy: "once" | "operator"): EffectRecord => ({
+    ...effect,
+    ...(previous?.write !== undefined &&
+      previous.round === effect.round && { write: previous.write }),
+    preventedBy,
+  });
+  const isOther = (other: PlacedEffect): boolean => !isSameEffect(other, call);
 
-/** Adds the call to the list of this digest, and drops the calls that no longer matter. */
-function indexCall(app: Application, newCall: PlacedEffect, digest: string): void {
-  const root = findRootTask(app.tx, newCall.task);
-  const isSame = newCall.effect.equality?.digest === digest ? isSameEffect : isSameToolCall;
-  // A call with an inherited key stays listed, because a retry of the key's first owner must learn
-  // what has become of that key.
-  const matters = ({ state, holdsKey, effect }: ListedCall): boolean =>
-    isStanding(state) || holdsKey || effect.key !== undefined;
-  const others = readEqualCalls(app.tx, root, digest).filter(
-    (call) => matters(call) && !isSame(call, newCall),
-  );
-  writeList(app, root, digest, [...others, newCall]);
-}
+  const asking =
+    askDigest === undefined ? [] : readListOfChat(tx, root, listNames.asking(askDigest), "");
+  const blocks = (other: PlacedEffect): boolean =>
+    isOther(other) && other.effect.askDigest === askDigest && awaitsOperator(tx, other);
+  if (asking.some(blocks)) return prevent("operator");
+  if (isDuplicate(tx, call)) return prevent("once");
 
-/**
- * Tells the worker, before it calls, to use an inherited key (Q2) or that the call is a duplicate
- * (Q3).
- */
-export function checkEqualCalls(
-  tx: StateReader,
-  task: TaskRecord,
-  address: JournalAddress,
-  n: number,
-): CommandResult["equalCall"] {
-  const effect = tx.effect(address.task, address.step, address.member, n);
-  if (effect?.isBlocked) return { isBlocked: true };
-  if (effect === undefined || (effect.equality ?? effect.key) === undefined) return undefined;
-  if (effect.equality?.rule === "once") {
-    const [oldest] = readCallsOfTask(tx, task, effect.equality.digest);
-    // An intent of level 5 was not marked as superseded.
-    const isSecond =
-      oldest !== undefined && !isSameStep(oldest.place, address) && !hasUnknownOutcome(oldest);
-    if (readKey(effect).is === "passedOn" || isSecond) return { isDuplicate: true };
+  // Without a rule, the call is only listed, so that approvals can show it.
+  const equalCalls = equality?.rule === undefined ? [] : readEqualCalls(tx, root, equality.digest);
+  const record = chooseKey(app, call, equalCalls.filter(isOther));
+  if (record === undefined) {
+    // A chat agent can't wait for an operator.
+    if (root.isForChatAgent) return prevent("operator");
+    const error = { code: "TRIAD_EFFECT_MISMATCH", message: MAY_REPEAT_SEVERAL } as const;
+    return { ...effect, ...FOR_OPERATOR, error };
   }
-  const key = getInheritedKey(effect);
+  indexCall(app, { ...call, effect: record });
+  return record;
+}
+
+/** Also true shortly before the question opens: the call has thrown, or its run was interrupted. */
+function awaitsOperator(tx: StateReader, { task, place, effect }: PlacedEffect): boolean {
+  if (isDetached(tx, place, effect.n)) return true;
+  if (!lacksOutcome(effect) || task.phase === "ended") return false;
+  const isInterrupted = task.step?.members[place.member]?.fence !== effect.fence;
+  return effect.state === "asked" || effect.error !== undefined || isInterrupted;
+}
+
+function indexCall(app: Application, call: PlacedEffect): void {
+  const { tx } = app;
+  const { equality, askDigest } = call.effect;
+  const root = findRootTask(tx, call.task);
+  const isOther = (other: PlacedEffect): boolean => !isSameEffect(other, call);
+  // One effect inside a tool with `effect: false` stands for the tool's whole call.
+  const isOtherCall = (other: PlacedEffect): boolean =>
+    call.effect.inTool === undefined ? isOther(other) : !areSiblings(other, call);
+  const matters = (other: PlacedEffect): boolean =>
+    other.effect.inTool !== undefined || maySendKey(tx, other) || isStanding(readState(tx, other));
+
+  for (const digest of listDigests(call.effect)) {
+    const differs = digest === equality?.digest ? isOther : isOtherCall;
+    addToList(app, root, digest, call, (other) => differs(other) && matters(other));
+  }
+  const toolListName = findToolListName(call.effect);
+  if (toolListName !== undefined) addToList(app, root, toolListName, call, isOtherCall);
+  if (equality?.inner !== undefined)
+    addToList(app, root, listNames.insideTool(equality.inner.tool), call, isOther);
+  if (askDigest !== undefined) {
+    const isOpen = (other: PlacedEffect): boolean =>
+      isOther(other) && other.effect.outcome === null;
+    addToList(app, { ...root, user: "" }, listNames.asking(askDigest), call, isOpen);
+  }
+}
+
+/** Tells the worker, before it calls, that the call is prevented or which key it must use. */
+export function describeCallToWorker(
+  tx: StateReader,
+  call: PlacedEffect,
+): CommandResult["equalCall"] {
+  const { effect } = call;
+  if (effect.preventedBy !== undefined)
+    return effect.preventedBy === "once" ? { isDuplicate: true } : { isBlocked: true };
+  if ((effect.equality ?? effect.key ?? effect.write) === undefined || isLookup(effect))
+    return undefined;
+  const key = effect.write ?? getGivenKey(effect);
   const unknown = hasUnknownTry(effect) ? ({ isInDoubt: true } as const) : undefined;
   if (key === undefined) return unknown;
-  const { sharesKey } = effect;
-  return { key, ...unknown, ...(sharesKey && { sharesKey }) };
+  return { key, ...unknown, ...(sharesKey(tx, call) && { sharesKey: true }) };
+}
+
+/** Whether another call may have happened under this call's key. */
+function sharesKey(tx: StateReader, call: PlacedEffect): boolean {
+  const { effect } = call;
+  if (findWrite(tx, effect) === undefined) return false;
+  const hasWritten = readWrite(tx, effect).requests !== undefined;
+  // Inside a tool, the same `key` means the same call in another try of that tool.
+  const isOtherCall = (use: PlacedEffect): boolean =>
+    !isSameEffect(use, call) &&
+    !isRunOf(use, call) &&
+    (effect.key === undefined || use.effect.key !== effect.key || use.effect.state === "failed");
+  return listSenders(tx, call).some(
+    (use) => isOtherCall(use) && (hasWritten || mayHaveHappened(use.effect)),
+  );
 }

@@ -5,25 +5,32 @@
 
 import type { CommandResult } from "@triad/protocol";
 import type { FreeKey } from "@triad/protocol/internal";
-import { markKeyFreed, readKey } from "../../records/effects/stored.ts";
+import { isReplaced } from "../../ledger/holders.ts";
+import { readWrite, updateWrite } from "../../ledger/writes.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
-import { putEffect } from "../call-history/call-lists.ts";
+import { type PlacedEffect, putEffect } from "../../store/placed-effects.ts";
+import type { StateReader } from "../../store/state-reader.ts";
 import { updateOpenApprovals } from "./approval-warnings.ts";
-import { readListedCall } from "./listed-calls.ts";
+import { lacksResult, maySendKey } from "./open-writes.ts";
+
+/** Whether the next repeat of this call gets its key. */
+export const holdsKey = (tx: StateReader, call: PlacedEffect): boolean =>
+  lacksResult(tx, call) && maySendKey(tx, call) && !isReplaced(tx, call.effect);
 
 export function freeKey(app: Application, command: FreeKey): CommandResult {
   const { tx } = app;
   const task = tx.task(command.task);
   if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
   const effect = tx.effect(task.id, command.step, command.member, command.n);
-  if (effect && readKey(effect).is === "freed") return { outcome: "duplicate", task: task.id };
-  const listed = effect && readListedCall(tx, { task, place: command, effect }, "effect");
-  if (listed?.holdsKey !== true || listed.effect.fence !== command.fence)
+  if (effect && readWrite(tx, effect).state === "freed")
+    return { outcome: "duplicate", task: task.id };
+  const call = effect && { task, place: command, effect };
+  if (call?.effect.fence !== command.fence || !holdsKey(tx, call))
     return refuseCommand(
       "TRIAD_KEY_NOT_HELD",
       "the call has been retried since, or its idempotency key is not held for a retry",
     );
-  putEffect(app, { ...listed, effect: markKeyFreed(listed.effect) });
-  updateOpenApprovals(app, task, listed.effect);
+  putEffect(app, { ...call, effect: updateWrite(app, call, () => ({ state: "freed" })) });
+  updateOpenApprovals(app, task, call.effect);
   return { ...ok, task: task.id };
 }

@@ -4,10 +4,9 @@
  * About a write, the worker asks an operator (its effects/journal/ask-after-undo.ts).
  */
 import { isAgentsDeed } from "@triad/protocol";
-import { readEffect } from "../../records/effects/stored.ts";
+import { hasAsked } from "../../records/effect-flags.ts";
 import type { Application } from "../../store/application.ts";
 import { type JournalAddress, writeEffect } from "../../store/journal.ts";
-import { hasAsked } from "../call-history/call-states.ts";
 
 /** @param undoneSeq the `seq` of the step's first undone result, or 0 if an earlier step has it */
 export function markCallsAfterUndo(
@@ -23,7 +22,7 @@ export function markCallsAfterUndo(
     // A result that an operator has kept is older than the calls that the last retry has repeated.
     const isLater = after >= undoneSeq || effect.followsUndoAt !== undefined;
     if (!isLater || undo || undoes || again || !isAgentsDeed(effect)) continue;
-    if (readEffect(effect).progress !== "succeeded" || hasAsked(effect)) continue;
+    if (effect.state !== "done" || hasAsked(effect)) continue;
     // Like that of an undone call, the repeat of a read does not excuse code that leaves out a
     // later write (abandoned-calls.ts of the worker).
     writeEffect(app, address, {

@@ -3,11 +3,11 @@
  * call, so it must not repeat the runs before the failed one either. If the tool then asked fewer
  * questions, one of those runs would make the call.
  */
+
+import { hasAsked, readProgress } from "../../records/effect-flags.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { readEffect, readUndo } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
 import { type JournalAddress, writeEffect } from "../../store/journal.ts";
-import { hasAsked } from "../call-history/call-states.ts";
 
 /**
  * Marks the undone runs before each failed one: they are repeated exactly when the failed one is.
@@ -26,10 +26,10 @@ export function markRunsBeforeFailures(app: Application, address: JournalAddress
     runsByCall.delete(call);
     if (earlierRuns.length === 0 || !hasFailed(effect)) continue;
     for (const { again, ...run } of earlierRuns)
-      if (readUndo(run).is === "done" && again !== effect.again)
+      if (run.undone && again !== effect.again)
         writeEffect(app, address, { ...run, ...(effect.again && { again: true }) });
   }
 }
 
 const hasFailed = (effect: EffectRecord): boolean =>
-  ["failed", "unknown"].includes(readEffect(effect).progress);
+  ["failed", "unknown"].includes(readProgress(effect));

@@ -14,7 +14,7 @@ import { abortOtherMembers, replaceMember } from "../execution/assignment.ts";
 import { continueUndo, freeConversation } from "../lifecycle/task-lifecycle.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
 import { deferStepUndo, isInFirstPass, openUndoStep } from "./undo-passes.ts";
-import { canUndo } from "./undoable.ts";
+import { mustUndo } from "./undoable.ts";
 
 const WHY_LENGTH_MAX = 500;
 
@@ -54,7 +54,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     return;
 
   const calls = effects
-    .filter((effect) => canUndo(app.tx, effect))
+    .filter((effect) => mustUndo(app.tx, effect))
     .map(({ name, n }) => `"${name}" (effect ${n})`);
   // The step was opened only to let the application save its answer, and a person can't do that.
   if (task.replaysAfterStop && calls.length === 0) {

@@ -19,8 +19,7 @@ import {
 import { readOpenCalls } from "../../store/journal-index.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { createMember } from "../execution/members.ts";
-import { passOnSharedUndos } from "../repeats/shared-calls.ts";
-import { findStepToUndo } from "./undoable.ts";
+import { claimUndos, findStepToUndo } from "./undoable.ts";
 
 interface NextUndo {
   readonly step: OpenStep;
@@ -53,7 +52,7 @@ export function findNextUndo(
 
 export function openUndoStep(app: Application, task: TaskRecord, next: NextUndo): void {
   app.putTask({ ...task, ...next, status: "running" });
-  passOnSharedUndos(app, task, next.step);
+  claimUndos(app, task, next.step.n);
   app.emit({ kind: "waiting", task: task.id });
   app.undoing.push(task.id);
 }

@@ -5,12 +5,15 @@
  */
 
 import { CHECK_STEP, effectKind, SEQS_APART } from "@triad/protocol";
+import { claimUndo, holdsWrite, ownsUndo } from "../../ledger/holders.ts";
+import { mayHaveHappened } from "../../records/effect-flags.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { readEffect, readUndo, takeOverUndo } from "../../records/effects/stored.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import type { Transaction } from "../../store/transaction.ts";
 import { isMarkedUndoable, listUndoableSteps, unmarkUndoable } from "../../store/undo-index.ts";
+import { findWorkState, needsItsWork } from "../call-history/work-states.ts";
 import { countMembers, createMember } from "../execution/members.ts";
 
 /**
@@ -24,12 +27,14 @@ export function findStepToUndo(
 ): OpenStep | undefined {
   const memberCount = countMembers(task);
   for (const n of listUndoableSteps(tx, task, newest, "newestFirst")) {
+    // An undo opens each step with a shared write once, to find out whether that is still needed.
+    const isNew = task.undoing === undefined || (!task.undoing.mayAsk && n < newest);
     for (let memberIndex = memberCount - 1; memberIndex >= 0; memberIndex--) {
       const { putOffStart } = tx.journal(task.id, n, memberIndex) ?? {};
       // A step that was put off comes in the second pass (undo-passes.ts).
       const isDue =
         putOffStart === undefined
-          ? hasWorkToUndo(tx, task, n, memberIndex)
+          ? hasWorkToUndo(tx, task, n, memberIndex, isNew ? hasUndo : mustUndo)
           : task.undoing?.mayAsk === true;
       if (!isDue) continue;
       const {
@@ -63,7 +68,13 @@ export function findStepToUndo(
   return undefined;
 }
 
-function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: number): boolean {
+function hasWorkToUndo(
+  tx: StateReader,
+  task: TaskRecord,
+  step: number,
+  member: number,
+  counts: typeof hasUndo,
+): boolean {
   const journal = tx.journal(task.id, step, member);
   if (journal === undefined) return false;
   // A subagent with work to undo marks the step that called it. So if this step is not marked, its
@@ -75,7 +86,7 @@ function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: 
     !isMarkedUndoable(tx, task.id, step);
   return tx
     .effects(task.id, step, member)
-    .some((effect) => (!skipsSubagents || effect.undo === true) && canUndo(tx, effect));
+    .some((effect) => (!skipsSubagents || effect.undo === true) && counts(tx, effect));
 }
 
 /**
@@ -90,7 +101,7 @@ export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): vo
   // A called task from before level 4 has no index, so searching it could take too long.
   const isOld = ({ call }: EffectRecord): boolean =>
     call !== undefined && tx.task(call)?.isIndexed !== true;
-  if (!effects.some((effect) => isOld(effect) || canUndo(tx, effect)))
+  if (!effects.some((effect) => isOld(effect) || hasUndo(tx, effect)))
     unmarkUndoable(tx, task.id, n, false);
 }
 
@@ -127,23 +138,38 @@ export function findLatestStart(
   };
 }
 
-export function canUndo(tx: StateReader, record: EffectRecord): boolean {
+/** Whether the call has work that can be undone. Another task may still need that work. */
+export function hasUndo(tx: StateReader, record: EffectRecord): boolean {
+  const { undo, undone, undoes, call } = record;
   // Most effects have no undo, and need not be read further.
-  if (record.undoes !== undefined || (record.undo ?? record.call) === undefined) return false;
-  const effect = readEffect(record);
-  const hasThrown = effect.progress === "failed" || effect.progress === "backoff";
-  if (effect.undo.is === "done" || (hasThrown && !effect.hasUnknownTry)) return false;
-  if (effect.kind !== "subagent" || effect.undo.is === "owed") return true;
-  const called = tx.task(effect.task);
+  if ((undo ?? call) === undefined || undone || undoes !== undefined) return false;
+  if (call === undefined) return holdsWrite(tx, record);
+  if (!mayHaveHappened(record)) return false;
+  const called = tx.task(call);
   return (
-    called !== undefined &&
-    (called.undoing !== undefined || findStepToUndo(tx, called) !== undefined)
+    undo === true ||
+    (called !== undefined &&
+      (called.undoing !== undefined || findStepToUndo(tx, called) !== undefined))
   );
 }
 
-/** Like `canUndo`, but also true if the call has left its undo to another task (shared-calls.ts). */
-export const hasUndo = (tx: StateReader, record: EffectRecord): boolean =>
-  canUndo(tx, readUndo(record).is === "handedOver" ? takeOverUndo(record) : record);
+/** For a step whose undo has begun: whether that includes this call. */
+export const mustUndo = (tx: StateReader, record: EffectRecord): boolean =>
+  hasUndo(tx, record) && ownsUndo(tx, record);
+
+/** Call this when a step is opened for its undo. It gets the shared writes that nobody else needs. */
+export function claimUndos(app: Application, task: TaskRecord, step: number): void {
+  const { tx } = app;
+  const taskStates = {
+    needsItsWork: (other: TaskRecord) => needsItsWork(tx, other),
+    isUndoing: (other: TaskRecord) => findWorkState(tx, other) === "undoing",
+  };
+  for (let member = 0; member < countMembers(task); member++) {
+    const place = { task: task.id, step, member };
+    for (const effect of tx.effects(task.id, step, member))
+      if (effect.undo) claimUndo(app, { task, place, effect }, taskStates);
+  }
+}
 
 export const isExternalCall = (effect: EffectRecord): boolean =>
   effectKind(effect).work === "deed" || effect.call !== undefined;

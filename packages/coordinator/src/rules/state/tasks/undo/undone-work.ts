@@ -15,7 +15,6 @@ import { appendNote } from "../../conversations/notes.ts";
 import { dropUndoneUserFacts, undoUserFacts, walkNotes } from "../../features/memory/user-facts.ts";
 import { formatNames } from "../../format-names.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { wasUndoneByOther } from "../../records/effects/stored.ts";
 import type { FactsWalk, UndoWalks, WorkBudget } from "../../records/long-task-records.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
 import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
@@ -281,7 +280,8 @@ export function wasUndone(
   const setters = listFactChanges(effects).flatMap(({ names, calls }) =>
     names.includes(name) ? calls : [],
   );
-  if (task.status === "completed") return setters.some(wasUndoneByOther);
+  if (task.status === "completed")
+    return setters.some(({ undone, write }) => undone && write !== undefined);
   const isUndone = (effect: EffectRecord): boolean =>
     (task.undoing !== undefined && hasUndo(tx, effect)) ||
     (effect.undone === true && effect.state !== "failed");

@@ -12,8 +12,9 @@ import {
   limits,
   utf8Length,
 } from "@triad/protocol";
+import { releaseKey, renewKey, updateWrite } from "../../ledger/writes.ts";
+import { clearFailure, markAsFailed } from "../../records/effect-flags.ts";
 import type { DetachedQuestion, EffectRecord } from "../../records/effect-records.ts";
-import { clearFailure, markAsFailed, readEffect } from "../../records/effects/stored.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { addDetached } from "../../store/detached-questions.ts";
@@ -56,11 +57,9 @@ export function detachStepQuestions(
 /** Whether this is a call with "ask" that has begun, and of which nobody has said how it ended. */
 export function lacksOutcome(record: EffectRecord): boolean {
   if (record.question !== null || record.undoes || !isAgentsDeed(record)) return false;
-  const effect = readEffect(record);
-  if (effect.kind !== "action" || effect.undo.is === "done" || effect.key.is === "passedOn")
-    return false;
-  const { progress } = effect;
-  return progress === "asked" || (progress === "intended" && record.askDigest !== undefined);
+  const { state, undone, preventedBy, askDigest } = record;
+  if (undone || preventedBy !== undefined) return false;
+  return state === "asked" || (state === "intended" && askDigest !== undefined);
 }
 
 export function detachQuestions(
@@ -95,17 +94,21 @@ export function recordDetachedAnswer(
   const address = { task, step, member };
   const answered = { ...call, ...(by !== undefined && { by }), ...(who !== undefined && { who }) };
   if (call.outcome !== null) {
-    const decidedOutcome =
+    const decided =
       verdict.kind === "done" ? createShortResult(verdict.body?.head, verdict.value) : call.outcome;
-    writeEffect(app, address, { ...answered, decidedOutcome });
+    const effect = { place: address, effect: answered };
+    writeEffect(
+      app,
+      address,
+      updateWrite(app, effect, () => ({ state: "freed", decided })),
+    );
   } else if (verdict.kind === "done") {
     const result = verdict.body ? createStoredResult(verdict.body) : createResult(verdict.value);
     writeResult(app, address, clearFailure(answered), result, start);
   } else {
-    // A higher `round` gives a repeat a new idempotency key.
+    releaseKey(app, call);
     const failed: EffectRecord = {
-      ...clearFailure(markAsFailed(answered)),
-      round: call.round + 1,
+      ...renewKey(app, { place: address, effect: clearFailure(markAsFailed(answered)) }),
       again: true,
     };
     writeResult(

@@ -20,8 +20,9 @@ import { isFailedVerdict } from "@triad/protocol/internal";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import { truncateText } from "../../conversations/notes.ts";
 import { recordAnswerer } from "../../features/memory/user-facts.ts";
+import { releaseKey, renewKey } from "../../ledger/writes.ts";
+import { clearFailure, markAsFailed } from "../../records/effect-flags.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { clearFailure, markAsFailed } from "../../records/effects/stored.ts";
 import { formatQuestionId } from "../../records/question-id.ts";
 import type { OpenStep, TaskRecord } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
@@ -84,10 +85,9 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
       );
       break;
     case "repeat":
-      // A higher `round` gives the call a new idempotency key.
+      releaseKey(app, effect);
       writeEffect(app, address, {
-        ...keepEarlierTries(effect, wait.effect, app.at),
-        round: effect.round + 1,
+        ...renewKey(app, { place: address, effect: keepEarlierTries(effect, wait.effect, app.at) }),
         state: "released",
       });
       if (isFailedUndo(effect)) releaseFailedUndo(app, address, effect);
@@ -95,6 +95,7 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
     case "late":
       if (verdict.hasFailed) {
         const error = wait.effect.error ?? createFailure(effect);
+        releaseKey(app, effect);
         writeResult(app, address, markAsFailed(effect), { kind: "threw", error });
       } else endOverdueWaits(app, step, address);
   }
