@@ -342,11 +342,8 @@ describe("steps with effects", () => {
 
     await editEveryWorker();
     await answer(task, reworded);
-    const stop = await asked(task, 3);
-    expect(stop.question).toContain("the answer was given to another text");
-    await answer(task, stop);
 
-    expect((await asked(task, 4)).question).toMatch(/^Ben, /);
+    expect((await asked(task, 3)).question).toMatch(/^Ben, /);
     expect(ledger.of(task)).toEqual([]);
     expect((await ended(task)).status).toBe("completed");
     expect(ledger.of(task).map(({ deed }) => deed)).toEqual(["reverted: pay"]);

@@ -116,7 +116,6 @@ describe("a changed prompt", () => {
 
 it.each<[string, Work, Work]>([
   ["a prompt with an id", write(SUMMARY, { id: "a" }), write("Sing.", { id: "a" })],
-  ["a reworded prompt", write(SUMMARY), write(SUMMARY.replace("short", "brief"))],
   [
     "a similar call before it",
     write(SUMMARY),
@@ -132,6 +131,7 @@ it.each<[string, Work, Work]>([
 it.each<[string, Work, Work]>([
   ["an early error", act("book"), () => Promise.reject(new TypeError("a mistake"))],
   ["an early refusal", act("book"), () => Promise.reject(new NonRetryableError("no"))],
+  ["one changed word of a prompt", write(SUMMARY), write(SUMMARY.replace("short", "long"))],
   ["a renamed effect", act("book"), act("reserve")],
   ["a stricter check", write(SUMMARY), write(SUMMARY, { check: () => "It is too short." })],
   ["another id before an id", link("mail"), inOrder(link("audit"), link("mail"))],
@@ -271,11 +271,8 @@ describe("equal calls in a loop, of which an edit has changed the first", () => 
     expect([await finish(job, pay("EUR")), receipts]).toEqual(['"1,2,3"', 3]);
   });
 
-  it.each([
-    ["kept", BRITISH],
-    ["only reworded", SUMMARY.replace("short", "brief")],
-  ])("keep their own responses if the prompt is %s", async (_, prompt) => {
+  it("keep their own responses after `keep`", async () => {
     const job = await Job.approve(repeat(write(SUMMARY)));
-    expect(await finish(job, repeat(write(prompt)))).toBe('"answer 1,answer 2,answer 3"');
+    expect(await finish(job, repeat(write(BRITISH)))).toBe('"answer 1,answer 2,answer 3"');
   });
 });

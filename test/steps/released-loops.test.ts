@@ -40,7 +40,6 @@ describe.each(FORMS)("%s", (form) => {
     [1, { system: () => `It is ${new Date().toISOString()}.` }],
   ])("goes on after %i runs of the release", async (runs, more) => {
     const loop = new ToolLoop({ form, ...WORK, ...more }, CONTEXT);
-    // With the same version, a call with another input is not taken for a reworded one.
     loop.version = "0001";
     for (const commands of RUNS[`${form} ${runs}`] ?? []) {
       const { fence } = loop.journal.next();

@@ -17,7 +17,6 @@ export { deepFreeze } from "./deep-freeze.ts";
 export { EffectMatcher, type RecordedEffect, type SoughtEffect } from "./effects/effect-matcher.ts";
 export { hasSameInput, isIdentified } from "./effects/fingerprint.ts";
 export { type DueResult, ResultOrder } from "./effects/result-order.ts";
-export { sketchOf } from "./effects/text-sketch.ts";
 export { parseTemplate } from "./template/parse-template.ts";
 export { renderTemplate, type SlotValues } from "./template/render-template.ts";
 export type { Template } from "./template/template.ts";

@@ -102,7 +102,7 @@ export interface ServiceCall extends CallWithCode {
 export interface RecordedModelCall extends CallWithCode {
   readonly kind: "model" | "embedding" | "comparison";
   readonly onDoubt?: OnDoubt;
-  /** The text of the prompt. A replay may match a prompt that has been reworded. */
+  /** The text of the prompt. */
   readonly words?: string;
   /** All messages, if `words` has only a part of them, or holds them as JSON. */
   readonly messages?: unknown;
@@ -170,7 +170,7 @@ export interface SubagentCall extends NamedCall {
   readonly kind: "agent";
   /** The task that the cluster opens. */
   readonly order: Omit<CallOrder, "task" | "conversation">;
-  /** The subagent's input. A replay may match an input that has been reworded. */
+  /** The subagent's input. */
   readonly words?: string;
 }
 
@@ -262,7 +262,6 @@ export interface RequestDetails {
 export interface InputPart {
   readonly value: unknown;
   readonly stableInput?: unknown;
-  readonly words?: string;
   /**
    * The value is compared exactly, without ignoring times or random values. This suits values that
    * are the same in every run, such as recorded results.

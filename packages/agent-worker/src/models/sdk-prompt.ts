@@ -114,14 +114,10 @@ class KnownMessage {
   private cachedTokens: number | undefined;
 
   constructor(copy: Message) {
-    const words = stringifyWithBytes(copy);
-    const value = JSON.parse(words) as unknown;
+    const text = stringifyWithBytes(copy);
+    const value = JSON.parse(text) as unknown;
     this.copy = copy;
-    this.part = {
-      value,
-      words,
-      isExact: copy.role === "tool" && words.length > SEARCHED_LENGTH_MAX,
-    };
+    this.part = { value, isExact: copy.role === "tool" && text.length > SEARCHED_LENGTH_MAX };
     this.isGarbled = garbledAt(textsIn(value)) >= 0;
   }
 

@@ -340,7 +340,7 @@ describe("a repeated call", () => {
     expect(await starts.start()).toMatchObject({ output: "[1,2]" });
   });
 
-  test("gets its result although other calls and texts of the waiting step were edited", async () => {
+  test("gets its result although a call was added to the waiting step", async () => {
     const { done, does } = ledger();
     const starts = new StepStarts(async (turn) => {
       await turn.effect("pay", {}, does("paid", null));
@@ -352,7 +352,7 @@ describe("a repeated call", () => {
     starts.step = async (turn) => {
       await turn.effect("weigh", {}, does("weighed", null));
       await turn.effect("pay", {}, does("paid", null));
-      const { text } = await turn.generate({ prompt: "Write a kind letter." });
+      const { text } = await turn.generate({ prompt: "Write a letter." });
       return turn.finish({ output: await turn.ask(`Shall I send "${text}"?`) });
     };
     expect(await starts.start()).toMatchObject({ output: "yes" });
@@ -372,7 +372,11 @@ describe("a repeated call", () => {
     expect(await starts.start()).toMatchObject({ kind: "waits" });
     expect(starts.journal.question).toBe("Refund 500 euros to customer Blum?");
     starts.journal.resolve({ value: '"no"' });
-    expect(await starts.start()).toMatchObject({ output: '["no","yes"]' });
+    // The new question may be the old one in other words, so the old answer no longer counts.
+    await starts.start();
+    expect(starts.journal.question).toBe("Shall I send the letter?");
+    starts.journal.resolve({ value: '"later"' });
+    expect(await starts.start()).toMatchObject({ output: '["no","later"]' });
   });
 });
 

@@ -148,23 +148,16 @@ describe.each(FORMS)("%s", (form) => {
       4,
     ],
     [
-      "reworded instructions",
-      { system: () => "You read all the files, please." },
-      { system: () => "Please read all the files." },
-      4,
-    ],
-    [
       "other results that are not recorded",
       { result: () => "red", tool: { effect: false } },
       { result: () => "blue" },
       7,
     ],
-  ])("a replay with %s asks the model only what is new", async (what, first, second, asked) => {
+  ])("a replay with %s asks the model only what is new", async (_, first, second, asked) => {
     const loop = { form, rounds: 3, ...first };
     const starts = new ToolLoop(loop, CONTEXT);
     starts.version = "0001";
     await starts.start();
-    if (what.startsWith("reworded")) starts.version = "0002";
     starts.step = stepOf({ ...loop, ...second });
     expect(await starts.start()).toMatchObject({ output: "done" });
     expect(starts.requests).toHaveLength(asked);

@@ -5,16 +5,14 @@
  * 1. One letter: IDENTIFIED if the call has an `id`, POSSIBLE_REPEAT, or else PLAIN.
  * 2. The digest of the input, without the values that the step made itself.
  * 3. The version of the code. Up to release 0.8.0, only prompts and questions had it.
- * 4. For prompts and questions: the digest of their numbers and names, and the sketch of their
- *    words.
+ *
+ * Up to release 1.1.0, prompts and questions had a fourth part, which is ignored.
  */
 import { readShortVersion, SHORT_VERSION_LENGTH } from "@triad/protocol/internal";
-import { resemblance } from "./text-sketch.ts";
 
 const DIGEST_LENGTH = 27;
 /** Without a version, the code may have been edited. */
 const NO_VERSION = "-".repeat(SHORT_VERSION_LENGTH);
-const NAMES_AND_NUMBERS_LENGTH = 4;
 const IDENTIFIED = "i";
 const PLAIN = "p";
 const POSSIBLE_REPEAT = "s";
@@ -22,18 +20,12 @@ const POSSIBLE_REPEAT = "s";
 export function encodeLike(parts: {
   readonly isIdentified: boolean;
   readonly digest: string;
-  /** Of a prompt: the digest of its names and numbers (`particulars`), and a sketch of its words. */
-  readonly words?: { readonly particulars: string; readonly sketch: string };
   /** Version of the team's code. */
   readonly version?: string | undefined;
 }): string {
-  const { isIdentified, digest, words, version = NO_VERSION } = parts;
+  const { isIdentified, digest, version = NO_VERSION } = parts;
   const prefix = isIdentified ? IDENTIFIED : PLAIN;
-  const wordsSuffix =
-    words === undefined ? "" : words.particulars.slice(0, NAMES_AND_NUMBERS_LENGTH) + words.sketch;
-  return (
-    prefix + digest.slice(0, DIGEST_LENGTH) + version.slice(0, SHORT_VERSION_LENGTH) + wordsSuffix
-  );
+  return prefix + digest.slice(0, DIGEST_LENGTH) + version.slice(0, SHORT_VERSION_LENGTH);
 }
 
 /** Marks a call that may be a recorded one with another input. */
@@ -49,10 +41,7 @@ export function withoutRepeatMark<T extends { readonly like?: string }>(record: 
 }
 
 const readDigest = (like: string): string => like.slice(1, 1 + DIGEST_LENGTH);
-const WORDS_OFFSET = 1 + DIGEST_LENGTH + SHORT_VERSION_LENGTH;
-const readNamesAndNumbers = (like: string): string =>
-  like.slice(WORDS_OFFSET, WORDS_OFFSET + NAMES_AND_NUMBERS_LENGTH);
-const readSketch = (like: string): string => like.slice(WORDS_OFFSET + NAMES_AND_NUMBERS_LENGTH);
+
 /** Whether the call has an id. */
 export const isIdentified = (like: string | undefined): boolean => like?.[0] === IDENTIFIED;
 
@@ -107,13 +96,3 @@ export function hasSameInput(
     return true;
   return hasSameStableInput(record.like, call.like);
 }
-
-/** Whether another version has made a prompt with the same names and numbers. */
-export function mayBeReworded(before: string, now: string): boolean {
-  const isSameCode = hasSameVersion(before, now) && readShortVersion(now) !== NO_VERSION;
-  return !isSameCode && readNamesAndNumbers(before) === readNamesAndNumbers(now);
-}
-
-/** How similar the words of two prompts are. 0 if they are unrelated. */
-export const compareWords = (a: string, b: string): number =>
-  resemblance(readSketch(a), readSketch(b));

@@ -2,10 +2,10 @@
  * Converts a call's input to what the log stores of it: the digest by which a replay finds the
  * record, a fingerprint, and the beginning of the text for people to read.
  *
- * With the fingerprint (`like`), a replay finds the record even if the input differs in a time, a
- * random value or its wording (docs/reference/effect-limits.md, "What Triad guesses"). Programs rely
- * on these heuristics, so they must stay. Don't add more: a call whose input changes in another way
- * needs an `id`.
+ * With the fingerprint (`like`), a replay finds the record even if the input differs in a time or a
+ * random value (docs/reference/effect-limits.md, "What Triad guesses"). Programs rely on these
+ * heuristics, so they must stay. Don't add more: a call whose input changes in another way needs an
+ * `id`.
  */
 import { hash } from "node:crypto";
 import {
@@ -18,11 +18,10 @@ import {
   TriadError,
   utf8Length,
 } from "@triad/protocol";
-import { type DrawRun, ExpiringMap } from "@triad/protocol/internal";
+import type { DrawRun } from "@triad/protocol/internal";
 import { valueToText } from "../../authoring/results/stored-value.ts";
 import { addRepeatMark, encodeLike } from "../../core/effects/fingerprint.ts";
-import { extractNamesAndNumbers } from "../../core/effects/names-and-numbers.ts";
-import { type SoughtEffect, sketchOf } from "../../core/index.ts";
+import type { SoughtEffect } from "../../core/index.ts";
 import { shortenPrompt } from "../../core/text/shortened-prompt.ts";
 import { sha256 } from "../../sha256.ts";
 import type { EffectCall, InputPart, QuestionCall, RecordedModelCall } from "../call.ts";
@@ -40,12 +39,11 @@ export interface ReadInput {
 /** The fields of any kind of call that say more about its input. */
 type InputFields = Pick<EffectCall, "name"> &
   Pick<RecordedModelCall, "parts" | "identifyingPart" | "contentId" | "words" | "request"> &
-  Partial<Pick<QuestionCall, "question" | "askingRun">>;
+  Pick<QuestionCall, "askingRun">;
 
 export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
   const { name, input, id } = call;
-  const { parts, identifyingPart, contentId, words, question, request, askingRun }: InputFields =
-    call;
+  const { parts, identifyingPart, contentId, words, request, askingRun }: InputFields = call;
   const { text, value } = serializeInput(name, input);
   const hashParts = (list: readonly InputPart[]): string =>
     combineDigests(list.map((part) => hashInputPart(name, part)));
@@ -56,8 +54,6 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
       : hashJson({ id });
   const digests =
     identity === undefined ? { inputDigest: plainDigest } : { inputDigest: identity, plainDigest };
-  const questionField =
-    question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
   const bytesMax = limits.INPUT_SHOWN_BYTES_MAX;
   return {
     sought: {
@@ -66,7 +62,6 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
       ...(contentId !== undefined && { contentDigest: hashJson({ id: contentId }) }),
       like: createFingerprint(call, value, begin),
       isWorded: words !== undefined || parts !== undefined,
-      ...questionField,
       ...(askingRun !== undefined && { askingRun }),
     },
     shown: () =>
@@ -140,100 +135,30 @@ function exceedsJson(value: unknown, ancestors: ReadonlySet<unknown> = new Set()
   return Object.values(value).some((item) => exceedsJson(item, path));
 }
 
-/**
- * A sketch is a short signature by which similar texts are recognized. It uses only this many
- * characters from the beginning of a text, and as many from its end.
- */
-const SKETCHED_LENGTH = 8_192;
-
-interface StableInput {
-  /** The digest of the input without the values that differ between runs. */
-  readonly digest: string;
-  /** The text of a prompt or a question. `particulars` is the digest of its names and numbers. */
-  readonly words?: { readonly text: string; readonly particulars: string };
-}
-
 /** @param input the call's input as JSON */
 function createFingerprint(call: EffectCall, input: Json, begin: StepBegin): string {
   const { name, id, stableInput } = call;
-  const { parts, words: text }: InputFields = call;
-  const { digest, words } =
+  const { parts }: InputFields = call;
+  const stableValue = stableInput === undefined ? input : serializeInput(name, stableInput).value;
+  const digest =
     parts === undefined
-      ? describeInput(
-          stableInput === undefined ? input : serializeInput(name, stableInput).value,
-          text,
-          begin,
-        )
-      : joinParts(parts.map((part) => describePart(call, part, begin)));
-  return encodeLike({
-    isIdentified: id !== undefined,
-    digest,
-    version: begin.version,
-    ...(words === undefined
-      ? {}
-      : { words: { particulars: words.particulars, sketch: sketchOnce(words.text) } }),
-  });
-}
-
-function describeInput(
-  stableInput: Json,
-  words: string | undefined,
-  begin: StepBegin,
-): StableInput {
-  const digest = hashJson(withoutVolatileValues(stableInput, begin));
-  if (words === undefined) return { digest };
-  const text = withoutVolatileValues(words, begin) as string;
-  return {
-    digest,
-    words: { text, particulars: hashJson(extractNamesAndNumbers(text)) },
-  };
+      ? hashJson(withoutVolatileValues(stableValue, begin))
+      : combineDigests(parts.map((part) => hashStablePart(name, part, begin)));
+  return encodeLike({ isIdentified: id !== undefined, digest, version: begin.version });
 }
 
 /** Caching is safe, because a part is used in only one run of a step. */
-const describedParts = new WeakMap<InputPart, StableInput>();
+const stablePartDigests = new WeakMap<InputPart, string>();
 
-function describePart(call: EffectCall, part: InputPart, begin: StepBegin): StableInput {
-  if (part.isExact === true) return { digest: hashInputPart(call.name, part) };
-  const description =
-    describedParts.get(part) ??
-    describeInput(
-      serializeInput(call.name, part.stableInput ?? part.value).value,
-      part.words,
-      begin,
-    );
-  describedParts.set(part, description);
-  return description;
-}
-
-function joinParts(parts: readonly StableInput[]): StableInput {
-  const worded = parts.flatMap(({ words }) => words ?? []);
-  const texts = worded.map(({ text }) => text);
-  const first = takeSketchedTexts(texts);
-  const last = takeSketchedTexts(texts.slice(first.length).reverse()).reverse();
-  const words = {
-    text: [...first, ...last].join("\n"),
-    particulars: combineDigests(worded.map(({ particulars }) => particulars)),
-  };
-  return { digest: combineDigests(parts.map(({ digest }) => digest)), words };
-}
-
-/** The first texts, as many as a sketch needs. */
-function takeSketchedTexts(texts: readonly string[]): string[] {
-  let length = 0;
-  const end = texts.findIndex((text) => {
-    length += text.length;
-    return length >= SKETCHED_LENGTH;
-  });
-  return texts.slice(0, end === -1 ? texts.length : end + 1);
-}
-
-/** Caches the last sketch, because all rounds of a `turn.generate` have the same words. */
-const lastSketch = new ExpiringMap<string>(1);
-
-function sketchOnce(text: string): string {
-  const sketch = lastSketch.get(text) ?? sketchOf(text);
-  lastSketch.set(text, sketch, 1);
-  return sketch;
+/** Hashes a part without the values that differ between runs. */
+function hashStablePart(name: string, part: InputPart, begin: StepBegin): string {
+  const { value, stableInput, isExact } = part;
+  if (isExact === true) return hashInputPart(name, part);
+  const digest =
+    stablePartDigests.get(part) ??
+    hashJson(withoutVolatileValues(serializeInput(name, stableInput ?? value).value, begin));
+  stablePartDigests.set(part, digest);
+  return digest;
 }
 
 /** Returns the idempotency key of a call. `round` counts how often the cluster has given it a new one. */

@@ -19,9 +19,7 @@ export interface StepBegin {
    * run.
    */
   readonly prompts?: ReadonlyMap<string, string>;
-  /**
-   * Version of the team's code. If the same version words a call differently, it is another call.
-   */
+  /** Version of the team's code. */
   readonly version?: string | undefined;
 }
 

@@ -66,7 +66,7 @@ export function startCall(
     stepRun.ports.warn(describeChangedInputWarning(call.name));
     return awaitCluster(results, { ...pending, question, input: markPossibleRepeat(given.input) });
   }
-  if (decision.kind === "call" && decision.because === "reworded")
+  if (decision.kind === "call" && decision.because === "changed")
     pending = { ...pending, input: markPossibleRepeat(given.input) };
   else if (
     decision.kind === "call" &&

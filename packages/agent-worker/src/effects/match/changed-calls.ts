@@ -15,23 +15,18 @@
  *    again without the tentative match. The new call then counts as a possible replacement of the
  *    record. If it is at the record's position and is no effect, only models and reads may run until
  *    that is resolved.
- * 3. A tentative match is accepted if the call is only reworded (rule 2 of the matcher), or if an
- *    operator has answered "keep".
+ * 3. A tentative match is accepted only if an operator has answered "keep".
  * 4. The step stops if a new result would replace one that later records have depended on.
  * 5. These rules apply to the records of another version. With `isStrict`, they also apply to each
  *    record that a wait has followed.
  */
-import {
-  type EffectMatcher,
-  findReworded,
-  type RecordedEffect,
-} from "../../core/effects/effect-matcher.ts";
+import type { EffectMatcher, RecordedEffect } from "../../core/effects/effect-matcher.ts";
 import { isPossibleRepeat, listIdentities } from "../../core/effects/fingerprint.ts";
 import type { CallTraits } from "./call-traits.ts";
 import type { Match } from "./decide-call.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
-import { type CandidateParts, REWORDABLE_KINDS, RecordCandidates } from "./record-candidates.ts";
-import { follows, isUsable } from "./recorded-history.ts";
+import { type CandidateParts, RecordCandidates } from "./record-candidates.ts";
+import { follows } from "./recorded-history.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
 interface ChangedCallsParts extends CandidateParts {
@@ -44,11 +39,8 @@ interface ChangedCallsParts extends CandidateParts {
 interface TentativeMatch {
   readonly recorded: RecordedEffect;
   readonly current: CurrentCall;
-  /**
-   * Why the match is accepted (rule 3). If undefined, it only tests whether a later call owns the
-   * record.
-   */
-  readonly acceptedAs: "reworded" | "kept" | undefined;
+  /** If false, the match only tests whether a later call owns the record (rule 3). */
+  readonly isKept: boolean;
 }
 
 /** A new call that may replace an unclaimed record (rule 2). */
@@ -93,22 +85,6 @@ export class ChangedCalls {
   }
 
   /**
-   * The matcher may match by similar words only those records that this class does not match
-   * tentatively.
-   */
-  mayMatchByWords(record: RecordedEffect): boolean {
-    const { history, answers } = this.parts;
-    const isCovered =
-      REWORDABLE_KINDS.has(record.kind) &&
-      record.after !== undefined &&
-      history.isOfOtherCode(record);
-    if (!isCovered || !isUsable(record)) return true;
-
-    // After "redo" there are no tentative matches, but a reworded call still keeps its result.
-    return answers.has("redo");
-  }
-
-  /**
    * Takes what the matcher has found for a call, and returns the final match. The strongest
    * evidence wins: the call's own record, then its record that another call has wrongly taken, then
    * a tentative match. Otherwise the call is new.
@@ -145,8 +121,8 @@ export class ChangedCalls {
     }
     if (this.mismatch !== undefined) return;
 
-    for (const { acceptedAs, current, recorded } of this.tentativeMatches)
-      if (acceptedAs === "kept") this.parts.answers.keep(current, recorded);
+    for (const { isKept, current, recorded } of this.tentativeMatches)
+      if (isKept) this.parts.answers.keep(current, recorded);
     this.tentativeMatches = [];
   }
 
@@ -234,7 +210,7 @@ export class ChangedCalls {
   /** Looks for a record to match the call with tentatively (rules 1 and 3). */
   private matchTentatively(current: CurrentCall): RecordedEffect | undefined {
     const { history, matcher, findings, answers } = this.parts;
-    const { call, input } = current;
+    const { call } = current;
     const isQuestion = call.kind === "question";
     const isOwnWrite = isWritingEffect(call);
     // A "keep" for another call must not give a question the answer to another text, or a write the
@@ -250,20 +226,14 @@ export class ChangedCalls {
 
     if (call.kind === "effect" && findings.addedEffects.has(call.name)) return undefined;
 
-    const candidates = this.candidates.listAtPosition(current, input.sought.isWorded ? ALL : 1);
-    const fromOtherVersions = candidates.filter((record) => history.isOfOtherCode(record));
-    const reworded =
-      call.waitsFor !== "signal" ? findReworded(fromOtherVersions, input.sought) : undefined;
-    const recorded = isOwnWrite
-      ? this.candidates.chooseForWrite(current, candidates[0])
-      : (reworded ?? candidates[0]);
+    const [first] = this.candidates.listAtPosition(current, 1);
+    const recorded = isOwnWrite ? this.candidates.chooseForWrite(current, first) : first;
     if (recorded === undefined) return undefined;
 
     // Another question is simply asked, unless the step has used the old answer.
     if (isQuestion && !history.isFollowed(recorded)) return undefined;
 
-    const acceptedAs = isKept ? "kept" : reworded && "reworded";
-    const tentative: TentativeMatch = { recorded, current, acceptedAs };
+    const tentative: TentativeMatch = { recorded, current, isKept };
     this.tentativeMatches.push(tentative);
     for (const identity of listIdentities(recorded))
       this.tentativeByIdentity.set(identity, tentative);
@@ -271,9 +241,8 @@ export class ChangedCalls {
   }
 
   /**
-   * Rejects a tentative match if the code has not reached the calls that followed its record, if
-   * the call has changed by more than its wording, or if a skipped record of the same name might be
-   * the right one.
+   * Rejects a tentative match if the code has not reached the calls that followed its record,
+   * or if no operator has accepted it.
    */
   private checkTentativeMatches(): void {
     const { history, answers } = this.parts;
@@ -292,16 +261,8 @@ export class ChangedCalls {
     );
     if (unconfirmedMatch) this.rerunOrStop(toStop(unconfirmedMatch));
 
-    const unacceptedMatch = tentativeMatches.find(({ acceptedAs }) => acceptedAs === undefined);
+    const unacceptedMatch = tentativeMatches.find(({ isKept }) => !isKept);
     if (unacceptedMatch) this.stop({ ...toStop(unacceptedMatch), mayKeep: true });
-    if (answers.has("keep")) return;
-
-    const byName = new Map(tentativeMatches.map(({ current }) => [current.call.name, current]));
-    for (const current of byName.values()) {
-      const recorded = this.candidates.findSkipped(current.call);
-      if (recorded)
-        this.stop({ reason: describeSkipped(recorded), recorded, current, mayKeep: true });
-    }
   }
 
   /**

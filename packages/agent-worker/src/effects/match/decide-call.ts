@@ -19,7 +19,7 @@ export type CallDecision =
   /** The code gets the recorded outcome, and nothing is called. */
   | { readonly kind: "replay"; readonly record: RecordedEffect; readonly outcome: EffectOutcome }
   /** The call gets a new record, and with it a new key. */
-  | { readonly kind: "call"; readonly because: "new" | "harmless" | "reworded" }
+  | { readonly kind: "call"; readonly because: "new" | "harmless" | "changed" }
   /** The call was interrupted, or its failure has ended an attempt. It keeps its record. */
   | { readonly kind: "callAgain"; readonly record: RecordedEffect }
   /** Only a person can say whether the call is one of these. */
@@ -44,7 +44,7 @@ export function decideCall(
   if (match === "unsure") {
     // It does no harm to read or to wait twice, so nobody is asked.
     if (call.readOnly || call.waitsFor === "signal") return { kind: "call", because: "harmless" };
-    if (sought.isWorded) return { kind: "call", because: "reworded" };
+    if (sought.isWorded) return { kind: "call", because: "changed" };
     return { kind: "askPerson", candidates: matcher.left };
   }
 

@@ -42,7 +42,7 @@ export interface CandidateParts {
   readonly isStrict: boolean;
 }
 
-export const REWORDABLE_KINDS: ReadonlySet<KindName | undefined> = new Set([
+const WORDED_KINDS: ReadonlySet<KindName | undefined> = new Set([
   "model",
   "agent",
   "question",
@@ -136,7 +136,7 @@ export class RecordCandidates {
     }
     return (
       isSameName &&
-      REWORDABLE_KINDS.has(call.kind) &&
+      WORDED_KINDS.has(call.kind) &&
       (isStrictlyGuarded || history.isOfOtherCode(record))
     );
   }

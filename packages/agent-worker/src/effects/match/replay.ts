@@ -10,13 +10,19 @@
  * what was learned, or the step stops and asks an operator.
  */
 
-import type { Dispatch, StoredBody, TaskError } from "@triad/protocol";
+import { type Dispatch, type StoredBody, type TaskError, TriadError } from "@triad/protocol";
 import {
   EffectMatcher,
+  hasSameIdOrInput,
   type RecordedEffect,
   type SoughtEffect,
 } from "../../core/effects/effect-matcher.ts";
-import { compareVersion, hasSameInput, isPossibleRepeat } from "../../core/effects/fingerprint.ts";
+import {
+  compareVersion,
+  hasSameStableInput,
+  hasSameVersion,
+  isPossibleRepeat,
+} from "../../core/effects/fingerprint.ts";
 import type { ReadInput } from "../input/call-input.ts";
 import type { DrawSource } from "../input/new-draws.ts";
 import type { StepBegin } from "../input/volatile-values.ts";
@@ -30,10 +36,9 @@ import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
 import { OwnWriteGuard } from "./own-write-guard.ts";
 import type { Findings } from "./record-candidates.ts";
 import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
-import { follows, isUsable, RecordedHistory } from "./recorded-history.ts";
+import { isUsable, RecordedHistory } from "./recorded-history.ts";
 import { isWrite, ReplayProgress } from "./replay-progress.ts";
 import { ResultPositions } from "./result-positions.ts";
-import { RewordedCalls } from "./reworded-calls.ts";
 import type { CurrentCall } from "./stop-question.ts";
 import { UnrecordedTools } from "./unrecorded-tools.ts";
 import { WriteGuard } from "./write-guard.ts";
@@ -86,12 +91,12 @@ export class Replay {
    */
   private readonly checksAllCalls: boolean;
   private readonly isUndoing: boolean;
-  private readonly hasRepeatedCalls: boolean;
+  /** An operator can be asked. A chat agent and Triad's own steps fail instead. */
+  private readonly mayStop: boolean;
+  /** Whether the record is from an earlier attempt, and the code depends on `turn.attempt`. */
+  private readonly isOfOtherAttempt: (record: RecordedEffect) => boolean;
   private recordsByNumber: ReadonlyMap<number, RecordedEffect> | undefined;
-  /** The `seq` of each claimed model response, by the `after` of its call. */
-  private readonly responseSeqs = new Map<number | undefined, number | undefined>();
   private readonly changedQuestions: ChangedQuestions;
-  private readonly rewordedCalls: RewordedCalls;
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
   /**
@@ -132,7 +137,9 @@ export class Replay {
       records.every(({ attempt }) => attempt < dispatch.attempt);
     const isUndoing = dispatch.undoes === true;
     this.isUndoing = isUndoing;
-    this.hasRepeatedCalls = records.some(({ again, round }) => again || round !== undefined);
+    this.mayStop = this.checksAllCalls || ports.stops === "ownWrites";
+    this.isOfOtherAttempt = ({ attempt }) =>
+      attempt < dispatch.attempt && ports.hasReadAttempt?.() === true;
     const isStrict = this.checksAllCalls && !isRetry && !isUndoing;
     const history = new RecordedHistory(this.checksAllCalls ? records : [], matcher, version);
     const { positions } = this;
@@ -148,7 +155,6 @@ export class Replay {
     });
     this.changedCalls = changedCalls;
     this.changedQuestions = new ChangedQuestions(records, matcher, positions);
-    this.rewordedCalls = new RewordedCalls(answers, version);
     this.progress = progress;
     const guardParts = { ...parts, changedCalls, progress, records };
     const hasOldWrites = progress.writes.some(
@@ -176,14 +182,9 @@ export class Replay {
   }
 
   /** Call this once the call's final match is known. */
-  noteCall(current: CurrentCall, match: Match): void {
-    const { call } = current;
-    if (this.guard?.isInDryRun !== true && this.changedCalls.mismatch === undefined)
-      this.rewordedCalls.note(current, match);
+  noteCall({ call }: CurrentCall, match: Match): void {
     if (typeof match !== "string") this.progress.noteClaim(match);
     if (typeof match !== "string" && isQuestion(call)) this.changedQuestions.close(match);
-    if (typeof match !== "string" && call.kind === "model" && match.after !== undefined)
-      this.responseSeqs.set(match.after, match.seq);
     if (call.kind === "model") this.choices?.noteModelCall(match);
     this.chatGuard?.noteCall(call);
   }
@@ -230,52 +231,32 @@ export class Replay {
   matchChangedInput(call: CallTraits, sought: SoughtEffect, { position }: CallOrigin): Match {
     // A step that checks all its calls stops at such a question. An undo needs the old answer to
     // reach the calls that followed it.
-    if (!isQuestion(call) || this.checksAllCalls || this.isUndoing)
-      return this.matcher.decide(sought, (record) => this.mayMatchByWords(record, position));
+    if (isQuestion(call) && !this.checksAllCalls && !this.isUndoing)
+      return this.changedQuestions.decide(sought);
 
-    return this.changedQuestions.decide(sought);
+    // Where nobody can be asked, a changing prompt is sent again. A subagent would act again.
+    const mayChange = call.id === "none" && (this.mayStop || call.kind === "agent");
+    return this.matcher.decide(
+      sought,
+      (record) => mayChange && this.mayBeEarlierForm(record, sought, position),
+    );
   }
 
-  /** Whether the matcher may give this record to a call only because their words are similar. */
-  private mayMatchByWords(record: RecordedEffect, position: number): boolean {
-    if (this.isOutdatedResponse(record, position) || this.followsRedoneFailure(record))
+  /**
+   * Whether the same code may have made this call with another input in an earlier run (rule 5 of
+   * the matcher). The records of other versions are left to changed-calls.ts.
+   */
+  private mayBeEarlierForm(
+    record: RecordedEffect,
+    { like }: SoughtEffect,
+    position: number,
+  ): boolean {
+    if (!hasSameVersion(record.like, like) || this.positions.hasPassed(record, position))
       return false;
-    if (!this.checksAllCalls || this.guard?.isInDryRun === true) return true;
-    // After "redo", a question that differs in each replay is asked once more.
-    const isRepeatedQuestion = isPossibleRepeat(record.like) && record.question !== undefined;
-    if (isRepeatedQuestion && this.answers.listRedos().some((n) => n > record.n)) return false;
-    return this.changedCalls.mayMatchByWords(record);
-  }
-
-  /**
-   * The code has already got another response to the same round, or a retry has replaced a result on
-   * which this response rests. Rule 5 of the matcher would give it to any later round, whose tools
-   * would then run twice.
-   */
-  private isOutdatedResponse(record: RecordedEffect, position: number): boolean {
-    if (record.kind !== "model" || !isPossibleRepeat(record.like)) return false;
-    const { positions } = this;
-    if (positions.hasResultBefore(this.responseSeqs.get(record.after), position)) return true;
-    return this.hasRepeatedCalls && positions.hasNewerResultBefore(record);
-  }
-
-  /**
-   * Whether the model gave this response to the error of a write that "redo" may have replaced. The new
-   * write may have succeeded, so a response that repeats the call would pay twice.
-   */
-  private followsRedoneFailure(response: RecordedEffect): boolean {
-    if (response.kind !== "model" || !this.answers.has("redo")) return false;
-    return this.matcher
-      .listUnclaimed()
-      .some(
-        (one) =>
-          isWrite(one) &&
-          one.outcome?.kind === "threw" &&
-          follows(response, one) &&
-          !this.records.some(
-            (other) => other.kind === "model" && follows(other, one) && follows(response, other),
-          ),
-      );
+    if (!isPossibleRepeat(record.like)) return true;
+    // After "redo", the call is made once more.
+    const isRedone = this.answers.listRedos().some((n) => n > record.n);
+    return isUsable(record) && !isRedone && !this.isOfOtherAttempt(record);
   }
 
   /**
@@ -290,7 +271,7 @@ export class Replay {
   ): { match: Match; input: ReadInput } {
     const current: CurrentCall = { call, input, position };
     if (this.guard?.isInDryRun === true) return { match: matched, input };
-    if (typeof matched !== "string") this.checkQuestion(current, matched);
+    if (typeof matched !== "string") this.checkInput(current, matched);
 
     const match = this.changedCalls.review(current, matched);
     const wrongMatch =
@@ -349,17 +330,30 @@ export class Replay {
   }
 
   /**
-   * Stops the step if a question differs in each replay. The matcher would otherwise give it an
-   * answer to another text (rule 5 of the matcher).
+   * Stops the step if the call has found a result that was given for another input, unless an
+   * operator has answered "keep".
+   * @throws TriadError TRIAD_EFFECT_MISMATCH if the step can't stop
    */
-  private checkQuestion(current: CurrentCall, recorded: RecordedEffect): void {
-    const { call, input } = current;
-    const isRepeat = isQuestion(call) && call.id === "none" && isPossibleRepeat(recorded.like);
-    if (!this.checksAllCalls || !isRepeat || hasSameInput(recorded, input.sought)) return;
+  private checkInput(current: CurrentCall, recorded: RecordedEffect): void {
+    const reason = this.isUndoing ? undefined : this.explainOtherInput(current, recorded);
+    if (reason === undefined) return;
     if (this.answers.covers("keep", current) || this.listKept(current).includes(recorded)) return;
 
-    const reason = "its question differs in each replay, so the answer was given to another text";
+    if (!this.mayStop)
+      throw new TriadError("TRIAD_EFFECT_MISMATCH", `The replay can't continue: ${reason}`);
     this.changedCalls.stopDespiteRedo({ reason, recorded, current, mayKeep: true });
+  }
+
+  private explainOtherInput(
+    { call, input: { sought } }: CurrentCall,
+    recorded: RecordedEffect,
+  ): string | undefined {
+    if (!sought.isWorded || !isPossibleRepeat(recorded.like)) return undefined;
+    if (hasSameIdOrInput(recorded, sought) || hasSameStableInput(recorded.like, sought.like))
+      return undefined;
+    return isQuestion(call)
+      ? "its question differs in each replay, so the answer was given to another text"
+      : `the input of its call "${call.name}" differs in each replay, so the result belongs to another input`;
   }
 }
 

@@ -58,11 +58,6 @@ export class ResultPositions {
     return seq !== undefined && (this.indexBySeq.get(seq) ?? position) < position;
   }
 
-  /** Whether the code has got a result of an earlier call that is newer than the record's own. */
-  hasNewerResultBefore({ n, seq }: { readonly n: number; readonly seq?: number }): boolean {
-    return seq !== undefined && this.hasResultBetween(n, seq, this.position);
-  }
-
   /**
    * Whether a call at this position follows the same result as the record did. The results of calls
    * that are newer than the record are ignored.
@@ -71,6 +66,11 @@ export class ResultPositions {
     if (after === undefined) return false;
     const isReached = after === 0 || this.hasResultBefore(after, position);
     return isReached && !this.hasResultBetween(n, after, position);
+  }
+
+  /** Whether the code has gone on from the position at which it made the record's call. */
+  hasPassed({ n, after = 0 }: Positioned, position: number): boolean {
+    return this.hasResultBetween(n, after, position);
   }
 
   /** Whether a call below number `n` has a result after `seq` and before this position. */

@@ -75,7 +75,7 @@ export class RoundRequests {
     this.allSpecs = toToolSpecs(options.tools ?? {});
     this.tokensMax = options.promptTokens ?? ports.contextTokens;
     const value = this.buildInput([], false);
-    this.parts = [{ value, stableInput: this.omitDefaultKey(value), words: this.words }];
+    this.parts = [{ value, stableInput: this.omitDefaultKey(value) }];
     this.identifyingPart = this.omitAgentSetup(value);
   }
 
@@ -204,14 +204,9 @@ export class RoundRequests {
     return {
       input,
       stableInput: this.omitDefaultKey(input),
-      words: this.words,
+      words: [system, prompt].join("\n"),
       ...(messages === undefined ? {} : { messages: [system, messages] }),
     };
-  }
-
-  /** The text by which a replay recognizes a prompt that has been reworded. */
-  private get words(): string {
-    return [this.options.key, this.baseRequest.system, this.baseRequest.prompt].join("\n");
   }
 
   /** The input leaves out schemas, because they are code. A tool is identified by its name. */

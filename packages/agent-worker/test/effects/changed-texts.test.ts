@@ -1,7 +1,4 @@
-/**
- * Calls whose words differ between starts. Either an edit of the code reworded them, or they are
- * about something else.
- */
+/** A call whose text differs between runs never gets the answer to the other text. */
 import { expect, test } from "vitest";
 import type { Turn } from "../../src/index.ts";
 import { chainOf } from "../support/make.ts";
@@ -56,14 +53,13 @@ test.each([
   expect(starts.journal.question).toBe(after);
 });
 
-test("a prompt that was reworded in an edit of the code keeps its answer", async () => {
+test("a prompt of the first release, whose record has no fingerprint, keeps its answer", async () => {
   const starts = new StepStarts(stepOf(["cat"], translate));
-  starts.version = "1111";
   await starts.start();
   starts.journal.resolve({ value: '"yes"' });
-  starts.version = "2222";
-  starts.step = stepOf(["cat"], (row) => `Please translate the word ${row} into German.`);
-  expect(await starts.start()).toMatchObject({ output: "yes: answer" });
+  starts.step = stepOf(["cat"], (row) => `The conversation has grown. ${translate(row)}`);
+  const effects = starts.journal.effects.map(({ like: _like, after: _after, ...record }) => record);
+  expect(await starts.start({ effects })).toMatchObject({ output: "yes: answer" });
   expect(starts.requests).toHaveLength(1);
 });
 
