@@ -122,11 +122,15 @@ export function createPayingTool(
     ...(traits.isLimited && { limits: { key: space, concurrency: 1 } }),
     ...(traits.retries && { retry: { attempts: 3, backoffMs: 10 } }),
   };
+  // Every other tool says "ask" in the words of the AI SDK.
+  const usesReplay = traits.onDoubt === "ask" && /[13579]$/.test(name);
+  const { onDoubt: _, ...otherOptions } = effectOptions;
+  const toolOptions = usesReplay ? { ...otherOptions, replay: "never" as const } : effectOptions;
   return defineTool({
     description: `Pays, in version ${VERSION}.`,
     inputSchema,
     ...requireApproval(traits),
-    ...(isWorkflow ? { effect: false } : effectOptions),
+    ...(isWorkflow ? { effect: false } : toolOptions),
     ...(traits.once && { once: true }),
     ...(traits.readOnly && { readOnly: true }),
     ...(traits.failsStep && { onError: "fail" }),

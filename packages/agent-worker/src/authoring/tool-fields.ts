@@ -1,6 +1,6 @@
 /** Checks the fields of a tool. */
 
-import { limits } from "@triad/protocol";
+import { limits, type OnDoubt } from "@triad/protocol";
 import { suggestOption } from "@triad/protocol/internal";
 import { ANSWERER_NAMES, isAnswerer } from "./answered-by.ts";
 import { findRetryProblem } from "./retry-options.ts";
@@ -23,6 +23,7 @@ const TRIAD_OPTIONS = [
   "approvalRule",
   "toModelOutput",
   "onDoubt",
+  "replay",
   "onError",
   "id",
   "certain",
@@ -52,6 +53,10 @@ export const isProviderTool = (tool: Tool): boolean => tool.type === "provider" 
 /** Whether the browser runs the tool. As in the AI SDK, such a tool has no `execute`. */
 export const isBrowserTool = (tool: Tool): boolean =>
   tool.execute === undefined && tool.inputSchema !== undefined && !isProviderTool(tool);
+
+/** The tool's `onDoubt`, which may be given as the AI SDK's `replay`. */
+export const readOnDoubt = ({ onDoubt, replay }: Tool): OnDoubt | undefined =>
+  replay === "never" ? "ask" : onDoubt;
 
 const isSchema = (value: unknown): boolean => "~standard" in Object(value);
 
@@ -90,7 +95,20 @@ export function findToolProblem(name: string, tool: Tool, isLoop: boolean): stri
   return `the tool "${name}" has \`${unknown[0]}\`, which is not supported here${advice}`;
 }
 
-/** Returns what is wrong with `answeredBy`, `userMayEdit`, `once`, `timeoutMs` or `retry`. */
+/** Returns what is wrong with `replay`. */
+export function findReplayProblem(name: string, tool: Tool): string | undefined {
+  const { replay = "safe", onDoubt = "ask", effect } = tool;
+  const prefix = `the tool "${name}" has`;
+  if (replay === "safe") return undefined;
+  if (replay !== "never") return `${prefix} an unknown \`replay\`; it must be "never" or "safe"`;
+  if (onDoubt !== "ask")
+    return `${prefix} \`replay: "never"\`, but \`onDoubt: "${onDoubt}"\` would repeat its calls; remove one of them`;
+  if (effect === false)
+    return `${prefix} \`replay: "never"\`, but with \`effect: false\` it runs in every replay; give \`onDoubt: "ask"\` to the effects inside it instead`;
+  return undefined;
+}
+
+/** Returns what is wrong with `answeredBy`, `userMayEdit`, `once`, `timeoutMs`, `retry` or `replay`. */
 export function checkToolOptions(name: string, tool: Tool): string | undefined {
   const { answeredBy, needsApproval, once, timeoutMs, effect } = tool;
   const prefix = `the tool "${name}" has`;
@@ -111,7 +129,7 @@ export function checkToolOptions(name: string, tool: Tool): string | undefined {
     return `${prefix} \`${retryOption}\`, but with \`effect: false\` its calls are not recorded; give \`${retryOption}\` to the effects inside it`;
   if (effect === false && (once === true || timeoutMs !== undefined))
     return `${prefix} \`${once ? "once" : "timeoutMs"}\`, but with \`effect: false\` its calls are not recorded; remove one of them`;
-  return undefined;
+  return findReplayProblem(name, tool);
 }
 
 /** A table such as `{ refund: isStaff ? refund : undefined }` has gaps. */

@@ -118,6 +118,11 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
    */
   readonly onDoubt?: OnDoubt;
   /**
+   * As in the AI SDK. `"never"` means `onDoubt: "ask"`, and is an error with another `onDoubt` or
+   * with `effect: false`. `"safe"` changes nothing. Default: `onDoubt` decides.
+   */
+  readonly replay?: "never" | "safe" | undefined;
+  /**
    * The rate limits of the service, for the whole cluster. A call above them waits. Default: none.
    * @example limits: { concurrency: 5, perMinute: 100 }
    */

@@ -124,6 +124,8 @@ export interface Tool {
   readonly inputSchema: unknown;
   /** Default: `onDoubt` of the `generate` call, else as in `ToolOptions.onDoubt`. */
   readonly onDoubt?: OnDoubt;
+  /** As in the AI SDK. `"never"` means `onDoubt: "ask"`, and `"safe"` changes nothing. */
+  readonly replay?: "never" | "safe" | undefined;
   /**
    * See {@link EffectOptions.id}. One id for all calls of the tool, or a function that makes it
    * from a call's input.

@@ -4,6 +4,7 @@
  */
 import { isErrorCode, messageOf, type OnDoubt } from "@triad/protocol";
 import type { ModelMessage } from "ai";
+import { readOnDoubt } from "../authoring/tool-fields.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import type { CallHooks, RecordedToolCall, RulesOfTool } from "../effects/call.ts";
 import type { StepJournal } from "../effects/journal/ports.ts";
@@ -71,7 +72,7 @@ export const addToOrder = (order: CallOrder, { readOnly, effect }: Tool): Ordere
 
 /** What a tool's call and the effects inside it have in common. */
 export function describeRules(use: ToolUse, ports: ToolPorts): RulesOfTool {
-  const { tool, onDoubt = tool.onDoubt, isApproved, edit, onKeyNotes } = use;
+  const { tool, onDoubt = readOnDoubt(tool), isApproved, edit, onKeyNotes } = use;
   return {
     isReadOnly: tool.readOnly === true,
     hasOnDoubt: onDoubt !== undefined,
