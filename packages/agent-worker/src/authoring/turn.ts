@@ -329,6 +329,7 @@ export interface EffectOptions {
   readonly onDoubt?: OnDoubt;
   /**
    * Identifies this call within the step: a replay finds its record even if the input has changed.
+   * The exception is a model call, question or read whose input came from a stream that was lost.
    * Example: the number of the order being paid. Default: its input identifies it.
    */
   readonly id?: string;

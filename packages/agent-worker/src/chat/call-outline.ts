@@ -67,7 +67,7 @@ function areAlike(before: readonly number[], now: readonly number[]): boolean {
   return before.filter((word) => now.includes(word)).length >= SHARED_WORDS_MIN * fewest;
 }
 
-function readText(message: LanguageModelV4Message | undefined): string {
+export function readText(message: LanguageModelV4Message | undefined): string {
   const { content = "" } = message ?? {};
   if (typeof content === "string") {
     return content;

@@ -115,6 +115,8 @@ export interface RecordedModelCall extends CallWithCode {
   readonly identifyingPart?: InputPart | undefined;
   /** The model is asked again, because its last response failed the schema or the check. */
   readonly isRepair?: boolean;
+  /** Set if the step's code reads the response as a stream: whether it has got anything so far. */
+  readonly hasStreamBegun?: (() => boolean) | undefined;
   readonly request?: RequestDetails;
   readonly hooks?: Pick<CallHooks, "onRecord" | "onRepeat">;
 }

@@ -59,7 +59,7 @@ export function createRecordedModel(
     specificationVersion: "v4",
     ...modelInfo,
     doGenerate: async (options) => {
-      return callRecorded(options, ports, "whole", async (model, callOptions) => {
+      return callRecorded(options, ports, undefined, async (model, callOptions) => {
         const answer = await model.doGenerate(callOptions);
         const cleanText = (text: string): string =>
           isTyped(callOptions) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text);
@@ -77,7 +77,7 @@ export function createRecordedModel(
       const answer = callRecorded(
         options,
         ports,
-        "stream",
+        out,
         async (model, callOptions, onPart, show) => {
           isLive = true;
           const { stream } = await model.doStream(callOptions);
@@ -119,7 +119,7 @@ async function* watchStream(
 async function callRecorded(
   options: LanguageModelV4CallOptions,
   stepPorts: RecordedModelPorts,
-  mode: "whole" | "stream",
+  stream: AnswerStream | undefined,
   sendRequest: SendRequest,
 ): Promise<RecordedResult> {
   stepPorts.checkTools();
@@ -134,6 +134,7 @@ async function callRecorded(
   const call: RecordedModelCall = {
     ...described,
     ...(id !== undefined && { id }),
+    hasStreamBegun: stream && (() => stream.hasBegun),
     request: {
       ...described.request,
       providerTools: tools
@@ -147,7 +148,7 @@ async function callRecorded(
     const label = model.declared ?? stepPorts.label;
     const loaded = await model.load();
     const { sdk, findsByResults } = loaded;
-    current.setRoute(createTextRoute(loaded, mode === "stream", options));
+    current.setRoute(createTextRoute(loaded, stream !== undefined, options));
     // A model that looks up recorded answers by their tool results needs the older way of cutting.
     const prompt = findsByResults
       ? truncatePromptResults(options, stepPorts.promptTokens).prompt

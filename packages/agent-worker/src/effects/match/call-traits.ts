@@ -13,6 +13,8 @@ export interface CallTraits {
   readonly waitsFor: "signal" | "question" | "exactQuestion" | undefined;
   /** A model is asked again, because its last response failed the schema or the check. */
   readonly isRepair: boolean;
+  /** See RecordedModelCall. */
+  readonly hasStreamBegun: (() => boolean) | undefined;
 }
 
 export function describeCall({
@@ -30,6 +32,7 @@ export function describeCall({
     readOnly: policy.access === "read",
     waitsFor: readWait(call),
     isRepair: call.kind === "model" && call.isRepair === true,
+    hasStreamBegun: call.kind === "model" ? call.hasStreamBegun : undefined,
   };
 }
 

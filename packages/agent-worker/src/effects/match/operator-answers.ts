@@ -90,9 +90,14 @@ export class OperatorAnswers {
     return this.list("redo").some((stop) => this.isOfThisVersion(stop) && isAboutName(stop));
   }
 
-  /** The numbers of the stops that have got "redo", in whichever version. */
-  listRedos(): readonly number[] {
-    return this.list("redo").map(({ n }) => n);
+  /** Whether a stop after this record has got "redo", in whichever version. */
+  hasRedoAfter({ n }: RecordedEffect): boolean {
+    return this.list("redo").some((stop) => stop.n > n);
+  }
+
+  /** The same for a stop before the record. */
+  hasRedoBefore({ n }: RecordedEffect): boolean {
+    return this.list("redo").some((stop) => stop.n < n);
   }
 
   /** The numbers of the records that a "keep" has given to this call. */

@@ -31,6 +31,7 @@ import { ChangedCalls } from "./changed-calls.ts";
 import { ChangedQuestions } from "./changed-questions.ts";
 import { type ChatScope, ChatWriteGuard } from "./chat-write-guard.ts";
 import type { Match } from "./decide-call.ts";
+import { LostStreams } from "./lost-streams.ts";
 import { ModelChoices } from "./model-choices.ts";
 import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
 import { OwnWriteGuard } from "./own-write-guard.ts";
@@ -97,6 +98,7 @@ export class Replay {
   private readonly isOfOtherAttempt: (record: RecordedEffect) => boolean;
   private recordsByNumber: ReadonlyMap<number, RecordedEffect> | undefined;
   private readonly changedQuestions: ChangedQuestions;
+  private readonly lostStreams: LostStreams;
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
   /**
@@ -114,8 +116,10 @@ export class Replay {
   ) {
     const { version } = ports.begin;
     const records = all.filter((record) => !isOperatorRecord(record));
-    const matcher = new EffectMatcher(records, (record) =>
-      this.unrecordedTools.isAnswerOfOther(record),
+    const matcher = new EffectMatcher(
+      records,
+      (record) => this.unrecordedTools.isAnswerOfOther(record),
+      (record, sought) => this.lostStreams.isOutdated(record, sought),
     );
     this.matcher = matcher;
     this.records = records;
@@ -155,6 +159,7 @@ export class Replay {
     });
     this.changedCalls = changedCalls;
     this.changedQuestions = new ChangedQuestions(records, matcher, positions);
+    this.lostStreams = new LostStreams(records, answers, isUndoing);
     this.progress = progress;
     const guardParts = { ...parts, changedCalls, progress, records };
     const hasOldWrites = progress.writes.some(
@@ -185,6 +190,8 @@ export class Replay {
   noteCall({ call }: CurrentCall, match: Match): void {
     if (typeof match !== "string") this.progress.noteClaim(match);
     if (typeof match !== "string" && isQuestion(call)) this.changedQuestions.close(match);
+    if (typeof match !== "string" && call.hasStreamBegun !== undefined)
+      this.lostStreams.add({ record: match, hasBegun: call.hasStreamBegun });
     if (call.kind === "model") this.choices?.noteModelCall(match);
     this.chatGuard?.noteCall(call);
   }
@@ -255,8 +262,7 @@ export class Replay {
       return false;
     if (!isPossibleRepeat(record.like)) return true;
     // After "redo", the call is made once more.
-    const isRedone = this.answers.listRedos().some((n) => n > record.n);
-    return isUsable(record) && !isRedone && !this.isOfOtherAttempt(record);
+    return isUsable(record) && !this.answers.hasRedoAfter(record) && !this.isOfOtherAttempt(record);
   }
 
   /**
@@ -348,6 +354,8 @@ export class Replay {
     { call, input: { sought } }: CurrentCall,
     recorded: RecordedEffect,
   ): string | undefined {
+    if (call.kind === "agent" && isUsable(recorded) && this.lostStreams.isAboutLostText(recorded, sought))
+      return "a model's stream was lost, and the recorded subagent call was made with another input";
     if (!sought.isWorded || !isPossibleRepeat(recorded.like)) return undefined;
     if (hasSameIdOrInput(recorded, sought) || hasSameStableInput(recorded.like, sought.like))
       return undefined;
