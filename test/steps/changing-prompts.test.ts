@@ -89,15 +89,19 @@ describe.each([{}, { instructions: "Help." }])("an agent with %j", (options) => 
   it.each([
     ["keep", "Rate price 2.", 2],
     ["redo", "Rate price 3.", 3],
-  ])("stops at a subagent whose input keeps changing, and obeys %s", async (word, output, calls) => {
-    let runs = 0;
-    const { chat, inputs } = open(
-      async (turn) => (await turn.call("echo", { input: `Rate price ${Math.min(3, ++runs)}.` })).output,
-      options,
-    );
-    expect((await chat.say("Go.")).question).toMatch(STOPPED);
-    expect([(await chat.answer(word)).output, inputs.length]).toEqual([output, calls]);
-  });
+  ])(
+    "stops at a subagent whose input keeps changing, and obeys %s",
+    async (word, output, calls) => {
+      let runs = 0;
+      const { chat, inputs } = open(
+        async (turn) =>
+          (await turn.call("echo", { input: `Rate price ${Math.min(3, ++runs)}.` })).output,
+        options,
+      );
+      expect((await chat.say("Go.")).question).toMatch(STOPPED);
+      expect([(await chat.answer(word)).output, inputs.length]).toEqual([output, calls]);
+    },
+  );
 
   it("asks the model again if the prompt has the number of the attempt", async () => {
     const { chat } = open(async (turn) => {
@@ -135,5 +139,8 @@ it("a chat agent fails at a subagent whose input keeps changing", async () => {
     },
   });
   const chat = testConversation(defineTeam({ name: "bank", agents: [assistant, echo] }));
-  expect([(await chat.say("Go.")).error?.code, inputs.length]).toEqual(["TRIAD_EFFECT_MISMATCH", 2]);
+  expect([(await chat.say("Go.")).error?.code, inputs.length]).toEqual([
+    "TRIAD_EFFECT_MISMATCH",
+    2,
+  ]);
 });

@@ -1,6 +1,7 @@
 /** Code checks a model's text while it streams, and the stream is lost. The models are simulated. */
+import { ReadableStream } from "node:stream/web";
 import { generateText, streamText } from "ai";
-import { MockLanguageModelV4 } from "ai/test";
+import { convertArrayToReadableStream, MockLanguageModelV4 } from "ai/test";
 import { type ChatTurn, defineAgent, defineChatAgent, defineTeam, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -38,7 +39,7 @@ class Scene {
   private readonly texts: string[];
   private readonly writer = new MockLanguageModelV4({
     modelId: "writer",
-    doStream: async () => ({ stream: ReadableStream.from(this.write()) }),
+    doStream: async () => ({ stream: ReadableStream.from(this.write()) as never }),
   });
 
   constructor(place: "step" | "chat", texts: string[], check: Check, alongside?: Check) {
@@ -62,7 +63,7 @@ class Scene {
           })
         : defineChatAgent({
             name: "main",
-            chat: ({ turn }) => work(turn).then(() => ReadableStream.from([])),
+            chat: ({ turn }) => work(turn).then(() => convertArrayToReadableStream([])),
           }),
       defineAgent({ name: "idle", internal: true, step: (turn) => turn.finish() }),
       defineAgent({
@@ -79,22 +80,23 @@ class Scene {
     return `about ${text}`;
   }
 
-  private async *write(): AsyncGenerator<never> {
-    yield { type: "text-start", id: "1" } as never;
-    yield { type: "text-delta", id: "1", delta: this.texts.shift() } as never;
+  private async *write(): AsyncGenerator<object> {
+    yield { type: "text-start", id: "1" };
+    yield { type: "text-delta", id: "1", delta: this.texts.shift() };
     await new Promise((resolve) => setTimeout(resolve, PIECE_MS));
     if (this.texts.length > 0) {
       (Reflect.get(this.chat, "cluster") as MemoryCluster).lose();
       await new Promise(() => undefined);
     }
-    yield { type: "text-end", id: "1" } as never;
-    yield { type: "finish", ...END } as never;
+    yield { type: "text-end", id: "1" };
+    yield { type: "finish", ...END };
   }
 }
 
 const askModel: Check = async (turn, text, { checker }) => {
   const model = (turn as Turn).model(checker, { id: "check" });
-  return (await generateText({ model, instructions: `Check the text:${text}`, prompt: "Go." })).text;
+  return (await generateText({ model, instructions: `Check the text:${text}`, prompt: "Go." }))
+    .text;
 };
 const generate =
   (options: object): Check =>
@@ -135,7 +137,12 @@ describe.each(["step", "chat"] as const)("in a %s", (place) => {
   });
 
   it("an id still counts for a call that began beside the stream", async () => {
-    const scene = new Scene(place, ["good", "evil"], async () => "", callEffect({ readOnly: true }));
+    const scene = new Scene(
+      place,
+      ["good", "evil"],
+      async () => "",
+      callEffect({ readOnly: true }),
+    );
     expect([(await scene.chat.say("Go.")).status, scene.checked]).toEqual(["completed", ["run2"]]);
   });
 

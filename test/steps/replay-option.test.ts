@@ -1,6 +1,6 @@
 /** The AI SDK's tool option `replay`, wherever a tool can be given. The model is simulated. */
-import { generateText, isStepCount, type ToolSet } from "ai";
-import { defineAgent, defineTeam, type Tool, type Turn } from "triad";
+import { generateText, isStepCount } from "ai";
+import { type AnyTool, defineAgent, defineTeam, type Tool, type Turn } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, it } from "vitest";
 import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
@@ -18,7 +18,7 @@ function createAgent(place: Place, pay: Tool) {
       : generateText({
           model: turn.model(),
           prompt: "Pay.",
-          tools: turn.tools({ pay }) as ToolSet,
+          tools: turn.tools({ pay: pay as AnyTool }),
           stopWhen: isStepCount(3),
         });
   return defineAgent({
@@ -44,7 +44,11 @@ async function payWithCrash(place: Place, options: object) {
     place === "chat agent" || place === "inner tool"
       ? openScene({ model, tools: place === "inner tool" ? wrap : () => ({ pay }) }).conversation
       : testConversation(
-          defineTeam({ name: "shop", model: "openai:simulated", agents: [createAgent(place, pay)] }),
+          defineTeam({
+            name: "shop",
+            model: "openai:simulated",
+            agents: [createAgent(place, pay)],
+          }),
           { model },
         );
   const cluster: MemoryCluster = Reflect.get(chat, "cluster");
@@ -53,13 +57,14 @@ async function payWithCrash(place: Place, options: object) {
 }
 
 describe.each(PLACES)("%s", (place) => {
-  it.each([{ replay: "never" }, { replay: "never", onDoubt: "ask" }, { replay: "safe", onDoubt: "ask" }])(
-    "pays once with %j",
-    async (options) => {
-      const { status } = await payWithCrash(place, { onDoubt: "ask" });
-      expect(await payWithCrash(place, options)).toMatchObject({ status, payments: 1 });
-    },
-  );
+  it.each([
+    { replay: "never" },
+    { replay: "never", onDoubt: "ask" },
+    { replay: "safe", onDoubt: "ask" },
+  ])("pays once with %j", async (options) => {
+    const { status } = await payWithCrash(place, { onDoubt: "ask" });
+    expect(await payWithCrash(place, options)).toMatchObject({ status, payments: 1 });
+  });
 
   it('repeats an interrupted call with "safe"', async () => {
     expect(await payWithCrash(place, { replay: "safe" })).toMatchObject({
@@ -77,6 +82,10 @@ describe.each(PLACES)("%s", (place) => {
     const message = expect.stringContaining(text);
     if (place === "instructions")
       await expect(paying).rejects.toMatchObject({ code: "TRIAD_TEAM_INVALID", message });
-    else expect(await paying).toMatchObject({ payments: 0, error: { code: "TRIAD_STEP_INVALID", message } });
+    else
+      expect(await paying).toMatchObject({
+        payments: 0,
+        error: { code: "TRIAD_STEP_INVALID", message },
+      });
   });
 });

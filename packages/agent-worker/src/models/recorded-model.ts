@@ -74,18 +74,13 @@ export function createRecordedModel(
     doStream: async (options) => {
       const out = new AnswerStream();
       let isLive = false;
-      const answer = callRecorded(
-        options,
-        ports,
-        out,
-        async (model, callOptions, onPart, show) => {
-          isLive = true;
-          const { stream } = await model.doStream(callOptions);
-          const pass = (part: LanguageModelV4StreamPart): void =>
-            show("answer", () => out.pass(part));
-          return collect(watchStream(stream, onPart), { pass }, isTyped(callOptions));
-        },
-      );
+      const answer = callRecorded(options, ports, out, async (model, callOptions, onPart, show) => {
+        isLive = true;
+        const { stream } = await model.doStream(callOptions);
+        const pass = (part: LanguageModelV4StreamPart): void =>
+          show("answer", () => out.pass(part));
+        return collect(watchStream(stream, onPart), { pass }, isTyped(callOptions));
+      });
       answer.then(
         (recorded) => out.end(isLive ? [] : toStreamParts(recorded)),
         (error: unknown) => out.fail(error),

@@ -179,8 +179,7 @@ export class ChangedCalls {
     }
 
     const wasReplacement = isPossibleRepeat(record.like) && record.kind === "model";
-    if (wasReplacement && !answers.hasRedoBefore(record))
-      this.addReplacement(current, record.n);
+    if (wasReplacement && !answers.hasRedoBefore(record)) this.addReplacement(current, record.n);
     history.noteReached(record);
   }
 

@@ -87,5 +87,7 @@ const wasMadeDuring = (record: RecordedEffect, stream: RecordedEffect): boolean 
 function endsInLaterRun(stream: RecordedEffect, { seq = 0, isOpen }: RecordedEffect): boolean {
   if (!isUsable(stream) || stream.outcome?.kind !== "returned") return true;
   // Each run numbers its results in a range of its own.
-  return isOpen !== true && Math.floor(seq / SEQS_APART) < Math.floor((stream.seq ?? 0) / SEQS_APART);
+  return (
+    isOpen !== true && Math.floor(seq / SEQS_APART) < Math.floor((stream.seq ?? 0) / SEQS_APART)
+  );
 }

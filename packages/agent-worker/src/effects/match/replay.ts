@@ -354,7 +354,11 @@ export class Replay {
     { call, input: { sought } }: CurrentCall,
     recorded: RecordedEffect,
   ): string | undefined {
-    if (call.kind === "agent" && isUsable(recorded) && this.lostStreams.isAboutLostText(recorded, sought))
+    if (
+      call.kind === "agent" &&
+      isUsable(recorded) &&
+      this.lostStreams.isAboutLostText(recorded, sought)
+    )
       return "a model's stream was lost, and the recorded subagent call was made with another input";
     if (!sought.isWorded || !isPossibleRepeat(recorded.like)) return undefined;
     if (hasSameIdOrInput(recorded, sought) || hasSameStableInput(recorded.like, sought.like))
