@@ -25,6 +25,10 @@ export class StepScope {
     this.turn = turn;
   }
 
+  static findCurrent(): StepScope | undefined {
+    return scopes.getStore();
+  }
+
   run<T>(code: () => T): T {
     return scopes.run(this, code);
   }

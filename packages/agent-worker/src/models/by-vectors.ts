@@ -9,6 +9,7 @@ import { getModelLabel } from "../authoring/models/model-label.ts";
 import { computeTokenCost } from "../authoring/models/price.ts";
 import type { ByVectors, VectorOf } from "../authoring/routing/vector-types.ts";
 import { wholeCharacters } from "../core/index.ts";
+import { RequestWatch } from "../effects/observe/request-watch.ts";
 import { journalOfRunningCall } from "../effects/running-call.ts";
 import type { Embed, Model } from "../model.ts";
 import { checkBudget } from "./budget.ts";
@@ -78,7 +79,7 @@ export function createVectorComparer(
     } as const;
     // Inside a tool or another effect, the record of that effect is enough.
     const ended = (await (journalOfRunningCall.getStore() === ports.effects
-      ? counted()
+      ? RequestWatch.ignore(counted)
       : ports.effects.run(call, counted))) as Compared<T> & Spent;
     ports.spend(ended);
     return "result" in ended ? ended.result : undefined;

@@ -18,6 +18,7 @@ import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/p
 import { CLOCK } from "../../clock.ts";
 import { journalOfRunningCall } from "../running-call.ts";
 import { Exchange, followRequests, logicalTime, type Target } from "./http-exchanges.ts";
+import { noteUnrecordedWrite } from "./unrecorded-writes.ts";
 
 const ERROR_REPORT_WAIT_MS = 2_000;
 const POLL_MS = 20;
@@ -63,6 +64,11 @@ export class RequestWatch {
   /** @param keys the call's idempotency keys */
   constructor(...keys: string[]) {
     this.keys = keys;
+    RequestWatch.follow();
+  }
+
+  /** Begins to see the requests of this thread. Further calls change nothing. */
+  static follow(): void {
     if (isFollowing) return;
     isFollowing = true;
     followRequests(RequestWatch.begin);
@@ -75,13 +81,28 @@ export class RequestWatch {
     watches.getStore()?.keys.push(key);
   }
 
+  /** Runs Triad's own code inside a call, so that its requests don't count as those of the call. */
+  static ignore<T>(code: () => T): T {
+    return watches.exit(code);
+  }
+
+  /** The running call will run again, so it repeats the writes that lack its idempotency key. */
+  static noteRepeatedWrites(): void {
+    for (const write of watches.getStore()?.writes ?? []) {
+      write.refresh?.();
+      if (!write.hasKey) noteUnrecordedWrite(write);
+    }
+  }
+
   private static begin(target: Target): Exchange | undefined {
     const watch = watches.getStore();
     if (watch?.isOpen) return watch.add(new Exchange(target, watch.keys));
     // Triad's own calls, such as those of models, have no watch.
     if (watch === undefined && journalOfRunningCall.getStore() !== undefined) return undefined;
     const write = new Exchange(target, []);
-    return write.isWrite ? addUnattributed(write) : undefined;
+    if (!write.isWrite) return undefined;
+    if (watch === undefined) noteUnrecordedWrite(write);
+    return addUnattributed(write);
   }
 
   run<T>(call: () => T): T {
