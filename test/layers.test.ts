@@ -105,6 +105,7 @@ const RULES_THAT_IMPORT_FEATURES: readonly string[] = [
   "state/tasks/lifecycle/retry.ts",
   "state/tasks/lifecycle/task-counts.ts",
   "state/tasks/lifecycle/task-lifecycle.ts",
+  "state/tasks/repeats/alternatives.ts",
   "state/tasks/repeats/call-index.ts",
   "state/tasks/subagents/call-context.ts",
   "state/tasks/subagents/calls.ts",
@@ -160,7 +161,7 @@ it("only the schemas, and one file on each side, name the stored flags of an eff
   const files = globSync("packages/*/src/**/*.ts", { cwd: root }).filter(namesFlag);
   expect(files.filter((file) => !PUBLIC_NAMES.includes(file)).sort()).toEqual([
     "packages/agent-worker/src/effects/stored.ts",
-    "packages/coordinator/src/rules/state/records/effect-flags.ts",
+    "packages/coordinator/src/rules/state/records/effects/stored.ts",
     "packages/migrations/src/level-11-writes.ts",
     "packages/protocol/src/commands/effect-commands.ts",
     "packages/protocol/src/tasks/effects.ts",

@@ -225,7 +225,7 @@ test("the next message knows what the members of an ensemble have called", async
     strategy: { kind: "ensemble", agents: 2, aggregate: "majority", quorum: 2 },
   });
   await chat.say("Any news?");
-  expect(keys).toHaveLength(2);
+  expect(keys).toHaveLength(1);
 });
 
 test.each([

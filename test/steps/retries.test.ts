@@ -332,7 +332,8 @@ describe("a step's own loop", () => {
     [{ id: "order 7", retry: { attempts: 2 } }, [504, 504, 504, 504], 1],
     [{ id: "order 7" }, [402], 2],
     [{ id: "order 7", onDoubt: "repeat" }, [504], 2],
-    [{}, [504], 2],
+    [{ onDoubt: "sameKey" }, [504], 2],
+    [{}, [402], 2],
   ] as const)("with %j, after %j, has %i keys", async (options, faults, count) => {
     const bank = await HttpBank.start();
     bank.next.push(...faults);

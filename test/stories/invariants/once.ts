@@ -3,8 +3,10 @@
  * a lost response, and an equal `once` call.
  */
 import type { Play } from "../play.ts";
-import { isDoneByCode } from "../script/story.ts";
+import { isDoneByCode, type Traits } from "../script/story.ts";
 import { type Payment, stands, type Try } from "../world/bank.ts";
+
+const lacksKey = ({ kind, ignoresKey }: Traits): boolean => kind === "mcp" || ignoresKey === true;
 
 export function checkOnce(play: Play): void {
   for (const payment of play.world.bank.ledger) checkPayment(play, payment);
@@ -15,7 +17,7 @@ export function checkOnce(play: Play): void {
 /** Equal orders may swap their keys, so the bank counts for each tool and user. */
 export function checkOrders({ world, trace }: Play): void {
   const withKey = world.bank.ledger.filter(
-    ({ traits }) => !traits.readOnly && traits.kind !== "mcp" && traits.onDoubt !== "repeat",
+    ({ traits }) => !traits.readOnly && !lacksKey(traits) && traits.onDoubt !== "repeat",
   );
   for (const [name, payments] of Map.groupBy(
     withKey,
@@ -65,7 +67,7 @@ function checkPayment({ story, world, tasks, trace }: Play, payment: Payment): v
   if (traits.once && holders.some((holder) => tasks.findRoot(holder.call.task) === root))
     trace.fail("once/equal-call-paid", receipt);
 
-  if (traits.onDoubt === "ask" || traits.kind === "mcp") {
+  if (traits.onDoubt === "ask" || lacksKey(traits)) {
     if (new Set(tries.map((one) => one.call)).size < tries.length)
       trace.fail("once/repeated-without-asking", receipt);
     return;

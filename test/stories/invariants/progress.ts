@@ -5,7 +5,6 @@
 import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 import type { Story } from "../script/story.ts";
-import type { Payment } from "../world/bank.ts";
 import { tellsOfChangedChatAgent } from "./reading.ts";
 
 /** The errors that a story's faults cause. */
@@ -17,16 +16,6 @@ function isPlanned({ place, tools }: Story, error: string): boolean {
   if (place === "wrapped" && error.includes("a person did not allow")) return true;
   const isEdited = Object.values(tools).some(({ edit }) => edit);
   return PLANNED.test(error) || (isEdited && tellsOfChangedChatAgent(error));
-}
-
-/** Code gets an error while an equal call with `once` waits for a person, and may leave it uncaught. */
-function wasBlockedUntilItsEnd({ story, world }: Play, { error, endedAt }: TaskRow): boolean {
-  if (story.place !== "wrapped" || !error?.message.includes("has already begun")) return false;
-  const isPaidBefore = ({ sentAtMs }: Payment): boolean => sentAtMs < Date.parse(endedAt!);
-  return Object.entries(story.tools).some(
-    ([tool, { once, failsStep }]) =>
-      once && failsStep && !world.bank.listPayments(tool).some(isPaidBefore),
-  );
 }
 
 /** A model that repeats failed calls can use up the rounds of `turn.generate`. The last has no tools. */
@@ -45,10 +34,7 @@ export function checkOutcomes(play: Play, last: TaskRow | undefined): void {
   for (const row of tasks.rows) {
     const { task, status, error } = row;
     const text = JSON.stringify(error ?? null);
-    const hasReason =
-      isPlanned(play.story, text) ||
-      wasBlockedUntilItsEnd(play, row) ||
-      hasSpentItsRounds(play, row);
+    const hasReason = isPlanned(play.story, text) || hasSpentItsRounds(play, row);
     if (status === "failed" && !hasReason)
       trace.fail("progress/fails-without-reason", `${trace.name(task)}: ${error?.message}`);
     if (status === "completed" && cancelled.has(task))

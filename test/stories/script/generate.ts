@@ -43,6 +43,8 @@ const FEATURES = {
   slowTool: [0.15, 0.5],
   unknownError: [0.5, 0.6],
   wrappedError: [0.5, 0.7],
+  noKey: [0.25, 0.6],
+  caughtError: [0.25, 0.7],
   report: [0.4, 0.8],
   retry: [0.3, 0.6],
   finalError: [0.15, 0.5],
@@ -274,11 +276,17 @@ class Generator {
       hangs: isWorkflow ? 0 : 1,
     };
     const onDoubt = this.uses("onDoubt") && this.pickByWeight({ sameKey: 1, ask: 2, repeat: 1 });
+    // A crash can come between a name's first request without a key and the record of that.
+    const mayLackKey = onDoubt === undefined && this.disruption === undefined;
+    const ignoresKey = mayLackKey ? this.uses("noKey") : undefined;
+    const mayCatch = !isWorkflow && !ignoresKey && (onDoubt ?? "sameKey") === "sameKey";
     return {
       ...(isWorkflow
         ? { kind: "workflow", sleeps: this.uses("sleep"), edit }
         : { once: this.uses("once"), isSlow: this.uses("slowTool") }),
       ...common,
+      ...(ignoresKey && { ignoresKey, retries: undefined }),
+      catchesErrors: mayCatch ? this.uses("caughtError") : undefined,
       ...(edit && !asks && { awaitsSignal: this.flip(0.5) }),
       priceRises: this.uses("risingPrice") && random.pick([1, 2] as const),
       undo: this.uses("undo") && this.drawUndo(),

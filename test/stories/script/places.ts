@@ -15,6 +15,7 @@ function toEffect(traits: Traits): Traits {
     kind: "workflow",
     ...{ asks, priceRises, awaitsSignal, sleeps, undo, onDoubt, breaksAfterPaying, edit },
     ...{ wrapsErrors, reportsErrors, retries, givesUp, failsStep, isLimited },
+    ignoresKey: traits.ignoresKey,
     bank: bank === "hangs" ? "drops" : bank,
   };
 }
@@ -53,14 +54,15 @@ function toChatTool(traits: Traits, isNested: Traits["isNested"]): Traits {
   const { approval, readOnly, once, onDoubt, bank, wrapsErrors, retries, isLimited } = traits;
   const kept = { readOnly, once, onDoubt, bank, wrapsErrors, retries, isLimited };
   const edit = isNested && traits.edit && "renamed";
-  return { ...kept, isNested, edit, approval: approval && "anybody" };
+  const { ignoresKey, catchesErrors } = traits;
+  return { ...kept, ignoresKey, catchesErrors, isNested, edit, approval: approval && "anybody" };
 }
 
 /** A chat agent has no questions, signals, undos or patches. */
 function toChatEffect(traits: Traits): Traits {
   const { kind, onDoubt, bank, wrapsErrors, retries, isLimited, edit } = toEffect(traits);
   const kept = { kind, onDoubt, bank, wrapsErrors, retries, isLimited };
-  return { ...kept, edit: edit === "patched" ? "renamed" : edit };
+  return { ...kept, ignoresKey: traits.ignoresKey, edit: edit === "patched" ? "renamed" : edit };
 }
 
 const isTool = (call: Call): boolean => typeof call === "string";

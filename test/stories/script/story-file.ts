@@ -35,6 +35,8 @@ const traits = z.strictObject({
   bank: oneOf("refuses", "declines", "drops", "dropsTwice", "hangs", "gatewayFails"),
   isSlow: flag,
   breaksAfterPaying: flag,
+  ignoresKey: flag,
+  catchesErrors: flag,
   wrapsErrors: flag,
   reportsErrors: flag,
   retries: flag,

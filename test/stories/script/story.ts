@@ -36,6 +36,10 @@ export type Traits = Options<{
   isSlow: true;
   /** With `ask`: its first run pays, and then throws an error that Triad does not recognize. */
   breaksAfterPaying: true;
+  /** It never takes its idempotency key, so the bank takes each request for a new payment. */
+  ignoresKey: true;
+  /** For a recorded tool: it returns its errors instead of throwing them. */
+  catchesErrors: true;
   /** Its errors don't show their cause. */
   wrapsErrors: true;
   /** It sends a report of each error, and does not wait for that. */

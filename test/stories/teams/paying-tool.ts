@@ -18,6 +18,7 @@ export const inputSchema = z.object({ order: z.string() });
 
 /** The result after a no. Triad undoes such a call too, because it can't know that nothing was paid. */
 const LEFT_OUT = "Left out.";
+const CAUGHT = "The bank may have a problem.";
 
 /** Triad waits two seconds for a report. On a stalled machine, the story must know of a later one. */
 async function sendReport(space: string): Promise<void> {
@@ -92,7 +93,7 @@ export function findPatchedVersion(turn: Turn, change: string): number {
 async function transfer(
   turn: Turn,
   tool: string,
-  { edit }: Traits,
+  { edit, ignoresKey }: Traits,
   input: object,
   pay: (key: string) => Promise<string>,
   options: EffectOptions,
@@ -103,7 +104,7 @@ async function transfer(
   const version = edit === "patched" ? findPatchedVersion(turn, tool) : VERSION;
   const name = `transfer-${tool}${edit === "renamed" || edit === "patched" ? `-v${version}` : ""}`;
   const fields = { ...input, tool, ...(edit === "otherInput" && { version }) };
-  return turn.effect(name, fields, pay, options);
+  return turn.effect(name, fields, ignoresKey ? () => pay("") : pay, options);
 }
 
 export function createPayingTool(
@@ -115,7 +116,7 @@ export function createPayingTool(
   const { space } = sender;
   const isWorkflow = traits.kind === "workflow";
   const undo = (result: string, key: string) =>
-    result !== LEFT_OUT && post<UndoOrder>(space, "undo", { result, key });
+    ![LEFT_OUT, CAUGHT].includes(result) && post<UndoOrder>(space, "undo", { result, key });
   const effectOptions = {
     ...(traits.undo && { undo }),
     ...(traits.onDoubt && { onDoubt: traits.onDoubt }),
@@ -135,7 +136,9 @@ export function createPayingTool(
     ...(traits.readOnly && { readOnly: true }),
     ...(traits.failsStep && { onError: "fail" }),
     ...((traits.bank === "hangs" || traits.isSlow) && { timeoutMs: 3_000 }),
-    async execute(input, { key, turn, facts, user, toolCallId: call, abortSignal, context }) {
+    async execute(input, options) {
+      const { turn, facts, user, toolCallId: call, abortSignal, context } = options;
+      const key = traits.ignoresKey ? "" : options.key;
       // No effect records the price, so each replay looks it up again.
       const price = traits.priceRises && (await get(space, "price", { call, tool: name }));
       if (price) {
@@ -159,9 +162,11 @@ export function createPayingTool(
         ? await transfer(turn, name, traits, { ...input, price }, pay, effectOptions)
         : undefined;
       const data = await wait(turn, name, traits, isLarge);
-      if (overdueKeys.has(key)) await post(space, "overlap");
+      if (key !== "" && overdueKeys.has(key)) await post(space, "overlap");
       // An operator may have skipped the transfer.
-      receipt = isWorkflow ? String(receipt) : await pay(key);
+      if (traits.catchesErrors) receipt = await pay(key).catch(() => CAUGHT);
+      else receipt = isWorkflow ? String(receipt) : await pay(key);
+      if (receipt === CAUGHT) return receipt;
       if (traits.isSlow) await overrunOnce(`${space} ${name}`, key, abortSignal);
       const isWhole = (): boolean =>
         (traits.isEdited || input.order.endsWith(PADDING.question)) &&

@@ -59,6 +59,7 @@ export class Bank {
   private readonly declinedKeys = new Map<string, string>();
   /** How often the price of each order was looked up. */
   private readonly lookups = new Map<string, number>();
+  private requestsWithoutKey = 0;
   private readonly tools: Story["tools"];
   private readonly trace: Trace;
   private readonly gate: Gate;
@@ -82,7 +83,8 @@ export class Bank {
   }
 
   /** Returns the receipt or the refusal to send, unless a fault has taken the response. */
-  async pay(call: ToolCall, order: Order, response: ServerResponse): Promise<string | undefined> {
+  async pay(call: ToolCall, sent: Order, response: ServerResponse): Promise<string | undefined> {
+    const order = { ...sent, key: sent.key || `request ${++this.requestsWithoutKey}` };
     const fault = this.tools[call.tool]?.bank;
     if (fault === "declines" && !this.declinedKeys.has(call.tool))
       this.declinedKeys.set(call.tool, order.key);
@@ -106,7 +108,8 @@ export class Bank {
       if (!response.destroyed) attempt.isAnswered = true;
       return payment.receipt;
     }
-    if (fault === "gatewayFails") response.writeHead(503).end("The bank is away.");
+    // Without a key, 503 would say that nothing has happened.
+    if (fault === "gatewayFails") response.writeHead(sent.key ? 503 : 504).end("The bank is away.");
     else if (fault !== "hangs") response.destroy();
     return undefined;
   }

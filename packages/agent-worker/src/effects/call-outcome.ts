@@ -29,6 +29,10 @@ export interface CallSuccess {
   /** How long the call's code ran. */
   readonly serviceMs: number;
   readonly keyReport?: KeyReport;
+  /** It has written without its idempotency key. */
+  readonly isKeyless?: boolean;
+  /** It has returned although its last request with the key got a 5xx or no response. */
+  readonly hasCaughtError?: boolean;
 }
 
 export type CallFailure = FailureState & FailureDetails;
@@ -69,6 +73,8 @@ export interface FailureDetails {
   /** An earlier try with the same idempotency key may have happened, whatever this one did. */
   readonly followsUnknownTry: boolean;
   readonly keyReport: KeyReport;
+  /** A repeat might write twice, because the call lacks its key (observe/keyless-writes.ts). */
+  readonly isKeyless?: boolean | undefined;
   /** Whether the error is transient and a retry is safe. Set only for a call that has retries. */
   readonly assessment?: RetryAssessment | undefined;
   /** Set after the last try, unless the ordinary rules for attempts apply. */

@@ -62,6 +62,8 @@ interface CallWithCode extends NamedCall {
 export interface OwnCall extends CallWithCode {
   readonly kind: "effect";
   readonly options: ActionOptions;
+  /** Its function declares a parameter for the idempotency key. */
+  readonly takesKey?: boolean;
   /** Set inside a tool with `effect: false`. */
   readonly rules?: RulesOfTool;
   /** Set if this is the undo of the call with this idempotency key. */

@@ -10,6 +10,8 @@ export const ALREADY_BEGUN =
   "The same call has already begun in this task, so it was not made again.";
 export const BLOCKED_CALL =
   "This call was not made. An equal call in this conversation may have happened, and an operator is deciding whether it did. Do not try again until then.";
+export const UNKNOWN_REPEAT =
+  "This call was not made. An equal call of this answer may have happened, and this one would not have its idempotency key. To repeat an effect, give it an `id` and send its key.";
 const OPERATOR_NOTE = "An operator has been asked to check it. Do not repeat the call.";
 
 /**

@@ -49,7 +49,8 @@ export const isExhausted = ({ isSpent }: RecordedEffect): boolean => isSpent ===
 /** Sets `isVoid` on a record that will be repeated, and whose failure proves that nothing happened. */
 function classifyRecord(entry: JournalEntry): RecordedEffect {
   const { again, outcome } = entry;
-  if (again !== true || hasUnknownTry(entry) || needsDecision(entry)) return entry;
+  if (again !== true || hasUnknownTry(entry) || needsDecision(entry) || entry.isKeyless)
+    return entry;
   // The error is classified again, because records from before feature level 3 have no flags.
   const isVoid = outcome.kind === "threw" && !mayHaveHappened(recordToError(outcome.error));
   return isVoid ? { ...entry, isVoid } : entry;

@@ -2,7 +2,10 @@
 import type { Undo, WorkerCall } from "../effects/call.ts";
 
 /** Returns the call with another `undo`, if it has one. */
-export function replaceUndo(call: WorkerCall, replace: (undo: Undo) => Undo): WorkerCall {
+export function replaceUndo(call: WorkerCall, wrap: (undo: Undo) => Undo): WorkerCall {
+  // The number of parameters says whether an undo takes its key.
+  const replace = (undo: Undo): Undo =>
+    Object.defineProperty(wrap(undo), "length", { value: undo.length });
   if ("options" in call && call.options.undo)
     return { ...call, options: { ...call.options, undo: replace(call.options.undo) } };
   if ("reuses" in call && call.reuses)

@@ -1,7 +1,7 @@
 /**
  * Implements the tool option `once`: finds the result of an equal call in the same task, so that
  * the call is not made again. This run of the step knows the step's own calls, and the cluster
- * knows all others (the coordinator's rules/state/tasks/repeats/equal-calls.ts).
+ * knows all others (the coordinator's rules/state/tasks/repeats/once-calls.ts).
  */
 
 import { hash } from "node:crypto";
@@ -11,23 +11,48 @@ import {
   encodeCanonical,
   limits,
   type OnDoubt,
-  type StepReply,
 } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { CLOCK } from "../clock.ts";
 import type { Undo } from "../effects/call.ts";
-import { callMarks, markPrivate } from "../effects/call-marks.ts";
-import type { StepJournal } from "../effects/journal/ports.ts";
+import { callMarks, markKeyRead, markPrivate } from "../effects/call-marks.ts";
+import type { EqualCallReply, StepJournal } from "../effects/journal/ports.ts";
 import { orderedCall } from "../effects/order/call-order.ts";
 import type { TranscriptReader } from "../ports.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
+import { sleep } from "./sleep.ts";
 
 /**
  * Polls are frequent, because the step blocks its conversation meanwhile and most calls are short.
  */
 const POLL_FIRST_MS = 20;
 const POLL_MS_MAX = 250;
+/**
+ * While the equal call waits for a person, the step sleeps between its checks, and so needs no worker.
+ * It is late by at most a quarter of the time that it has waited.
+ */
+const STILL_OPEN = "open";
+const SLEEP_FIRST_MS = 1_000;
+const SLEEP_GROWTH = 1.25;
+const SLEEP_MS_MAX = 3_600_000;
+
+/** Waits while another step is making the call with this digest, or with the key of effect `n`. */
+export async function awaitOtherSteps(
+  { task, step, member }: Dispatch,
+  reader: TranscriptReader,
+  call: { readonly digest: string; readonly n?: number },
+  signal: AbortSignal,
+): Promise<EqualCallReply> {
+  for (let pauseMs = POLL_FIRST_MS; ; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
+    // The lookup piggybacks on a `readMemory` request that asks for no messages.
+    const equalCall = { ...call, step, member };
+    const reply = await reader.ask({ kind: "readMemory", task, before: 0, most: 0, equalCall });
+    if (reply.kind !== "memory") return {};
+    if (!reply.isRunning) return reply;
+    await CLOCK.sleep(pauseMs, { signal });
+  }
+}
 
 /** The order of an input's fields does not count. */
 export function digestCall(name: string, input: unknown): string {
@@ -117,7 +142,9 @@ export class EqualCalls {
         reuses: {
           digest,
           onDoubt: undoPolicy,
-          undo(found: EarlierResult | undefined, key: string): unknown {
+          // The wrapped function decides whether the undo takes its key.
+          undo(...[found, key]: [EarlierResult | undefined, string]): unknown {
+            if (undo.length > 1) markKeyRead();
             if (found === undefined) throw new Error(`the result of "${name}" is not known here`);
             return undo(found.result as never, key);
           },
@@ -134,41 +161,33 @@ export class EqualCalls {
   }
 
   /**
-   * Whether the equal call that was blocking this one has ended. The reply is recorded too, for the
-   * attempt in which the call was blocked. So an attempt that repeats the call asks again.
+   * Waits until the equal call that was blocking this one has ended, and returns whether it has. The
+   * replies are recorded too, for the attempt in which the call was blocked. So an attempt that
+   * repeats the call asks again.
+   * @param maySuspend false inside a chat agent's tool, where the step can't wait for a person
    */
-  async isFree(
+  async awaitEnd(
     { name, digest, attempt = 1 }: BlockedCall,
     effects: StepJournal,
     signal: AbortSignal,
+    maySuspend: boolean,
   ): Promise<boolean> {
-    const check = {
-      kind: "note",
-      name: "once again",
-      id: attempt === 1 ? digest : `${digest} ${attempt}`,
-      input: { tool: name },
-    } as const;
-    const isFree = await effects.run(check, async () => {
-      const reply = await this.awaitOtherSteps(digest, signal);
-      return reply.kind === "memory" && (reply.isFree === true || reply.outcome !== undefined);
-    });
-    return isFree === true;
-  }
-
-  /** Waits while another step is making the call. */
-  private async awaitOtherSteps(digest: string, signal: AbortSignal): Promise<StepReply> {
-    const { task, step, member } = this.dispatch;
-    for (let pauseMs = POLL_FIRST_MS; ; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
-      // The lookup piggybacks on a `readMemory` request that asks for no messages.
-      const reply = await this.reader.ask({
-        kind: "readMemory",
-        task,
-        before: 0,
-        most: 0,
-        equalCall: { digest, step, member },
+    const firstId = attempt === 1 ? digest : `${digest} ${attempt}`;
+    for (let checks = 0; ; checks++) {
+      const id = checks === 0 ? firstId : `${firstId} check ${checks}`;
+      const check = { kind: "note", name: "once again", id, input: { tool: name } } as const;
+      const hasEnded = await effects.run(check, async () => {
+        const { isFree, outcome } = await awaitOtherSteps(
+          this.dispatch,
+          this.reader,
+          { digest },
+          signal,
+        );
+        return (isFree ?? outcome) !== undefined || (maySuspend && STILL_OPEN);
       });
-      if (reply.kind !== "memory" || !reply.isRunning) return reply;
-      await CLOCK.sleep(pauseMs, { signal });
+      if (hasEnded !== STILL_OPEN) return hasEnded === true;
+      const ms = Math.min(SLEEP_MS_MAX, SLEEP_FIRST_MS * SLEEP_GROWTH ** checks);
+      await sleep(Math.round(ms), effects, id);
     }
   }
 
@@ -176,8 +195,8 @@ export class EqualCalls {
     digest: string,
     signal: AbortSignal,
   ): Promise<EarlierResult | undefined> {
-    const reply = await this.awaitOtherSteps(digest, signal);
-    if (reply.kind !== "memory" || reply.outcome?.kind !== "returned") return undefined;
+    const reply = await awaitOtherSteps(this.dispatch, this.reader, { digest }, signal);
+    if (reply.outcome?.kind !== "returned") return undefined;
     const { value, body, modelOutput, facts = {} } = reply.outcome;
     // A call that has only written to the user's memory is private too, but lacks `isPrivate`.
     const isPrivate =

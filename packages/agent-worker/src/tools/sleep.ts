@@ -8,7 +8,11 @@ import { invalid, parseDuration } from "./arguments.ts";
 import { notCalled } from "./tool-question.ts";
 
 /** A sleep is recorded as a question that nobody sees, and that ends at its deadline. */
-export async function sleep(time: number | string | Date, journal: StepJournal): Promise<void> {
+export async function sleep(
+  time: number | string | Date,
+  journal: StepJournal,
+  id?: string,
+): Promise<void> {
   if (time instanceof Date && Number.isNaN(time.getTime()))
     throw invalid("turn.sleep", "the date is invalid");
   const until = parseWakeTime(time);
@@ -29,6 +33,7 @@ export async function sleep(time: number | string | Date, journal: StepJournal):
     {
       kind: "sleep",
       name: limits.SLEEP,
+      ...(id !== undefined && { id }),
       input,
       stableInput: null,
       question: `sleeps ${description}`,

@@ -34,6 +34,8 @@ export const resultSchema = z.object({
       isInDoubt: optional(z.literal(true)),
       /** The key is that of another call, which may have happened. */
       sharesKey: optional(z.literal(true)),
+      /** Before it runs, the call must ask for the result of an equal one (`readMemory`). */
+      mayReuse: optional(z.literal(true)),
     }),
   ),
   /** For EffectIntended: a timeout has ended the attempt during this call. */

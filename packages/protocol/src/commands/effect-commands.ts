@@ -143,6 +143,11 @@ export const effectIntended = z.object({
    * take over its idempotency key.
    */
   repeats: optional(effectNumber),
+  /**
+   * The call has sent a POST or PATCH without its idempotency key, or an earlier call of its name
+   * has. A running call sends its intent again to say so. From feature level 11.
+   */
+  isKeyless: optional(z.literal(true)),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
   /**
@@ -185,7 +190,10 @@ export const effectDone = z.object({
   fallback: optional(text(512)),
   /** The call failed because of a customer's own API key, which is no fault of the model. */
   isCustomersFault: optional(z.literal(true)),
-  /** The call has thrown, but its outcome is unknown: it may have taken effect. */
+  /**
+   * The call's outcome is unknown: it may have taken effect. A tool may have returned all the same,
+   * if it has caught the error.
+   */
   doubt: optional(z.literal(true)),
   /**
    * With `doubt`: not the error, but only the call's HTTP requests show that the outcome is
@@ -194,6 +202,8 @@ export const effectDone = z.object({
    * that is made at most once is repeated.
    */
   isWatchDoubt: optional(z.literal(true)),
+  /** A repeat might write twice, because the call lacks its key. From feature level 11. */
+  isKeyless: optional(z.literal(true)),
   /** Whether a request with the call's idempotency key was sent, and was rejected (key-rule.ts). */
   keyUse: optional(keyUseSchema),
   /**

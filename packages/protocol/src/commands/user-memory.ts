@@ -80,8 +80,10 @@ export const readMemory = z.object({
   task: id,
   before: whole,
   most: whole,
-  /** Reads the result of an equal call outside this step. */
-  equalCall: optional(z.object({ digest: text(64), step: whole, member: whole })),
+  /** Reads the result of a call outside this step that has this digest, or the key of effect `n`. */
+  equalCall: optional(
+    z.object({ digest: text(64), step: whole, member: whole, n: optional(whole) }),
+  ),
   /** Reads the routing feedback (`lessons`) that the router has collected. */
   lessons: optional(lessonQuerySchema),
   /** Reads whether the task has ended. */

@@ -183,6 +183,7 @@ const found = {
   doubt: optional(z.literal(true)),
   /** See EffectDone. */
   isWatchDoubt: optional(z.literal(true)),
+  isKeyless: optional(z.literal(true)),
   /** How many tries of the call have failed within the step, while the call has not ended yet. */
   failedTries: optional(whole),
   /**
@@ -198,7 +199,7 @@ const found = {
   round: optional(whole),
   /** The idempotency key, if it is that of an earlier call. */
   key: optional(text(64)),
-  /** Another record of the same call has its undo. */
+  /** The call was prevented, or at feature level 10 another record has its undo. */
   isUndoneElsewhere: optional(z.literal(true)),
   /** The call was repeated because its result had been undone. From feature level 10. */
   repeatsUndone: optional(z.literal(true)),

@@ -27,7 +27,8 @@ export async function awaitCluster(
   if (record?.isOpen !== true) {
     stepRun.openTry(ref.n, pending);
     try {
-      await stepRun.recordIntent({ ref, pending, keepsRunning: !isSubagent });
+      const earlier = pending.repeats === undefined ? undefined : { repeats: pending.repeats };
+      await stepRun.recordIntent({ ref, pending, earlier, keepsRunning: !isSubagent });
     } finally {
       stepRun.closeTry(ref.n);
     }

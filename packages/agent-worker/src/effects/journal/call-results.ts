@@ -34,7 +34,7 @@ import { never } from "../order/phase.ts";
 import type { Delivery } from "../order/result-queue.ts";
 import { toUndecidedFailure } from "../prevented-calls.ts";
 import { explainMissingRetries } from "../retry/call-retries.ts";
-import { RepeatedEffects } from "../retry/repeated-effects.ts";
+import { type FailedEffect, RepeatedEffects } from "../retry/repeated-effects.ts";
 import {
   hasUnknownTry,
   isExhausted,
@@ -104,7 +104,10 @@ export class CallResults {
     const error = recordToError(outcome.error);
     const hasAgentFailed = call.kind === "agent" && outcome.error.code === "TRIAD_CALL_FAILED";
     if (hasUnknownTry(record)) noteUnknownOutcomeInTool(pending.call);
-    if (isFailure) this.noteFailure(n, error, pending);
+    if (isFailure) {
+      const isUnknown = hasUnknownTry(record) || record.isKeyless === true;
+      this.noteFailure({ n, isUnknown, isKeyless: record.isKeyless === true }, error, pending);
+    }
     if (hasAgentFailed || isExhausted(record)) attemptEnd.exhaustedCalls.add(n);
     else if (isFailure) attemptEnd.noteUnretried(n, error, pending);
     return this.deliverError(error, call, outcome.keyNotes);
@@ -168,7 +171,7 @@ export class CallResults {
 
   private recordResult(
     n: number,
-    { value, marks, serviceMs, keyReport }: CallSuccess,
+    { value, marks, serviceMs, keyReport, isKeyless, hasCaughtError }: CallSuccess,
     pending: PendingCall,
     keyNotes: KeyNotes,
   ): unknown {
@@ -191,7 +194,8 @@ export class CallResults {
       // A tool that has only asked a person continues with its key, so it needs the key report too.
       ...((outcome.kind === "threw" || hasOnlyAsked(outcome.value)) && keyReport),
       // A result that can't be stored is recorded as a failure, but the call was made.
-      ...(outcome.kind === "threw" && MAY_HAVE_HAPPENED),
+      ...((outcome.kind === "threw" || hasCaughtError) && MAY_HAVE_HAPPENED),
+      ...(isKeyless && { isKeyless }),
     };
     log.record(n, outcome, serviceMs, fields, call);
     if (phase.isOver) {
@@ -302,14 +306,16 @@ export class CallResults {
     else attemptEnd.noteUnretried(n, error, pending);
     const isRebuilt = pending.policy.rebuildsError && recorded.kind === "threw";
     const thrown = isRebuilt ? rebuildError(recorded.error, error) : error;
-    this.noteFailure(n, thrown, pending);
+    const { isKeyless = false, state, followsUnknownTry } = failure;
+    const isUnknown = state === "unknown" || followsUnknownTry || isKeyless;
+    this.noteFailure({ n, isUnknown, isKeyless }, thrown, pending);
     return this.deliverError(thrown, pending.call, recorded.keyNotes);
   }
 
-  private noteFailure(n: number, error: unknown, pending: PendingCall): void {
+  private noteFailure(failed: FailedEffect, error: unknown, pending: PendingCall): void {
     this.repeats ??= new RepeatedEffects();
-    this.repeats.noteFailure(n, pending.call);
-    this.stepRun.attemptEnd.noteFailure(n, error, pending.call);
+    this.repeats.noteFailure(failed, pending.call);
+    this.stepRun.attemptEnd.noteFailure(failed.n, error, pending.call);
   }
 
   private deliverError(error: unknown, call: EffectCall, keyNotes?: KeyNotes): never {
@@ -335,6 +341,7 @@ function describeFailure(failure: CallFailure): Partial<EffectDone> {
   return {
     ...toUncertaintyFlags(failure),
     ...keyReport,
+    ...(failure.isKeyless && { isKeyless: true }),
     ...(errorKind && { errorKind }),
     ...(retryUntil !== undefined && { retryUntil }),
   };

@@ -5,6 +5,7 @@
 
 import type { Outage } from "@triad/protocol";
 import type { KeyNote } from "@triad/protocol/internal";
+import { NonRetryableError } from "../../authoring/non-retryable-error.ts";
 import { CLOCK } from "../../clock.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { AcquireSlot, RecordedToolCall } from "../call.ts";
@@ -23,11 +24,15 @@ import {
   type Tries,
 } from "../machine.ts";
 import type { CallDecision } from "../match/decide-call.ts";
-import { describeChangedInputWarning, writeWasItMadeQuestion } from "../match/replay-messages.ts";
+import {
+  describeChangedInputWarning,
+  writeRepeatQuestion,
+  writeWasItMadeQuestion,
+} from "../match/replay-messages.ts";
 import { invokeCall } from "../observe/invocation.ts";
 import { orderedCall } from "../order/call-order.ts";
 import { never } from "../order/phase.ts";
-import { createDuplicateError } from "../prevented-calls.ts";
+import { createDuplicateError, UNKNOWN_REPEAT } from "../prevented-calls.ts";
 import { replacesRepeat } from "../retry/call-retries.ts";
 import { hasUnknownTry } from "../stored.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
@@ -36,6 +41,7 @@ import { awaitCluster } from "./await-cluster.ts";
 import type { CallResults } from "./call-results.ts";
 import type { Intent, PendingCall, RecordRef } from "./effect-log.ts";
 import { runningModelCall } from "./hand-over.ts";
+import { reuseResult } from "./reused-result.ts";
 import type { StepRunState } from "./step-run.ts";
 
 /** A command that only waits, or only records something, causes no event. */
@@ -53,8 +59,8 @@ export function startCall(
   const { stepRun } = results;
   const { call, policy } = given;
   if (decision.kind !== "replay") stepRun.recordDecisions();
-  const repeats = results.repeats?.take(call);
-  let pending = repeats === undefined ? given : { ...given, repeats };
+  const repeat = results.repeats?.take(call);
+  let pending = repeat === undefined ? given : { ...given, repeats: repeat.n };
   // A tool that waits stops blocking the other calls of its round. This also applies in a replay,
   // so that those calls start in the same order as before.
   if (policy.isOvertaken || decision.kind === "askPerson") orderedCall.getStore()?.stopBlocking();
@@ -65,6 +71,12 @@ export function startCall(
     const question = writeWasItMadeQuestion(call.name, given.input.shown(), decision.candidates);
     stepRun.ports.warn(describeChangedInputWarning(call.name));
     return awaitCluster(results, { ...pending, question, input: markPossibleRepeat(given.input) });
+  }
+  if (repeat?.needsOperator && (decision.kind === "call" || record?.isOpen)) {
+    if (stepRun.ports.isUserWaiting) return Promise.reject(new NonRetryableError(UNKNOWN_REPEAT));
+    orderedCall.getStore()?.stopBlocking();
+    const question = writeRepeatQuestion(call.name, given.input.shown(), repeat.n);
+    return awaitCluster(results, { ...pending, question }, record);
   }
   if (decision.kind === "call" && decision.because === "changed")
     pending = { ...pending, input: markPossibleRepeat(given.input) };
@@ -102,6 +114,8 @@ class CallRunner {
   /** What the model must know about the call's key. Undefined if no model reads the result. */
   private readonly keyNotes: Set<KeyNote> | undefined;
   private isTryOpen = false;
+  /** The intent of the current try. */
+  private intent: Intent | undefined;
 
   constructor(results: CallResults, pending: PendingCall, record: RecordedEffect | undefined) {
     const { call, policy, repeats } = pending;
@@ -268,7 +282,10 @@ class CallRunner {
     // The step keeps its worker, so that it can ask about several calls at once. But an undo must
     // not begin before the answer, so it holds back all other calls.
     const keepsRunning = opening === "ask" && stepRun.undoing === undefined;
-    const intent = { ref: this.ref, pending, after, earlier, keepsRunning };
+    const isKeyless = policy.onUnknown.needsKey && stepRun.ports.keylessNames?.has(call.name);
+    const asksFirst = opening === "ask";
+    const intent = { ref: this.ref, pending, after, earlier, keepsRunning, asksFirst, isKeyless };
+    this.intent = intent;
     const reply = await (opening === "ask" && !keepsRunning
       ? stepRun.recordIntentAlone(intent)
       : stepRun.recordIntent(intent));
@@ -296,10 +313,17 @@ class CallRunner {
     // An undo may repeat its call, to learn the result.
     const callKey = call.kind === "effect" ? call.undoes?.key : undefined;
     let runs = 0;
+    const run = (): unknown => this.invoke(command, key, runs++);
+    const reuseOrRun = async (): Promise<unknown> => {
+      const reused = command.code === "call" ? await reuseResult(stepRun, n, call) : undefined;
+      if (reused === undefined) return run();
+      this.keyNotes?.add("shared");
+      return reused.value;
+    };
     stepRun.runningCalls.add(call);
     stepRun.attemptEnd.hasCalled = true;
     try {
-      const outcome = await invokeCall(pending, () => this.invoke(command, key, runs++), {
+      const tried = await invokeCall(pending, reply.equalCall?.mayReuse ? reuseOrRun : run, {
         journal: stepRun.journal,
         identity: { n, key },
         keys: callKey === undefined ? [key] : [key, callKey],
@@ -312,16 +336,35 @@ class CallRunner {
           replacesRepeat(policy, failure) ||
           (tries.isLaterAttempt && isUnrecognized(policy, failure)) ||
           this.isOverdue,
+        onKeylessWrite: () => this.markKeyless(),
         pauseStepTimeout: ports.pauses.pause,
         nowMs: () => ports.nowMs(),
         isAborted: () => phase.isAborted,
       });
-      if (outcome.state === "succeeded") stepRun.noteSuccess(pending);
+      // If the call's code has not run, the earlier try is still the last one that has written.
+      const wasKeyless = command.code === "call" ? runs === 0 : this.record?.isKeyless;
+      const outcome =
+        wasKeyless && tried.state !== "succeeded" ? { ...tried, isKeyless: true } : tried;
+      if (outcome.state === "succeeded") {
+        stepRun.noteSuccess(pending);
+        if (outcome.marks?.hasReadKey) ports.keylessNames?.delete(call.name);
+      }
       return { type: "tryEnded", outcome, outage: this.findOutage(outcome) };
     } finally {
       stepRun.runningCalls.delete(call);
       this.closeTry();
     }
+  }
+
+  /**
+   * Records that the running call lacks its key, in case the process dies. The request does not wait
+   * for that, so later calls of the same name say so in their intents.
+   */
+  private markKeyless(): void {
+    const { stepRun, intent, after } = this;
+    stepRun.ports.keylessNames?.add(this.pending.call.name);
+    if (intent === undefined || intent.isKeyless) return;
+    stepRun.log.repeatIntent({ ...intent, after, isKeyless: true });
   }
 
   /**

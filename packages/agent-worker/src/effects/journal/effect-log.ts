@@ -61,6 +61,10 @@ export interface Intent {
   readonly after?: number;
   /** The step's other branches continue, so the cluster must not suspend the step yet. */
   readonly keepsRunning: boolean;
+  /** A person must decide before the call is repeated. */
+  readonly asksFirst?: boolean;
+  /** The call is expected to write without its idempotency key. */
+  readonly isKeyless?: boolean | undefined;
   /** Links the intent to the earlier tries of this call, or to the failed call that it repeats. */
   readonly earlier?: Pick<EffectIntended, "failedTries" | "repeats"> | undefined;
 }
@@ -68,10 +72,7 @@ export interface Intent {
 type LogPorts = Pick<JournalPorts, "recorder" | "readBody">;
 type ToolRecord = Pick<RecordedEffect, "n" | "hasToolEnd">;
 
-type IntentOrder = Pick<
-  EffectIntended,
-  "more" | "after" | "asks" | "undo" | "failedTries" | "repeats" | "askDigest"
->;
+type IntentOrder = Partial<EffectIntended>;
 
 export class EffectLog {
   /**
@@ -123,7 +124,7 @@ export class EffectLog {
 
   /** @param asks the step's open questions, if this intent can suspend it */
   proposeCall(intent: Intent & { after: number }, asks: readonly number[]): Promise<CommandResult> {
-    const { ref, pending, after, keepsRunning, earlier } = intent;
+    const { ref, pending, after, keepsRunning, asksFirst, isKeyless, earlier } = intent;
     const { call, policy, question } = pending;
     // The undos of different steps have equal inputs, and must not block each other.
     const blocks = policy.onUnknown.blocksEqualCalls && !question && !this.dispatch.undoes;
@@ -134,8 +135,21 @@ export class EffectLog {
       ...(policy.undo !== undefined && call.kind !== "note" && { undo: true }),
       ...(keepsRunning && { more: true }),
       ...(blocks && { askDigest: digestAskCall(call) }),
+      ...(isComparedInEnsemble(this.dispatch, pending) && {
+        equality: { digest: digestAskCall(call) },
+      }),
+      ...(asksFirst && { onDoubt: "ask" }),
+      ...(isKeyless && { isKeyless }),
       ...earlier,
     });
+  }
+
+  /** Sends the intent of a running call again, with more details. Its outcome is sent after it. */
+  repeatIntent(intent: Intent & { after: number }): void {
+    const recorded = this.proposeCall(intent, []).then((result) => {
+      if (result.outcome === "refused") this.break(toRefusalError(result));
+    });
+    this.allRecorded = this.allRecorded.then(() => recorded);
   }
 
   /** Nothing is awaited here, because the next call waits until both commands are in the log. */
@@ -352,7 +366,19 @@ function describeVariant(call: EffectCall): Partial<EffectIntended> {
   return { ...(answer && { answer }), ...(equality && { equality }), ...(edit && { edit }) };
 }
 
-/** The digest by which the cluster blocks equal calls. It is the same in each tool and each agent. */
+/**
+ * Equal effects of an ensemble's members count as one write if they take their key or have "ask".
+ * Any other effect may do something else in each agent, such as asking that agent's own model.
+ */
+function isComparedInEnsemble(
+  { ensemble, called }: Dispatch,
+  { call, policy }: PendingCall,
+): boolean {
+  if (!(ensemble || called) || call.kind !== "effect" || call.rules || call.undoes) return false;
+  return policy.access === "atMostOnce" || (policy.access === "write" && call.takesKey === true);
+}
+
+/** The digest by which the cluster finds equal calls. It is the same in each tool and each agent. */
 function digestAskCall({ kind, name, input, id }: EffectCall): string {
   // A tool's `id` may differ for each call of the model.
   const authorsId = kind === "effect" ? id : undefined;

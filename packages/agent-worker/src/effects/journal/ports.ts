@@ -1,5 +1,5 @@
 /** What the journal offers to tools and models, and what it needs from the worker. */
-import type { EffectOutcome, Outage, StoredBody, TriadError } from "@triad/protocol";
+import type { EffectOutcome, Outage, StepReply, StoredBody, TriadError } from "@triad/protocol";
 import type { Tool, ToolCallOptions } from "../../authoring/turn.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectRecorder } from "../../ports.ts";
@@ -52,6 +52,8 @@ export interface StepJournal {
   readonly log?: { readonly isBudgetSpent: boolean };
 }
 
+export type EqualCallReply = Pick<Extract<StepReply, { kind: "memory" }>, "outcome" | "isFree">;
+
 export interface JournalPorts extends PolicyContext, ReplayPorts {
   readonly recorder: EffectRecorder;
   nowMs(): number;
@@ -59,6 +61,10 @@ export interface JournalPorts extends PolicyContext, ReplayPorts {
   warn(message: string): void;
   readBody(body: StoredBody): Promise<string>;
   readonly failedReads?: FailedReads;
+  /** The names of this agent's calls that have written without their idempotency keys. */
+  readonly keylessNames?: Set<string>;
+  /** Waits while another call with the key of effect `n` is running, and returns how that has ended. */
+  awaitEqualCall?(n: number): Promise<EqualCallReply>;
   /** Lets a backoff wait without using up the step's time. */
   readonly pauses: PausePorts;
   readonly modelCallsMax?: number | undefined;

@@ -114,7 +114,8 @@ export class StepRunState {
       root?.lastRecordedNumber ??
       Math.max(dispatch.undos?.last ?? 0, ...stepRecords.map(({ n }) => n));
     this.lastNumber = this.lastRecordedNumber;
-    this.undoing = dispatch.undoes === true ? new UndoWork(dispatch) : undefined;
+    this.undoing =
+      dispatch.undoes === true ? new UndoWork(dispatch, ports.keylessNames) : undefined;
     if (this.recordsByParent.has(parent?.n) || this.undoing !== undefined) this.requireReplay();
 
     const records = this.replay?.records ?? [];

@@ -1,11 +1,13 @@
 /**
  * The write guard of an agent whose prompt, model and tools may be edited at any time. Such an edit
  * changes which calls the model chooses, so the guard protects the writes that the author's own
- * code has made, in a step or in a tool. Without such a write, nothing stops.
+ * code has made, in a step or in a tool. A model's write stops the step only if an earlier response, which is now replaced, has
+ * already made a write of that name.
  */
 import type { RecordedEffect } from "../../core/effects/effect-matcher.ts";
 import type { ModelChoices } from "./model-choices.ts";
 import {
+  describeChangedInput,
   describeOmittedWrite,
   type GuardParts,
   type NewCall,
@@ -43,9 +45,20 @@ export class OwnWriteGuard extends WriteGuard {
     const isChosen = choices.includesNewCall(current.input.sought);
     if (!isChosen && this.guardsPosition) return super.findObjectionToNewWrite(current);
 
+    // A model that is asked again may choose a finished write again, with other arguments.
+    const withdrawn = isChosen ? this.findWithdrawn(current.call.name) : undefined;
+    if (withdrawn !== undefined) return describeChangedInput(current.call, withdrawn);
     // A model that is asked again makes its calls before the code reaches the writes after it.
     const removed = this.findRemoved((one) => !(isChosen && choices.followsReplacedResponse(one)));
     return removed && describeOmittedWrite(current.call, removed);
+  }
+
+  private findWithdrawn(name: string): RecordedEffect | undefined {
+    const { progress, answers } = this.parts;
+    return progress.findUnclaimedWrite(
+      (write) =>
+        write.name === name && this.choices.isWithdrawn(write) && !answers.isDismissed(write),
+    );
   }
 
   /**

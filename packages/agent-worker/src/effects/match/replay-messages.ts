@@ -29,6 +29,15 @@ export function writeWasItMadeQuestion(
   return cutWithMark(question, limits.QUESTION_LENGTH_MAX);
 }
 
+/** The question for an effect that the step's code calls again after an unknown outcome. */
+export function writeRepeatQuestion(name: string, input: string, earlier: number): string {
+  const question =
+    `Was the call "${name}" with the input ${shorten(input)} already made? ` +
+    `The outcome of an equal call of this step (effect ${earlier}) is unknown, and this one would not have its idempotency key. ` +
+    "If that call has happened and this is its repeat, say that it is done and what it returned. Otherwise say that it must be made.";
+  return cutWithMark(question, limits.QUESTION_LENGTH_MAX);
+}
+
 /**
  * Log message about recorded calls that the step's code did not reach this time: an edit may have
  * removed them, or the data changed.

@@ -58,6 +58,10 @@ export class Exchange {
     this.isWrite = !READING_METHODS.has(target.method);
   }
 
+  get isPostOrPatch(): boolean {
+    return this.target.method === "POST" || this.target.method === "PATCH";
+  }
+
   /** Such as `POST api.bank.example/refunds`. */
   get label(): string {
     const { method, host, path } = this.target;

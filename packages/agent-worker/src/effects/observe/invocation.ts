@@ -32,7 +32,8 @@ import type { CallPolicy, CallWithPolicy } from "../policy.ts";
 import { journalOfRunningCall } from "../running-call.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { classifyAtMostOnce, type Evidence } from "./at-most-once.ts";
-import { nextLogicalTime } from "./http-exchanges.ts";
+import { type Exchange, nextLogicalTime } from "./http-exchanges.ts";
+import { isKeylessWrite, lacksResponse, mayWriteTwice } from "./keyless-writes.ts";
 import type { EndedTry } from "./rejections.ts";
 import { RequestWatch, type SeenRequests } from "./request-watch.ts";
 import { assessRetry } from "./transient-errors.ts";
@@ -58,6 +59,8 @@ interface InvocationPorts {
    * over.
    */
   isRetriedLater(failure: CallFailure): boolean;
+  /** The running call has begun a write without its idempotency key. */
+  onKeylessWrite?(): void;
   /** Pauses the step's timeout until the returned function is called. */
   pauseStepTimeout(): () => void;
   nowMs(): number;
@@ -90,13 +93,21 @@ async function tryOnce(
   ports: InvocationPorts,
   followsUnknownTry: boolean,
 ): Promise<CallOutcome> {
-  const { policy } = pending;
+  const { call, policy } = pending;
   const { journal, keys, judgesRequests, nowMs, isAborted } = ports;
   const startedAtMs = nowMs();
   const measureMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
   const watch = policy.requests === "ignored" ? undefined : new RequestWatch(...keys);
   const metadata: CallMarks = { files: [], isPrivate: false, call: ports.identity };
   const run = watch === undefined ? invoke : () => watch.run(invoke);
+  // The writes of a tool inside this one, or of a client's queue, are not the call's own.
+  const ownWrites = new Set<Exchange>();
+  if (watch !== undefined && policy.onUnknown.needsKey)
+    watch.onWrite = (write) => {
+      write.refresh?.();
+      if (callMarks.getStore() !== metadata || !isKeylessWrite(write, metadata)) return;
+      if (ownWrites.add(write).size === 1) ports.onKeylessWrite?.();
+    };
 
   try {
     const value = await journalOfRunningCall.run(journal, () => callMarks.run(metadata, run));
@@ -104,7 +115,16 @@ async function tryOnce(
     addKeyNotes(ports, traffic, metadata);
     const hasWritten = judgesRequests && traffic !== undefined && traffic.requests.length > 0;
     const keyReport = hasWritten ? createKeyReport("used", traffic.successes) : {};
-    return { state: "succeeded", value, marks: metadata, serviceMs: measureMs(), keyReport };
+    const passesKey = hasWritten && "rules" in call && call.rules?.equality?.rule !== undefined;
+    return {
+      state: "succeeded",
+      value,
+      marks: metadata,
+      serviceMs: measureMs(),
+      keyReport,
+      isKeyless: ownWrites.size > 0 && !metadata.hasReadKey,
+      hasCaughtError: passesKey && lacksResponse(traffic.exchanges, metadata),
+    };
   } catch (error) {
     const [threwAt, serviceMs] = [nextLogicalTime(), measureMs()];
     if (watch !== undefined && judgesRequests && !isAborted()) {
@@ -123,11 +143,16 @@ async function tryOnce(
       followsUnknownTry,
       isDuplicate: ports.isDuplicate,
     });
-    if (policy.retry === undefined) return { ...failure, serviceMs };
-    const isReadOnly = policy.access === "read" || pending.call.kind === "poll";
+    // The author's `certain` may have proven that nothing has happened.
+    const isKeyless =
+      !metadata.hasReadKey &&
+      failure.keyReport.keyUse !== "refused" &&
+      mayWriteTwice(ended.exchanges, ownWrites, threwAt);
+    if (policy.retry === undefined) return { ...failure, serviceMs, isKeyless };
+    const isReadOnly = policy.access === "read" || call.kind === "poll";
     const keepsKey = policy.onUnknown.onDoubt === "sameKey";
     const assessment = assessRetry({ ...ended, isReadOnly, keepsKey, followsUnknownTry });
-    return { ...failure, serviceMs, assessment };
+    return { ...failure, serviceMs, isKeyless, assessment };
   }
 }
 
@@ -219,7 +244,11 @@ const createKeyReport = (keyUse: KeyUse, writes: readonly string[]): KeyReport =
 /** With `sameKey`, a call whose error says that no response came is made once more. */
 function isRepeatedAtOnce({ onUnknown }: CallPolicy, failure: CallFailure): boolean {
   const { error } = failure;
-  if (isNonRetryable(error) || (onUnknown.endsAtTimeout && error instanceof OutcomeUnknown))
+  if (
+    failure.isKeyless ||
+    isNonRetryable(error) ||
+    (onUnknown.endsAtTimeout && error instanceof OutcomeUnknown)
+  )
     return false;
   return onUnknown.repeatsAtOnce && isUnknownByError(failure);
 }
@@ -234,6 +263,7 @@ function joinFailures(first: CallFailure, second: CallFailure): CallFailure {
     lastError: second.error,
     serviceMs: second.serviceMs,
     assessment: first.assessment,
+    isKeyless: second.isKeyless,
     state: "unknown",
     shownBy: "error",
     proof: "notNeeded",

@@ -60,6 +60,8 @@ export class RequestWatch {
   private readonly writesAfterRejectedRead: Exchange[] = [];
   private unattributed: UnattributedList = endOfUnattributed;
   private isOpen = true;
+  /** Gets each write of the call itself, once the code that has begun it has set its headers. */
+  onWrite: ((write: Exchange) => void) | undefined;
 
   /** @param keys the call's idempotency keys */
   constructor(...keys: string[]) {
@@ -96,7 +98,11 @@ export class RequestWatch {
 
   private static begin(target: Target): Exchange | undefined {
     const watch = watches.getStore();
-    if (watch?.isOpen) return watch.add(new Exchange(target, watch.keys));
+    if (watch?.isOpen) {
+      const exchange = watch.add(new Exchange(target, watch.keys));
+      if (exchange.isWrite) queueMicrotask(() => watch.onWrite?.(exchange));
+      return exchange;
+    }
     // Triad's own calls, such as those of models, have no watch.
     if (watch === undefined && journalOfRunningCall.getStore() !== undefined) return undefined;
     const write = new Exchange(target, []);
@@ -172,6 +178,7 @@ export class RequestWatch {
   close(): SeenRequests {
     this.stopAdding();
     this.unattributed = {};
+    this.onWrite = undefined;
     const writes = this.writes.splice(0);
     const successes = writes.filter(({ status }) => status !== undefined && status < 400);
     return {

@@ -29,7 +29,7 @@ const isUnreachable = (error: unknown): boolean =>
   UNREACHABLE.test(`${Object(error).code} ${toStepFailure(error).error.message}`);
 
 /** The service has not begun the work. 529 is the status of an overloaded model provider. */
-const isOverloaded = (status: unknown): boolean =>
+export const isOverloaded = (status: unknown): boolean =>
   status === 429 || status === 503 || status === 529;
 
 /** `fetch` throws a TypeError too, but with a cause. */

@@ -157,7 +157,7 @@ function isTransient({ transientErrors }: RetryPolicy, { assessment }: CallFailu
 /** Whether it is safe to repeat the call after this failure (rules 1 and 3). */
 function mayRepeat({ access, onUnknown }: CallPolicy, failure: CallFailure): boolean {
   const { error, keyReport } = failure;
-  if (toStepFailure(error).terminal) return false;
+  if (toStepFailure(error).terminal || failure.isKeyless) return false;
   if (needsProof(failure)) return isProvenRepeatable(failure);
   if (onUnknown.onDoubt === "sameKey" && access !== "atMostOnce") return true;
   if (failure.state === "unknown") return false;

@@ -8,7 +8,8 @@
  *   repeated with its key to get that result. A person is asked instead if the repeat would get a
  *   new key, or if only the call's HTTP requests have shown that the outcome is unknown.
  * - The undo of a call with "ask" gets one try, because a service without idempotency keys for
- *   charges has none for refunds. After an error or a crash, an operator decides.
+ *   charges has none for refunds. After an error or a crash, an operator decides. So does an operator
+ *   if an undo may have written without its own key.
  * - Each try of an undo may take the agent's whole timeout, or its call's timeout if that is
  *   longer.
  * - If the dispatch has `asksLater`, nobody is asked yet. The step runs again for its questions
@@ -24,6 +25,7 @@ import { CLOCK } from "../../clock.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import { hasUnmarkedUnknownOutcome } from "../../stored/unmarked-records.ts";
 import type { EffectCall, Invoke, QuestionCall } from "../call.ts";
+import { markKeyRead } from "../call-marks.ts";
 import { toStepFailure } from "../errors/step-failure.ts";
 import { wasMade } from "../errors/thrown-error.ts";
 import { createEffectKey, hashJson } from "../input/call-input.ts";
@@ -54,6 +56,7 @@ export class UndoWork {
   /** The calls whose undo has failed, and might succeed if an operator retries it. */
   private readonly retryable = new Set<number>();
   private readonly dispatch: Dispatch;
+  private readonly keylessNames: ReadonlySet<string> | undefined;
   /** Newest first. */
   private readonly records: readonly RecordedEffect[];
   private readonly reachedCalls = new Map<number, ReachedCall>();
@@ -66,7 +69,8 @@ export class UndoWork {
   private replayError: string | undefined;
   private hasBegunUndos = false;
 
-  constructor(dispatch: Dispatch) {
+  constructor(dispatch: Dispatch, keylessNames?: ReadonlySet<string>) {
+    this.keylessNames = keylessNames;
     const { effects = [], openEffects = [] } = dispatch;
     this.dispatch = dispatch;
     this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);
@@ -218,7 +222,10 @@ export class UndoWork {
     }
     if (reached === undefined || undo === undefined)
       return "the code does not make this call any more, or has no `undo` for it";
-    const { policy, invoke, delivered } = reached;
+    const { policy, invoke } = reached;
+    // A tool that has caught a timeout has returned its error, and not the service's result.
+    const hasCaughtError = hasUnknownTry(record) && policy.onUnknown.onDoubt === "sameKey";
+    const delivered = hasCaughtError ? undefined : reached.delivered;
     if (record.outcome !== undefined && wasMade(record.outcome))
       return "it has happened, but its result could not be stored";
     if (hasUnknownTry(record) && isQuestionOutcome(record.outcome))
@@ -226,15 +233,20 @@ export class UndoWork {
     const { withoutResult, hasOneTry } = undo;
     const mayRepeat =
       withoutResult === "repeat" || (withoutResult === "repeatAfterCrash" && !record.outcome);
-    if (delivered === undefined && (!mayRepeat || needsDecision(record)))
+    // A cancellation may have come before the record that the call lacks its key.
+    const isKeyless =
+      record.isKeyless || (policy.onUnknown.needsKey && this.keylessNames?.has(record.name));
+    if (delivered === undefined && (!mayRepeat || needsDecision(record) || isKeyless))
       return "it may have happened, and has no result";
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, undo.timeoutMs);
     // The question about an interrupted undo suspends the step, so all other undos come first.
-    if (hasOneTry && this.dispatch.asksLater === true && this.isInterrupted(effect)) {
+    const interrupted = this.findInterrupted(effect);
+    if (this.dispatch.asksLater === true && interrupted && (hasOneTry || interrupted.isKeyless)) {
       this.postponedQuestions.add(record.n);
       return undefined;
     }
+    const takesKey = undo.run.length > 1;
     const runTry = (code: () => unknown): Promise<unknown> => runWithTimeout(code, limitMs);
     let original: { readonly result: unknown } | undefined = delivered;
     const undoOnce = async (key: string): Promise<null> => {
@@ -245,17 +257,19 @@ export class UndoWork {
         throw new NonRetryableError(
           "the repeat has only asked a question, but an earlier try may have happened",
         );
+      if (takesKey) markKeyRead();
       await runTry(() => undo.run(result as never, key));
       return null;
     };
     const options = {
-      onDoubt: hasOneTry ? "ask" : "sameKey",
+      onDoubt: hasOneTry ? "ask" : undefined,
       acquireSlot: policy.acquireSlot,
     } as const;
     const undone = run({ ...effect, kind: "effect", options, undoes: { key: callKey } }, undoOnce);
     const problem = await awaitUndoError(undone, false);
     if (problem !== undefined) this.retryable.add(record.n);
-    if (hasOneTry) return problem && `${problem}. The undo may have happened, so check that first`;
+    if (hasOneTry || (!takesKey && delivered !== undefined && problem !== undefined))
+      return problem && `${problem}. The undo may have happened, so check that first`;
     if (delivered === undefined)
       return problem && `it may have happened, and its undo failed: ${problem}`;
     return problem ?? (this.hasLostTries(record) ? "only its last try is undone" : undefined);
@@ -268,10 +282,10 @@ export class UndoWork {
     return wasRepeated && hasUnknownTry(record) && policy?.onUnknown.onDoubt === "repeat";
   }
 
-  private isInterrupted({ name, id }: UndoIdentity): boolean {
+  private findInterrupted({ name, id }: UndoIdentity): RecordedEffect | undefined {
     const digest = hashJson({ id });
     const { openEffects = [] } = this.dispatch;
-    return openEffects.some((open) => open.name === name && open.inputDigest === digest);
+    return openEffects.find((open) => open.name === name && open.inputDigest === digest);
   }
 
   /** Returns false for a call without `undo`, and for one that an earlier undo has reverted. */

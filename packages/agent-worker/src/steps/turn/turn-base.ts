@@ -41,6 +41,9 @@ import { markOutage, OutageWaits } from "../../effects/retry/outages.ts";
 import { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
 import { sha256 } from "../../sha256.ts";
 import { invalid } from "../../tools/arguments.ts";
+import { getKeylessNames } from "../../effects/observe/keyless-writes.ts";
+import { RequestWatch } from "../../effects/observe/request-watch.ts";
+import { awaitOtherSteps } from "../../tools/equal-calls.ts";
 import { askPerson } from "../../tools/ask-person.ts";
 import { createCallLimiter, type RateLimitPorts } from "../../tools/call-limits.ts";
 import { OperatorTrialJournal } from "../../tools/operator-trial-journal.ts";
@@ -107,6 +110,7 @@ export abstract class TurnBase {
    * values when it matches a call with its record.
    */
   private readonly runContext: StepBegin;
+  private hasReadStepKey = false;
   protected readonly halt: JournalPorts["halt"];
   /** Tracks what the step reads, to warn of likely mistakes. */
   protected readonly traps: StepTraps = new StepTraps();
@@ -236,6 +240,12 @@ export abstract class TurnBase {
   }
 
   get idempotencyKey(): string {
+    this.hasReadStepKey = true;
+    markKeyRead();
+    return this.stepKey;
+  }
+
+  private get stepKey(): string {
     this.key ??= sha256(
       encodeCanonical({ task: this.task, step: this.step, member: this.dispatch.member }),
     );
@@ -354,6 +364,9 @@ export abstract class TurnBase {
       begin,
       halt,
       getOutages: () => this.outages,
+      keylessNames: getKeylessNames(this.definition),
+      awaitEqualCall: (n) =>
+        awaitOtherSteps(dispatch, dependencies.memory.reader, { digest: "", n }, this.stepSignal),
       stops: this.stopRule,
       hasReadAttempt: () => this.hasReadAttempt,
       modelCallsMax: this.definition.modelCallsMax,
@@ -378,7 +391,7 @@ export abstract class TurnBase {
   }
 
   protected get randomness(): DerivedRandomness {
-    this.derivedRandomness ??= new DerivedRandomness(this.idempotencyKey, (source) =>
+    this.derivedRandomness ??= new DerivedRandomness(this.stepKey, (source) =>
       this.effects.recallDraw(source),
     );
     return this.derivedRandomness;
@@ -470,6 +483,7 @@ export abstract class TurnBase {
       name,
       input,
       options: { onDoubt, readOnly, certain, retry, retryForMs, timeoutMs, undo, acquireSlot },
+      takesKey: run.length > 0,
       ...(id === undefined ? {} : { id }),
     };
     const nestedCall = enclosingTool.getStore()?.applyRules(call);
@@ -478,8 +492,8 @@ export abstract class TurnBase {
         key,
         `${this.task} ${name} ${id ?? hashJson(serializeInput(name, input).value)}`,
       ];
-      // A function that declares a parameter is assumed to use the idempotency key.
-      if (run.length > 0) markKeyRead();
+      if (call.takesKey) markKeyRead();
+      else if (this.hasReadStepKey) RequestWatch.addKey(this.stepKey);
       const timed = { name, timeoutMs, listIdentities, signal: this.stepSignal };
       return this.callTimeouts.run({ kind: "effect", ...timed }, () => run(key));
     };

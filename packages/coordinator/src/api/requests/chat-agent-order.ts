@@ -12,6 +12,7 @@ import {
 } from "@triad/protocol/internal";
 import { isUnusedApproval } from "../../rules/state/features/chats/chat-approvals.ts";
 import { getSkillIndex } from "../../rules/state/store/skill-index.ts";
+import { CONTINUED_ANSWER } from "../../rules/state/features/chats/chat-agents.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { packRequest } from "./chat-pieces.ts";
 
@@ -80,7 +81,7 @@ function findOnlyChatAgent(state: StateReader): string {
 
 function describeMessage(last: Message | undefined): string {
   if (last?.role === "assistant") {
-    return "[The page continues the answer.]";
+    return CONTINUED_ANSWER;
   }
   const texts = last?.parts.flatMap(({ type, text }) => (type === "text" ? String(text) : []));
   return texts?.join("\n").toWellFormed().trim() || "[A message without text.]";

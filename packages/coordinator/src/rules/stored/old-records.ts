@@ -2,7 +2,7 @@
 import { type EffectOutcome, limits } from "@triad/protocol";
 import { type KeyUse, UNDO_BY_HAND } from "@triad/protocol/internal";
 import type { EffectAddress, EffectRecord } from "../state/records/effect-records.ts";
-import type { WriteRecord } from "../state/records/write-records.ts";
+import type { WriteRecord } from "../state/records/effects/write-record.ts";
 
 /**
  * Until level 1, each answer ended the step's run, and the next run asked its questions again.

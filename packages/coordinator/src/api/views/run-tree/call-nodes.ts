@@ -22,7 +22,7 @@ import {
 } from "@triad/protocol";
 import { answererWords, PICKED_MODEL } from "@triad/protocol/internal";
 import { iso } from "../../../iso-time.ts";
-import { hasAsked } from "../../../rules/state/records/effect-flags.ts";
+import { hasAsked } from "../../../rules/state/records/effects/stored.ts";
 import type { EffectRecord } from "../../../rules/state/records/effect-records.ts";
 import {
   getEffectState,

@@ -13,7 +13,7 @@ import {
   markUnknown,
   mayHaveHappened,
   wasNeverMade,
-} from "../records/effect-flags.ts";
+} from "../records/effects/stored.ts";
 import type { EffectRecord } from "../records/effect-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";

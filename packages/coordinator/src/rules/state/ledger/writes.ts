@@ -17,10 +17,10 @@ import {
   keepUnknownTry,
   markUnknown,
   mayHaveHappened,
-} from "../records/effect-flags.ts";
+} from "../records/effects/stored.ts";
 import type { EffectAddress, EffectRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
-import type { WriteRecord } from "../records/write-records.ts";
+import type { WriteRecord } from "../records/effects/write-record.ts";
 import type { Application } from "../store/application.ts";
 import {
   getAddress,
@@ -162,6 +162,13 @@ export function recordTry(app: Application, call: Call, done: EffectDone): Effec
 export function releaseKey(app: Application, effect: EffectRecord): void {
   const write = findWrite(app.tx, effect);
   if (write !== undefined && !isClosed(app.tx, effect)) putWrite(app, { ...write, state: "freed" });
+}
+
+/** The call has never sent the key, so the write is as it was before. */
+export function removeUse(app: Application, call: Call): void {
+  const write = findWrite(app.tx, call.effect);
+  const isOther = (use: EffectAddress): boolean => !isSameAddress(use, getAddress(call));
+  if (write !== undefined) putWrite(app, { ...write, uses: write.uses.filter(isOther) });
 }
 
 /** Call this when an effect is removed or gets another key. A write goes with its last use. */

@@ -22,7 +22,7 @@ import type { CallState, ChangedFacts, ErrorKind, Fence } from "@triad/protocol/
 
 /**
  * A call that a step has made or is about to make, as it is stored with its task. To decide by its
- * state, use effect-flags.ts, which also knows its further flags.
+ * state, use effects/stored.ts, which also knows its further flags.
  */
 export interface EffectRecord {
   /** The number of the call within the step, from 1. */
@@ -186,6 +186,8 @@ export interface EffectRecord {
    * deciding about an equal call. From level 11 on.
    */
   readonly preventedBy?: "once" | "operator";
+  /** The call may have written without its key, so Triad does not repeat it. From level 11 on. */
+  readonly isKeyless?: true;
 }
 
 /** A message that answers a question, without its text. */

@@ -28,6 +28,25 @@ export function readChatRequestAt(
   return listed && tx.input(listed.task)?.chatRequest;
 }
 
+/** The input of a task whose request ends with the answer itself, as after an approval. */
+export const CONTINUED_ANSWER = "[The page continues the answer.]";
+const CONTINUATIONS_MAX = 64;
+
+/** Finds the task that has begun this task's answer, and the id of the user's message. */
+export function findAnsweringTask(
+  tx: StateReader,
+  { conversation, place }: TaskRecord,
+): { readonly task: string; readonly message: string } | undefined {
+  for (let position = place; position > place - CONTINUATIONS_MAX; position--) {
+    const { task } = tx.get(keys.conversationTask(conversation, position)) ?? {};
+    if (task === undefined) return undefined;
+    if (tx.input(task)?.input === CONTINUED_ANSWER) continue;
+    const { message } = tx.get(keys.chatMessage(task)) ?? {};
+    return message === undefined ? undefined : { task, message };
+  }
+  return undefined;
+}
+
 /** Returns why `client.runChat` can't reach this agent, or undefined if it can. */
 export function checkChatAgent(tx: StateReader, agent: string): string | undefined {
   const manifest = tx.agent(agent)?.manifest;

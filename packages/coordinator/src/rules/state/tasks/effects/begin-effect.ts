@@ -19,7 +19,7 @@ import {
 } from "@triad/protocol";
 import { isInputNote } from "@triad/protocol/internal";
 import { noteActingTask } from "../../conversations/acting-tasks.ts";
-import { keepUnknownTry, replacesUndoneResult } from "../../records/effect-flags.ts";
+import { keepUnknownTry, replacesUndoneResult } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { Member } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";

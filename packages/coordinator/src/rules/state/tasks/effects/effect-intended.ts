@@ -26,7 +26,7 @@ import {
   needsDecision,
   readProgress,
   replacesUndoneResult,
-} from "../../records/effect-flags.ts";
+} from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {
@@ -41,6 +41,7 @@ import { findJournalWriter, isOwned, type OwnedStep } from "../execution/step-ow
 import { describeCallToWorker } from "../repeats/equal-calls.ts";
 import { continueCall, openCall } from "../subagents/calls.ts";
 import { cancelMarkedCall } from "../subagents/cancel-calls.ts";
+import { FOR_OPERATOR } from "../undo/undo-by-hand.ts";
 import { parkStep } from "../waits/park-step.ts";
 import { addEffect, beginEffect, markIntended, waitForAnswer } from "./begin-effect.ts";
 import { keepEarlierTries } from "./earlier-tries.ts";
@@ -50,7 +51,7 @@ import { isNextTry } from "./retry-records.ts";
 export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
   const owner = findJournalWriter(app, command);
   if (!isOwned(owner)) return owner; // Only the fence that holds the step may write (J2).
-  const reply = checkChatQuestion(app.tx, owner.task, command) ?? recordIntent(app, owner, command);
+  let reply = checkChatQuestion(app.tx, owner.task, command) ?? recordIntent(app, owner, command);
   const isAccepted = reply.effect !== undefined;
   if (!isAccepted) return reply;
   const isWaiting = reply.effect?.parked === true || command.question !== undefined;
@@ -59,6 +60,11 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
 
   // The worker also learns of an earlier call with the same tool and input, and of a spent budget.
   const effect = app.tx.effect(command.task, command.step, command.member, command.n);
+  // A running call sends its intent again when it first writes without its key.
+  if (command.isKeyless && effect?.state === "intended" && !effect.isKeyless) {
+    writeEffect(app, command, { ...effect, isKeyless: true });
+    reply = { ...reply, outcome: "ok" };
+  }
   const equalCall =
     effect && describeCallToWorker(app.tx, { task: owner.task, place: command, effect });
   const withEqualCall = equalCall === undefined ? reply : { ...reply, equalCall };
@@ -120,6 +126,8 @@ function handleEarlierRecord(
   command: EffectIntended,
 ): CommandResult {
   if (before.undone) return callWithNewKey(app, owner, before, command);
+  // The worker knows whether today's code allows the repeat of a write without a key.
+  const asksFirst = before.isKeyless === true && command.onDoubt === "ask";
   switch (readProgress(before)) {
     case "succeeded":
       // `again` marks a result that must not be used twice, such as one that ended its attempt.
@@ -135,9 +143,14 @@ function handleEarlierRecord(
     case "unknown":
       subtractOutcome(app, command, before);
       // The failed call may still have taken effect, so a person decides before it is repeated.
-      if (needsDecision(before) && before.onDoubt === "ask") {
+      if (asksFirst || (needsDecision(before) && before.onDoubt === "ask")) {
         const error = before.outcome?.kind === "threw" && { error: before.outcome.error };
-        return waitForAnswer(app, owner, { ...clearFailure(before), ...error }, command);
+        return waitForAnswer(
+          app,
+          owner,
+          { ...clearFailure(before), ...FOR_OPERATOR, ...error },
+          command,
+        );
       }
       return beginEffect(app, owner, command, before, before);
     case "released":
@@ -147,6 +160,7 @@ function handleEarlierRecord(
     case "intended":
       // An equal call had come first, so this one was not made.
       if (before.preventedBy !== undefined) return beginEffect(app, owner, command, before, before);
+      if (asksFirst) return waitForAnswer(app, owner, { ...before, ...FOR_OPERATOR }, command);
       if (before.onDoubt === "sameKey" && hasWriteChanged(app, command, before))
         return beginEffect(app, owner, command, markUnknown(before), before);
       return {
@@ -235,7 +249,7 @@ function handleApprovedRepeat(
   if (command.question !== undefined) return waitForAnswer(app, owner, before, command);
   const { onDoubt, like } = command;
   return markIntended(app, owner, {
-    ...before,
+    ...forgetTries(before),
     question: null,
     onDoubt,
     ...(like === undefined ? {} : { like }),

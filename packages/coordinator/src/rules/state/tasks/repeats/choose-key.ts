@@ -15,7 +15,7 @@ import {
   listSenders,
   readWrite,
 } from "../../ledger/writes.ts";
-import { forgetTries, hasAsked, hasUnknownTry } from "../../records/effect-flags.ts";
+import { forgetTries, hasAsked, hasUnknownTry } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
@@ -93,7 +93,7 @@ function findEarlierTry(
 ): PlacedEffect | undefined {
   const { place, effect, previous, repeats } = call;
   const run = equalCalls.findLast((other) => isRunOf(other, call) && other.effect.n < effect.n);
-  if (run !== undefined && hasAsked(run.effect)) return run;
+  if (run?.effect.equality?.rule !== undefined && hasAsked(run.effect)) return run;
   const failed = repeats && tx.effect(place.task, place.step, place.member, repeats);
   const isUntried = effect.round === 0 && previous?.write === undefined && !hasUnknownTry(effect);
   if (failed && failed.n !== effect.n && isUntried && hasUnknownTry(failed))

@@ -18,7 +18,7 @@ import {
   listSenders,
   readWrite,
 } from "../../ledger/writes.ts";
-import { getGivenKey, hasUnknownTry, mayHaveHappened } from "../../records/effect-flags.ts";
+import { getGivenKey, hasUnknownTry, mayHaveHappened } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
@@ -28,6 +28,8 @@ import type { StateReader } from "../../store/state-reader.ts";
 import { isStanding } from "../call-history/call-states.ts";
 import { FOR_OPERATOR } from "../undo/undo-by-hand.ts";
 import { lacksOutcome } from "../waits/detach-questions.ts";
+import { isInEnsemble } from "./alternatives.ts";
+import { findReusedResult } from "./reused-results.ts";
 import { indexApproval } from "./approval-warnings.ts";
 import {
   addToList,
@@ -50,10 +52,20 @@ const MAY_REPEAT_SEVERAL =
  */
 export function compareWithEqualCalls(app: Application, call: NewCall): EffectRecord {
   const { effect, previous } = call;
-  const record = isAgentsDeed(effect) ? beginCall(app, call) : beginOtherEffect(app, call);
+  const record = isAgentsDeed(effect)
+    ? beginCall(app, omitUnneededDigest(app.tx, call))
+    : beginOtherEffect(app, call);
   if (previous?.write !== undefined && previous.write !== record.write)
     leaveWrite(app, { ...call, effect: previous });
   return record;
+}
+
+/** A subagent does not know whether it works for an ensemble. Only then are its effects compared. */
+function omitUnneededDigest(tx: StateReader, call: NewCall): NewCall {
+  const { kind, equality } = call.effect;
+  if (kind !== "effect" || equality === undefined || equality.rule !== undefined) return call;
+  const { equality: _, ...effect } = call.effect;
+  return isInEnsemble(tx, call.task) ? call : { ...call, effect };
 }
 
 function beginOtherEffect(app: Application, call: NewCall): EffectRecord {
@@ -85,8 +97,11 @@ function beginCall(app: Application, call: NewCall): EffectRecord {
   if (asking.some(blocks)) return prevent("operator");
   if (isDuplicate(tx, call)) return prevent("once");
 
-  // Without a rule, the call is only listed, so that approvals can show it.
-  const equalCalls = equality?.rule === undefined ? [] : readEqualCalls(tx, root, equality.digest);
+  // A read is only listed, so that approvals can show it.
+  const equalCalls =
+    !equality || (effect.readOnly && !equality.rule)
+      ? []
+      : readEqualCalls(tx, root, equality.digest);
   const record = chooseKey(app, call, equalCalls.filter(isOther));
   if (record === undefined) {
     // A chat agent can't wait for an operator.
@@ -145,7 +160,12 @@ export function describeCallToWorker(
   const key = effect.write ?? getGivenKey(effect);
   const unknown = hasUnknownTry(effect) ? ({ isInDoubt: true } as const) : undefined;
   if (key === undefined) return unknown;
-  return { key, ...unknown, ...(sharesKey(tx, call) && { sharesKey: true }) };
+  return {
+    key,
+    ...unknown,
+    ...(sharesKey(tx, call) && { sharesKey: true }),
+    ...(findReusedResult(tx, call) && { mayReuse: true }),
+  };
 }
 
 /** Whether another call may have happened under this call's key. */

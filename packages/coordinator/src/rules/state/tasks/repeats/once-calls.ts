@@ -82,8 +82,8 @@ export function reuseWrite(app: Application, lookup: PlacedEffect, digest: strin
   return { ...addUse(app, lookup, call), undo: true };
 }
 
-/** Empty if an equal call has begun, but no result is to be expected soon: it may wait for a person. */
-interface Lookup {
+/** Empty if an equal call has begun, but no result is to be expected soon. */
+export interface Lookup {
   /** The result of another step's call, to be reused. */
   readonly outcome?: EffectOutcome;
   /** Another step is making the call now, or is undoing it. */

@@ -3,7 +3,8 @@
  * payment must send the old key, so that the provider pays once.
  *
  * The rule: a call takes the key of an equal write whose outcome it can't know. A use of that write
- * has ended without a result, and the caller knows of no later use. An approval calls the same
+ * has ended without a result, and the caller knows of no later use. Or the write belongs to another
+ * answer to the same message (alternatives.ts). An approval calls the same
  * function, so its warning is true.
  */
 
@@ -11,11 +12,12 @@ import { effectKind, kindOf } from "@triad/protocol";
 import type { CallState } from "@triad/protocol/internal";
 import { isInRounds } from "../../conversations/pinned-view.ts";
 import { isClosed, listSenders, readWrite } from "../../ledger/writes.ts";
-import { hasAsked, hasResult } from "../../records/effect-flags.ts";
+import { hasAsked, hasResult } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { findRootTask } from "../../store/callers.ts";
 import { isSameEffect, isSameStep, type PlacedEffect } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { areAlternatives } from "./alternatives.ts";
 import {
   type Call,
   createCall,
@@ -63,11 +65,13 @@ export function findOpenWrite(
     const isRecent = onDoubt !== "repeat" && madeAt - endedAt <= INHERITANCE_MS;
     return isRecent || hasSameRoot(tx, use, call);
   };
+  const isAlternative = (use: PlacedEffect): boolean => areAlternatives(tx, use, call);
+  const isOwn = (use: PlacedEffect): boolean => hasSameRoot(tx, use, call) && !isAlternative(use);
   const isUnknown = (later: PlacedEffect, use: PlacedEffect): boolean => {
     // A deployment has added a write to the tool, which was taken for a new form of this one.
     if (areSiblings(later, call)) return getDigest(later) !== getDigest(call);
-    // Another message has repeated this task's call, and this task's model does not know that.
-    return hasSameRoot(tx, use, call) && !hasSameRoot(tx, later, call);
+    // Another task or member has repeated this one's call, and this one's model does not know that.
+    return isOwn(use) && !isOwn(later);
   };
   const isOpenToCall = (use: PlacedEffect, i: number, uses: readonly PlacedEffect[]): boolean =>
     isRepeatOf(use) && uses.slice(i + 1).every((later) => isUnknown(later, use));
@@ -82,7 +86,9 @@ export function findOpenWrite(
   const senders =
     writes.findLast((uses) => uses.slice(-1).some(isRepeatOf)) ??
     writes.findLast((uses) => uses.some(isOpenToCall)) ??
-    writes.findLast(isPromised);
+    writes.findLast(isPromised) ??
+    // If two answers each order twice, the first orders count as one, and so do the second ones.
+    writes.find((uses) => uses.every(isAlternative));
   return senders?.at(-1);
 }
 

@@ -4,7 +4,7 @@
  * About a write, the worker asks an operator (its effects/journal/ask-after-undo.ts).
  */
 import { isAgentsDeed } from "@triad/protocol";
-import { hasAsked } from "../../records/effect-flags.ts";
+import { hasAsked } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
 import { type JournalAddress, writeEffect } from "../../store/journal.ts";
 

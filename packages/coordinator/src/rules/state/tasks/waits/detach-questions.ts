@@ -13,7 +13,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { releaseKey, renewKey, updateWrite } from "../../ledger/writes.ts";
-import { clearFailure, markAsFailed } from "../../records/effect-flags.ts";
+import { clearFailure, forgetTries, markAsFailed } from "../../records/effects/stored.ts";
 import type { DetachedQuestion, EffectRecord } from "../../records/effect-records.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
@@ -104,7 +104,7 @@ export function recordDetachedAnswer(
     );
   } else if (verdict.kind === "done") {
     const result = verdict.body ? createStoredResult(verdict.body) : createResult(verdict.value);
-    writeResult(app, address, clearFailure(answered), result, start);
+    writeResult(app, address, clearFailure(forgetTries(answered)), result, start);
   } else {
     releaseKey(app, call);
     const failed: EffectRecord = {

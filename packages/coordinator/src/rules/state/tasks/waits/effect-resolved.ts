@@ -20,8 +20,8 @@ import { isFailedVerdict } from "@triad/protocol/internal";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import { truncateText } from "../../conversations/notes.ts";
 import { recordAnswerer } from "../../features/memory/user-facts.ts";
-import { releaseKey, renewKey } from "../../ledger/writes.ts";
-import { clearFailure, markAsFailed } from "../../records/effect-flags.ts";
+import { releaseKey, removeUse, renewKey } from "../../ledger/writes.ts";
+import { clearFailure, forgetTries, markAsFailed } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { formatQuestionId } from "../../records/question-id.ts";
 import type { OpenStep, TaskRecord } from "../../records/records.ts";
@@ -78,14 +78,16 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
       writeResult(
         app,
         address,
-        effect,
+        forgetTries(effect),
         verdict.body === undefined
           ? createResult(applyProposedEdit(effect, verdict.value))
           : createStoredResult(verdict.body),
       );
       break;
     case "repeat":
-      releaseKey(app, effect);
+      // With a question, the person has said that this is another call than the earlier one.
+      if (effect.question === null) releaseKey(app, effect);
+      else removeUse(app, { place: address, effect });
       writeEffect(app, address, {
         ...renewKey(app, { place: address, effect: keepEarlierTries(effect, wait.effect, app.at) }),
         state: "released",

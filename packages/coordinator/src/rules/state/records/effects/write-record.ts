@@ -1,7 +1,7 @@
 /** The record type of the ledger (ledger/writes.ts). From level 11 on. */
 import type { EffectOutcome } from "@triad/protocol";
 import type { KeyUse } from "@triad/protocol/internal";
-import type { EffectAddress } from "./effect-records.ts";
+import type { EffectAddress } from "../effect-records.ts";
 
 /** All that has been done under one idempotency key. */
 export interface WriteRecord {

@@ -5,8 +5,8 @@
  */
 import { type EffectDone, isSleep, type JournalEntry, limits } from "@triad/protocol";
 import { isQuestionOutcome } from "@triad/protocol/internal";
-import { isUndoneElsewhereAtLevel10 } from "../../stored/old-records.ts";
-import type { EffectRecord } from "./effect-records.ts";
+import { isUndoneElsewhereAtLevel10 } from "../../../stored/old-records.ts";
+import type { EffectRecord } from "../effect-records.ts";
 
 /** These stay with the effect and not with its write, because each replay must get the same. */
 interface StoredEffect extends EffectRecord {
@@ -77,7 +77,7 @@ export function keepUnknownTry(record: EffectRecord, earlier: Partial<StoredEffe
 
 /** For a call that gets a new key, or of which a person has said that it did not happen. */
 export function forgetTries(record: StoredEffect): EffectRecord {
-  const { doubt: _doubt, isWatchDoubt: _watch, ...rest } = record;
+  const { doubt: _doubt, isWatchDoubt: _watch, isKeyless: _keyless, ...rest } = record;
   return rest;
 }
 
@@ -120,7 +120,8 @@ export function endTry(before: StoredEffect, done: EffectDone): StoredEffect {
   const { outcome, retry } = done;
   const isPlainResult = outcome.kind === "returned" && (done.doubt ?? done.isSpent) === undefined;
   // This is the usual case, and copying a record without some of its fields is slow.
-  if (isPlainResult && (before.doubt ?? before.isWatchDoubt) === undefined) return before;
+  const hasNoHistory = (before.doubt ?? before.isWatchDoubt) === undefined;
+  if (isPlainResult && hasNoHistory && before.isKeyless === done.isKeyless) return before;
 
   const isRetried = retry !== undefined && outcome.kind === "threw";
   // With the same idempotency key, a result is that of all tries. But "repeat" uses a new key, and a
@@ -135,6 +136,7 @@ export function endTry(before: StoredEffect, done: EffectDone): StoredEffect {
     ...(done.isSpent && !isRetried && { isSpent: true }),
     ...(isUnknown && { doubt: true }),
     ...(lacksProof && { isWatchDoubt: true }),
+    ...(done.isKeyless && { isKeyless: true }),
   };
 }
 
@@ -155,6 +157,7 @@ export function toEntryFields(record: StoredEffect): Omit<JournalEntry, "outcome
     ...(stands && record.undo && { undo: true }),
     ...(stands && record.doubt && { doubt: true }),
     ...(stands && record.isWatchDoubt && { isWatchDoubt: true }),
+    ...(stands && record.isKeyless && { isKeyless: true }),
     ...((wasNeverMade(record) || isUndoneElsewhereAtLevel10(record)) && {
       isUndoneElsewhere: true,
     }),
