@@ -64,7 +64,7 @@ test.each([
     const cluster = await changed(seat);
     expect(cluster.apply(command).outcome).toBe("ok");
     expect(await undone(cluster)).toEqual(left);
-    expect(cluster.state.list("holder/").size).toBe(0);
+    expect(JSON.stringify([...cluster.state.list("user/")])).not.toContain("window");
   },
 );
 

@@ -4,6 +4,8 @@
  */
 import { migrateWrites } from "./level-11-writes.ts";
 import type { DeriveKey, State } from "./state.ts";
+import { migrateFacts } from "./level-11-facts.ts";
+import type { State } from "./state.ts";
 
 const TEAM_FIELDS = ["defaults", "idf"];
 /** Only the routing of older `defaults` and of level 1 has read them. */
@@ -35,6 +37,7 @@ function indexOpenTasks(state: State): void {
 export function migrateToLevel11(state: State, deriveKey: DeriveKey): void {
   indexOpenTasks(state);
   migrateWrites(state, deriveKey);
+  migrateFacts(state);
 
   const team = state.get("team");
   if (team !== undefined) state.put("team", omit(team, TEAM_FIELDS));

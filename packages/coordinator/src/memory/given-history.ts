@@ -3,7 +3,7 @@
  */
 import type { RecordedCall, Recording, StoredBody } from "@triad/protocol";
 import { factsAfter } from "../api/views/recording.ts";
-import { mergeFacts } from "../rules/state/conversations/facts.ts";
+import { storeFacts } from "../rules/state/conversations/facts.ts";
 import { Application } from "../rules/state/store/application.ts";
 import { createConversation } from "../rules/state/tasks/lifecycle/open-task.ts";
 import type { MemoryLeader } from "./memory-leader.ts";
@@ -24,10 +24,11 @@ export function placeHistory(
       lastAgent: recording.lastAgent ?? null,
     };
     // Each fact gets its own step number, which preserves the order of the facts.
-    for (const [step, [name, value]] of Object.entries(factsAfter(recording.history)).entries())
-      conversation =
-        mergeFacts(app, conversation, { [name]: value }, { task: "", step, agent: "" }) ??
-        conversation;
+    for (const [step, [name, value]] of Object.entries(factsAfter(recording.history)).entries()) {
+      const fact = { value, version: 1, task: "", step, agent: "" };
+      const stored = storeFacts(app, conversation, [{ name, fact, replaced: null }], fact);
+      conversation = stored?.conversation ?? conversation;
+    }
     for (const { at, whole: fullText, ...event } of recording.history) {
       const stored = fullText === undefined ? undefined : store(fullText);
       const body = stored && {

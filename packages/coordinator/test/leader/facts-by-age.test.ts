@@ -13,6 +13,7 @@ test("facts are ordered by the task and the step that set them, and those of del
     void state.records.set(key, record as StateRecord);
   for (const [task, place] of Object.entries({ late: 9, early: 2 }))
     put(keys.task(task), { place });
+  put(keys.conversation("c"), { id: "c", events: 0 });
   const set = {
     a: ["late", 2],
     b: ["late", 1],

@@ -178,10 +178,10 @@ describe("an undo before 10,000 rounds that each set facts", () => {
     ]);
   });
 
-  it("leaves a fact that was set between two pieces", () => {
+  it("leaves a fact that was set since", () => {
     const state = long();
-    state.one(cancel("t"));
     state.one({ type: "SetUserFacts", space: "", user: "ada", facts: { "user:seat": "aisle" } });
+    state.one(cancel("t"));
     ticks(state);
     expect(seat(state)).toBe("aisle");
   });

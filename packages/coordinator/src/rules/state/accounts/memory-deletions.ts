@@ -4,8 +4,9 @@
  * with the user's last conversation.
  */
 import { limits, utf8Bytes } from "@triad/protocol";
+import { type ChangeTime, compareTimes } from "../records/fact-records.ts";
 import { keys } from "../records/keys.ts";
-import type { ChangeTime, MemoryDeletionsRecord } from "../records/user-records.ts";
+import type { MemoryDeletionsRecord } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
@@ -16,8 +17,6 @@ export const getCommandTime = ({ at, seq }: Application): ChangeTime => [
   at,
   seq * limits.FENCE_STRIDE,
 ];
-
-export const compareTimes = (a: ChangeTime, b: ChangeTime): number => a[0] - b[0] || a[1] - b[1];
 
 /** The prefix under which the person's conversations are listed. */
 function getWriterList(person: string): string {
@@ -46,13 +45,11 @@ export function noteFactsDeleted(
   app: Application,
   person: string,
   names: readonly string[],
-  times?: ReadonlyMap<string, ChangeTime>,
+  getTime: (name: string) => ChangeTime = () => getCommandTime(app),
 ): void {
   if (names.length === 0) return;
   const record = readDeletions(app.tx, person);
-  const added = new Map(
-    names.map((name) => [digestName(app, name), times?.get(name) ?? getCommandTime(app)]),
-  );
+  const added = new Map(names.map((name) => [digestName(app, name), getTime(name)]));
   const facts = [...record.facts.filter(([digest]) => !added.has(digest)), ...added];
   putDeletions(app.tx, person, { ...record, facts: facts.slice(-limits.FACT_NAMES_MAX) });
 }

@@ -16,7 +16,6 @@ import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { CallSearch, type FoundCall, READS_MAX } from "../tasks/call-history/call-search.ts";
-import { revertCopiedFacts } from "../tasks/undo/branch-facts.ts";
 import { appendChanges } from "./call-changes.ts";
 import { appendCalls, isReportedAsCall, reportsItsCalls } from "./call-notes.ts";
 import { type Comparison, compareCalls, toReportedState } from "./compare-calls.ts";
@@ -40,10 +39,7 @@ export function reportCallChanges(
   const { compared, skipped, isCutShort } = compareWatchedTasks(app.tx, watched, current);
   if (compared.length === 0) return before;
 
-  let conversation = appendChanges(app, before, current, compared);
-  for (const { watched: entry, task, isSettled, hasChanged } of compared)
-    if (entry.origin === "source" && (isSettled || hasChanged))
-      conversation = revertCopiedFacts(app, conversation, task);
+  const conversation = appendChanges(app, before, current, compared);
   if (isCutShort || compared.some(({ isSettled, hasChanged }) => isSettled || hasChanged)) {
     const updated = compared.flatMap((comparison) => updateWatchEntry(comparison, conversation));
     writeWatched(app, before.id, [...skipped, ...updated]);

@@ -13,7 +13,6 @@ import { CHECK_STEP, spaceOf } from "@triad/protocol";
 import { unlistConversation } from "../accounts/owners.ts";
 import { expireTask } from "../features/chats/chat-retention.ts";
 import { releaseFiles } from "../features/files/files.ts";
-import { removeNote } from "../features/memory/user-facts.ts";
 import { leaveWrite } from "../ledger/writes.ts";
 import type { EffectRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
@@ -94,7 +93,7 @@ function removeTaskRecords(
   });
   const events = countDown(task.events, budget, (last) => removeLastEvents(app.tx, id, last));
   const notes = countDown(task.notes, budget, (noteNumber) => {
-    removeNote(app, id, task.person, noteNumber);
+    app.tx.remove(keys.userFactNote(id, noteNumber));
     return noteNumber - 1;
   });
   return { ...task, journals, steps, events, notes };

@@ -22,13 +22,12 @@ import {
   type OpenTask,
   utf8Length,
 } from "@triad/protocol";
-import { countFactBytes, readFactsAt } from "../../conversations/facts.ts";
+import { countFactBytes, readStoredFacts } from "../../conversations/facts.ts";
 import { inheritWatchedTasks } from "../../conversations/watched-tasks.ts";
 import type { ChatRecord } from "../../records/chat-records.ts";
 import { isBeingDeleted } from "../../records/deletion.ts";
 import { keys } from "../../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
-import { sortedEntries } from "../../sorted-fields.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { sumBodyBytes } from "../../store/bodies.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -175,8 +174,9 @@ function createBranch(
     throw new Error(`task ${after.task} was not looked at before its branch began`);
   const events = Math.min(after.events, source.events);
   inheritWatchedTasks(app, source, { ...empty, events, opened: task.place });
-  const facts = sortedEntries(readFactsAt(tx, source, events));
-  for (const [name, fact] of facts) tx.put(keys.fact(empty.id, name), fact);
+  const records = readStoredFacts(tx, source, events);
+  for (const [name, fact] of records) tx.put(keys.fact(empty.id, name), fact);
+  const facts = records.filter(([, { value }]) => value !== null);
   return {
     ...empty,
     events,

@@ -10,8 +10,9 @@
 import type { FactsDelta, Json } from "@triad/protocol";
 import { isSameJson, type UserFactHistory } from "@triad/protocol/internal";
 import { countFactBytes } from "../../conversations/facts.ts";
+import type { FactUpdate } from "../../ledger/fact-values.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
-import type { FactChange, MemoryRead, UserFact, UserRecord } from "../../records/user-records.ts";
+import type { FactChange, MemoryRead, UserRecord, UserValue } from "../../records/user-records.ts";
 import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -24,13 +25,13 @@ const READS_MAX = 64;
 /** Returns the user's changes with those that the command `seq` makes by setting these facts. */
 export function addChanges(
   { facts, changes = [] }: UserRecord,
-  newFacts: readonly (readonly [name: string, fact: UserFact | null])[],
+  updates: readonly FactUpdate<UserValue>[],
   seq: number,
 ): readonly FactChange[] {
   const all = [...changes];
-  for (const [name, fact] of newFacts) {
+  for (const { name, fact } of updates) {
     const old = facts[name];
-    if (fact === null || (old !== undefined && isSameJson(old.value, fact.value))) continue;
+    if (fact?.value == null || (old !== undefined && isSameJson(old.value, fact.value))) continue;
     const replaced = old && { value: old.value, conversation: old.conversation };
     all.push({ name, seq, ...(replaced && { replaced }) });
   }

@@ -1,6 +1,6 @@
 /**
- * Deletes a user's long-term memory on request: facts, remembered messages (exchanges), and the old
- * values that tasks keep for an undo. Such tasks are called holders.
+ * Deletes a user's long-term memory on request: facts with their earlier values, and remembered
+ * messages (exchanges).
  *
  * That may be thousands of records, too many for one command. So each command deletes a batch, and
  * a marker in the state lets later commands continue, under any leader.
@@ -9,14 +9,12 @@
 import type { CommandResult, ForgetUser } from "@triad/protocol";
 import { noteMemoryDeleted } from "../../accounts/memory-deletions.ts";
 import { toPersonKey } from "../../accounts/person.ts";
-import { forgetReplaced, hasHolders } from "../../conversations/replaced-facts.ts";
 import { markRemovalPending } from "../../records/deletion.ts";
 import { keys } from "../../records/keys.ts";
 import type { WorkBudget } from "../../records/long-task-records.ts";
-import { sortedKeys } from "../../sorted-fields.ts";
 import { type Application, ok } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { forgetItems, readUser } from "./user-memory.ts";
+import { forgetItems, listFactNames, readUser } from "./user-memory.ts";
 
 /** How many records the `ForgetUser` command itself may change. Later commands do the rest. */
 const FIRST_BATCH_RECORDS = 512;
@@ -27,8 +25,7 @@ export function forgetUser(app: Application, { space, user }: ForgetUser): Comma
   const person = toPersonKey(space, user);
   // The memory may be empty only because the step that has set a fact still waits.
   const isNoted = noteMemoryDeleted(app, person);
-  if (readUser(tx, person) === undefined && !hasHolders(tx, { person }))
-    return isNoted ? ok : { outcome: "duplicate" };
+  if (readUser(tx, person) === undefined) return isNoted ? ok : { outcome: "duplicate" };
   if (app.isDryRun || forgetBatch(app, person, { records: FIRST_BATCH_RECORDS })) return ok;
   tx.put(keys.forgetUser(person), { at: app.at });
   tx.put(keys.meta, markRemovalPending(tx.meta(), "deleted"));
@@ -47,22 +44,19 @@ export function forgetSomeUsers(app: Application, budget: WorkBudget): void {
   }
 }
 
-/**
- * Deletes one batch, and returns whether nothing is left. An undo may restore a replaced fact, so
- * the deletion is complete only when one command finds both the memory and its holders empty.
- */
+/** Deletes one batch, and returns whether nothing is left. */
 function forgetBatch(app: Application, person: string, budget: WorkBudget): boolean {
   for (let user = readUser(app.tx, person); user !== undefined; user = readUser(app.tx, person)) {
     if (budget.records <= 0) return false;
-    const { facts, first, next } = user;
+    const { first, next } = user;
     const exchangeNumbers = Array.from(
       { length: Math.min(ITEMS_AT_ONCE, next - first) },
       (_, i) => first + i,
     );
-    const items = [...sortedKeys(facts).slice(0, ITEMS_AT_ONCE), ...exchangeNumbers];
+    const items = [...listFactNames(user).slice(0, ITEMS_AT_ONCE), ...exchangeNumbers];
     forgetItems(app, person, items);
     // An estimate of the writes: a fixed cost for the user, and each item with its back reference.
     budget.records -= 4 + 2 * items.length;
   }
-  return forgetReplaced(app, { person }, budget);
+  return true;
 }

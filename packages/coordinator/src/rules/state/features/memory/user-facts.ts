@@ -1,13 +1,12 @@
 /**
  * User facts are named values that follow a user from one conversation to the next, such as a
- * preferred language. This is how a task reads and sets them. The task keeps numbered notes of what
- * it saw and what it replaced, for replays and undos.
+ * preferred language. This is how a task reads and sets them.
  *
  * - U1: They never enter a conversation, which other people may share.
  * - U2: All runs of a step see them as they were at its first run, whatever other conversations set
  *   meanwhile. The task keeps a copy when they have changed.
- * - U3: An undo gives them their earlier values back, like the facts of a conversation. Values that
- *   were deleted meanwhile stay deleted.
+ * - U3: A deleted fact stays deleted. No undo brings it back, and neither does a step that began
+ *   before the deletion, because that step still sees the fact.
  * - U4: Once another user has answered a question of a task, that task changes no fact of its user.
  *   Nobody knows which facts follow from the answer.
  */
@@ -17,25 +16,26 @@ import {
   type FactsDelta,
   kindOf,
   limits,
-  spaceOf,
   type TaskError,
 } from "@triad/protocol";
 import type { UserFactHistory } from "@triad/protocol/internal";
-import { getCommandTime, noteFactsDeleted } from "../../accounts/memory-deletions.ts";
-import { hasWritten, noteWriter } from "../../accounts/owners.ts";
-import { toPersonKey } from "../../accounts/person.ts";
-import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "../../conversations/facts.ts";
-import { setHolder } from "../../conversations/replaced-facts.ts";
-import type { EffectRecord } from "../../records/effect-records.ts";
-import { keys } from "../../records/keys.ts";
 import {
-  decodeFactsToRestore,
-  encodeFactsToRestore,
-  type NotesWalk,
-  type WorkBudget,
-} from "../../records/long-task-records.ts";
+  getCommandTime,
+  isFactDeletedAfter,
+  noteFactsDeleted,
+} from "../../accounts/memory-deletions.ts";
+import { hasWritten, noteWriter } from "../../accounts/owners.ts";
+import {
+  FACTS_TOO_LARGE,
+  type FactProvenance,
+  readFact,
+  storeFacts,
+} from "../../conversations/facts.ts";
+import { addValue } from "../../ledger/fact-values.ts";
+import type { EffectRecord } from "../../records/effect-records.ts";
+import type { ChangeTime, FactValue } from "../../records/fact-records.ts";
+import { keys } from "../../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
-import type { ChangeTime, FactNoteRecord, UserFact } from "../../records/user-records.ts";
 import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import { listCallChain } from "../../store/callers.ts";
@@ -43,51 +43,18 @@ import { isInGuardrailStep } from "../../store/guardrail-state.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { chooseVersion } from "../../store/version-choice.ts";
 import { findVersionByWorkerId } from "../../store/version-lookup.ts";
-import { type StepFilter, skipUndoneValues } from "./earlier-values.ts";
 import { noteMemoryRead, readFactHistory } from "./fact-history.ts";
 import { readStableRetention } from "./memory-retention.ts";
 import {
   changeUserFacts,
-  type FactChanges,
   findTaskPerson,
   fitsUser,
+  listStoredFacts,
   precedesDeletion,
   readMemoryRetention,
   readUser,
   USER_FACTS_TOO_LARGE,
 } from "./user-memory.ts";
-
-/**
- * A note has either `seen`, a snapshot of the facts, or `before`, the values that a step replaced.
- * `task.known` has the number of notes, and the version of the facts in the last snapshot.
- */
-export function addNote(
-  { tx }: Application,
-  task: TaskRecord,
-  record: FactNoteRecord,
-  version: number = task.known?.version ?? 0,
-): TaskRecord {
-  const count = (task.known?.count ?? 0) + 1;
-  tx.put(keys.userFactNote(task.id, count), record);
-  return { ...task, known: { count, version } };
-}
-
-/** Newest first. */
-function* readNotes(tx: StateReader, { id, known }: TaskRecord): Generator<FactNoteRecord> {
-  for (let noteNumber = known?.count ?? 0; noteNumber > 0; noteNumber--)
-    yield tx.get(keys.userFactNote(id, noteNumber))!;
-}
-
-/** Removes one note of a task that is gone. */
-export function removeNote(
-  app: Application,
-  task: string,
-  person: string,
-  noteNumber: number,
-): void {
-  setHolder(app, task, person, app.tx.get(keys.userFactNote(task, noteNumber))!, false);
-  app.tx.remove(keys.userFactNote(task, noteNumber));
-}
 
 /**
  * Takes a snapshot of the user's facts before a step first runs, unless the task's last one is
@@ -106,7 +73,9 @@ export function pinUserFacts(app: Application, task: TaskRecord, worker: string)
   const { facts = {}, version = 0 } = user ?? {};
   if (version === (task.known?.version ?? 0)) return task;
   const seen = Object.fromEntries(sortedEntries(facts).map(([name, { value }]) => [name, value]));
-  return addNote(app, task, { step: task.step.n, seen }, version);
+  const count = (task.known?.count ?? 0) + 1;
+  app.tx.put(keys.userFactNote(task.id, count), { step: task.step.n, seen });
+  return { ...task, known: { count, version } };
 }
 
 /** What a step sees. Undefined if the task has no user, or its version has no memory. */
@@ -115,8 +84,10 @@ export function readUserFactsAt(
   task: TaskRecord,
   step: number,
 ): FactsDelta | undefined {
-  for (const record of readNotes(tx, task))
-    if ("seen" in record && record.step <= step) return record.seen;
+  for (let noteNumber = task.known?.count ?? 0; noteNumber > 0; noteNumber--) {
+    const note = tx.get(keys.userFactNote(task.id, noteNumber))!;
+    if (note.seen !== undefined && note.step <= step) return note.seen;
+  }
   return findTaskPerson(tx, task) === undefined ? undefined : {};
 }
 
@@ -212,186 +183,67 @@ export function selectRequestFacts(
 const omitFacts = (facts: FactsDelta, names: readonly string[]): FactsDelta =>
   Object.fromEntries(sortedEntries(facts).filter(([name]) => !names.includes(name)));
 
-/** Null if the value removes the fact. */
-export function createUserFact(
-  { tx, at }: Application,
-  task: TaskRecord,
-  { agent }: FactProvenance,
-  value: FactsDelta[string] | undefined,
-  changed: ChangeTime,
-): UserFact | null {
-  const conversation = listCallChain(tx, task).at(-1)?.conversation ?? "";
-  return value == null ? null : { value, changed, at, by: agent, task: task.id, conversation };
+/** What is known of a step's facts, beyond their values. */
+export interface StepChanges {
+  readonly start: ChangeTime;
+  describe(name: string): Pick<FactValue, "undo" | "isMixed"> & { readonly changed: ChangeTime };
 }
 
 export type FactsSet =
   | {
-      readonly task: TaskRecord;
       readonly conversation: ConversationRecord;
+      /** The conversation's facts that have their new value. A later one may hide it. */
       readonly facts: FactsDelta;
+      readonly userFacts: FactsDelta;
     }
   | { readonly error: TaskError };
 
 /**
- * Sets the facts of a request or a step, each where it belongs (U1). Returns those of the
- * conversation. After an error, nothing is set.
- * @param times when the user facts were changed. Default: now
+ * Sets the facts of a request or a step, each where it belongs (U1). After an error, nothing is set.
+ * @param step absent for a request, whose facts are set now and can't be undone
  */
 export function setFacts(
   app: Application,
   task: TaskRecord,
-  storedConversation: ConversationRecord,
+  conversation: ConversationRecord,
   requestedFacts: FactsDelta,
   origin: FactProvenance,
-  times?: ReadonlyMap<string, ChangeTime>,
+  step?: StepChanges,
 ): FactsSet {
   const { tx } = app;
   const delta = selectAllowedFacts(tx, task, requestedFacts);
+  const describe = step?.describe ?? (() => ({ changed: getCommandTime(app) }));
   const userFactNames = listUserFactNames(tx, task, delta);
+  const updates = sortedEntries(delta).flatMap(([name, value]) => {
+    const fact = readFact(tx, conversation, name);
+    // The conversation may have a fact with a `user:` name from before the team had memory. Removing
+    // the user fact removes that fact too.
+    if (userFactNames.includes(name) && (value !== null || fact === undefined)) return [];
+    return [addValue(tx, name, fact, { ...origin, ...describe(name), value, version: 0 })];
+  });
   if (userFactNames.length === 0) {
-    const conversation = mergeFacts(app, storedConversation, delta, origin);
-    return conversation === undefined
-      ? { error: FACTS_TOO_LARGE }
-      : { task, conversation, facts: delta };
+    const stored = storeFacts(app, conversation, updates, origin);
+    return stored === undefined ? { error: FACTS_TOO_LARGE } : { ...stored, userFacts: {} };
   }
+
   const person = findTaskPerson(tx, task);
   if (person === undefined) return { error: USER_MISSING };
-  const changes: FactChanges = userFactNames.map((name) => [
-    name,
-    createUserFact(app, task, origin, delta[name], times?.get(name) ?? getCommandTime(app)),
-  ]);
-  if (!fitsUser(tx, person, changes)) return { error: USER_FACTS_TOO_LARGE };
-  // The conversation may have a fact with a `user:` name from before the team had memory. Removing
-  // the user fact removes that fact too.
-  const isForConversation = (name: string): boolean =>
-    !userFactNames.includes(name) ||
-    (delta[name] === null && tx.get(keys.fact(storedConversation.id, name)) !== undefined);
-  const facts = Object.fromEntries(
-    sortedEntries(delta).filter(([name]) => isForConversation(name)),
-  );
-  const conversation = mergeFacts(app, storedConversation, facts, origin);
-  if (conversation === undefined) return { error: FACTS_TOO_LARGE };
-  const previousUserFacts = readUser(tx, person)?.facts ?? {};
-  changeUserFacts(app, person, changes, task);
-  noteFactsDeleted(
-    app,
-    person,
-    userFactNames.filter((name) => delta[name] == null),
-    times,
-  );
-  const undoNote: FactNoteRecord = {
-    step: origin.step,
-    // Each entry has the fact's name, its previous value, and whether this change removes it.
-    before: userFactNames.map((name) => [
-      name,
-      previousUserFacts[name] ?? null,
-      delta[name] == null,
-    ]),
-  };
-  // Lists the task as holding old values, so that a deletion of the user's data finds them.
-  setHolder(app, task.id, person, undoNote, true);
-  return { task: addNote(app, task, undoNote), conversation, facts };
-}
-
-/**
- * Finds the values that an undo must restore. Reads the task's notes, newest first, until the
- * command's budget ends. The next command passes the result as `progress`: `left` counts the unread
- * notes, `earlier` has the facts to restore, and `lasting` names those whose older notes don't count.
- * @param isUndone whether the step's change of this name is taken back
- */
-export function walkNotes(
-  tx: StateReader,
-  task: TaskRecord,
-  isUndone: (step: number, name: string) => boolean,
-  budget: WorkBudget,
-  progress: NotesWalk = { left: task.known?.count ?? 0, earlier: [], lasting: [] },
-): NotesWalk {
-  const factsToRestore = decodeFactsToRestore(progress);
-  const keptNames = new Set(progress.lasting);
-  let { left: noteNumber } = progress;
-  for (; noteNumber > 0 && budget.records > 0; noteNumber--, budget.records--) {
-    const record = tx.get(keys.userFactNote(task.id, noteNumber))!;
-    for (const [name, oldFact, isRemoved] of "before" in record ? record.before : []) {
-      if (!isUndone(record.step, name)) keptNames.add(name);
-      // The oldest undone note has the value to restore. The newest tells if the fact was removed.
-      if (!keptNames.has(name))
-        factsToRestore.set(name, {
-          noteNumber,
-          isRemoved: factsToRestore.get(name)?.isRemoved ?? isRemoved === true,
-        });
-      // Somebody else has set the fact in between, so the task's earlier changes were replaced.
-      if (oldFact !== null && oldFact.task !== task.id) keptNames.add(name);
-    }
-  }
-  return {
-    left: noteNumber,
-    earlier: encodeFactsToRestore(factsToRestore),
-    lasting: [...keptNames],
-  };
-}
-
-/**
- * Restores the earlier values (U3). A fact that somebody else has set or removed since stays as it
- * is.
- * @param wasUndone whether a step's change of this name is undone, by this task or another
- */
-export function undoUserFacts(
-  app: Application,
-  task: TaskRecord,
-  walk: NotesWalk,
-  wasUndone: StepFilter,
-): void {
-  if (task.user === undefined) return;
-  // The key is built directly, because the version that runs the undo may have no memory. The notes
-  // still tell what was set.
-  const person = toPersonKey(spaceOf(task.id), task.user);
-  const currentFacts = readUser(app.tx, person)?.facts ?? {};
-
-  const changes: [string, UserFact | null][] = [];
-  for (const [name, { noteNumber, isRemoved }] of decodeFactsToRestore(walk)) {
-    const current = currentFacts[name];
-    const isLastWriter = current === undefined ? isRemoved : current.task === task.id;
-    if (!isLastWriter) continue;
-
-    const note = app.tx.get(keys.userFactNote(task.id, noteNumber));
-    if (note === undefined || !("before" in note)) continue;
-    const [, oldFact = null] = note.before.find(([one]) => one === name) ?? [];
-    const isOwn = oldFact?.task === task.id;
-    changes.push([name, isOwn ? oldFact : skipUndoneValues(app.tx, name, oldFact, wasUndone)]);
-  }
-
-  restoreUserFacts(app, task, person, changes);
-}
-
-/** Restores the earlier values of the facts that this task has set last, if that change is undone. */
-export function dropUndoneUserFacts(
-  app: Application,
-  task: TaskRecord,
-  wasUndone: StepFilter,
-): void {
-  if (task.user === undefined) return;
-  const person = toPersonKey(spaceOf(task.id), task.user);
-  const changes: FactChanges = sortedEntries(readUser(app.tx, person)?.facts ?? {})
-    .filter(([, fact]) => fact.task === task.id)
-    .flatMap(([name, fact]) => {
-      const restored = skipUndoneValues(app.tx, name, fact, wasUndone);
-      return restored === fact ? [] : [[name, restored] as const];
-    });
-  restoreUserFacts(app, task, person, changes);
-}
-
-function restoreUserFacts(
-  app: Application,
-  task: TaskRecord,
-  person: string,
-  changes: FactChanges,
-): void {
-  if (changes.length === 0) return;
-  // If the previous values no longer fit the user's size limit, the facts are deleted instead.
-  changeUserFacts(
-    app,
-    person,
-    fitsUser(app.tx, person, changes) ? changes : changes.map(([name]) => [name, null]),
-    task,
-  );
+  const storedFacts = new Map(listStoredFacts(readUser(tx, person)));
+  const { conversation: root } = listCallChain(tx, task).at(-1) ?? task;
+  const source = { at: app.at, by: origin.agent, task: task.id, conversation: root };
+  const userUpdates = userFactNames.flatMap((name) => {
+    const value = delta[name] ?? null;
+    if (value !== null && step && isFactDeletedAfter(app, person, name, step.start)) return []; // U3
+    return [addValue(tx, name, storedFacts.get(name), { ...source, ...describe(name), value })];
+  });
+  if (!fitsUser(tx, person, userUpdates)) return { error: USER_FACTS_TOO_LARGE };
+  const stored = storeFacts(app, conversation, updates, origin);
+  if (stored === undefined) return { error: FACTS_TOO_LARGE };
+  if (userUpdates.length > 0) changeUserFacts(app, person, userUpdates, task);
+  const names = userUpdates
+    .filter(({ replaced }) => replaced !== undefined)
+    .map(({ name }) => name);
+  const removed = names.filter((name) => delta[name] === null);
+  noteFactsDeleted(app, person, removed, (name) => describe(name).changed);
+  return { ...stored, userFacts: Object.fromEntries(names.map((name) => [name, delta[name]!])) };
 }

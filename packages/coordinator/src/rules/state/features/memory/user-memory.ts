@@ -25,11 +25,11 @@ import {
 } from "../../accounts/memory-deletions.ts";
 import { toPersonKey } from "../../accounts/person.ts";
 import { countFactBytes } from "../../conversations/facts.ts";
-import { hasHolders } from "../../conversations/replaced-facts.ts";
+import { addValue, type FactUpdate, listValues, removeValues } from "../../ledger/fact-values.ts";
 import { getAgentInput, getAgentInputBody } from "../../records/input-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
-import type { TraceRecord, UserFact, UserRecord } from "../../records/user-records.ts";
+import type { TraceRecord, UserFact, UserRecord, UserValue } from "../../records/user-records.ts";
 import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
@@ -160,7 +160,7 @@ function putUser(app: Application, person: string, record: UserRecord): void {
     oldest = undefined;
   }
   cancelExpiry(app, "user", person, dueAt);
-  if (oldest === undefined && Object.keys(user.facts).length === 0) {
+  if (oldest === undefined && listStoredFacts(user).length === 0) {
     app.tx.remove(keys.user(person));
     return;
   }
@@ -177,32 +177,46 @@ function removeExchange(app: Application, person: string, user: UserRecord, n: n
   return { ...user, exchangeBytes: user.exchangeBytes - countExchangeBytes(exchange) };
 }
 
-export type FactChanges = readonly (readonly [name: string, fact: UserFact | null])[];
+type Updates = readonly FactUpdate<UserValue>[];
 
-/** A removed fact loses its earlier values too. */
-function applyFactChanges(app: Application, user: UserRecord, newFacts: FactChanges): UserRecord {
-  const { changes: allChanges = [], ...rest } = user;
-  const facts = new Map(sortedEntries(user.facts));
-  for (const [name, fact] of newFacts) {
-    if (fact === null) facts.delete(name);
-    else facts.set(name, fact);
+/** Also the facts whose removal may still be undone. */
+export const listStoredFacts = (
+  user: UserRecord | undefined,
+): readonly (readonly [name: string, fact: UserFact])[] =>
+  sortedEntries({ ...user?.removed, ...user?.facts });
+
+export const listFactNames = (user: UserRecord): readonly string[] =>
+  listStoredFacts(user).map(([name]) => name);
+
+/** A removed fact is no longer shown among the changes either. */
+function applyUpdates(app: Application, user: UserRecord, updates: Updates): UserRecord {
+  const { changes: allChanges = [], removed: _, ...rest } = user;
+  const stored = new Map(listStoredFacts(user));
+  for (const { name, fact } of updates) {
+    if (fact === undefined) stored.delete(name);
+    else stored.set(name, fact);
   }
-  const changes = allChanges.filter(({ name }) => facts.has(name));
+  const removed = [...stored].filter(([, { value }]) => value === null);
+  for (const [name] of removed) stored.delete(name);
+  const changes = allChanges.filter(({ name }) => stored.has(name));
   return {
     ...rest,
     ...(changes.length > 0 && { changes }),
-    facts: Object.fromEntries(facts),
+    ...(removed.length > 0 && { removed: Object.fromEntries(removed) }),
+    facts: Object.fromEntries(stored),
     version: app.seq,
   };
 }
 
 /** Stores the record, with a trace from each conversation that has set one of its facts' values. */
 function putFacts(app: Application, person: string, user: UserRecord): void {
-  const listTraces = ({ facts, changes = [] }: UserRecord) =>
+  const listTraces = (record: UserRecord) =>
     new Map(
       [
-        ...sortedEntries(facts),
-        ...changes.map(({ name, replaced }) => [name, replaced] as const),
+        ...listStoredFacts(record).flatMap(([name, fact]) =>
+          listValues<UserValue>(fact).map((value) => [name, value] as const),
+        ),
+        ...(record.changes ?? []).map(({ name, replaced }) => [name, replaced] as const),
       ].map(([name, { conversation } = { conversation: "" }]) => [
         `${conversation} ${name}`,
         { conversation, name },
@@ -215,10 +229,11 @@ function putFacts(app: Application, person: string, user: UserRecord): void {
   putUser(app, person, user);
 }
 
-export function fitsUser(tx: StateReader, person: string, changes: FactChanges): boolean {
-  const after = new Map([...sortedEntries(readUser(tx, person)?.facts ?? {}), ...changes]);
+export function fitsUser(tx: StateReader, person: string, updates: Updates): boolean {
+  const changes = updates.map(({ name, fact }) => [name, fact] as const);
+  const after = new Map([...listStoredFacts(readUser(tx, person)), ...changes]);
   const sizes = [...after].flatMap(([name, fact]) =>
-    fact === null ? [] : [countFactBytes(name, fact.value)],
+    fact?.value == null ? [] : [countFactBytes(name, fact.value)],
   );
   return (
     sizes.length <= limits.FACT_NAMES_MAX &&
@@ -226,16 +241,35 @@ export function fitsUser(tx: StateReader, person: string, changes: FactChanges):
   );
 }
 
-/** The last change of a name wins. Call `fitsUser` first. */
+/** Call `fitsUser` first. */
 export function changeUserFacts(
   app: Application,
   person: string,
-  changes: FactChanges,
+  updates: Updates,
   task?: TaskRecord,
 ): void {
   const touched = touchUser(app, person, task);
-  const user = { ...touched, changes: addChanges(touched, changes, app.seq) };
-  putFacts(app, person, applyFactChanges(app, user, changes));
+  const user = { ...touched, changes: addChanges(touched, updates, app.seq) };
+  putFacts(app, person, applyUpdates(app, user, updates));
+}
+
+/**
+ * Removes the values that are undone or no longer needed from the facts of the task's user.
+ * @param isRemoved selects further values to remove
+ */
+export function removeUserValues(
+  app: Application,
+  task: TaskRecord,
+  isRemoved?: (value: UserValue) => boolean,
+): void {
+  if (app.isDryRun || task.user === undefined) return;
+  // The key is built directly, because the version that runs the task now may have no memory.
+  const person = toPersonKey(spaceOf(task.id), task.user);
+  const updates = removeValues(app.tx, listStoredFacts(readUser(app.tx, person)), isRemoved);
+  if (updates.length === 0) return;
+  // If there is no room for the earlier values any more, the facts are deleted.
+  const deletions = updates.map((one) => (one.replaced ? { ...one, fact: undefined } : one));
+  changeUserFacts(app, person, fitsUser(app.tx, person, updates) ? updates : deletions, task);
 }
 
 /**
@@ -269,6 +303,8 @@ function addExchange(app: Application, task: TaskRecord, agent: string, output: 
   if (person === undefined || precedesDeletion(app.tx, task, person)) return;
   const truncate = (text: string, isBeginning: boolean): string =>
     cutWithMark(text, limits.REMEMBERED_LENGTH_MAX, isBeginning);
+  // The task's work is final now, so the values that it has replaced are not needed any more.
+  removeUserValues(app, task);
   const user = touchUser(app, person, task);
   const { id, conversation } = task;
   const request = app.tx.input(id);
@@ -296,22 +332,28 @@ export function forgetItems(
   for (const item of items)
     if (typeof item === "number") user = removeExchange(app, person, user, item);
   const factRemovals = items.flatMap((item) =>
-    typeof item === "string" ? [[item, null] as const] : [],
+    typeof item === "string" ? [{ name: item, fact: undefined }] : [],
   );
   if (factRemovals.length === 0) putUser(app, person, user);
-  else putFacts(app, person, applyFactChanges(app, user, factRemovals));
+  else putFacts(app, person, applyUpdates(app, user, factRemovals));
 }
 
 /** Forgets the values that this conversation has set, and that others have replaced since. */
 function forgetReplacedValues(app: Application, person: string, conversation: string): void {
   const user = readUser(app.tx, person);
-  if (!user?.changes?.some(({ replaced }) => replaced?.conversation === conversation)) return;
-  const changes = user.changes.map((change) =>
+  if (user === undefined) return;
+  const changes = (user.changes ?? []).map((change) =>
     change.replaced?.conversation === conversation
       ? { name: change.name, seq: change.seq }
       : change,
   );
-  putFacts(app, person, { ...user, changes });
+  const replaced = listStoredFacts(user).filter(([, fact]) => fact.conversation !== conversation);
+  const updates = removeValues<UserValue>(
+    app.tx,
+    replaced,
+    (one) => one.conversation === conversation,
+  );
+  putFacts(app, person, applyUpdates(app, { ...user, changes }, updates));
 }
 
 /** Forgets some of the messages that are remembered of a conversation. */
@@ -330,7 +372,7 @@ export function forgetExchanges(
 }
 
 export const hasTraces = (tx: StateReader, conversation: string): boolean =>
-  tx.first(keys.traces(conversation), 1).size > 0 || hasHolders(tx, { conversation });
+  tx.first(keys.traces(conversation), 1).size > 0;
 
 /**
  * Forgets the conversation's exchanges, and the values of facts that it has set. Forgets at most
@@ -346,9 +388,9 @@ export function forgetTraces(app: Application, conversation: string, countMax: n
   }
   for (const [person, tracedItems] of itemsByPerson) {
     forgetReplacedValues(app, person, conversation);
-    const facts = readUser(app.tx, person)?.facts ?? {};
+    const facts = new Map(listStoredFacts(readUser(app.tx, person)));
     const personItems = tracedItems.filter(
-      (item) => typeof item === "number" || facts[item]?.conversation === conversation,
+      (item) => typeof item === "number" || facts.get(item)?.conversation === conversation,
     );
     forgetItems(app, person, personItems);
     noteFactsDeleted(
@@ -370,7 +412,7 @@ export function expireUser(app: Application, person: string): void {
   // The team may have got a longer retention since the user last wrote.
   const keepMs = Math.max(user.keepMs, readStableRetention(app.tx) ?? 0);
   app.tx.put(keys.user(person), { ...user, keepMs });
-  forgetItems(app, person, user.lastAt + keepMs > app.at ? [] : sortedKeys(user.facts));
+  forgetItems(app, person, user.lastAt + keepMs > app.at ? [] : listFactNames(user));
 }
 
 export function setUserFacts(
@@ -393,12 +435,13 @@ export function setUserFacts(
       `the name of a user's fact begins with "user:", and "${invalidName}" does not`,
     );
   const origin = { at: app.at, changed: getCommandTime(app), by: who, task: "", conversation: "" };
-  const changes = sortedEntries(facts).map(
-    ([name, value]) => [name, value === null ? null : { value, ...origin }] as const,
+  const stored = new Map(listStoredFacts(readUser(app.tx, person)));
+  const updates = sortedEntries(facts).map(([name, value]) =>
+    addValue<UserValue>(app.tx, name, stored.get(name), { value, ...origin }),
   );
-  if (!fitsUser(app.tx, person, changes))
+  if (!fitsUser(app.tx, person, updates))
     return refuseCommand("TRIAD_BODY_TOO_LARGE", USER_FACTS_TOO_LARGE.message);
-  changeUserFacts(app, person, changes);
+  changeUserFacts(app, person, updates);
   noteFactsDeleted(
     app,
     person,

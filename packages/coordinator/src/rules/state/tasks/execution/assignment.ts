@@ -23,6 +23,7 @@ import { isInGuardrailStep } from "../../store/guardrail-state.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { trackVersion } from "../../store/trial-marks.ts";
 import { checkDeaths } from "../failures/suspects.ts";
+import { revertCopiedFacts } from "../undo/undone-work.ts";
 
 export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
   const step = task.step;
@@ -153,7 +154,7 @@ function assignMember(
  */
 function reportChangedCalls(app: Application, task: TaskRecord): void {
   const before = app.tx.conversation(task.conversation);
-  const conversation = before && reportCallChanges(app, before, task);
+  const conversation = before && revertCopiedFacts(app, reportCallChanges(app, before, task));
   if (conversation !== undefined && conversation !== before) app.putConversation(conversation);
 }
 

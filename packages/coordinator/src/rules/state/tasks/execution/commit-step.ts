@@ -9,12 +9,12 @@
  */
 
 import type { FactsDelta, NextMove, RoutingDecision, TranscriptEvent } from "@triad/protocol";
-import { mergeConcurrentFacts } from "../../conversations/concurrent-facts.ts";
+import { getCommandTime } from "../../accounts/memory-deletions.ts";
+import { findChangeTimes, type MemberRun } from "../../conversations/fact-times.ts";
 import { reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
-import { noteOvertakenFacts, reviewUserFacts } from "../../features/memory/outdated-facts.ts";
-import { selectAllowedFacts, setFacts } from "../../features/memory/user-facts.ts";
+import { type FactsSet, setFacts } from "../../features/memory/user-facts.ts";
 import { buildNegotiationTerms, learnCommitted } from "../../learning/learning.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { keys } from "../../records/keys.ts";
@@ -29,6 +29,7 @@ import type {
 import { shareTexts } from "../../records/shared-texts.ts";
 import { addStep, findInputStep } from "../../records/step-pages.ts";
 import type { StepRecord } from "../../records/step-records.ts";
+import { sortedKeys } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import { toEventText } from "../../store/bodies.ts";
 import { indexCalledFacts } from "../../store/called-facts.ts";
@@ -41,6 +42,7 @@ import { keepRoutingChoice } from "../failures/failover.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 import { clearStep } from "../undo/undo.ts";
 import { settleUndoable } from "../undo/undoable.ts";
+import { createUndoMarker, removeUndoneValues } from "../undo/undone-work.ts";
 import { detachStepQuestions } from "../waits/detach-questions.ts";
 import { type CommitOptions, finishTask, handOff, openNextRound } from "./after-step.ts";
 import { createStep, getJob } from "./members.ts";
@@ -89,27 +91,18 @@ export function commitStep(
   const finished: FinishedStep = { task, member, agent, routing, version, partial, next, options };
 
   // 1. Merge its facts and files. If they are refused, the task fails.
-  const allowedFacts = selectAllowedFacts(tx, task, partial.facts);
-  const userFacts = reviewUserFacts(app, task, member, partial, allowedFacts);
-  const { facts, conversation: before } = mergeConcurrentFacts(
-    app,
-    storedConversation,
-    task,
-    member,
-    allowedFacts,
-    userFacts,
-  );
   const withFiles = addAnswerFiles(task, options.refusal === undefined ? partial.files : []);
-  const origin = { task: task.id, step: task.step.n, agent };
   const factsResult = withFiles
-    ? setFacts(app, withFiles, before, facts, origin, userFacts.times)
+    ? setStepFacts(app, storedConversation, finished)
     : { error: TOO_MANY_FILES };
   if ("error" in factsResult) {
-    endTask(app, task, before, "failed", { error: factsResult.error, picks: options.picks });
+    endTask(app, task, storedConversation, "failed", {
+      error: factsResult.error,
+      picks: options.picks,
+    });
     return;
   }
-  const changes = { delta: allowedFacts, committed: facts };
-  const withFacts = noteOvertakenFacts(app, factsResult.task, origin, changes, userFacts);
+  const { facts, userFacts } = factsResult;
 
   detachStepQuestions(app, task, task.step, "committed");
 
@@ -121,7 +114,7 @@ export function commitStep(
     step: task.step.n,
     by: agent,
     ...eventText,
-    facts: factsResult.facts,
+    facts,
   };
   let conversation = appendStepEvents(app, factsResult.conversation, task, event, options);
   // If a judge chose an answer, that answer's agent counts as the last one.
@@ -138,11 +131,11 @@ export function commitStep(
 
   // 4. Close the step, and store its record.
   leaveSubagents(app, task, conversation);
-  const record = createStepRecord(app, finished, team, facts);
+  const record = createStepRecord(app, finished, team, { ...facts, ...userFacts });
   storeStep(app, task, conversation, record, eventText.text);
 
   // 5. Tell clients, and update the task.
-  const committed = advanceTask(app, withFacts, finished, record, measure);
+  const committed = advanceTask(app, withFiles!, finished, record, measure);
 
   // 6. Go on with the next round, hand off, or finish.
   if (goesOn !== undefined) {
@@ -151,6 +144,46 @@ export function commitStep(
   } else if (next.kind === "handoff") handOff(app, committed, conversation, next, options);
   else if (next.kind === "finish")
     finishTask(app, committed, conversation, partial, options, agent);
+}
+
+/** Stores each value with its time, and with whether an undo removes it. */
+function setStepFacts(
+  app: Application,
+  before: ConversationRecord,
+  { task, member, agent, partial }: FinishedStep,
+): FactsSet {
+  const { tx } = app;
+  const { facts } = partial;
+  if (Object.keys(facts).length === 0) return { conversation: before, facts, userFacts: {} };
+  const runs = task.step.members.map((one): MemberRun => {
+    const effects = tx.effects(task.id, task.step.n, one.member);
+    const { startedAt = one.assignedAt, fence = one.fence } = effects[0] ?? {};
+    const isOwn = one.member === member.member;
+    const result = isOwn ? partial : tx.partial(task.id, task.step.n, one.member);
+    return { effects, result, start: [startedAt, fence] };
+  });
+  const times = findChangeTimes(runs, facts);
+  const markUndo = createUndoMarker(
+    tx,
+    task,
+    runs.map(({ effects }) => effects),
+  );
+  // A removal that can be undone leaves a record. So those of finished tasks are cleared first.
+  const leavesRecord = (name: string): boolean => facts[name] === null && "undo" in markUndo(name);
+  const conversation = sortedKeys(facts).some(leavesRecord)
+    ? removeUndoneValues(app, before)
+    : before;
+  return setFacts(
+    app,
+    task,
+    conversation,
+    facts,
+    { task: task.id, step: task.step.n, agent },
+    {
+      start: runs[member.member]!.start,
+      describe: (name) => ({ changed: times.get(name) ?? getCommandTime(app), ...markUndo(name) }),
+    },
+  );
 }
 
 /**
@@ -312,7 +345,7 @@ function storeStep(
 /** Returns the task with the step and its usage counted, and with no open step. */
 function advanceTask(
   app: Application,
-  withFacts: TaskRecord,
+  withFiles: TaskRecord,
   { task, member, agent, partial, options }: FinishedStep,
   record: StepRecord,
   measure: TimeAndCost,
@@ -320,7 +353,7 @@ function advanceTask(
   const { tx } = app;
   const { round, goesOn } = options;
   const { worker, attempt, fence } = member;
-  const announced = app.announce(withFacts, {
+  const announced = app.announce(withFiles, {
     event: "step",
     step: record.n,
     agent,

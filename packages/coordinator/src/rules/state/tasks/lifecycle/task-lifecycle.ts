@@ -49,6 +49,7 @@ import { chargeTask, NO_USAGE, sumStepUsage } from "../../store/usage.ts";
 import { abortOtherMembers, assignPicks, NO_MEMBER } from "../execution/assignment.ts";
 import { countMembers } from "../execution/members.ts";
 import { applyStepUndone, beginUndo, chooseRetryStep } from "../undo/undo.ts";
+import { revertCopiedFacts } from "../undo/undone-work.ts";
 import { detachStepQuestions } from "../waits/detach-questions.ts";
 import { createFirstStep } from "./first-step.ts";
 import { countTask } from "./task-counts.ts";
@@ -146,6 +147,7 @@ export function startTask(
   }
 
   conversation = appendHistory(app, conversation, task, input, copiedEvents);
+  conversation = revertCopiedFacts(app, conversation);
   const facts = selectRequestFacts(app.tx, task, input.facts);
   const factsResult = setFacts(app, task, conversation, facts, {
     task: task.id,
@@ -153,7 +155,7 @@ export function startTask(
     agent: "",
   });
   // If its facts are refused, the message is still written, and the task then fails.
-  const withFacts = "error" in factsResult ? { task, conversation, facts: {} } : factsResult;
+  const withFacts = "error" in factsResult ? { conversation, facts: {} } : factsResult;
   conversation = appendMessage(
     app,
     withFacts.conversation,
@@ -164,7 +166,7 @@ export function startTask(
   );
 
   const started: TaskRecord = {
-    ...withFacts.task,
+    ...task,
     ...(task.check === undefined ? {} : { check: { ...task.check, state: "entered" } }),
     phase: "open",
     status: "running",
