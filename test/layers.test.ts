@@ -162,6 +162,7 @@ it("only the schemas, and one file on each side, name the stored flags of an eff
   expect(files.filter((file) => !PUBLIC_NAMES.includes(file)).sort()).toEqual([
     "packages/agent-worker/src/effects/stored.ts",
     "packages/coordinator/src/rules/state/records/effects/stored.ts",
+    "packages/migrations/src/level-11-undo-marks.ts",
     "packages/migrations/src/level-11-writes.ts",
     "packages/protocol/src/commands/effect-commands.ts",
     "packages/protocol/src/tasks/effects.ts",

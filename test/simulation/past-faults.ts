@@ -42,32 +42,19 @@ const withoutGuardBesideInstructions = {
 
 export const PAST_FAULTS: readonly ShownMutant[] = [
   {
-    name: "a fact that has its old value again counts as unchanged",
+    name: "a commit overwrites a fact that another task has changed",
     file: "packages/coordinator/src/rules/state/conversations/concurrent-facts.ts",
-    find: "hasSameWriter && isSameJson(base, earlier)",
-    replace: "isSameJson(base, earlier)",
-    rule: "truth/fact-out-of-order",
+    find: "else conflicts.add(name);",
+    replace: "",
+    rule: "truth/change-of-user-fact-lost",
     story: {
-      channel: "completions",
-      repeats: "atOnce",
+      channel: "tasks",
+      isGuarded: true,
       tools: {
-        pay1: {
-          approval: "anybody",
-          isLimited: true,
-          setsFacts: true,
-          readOnly: true,
-          notesSource: true,
-        },
-        pay2: { isLimited: true, setsFacts: true, onDoubt: "ask", isLong: true },
-        pay3: { approval: "anybody", onDoubt: "repeat", bank: "drops" },
+        pay1: { setsFacts: true, isPrivate: true },
+        pay2: { setsFacts: true, isPrivate: true },
       },
-      actions: [
-        say(job(["pay1", "pay1"])),
-        say(job(["pay1"]), { at: 2 }),
-        { do: "type", which: 1 },
-        { do: "answer", which: 2 },
-        { ...say(job(["pay2"], ["pay3", "pay2", "pay3"]), { at: 4 }), which: 2 },
-      ],
+      actions: [say(job([job(["pay1"]), job(["pay2"])]))],
     },
   },
   {
@@ -137,9 +124,9 @@ export const PAST_FAULTS: readonly ShownMutant[] = [
   },
   {
     name: "an approval restores a user's old fact",
-    file: "packages/coordinator/src/rules/state/features/memory/outdated-facts.ts",
-    find: 'outdated.set(name, "set");',
-    replace: "continue;",
+    file: "packages/coordinator/src/rules/state/ledger/fact-values.ts",
+    find: "compareTimes(changed, added.changed) <= 0",
+    replace: "true",
     rule: "truth/user-fact-outdated",
     story: {
       channel: "tasks",

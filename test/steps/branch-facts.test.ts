@@ -57,6 +57,19 @@ test("a branch gets the earlier values before its next step, if the undo comes l
   expect(cluster.facts("branch")).toEqual({ room: "none", guest: "Ada" });
 });
 
+test("a branch gets an earlier value that is many changes back", async () => {
+  const cluster = await openChat();
+  await edit(cluster);
+  for (let n = 0; n < 650; n++) {
+    cluster.open(`note ${n}`, "bye", { conversation: "source", facts: { note: n } });
+    await cluster.rest();
+  }
+  await cancelBooking(cluster);
+  cluster.open("next", "bye", { conversation: "branch" });
+  await cluster.rest();
+  expect(cluster.facts("branch")).toEqual({ room: "none", guest: "Ada" });
+});
+
 test("a branch begins with the earlier values if the undo came first", async () => {
   const cluster = await openChat();
   await cancelBooking(cluster);

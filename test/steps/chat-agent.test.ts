@@ -16,6 +16,7 @@ import {
   defineAgent,
   defineChatAgent,
   defineTeam,
+  defineTool,
   type Turn,
 } from "triad";
 import { type ConversationGiven, runStep, testConversation } from "triad/testing";
@@ -261,4 +262,35 @@ it("takes a tool that is written in place, without `tool()` or types", async () 
     [calling("echo")],
   );
   expect((await chat.say("Hi")).chunks).toContainEqual(expect.objectContaining({ output: [{}] }));
+});
+
+it("tells its model of a conflict of facts, and the repeat keeps the key", async () => {
+  const keys: string[] = [];
+  const pay = defineTool({
+    description: "Pays.",
+    inputSchema,
+    execute(_input, { facts, key }) {
+      keys.push(key);
+      facts["user:spent"] = Number(facts["user:spent"] ?? 0) + 80;
+      return "paid";
+    },
+  });
+  const clerk = defineAgent({
+    name: "clerk",
+    internal: true,
+    step: (turn) => turn.finish({ facts: { "user:spent": 50 } }),
+  });
+  const assistant = defineChatAgent({
+    name: "assistant",
+    async chat(request) {
+      await request.turn.call("clerk", { input: "Pay." });
+      return answer(request, { pay });
+    },
+  });
+  const team = defineTeam({ name: "shop", memory: true, agents: [assistant, clerk] });
+  const script = [calling("pay"), calling("pay"), "Done."];
+  const chat = testConversation(team, { user: "ada", model: script });
+  expect((await chat.say("Pay.")).status).toBe("completed");
+  expect(JSON.stringify(chat.modelRequests[1])).toContain("TRIAD_FACT_CONFLICT");
+  expect([chat.facts, keys]).toEqual([{ "user:spent": 130 }, [keys[0], keys[0]]]);
 });

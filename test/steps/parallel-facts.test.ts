@@ -45,23 +45,13 @@ test("a waiting round whose records have no call order keeps its changes, and re
   expect(shop.payments).toHaveLength(6);
 });
 
-test("between two messages, the call that ends last wins, and the model is told", async () => {
-  const shop = new Shop({ add, count, countLater: { ...count, needsApproval: true } });
-  await shop.order([["add lamp", "countLater"]]);
-  await shop.order([["add sofa", "count a", "count b"]]);
-  await shop.answer("countLater");
-  expect(shop.cluster.facts("chat")).toEqual({ cart: ["sofa"], count: 1 });
-  expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*cart\W+(and )?\W*count/);
-});
-
-test("the call that ends last also wins if it sets a fact back to its first value", async () => {
+test("of two calls that only set a fact, the later one wins, also if it sets the first value again", async () => {
   const shop = new Shop({ paint, confirm: { needsApproval: true } });
   await shop.order([["paint red"]]);
   await shop.order([["paint blue", "confirm"]]);
   await shop.order([["paint green"], ["paint red"]]);
   await shop.answer("confirm");
   expect(shop.cluster.facts("chat")).toEqual({ colour: "red" });
-  expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*colour/);
 });
 
 test("a change that has lost to a later message leaves the fact's version and origin unchanged", async () => {
@@ -72,7 +62,6 @@ test("a change that has lost to a later message leaves the fact's version and or
   const before = readColour();
   expect(before).toMatchObject({ value: "green", version: 1 });
   await shop.answer("confirm");
-  expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*colour/);
   expect(readColour()).toEqual(before);
 });
 

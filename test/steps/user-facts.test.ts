@@ -68,6 +68,17 @@ test.each([
   },
 );
 
+test.each(["aisle", null])(
+  "the value that %s has replaced is dropped when the task completes",
+  async (seat) => {
+    const cluster = await changed(seat);
+    for (const question of cluster.questions()) cluster.answer(question, '"yes"');
+    expect(await cluster.settle("t")).toBe(true);
+    const { removed, facts } = [...cluster.state.list("user/").values()][0]!;
+    expect([removed, facts["user:seat"]?.earlier]).toEqual([undefined, undefined]);
+  },
+);
+
 test("a fact stays deleted if the task sets it again after its user was forgotten", async () => {
   const cluster = await changed("aisle", "front", "middle");
   cluster.apply(FORGET_USER);

@@ -123,6 +123,7 @@ export {
 export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
 export { type ErrorKind, FAILED_VERDICT, isFailedVerdict, UNDO_BY_HAND } from "./tasks/effects.ts";
 export { blamesCustomer, forbidsRetry } from "./tasks/error-marks.ts";
+export { digestFact, type FactRead, formatFactNames } from "./tasks/fact-reads.ts";
 export { getField, isSameJson, isWorkspaceFact } from "./tasks/fact-values.ts";
 export type { Fence } from "./tasks/fence.ts";
 export {
@@ -148,6 +149,7 @@ export { INPUT_COLUMN_PREFIX } from "./tasks/object-input.ts";
 export { isQuestionOutcome } from "./tasks/question-outcome.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.ts";
+export { isPlainObject } from "./text/json.ts";
 export { findStringEnd } from "./text/json-string.ts";
 export { findLikelyName, isTypo, suggestAgent, suggestOption } from "./text/typo.ts";
 export { BUSY_WINDOW_MS, BusyRatio } from "./time/busy-ratio.ts";

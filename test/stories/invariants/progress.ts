@@ -26,6 +26,19 @@ function hasSpentItsRounds({ world }: Play, { task, error }: TaskRow): boolean {
   return rounds.length >= Number(roundsMax) - 1;
 }
 
+/** Only in rounds can the model still get a conflict that arises after the tool's result. */
+function hasLateConflict(play: Play, { task, error }: TaskRow): boolean {
+  const { story, world } = play;
+  const mayFail =
+    story.place === "generate" ||
+    play.isInEnsemble(task) ||
+    Object.values(story.tools).some(({ setsFacts, failsStep }) => setsFacts && failsStep);
+  const hasRival = world.bank.ledger.some(
+    ({ traits, tries }) => traits.setsFacts && tries.some(({ call }) => call.task !== task),
+  );
+  return error?.code === "TRIAD_FACT_CONFLICT" && mayFail && hasRival;
+}
+
 /** @param last the task of the last message, which meets no fault */
 export function checkOutcomes(play: Play, last: TaskRow | undefined): void {
   const { tasks, trace, cancelled } = play;
@@ -34,7 +47,8 @@ export function checkOutcomes(play: Play, last: TaskRow | undefined): void {
   for (const row of tasks.rows) {
     const { task, status, error } = row;
     const text = JSON.stringify(error ?? null);
-    const hasReason = isPlanned(play.story, text) || hasSpentItsRounds(play, row);
+    const hasReason =
+      isPlanned(play.story, text) || hasSpentItsRounds(play, row) || hasLateConflict(play, row);
     if (status === "failed" && !hasReason)
       trace.fail("progress/fails-without-reason", `${trace.name(task)}: ${error?.message}`);
     if (status === "completed" && cancelled.has(task))

@@ -18,6 +18,8 @@ export const readClaim = (statement: string): Claim =>
 export const tellsOfLostChange = ({ text }: { readonly text: string }, fact: string): boolean =>
   new RegExp(`could not be joined[^:]*: [^.]*${fact}`).test(text);
 
+export const tellsOfConflict = (result: string): boolean => result.includes("TRIAD_FACT_CONFLICT");
+
 export const tellsOfSharedKey = (result: string): boolean => result.includes("count as one");
 
 /** With `once`, a call that has tried the shared key in vain may then get the other call's result. */

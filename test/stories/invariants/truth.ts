@@ -12,7 +12,13 @@ import { type Payment, stands } from "../world/bank.ts";
 import type { WireRequest } from "../world/chat-completions.ts";
 import { CUT_VALUE, PADDING } from "../world/contract.ts";
 import { type ModelRequest, SUMMARY } from "../world/model.ts";
-import { listResults, listStatements, readClaim, tellsOfLostChange } from "./reading.ts";
+import {
+  listResults,
+  listStatements,
+  readClaim,
+  tellsOfConflict,
+  tellsOfLostChange,
+} from "./reading.ts";
 
 export function checkTruth(play: Play): void {
   const { world, tasks, trace } = play;
@@ -120,6 +126,7 @@ export async function checkFacts(play: Play, conversation: string): Promise<void
   const mayLackItems = isTold("cart");
   checkOrderOfChanges(play, facts, isTold);
   const results = world.model.requests.flatMap((request) => listResults(world.model, request));
+  checkConflicts(play, results);
   for (const payment of world.bank.ledger.filter(({ traits }) => traits.setsFacts)) {
     const { receipt, traits, tries } = payment;
     // With `once`, the tool sets its facts only in the task whose try has ended. The others get its result.
@@ -137,6 +144,15 @@ export async function checkFacts(play: Play, conversation: string): Promise<void
     if (facts[call.tool] === undefined) trace.fail("truth/fact-lost", receipt);
     else if (!cart.includes(receipt) && !mayLackItems)
       trace.fail("truth/change-of-fact-lost", receipt);
+  }
+}
+
+/** Only another task causes a conflict. */
+function checkConflicts({ world, trace }: Play, results: ReturnType<typeof listResults>): void {
+  const tries = world.bank.ledger.flatMap((payment) => payment.tries);
+  for (const { call } of results.filter((result) => tellsOfConflict(result.text))) {
+    if (tries.every((one) => one.call.task === call.task))
+      trace.fail("truth/needless-conflict", call.id);
   }
 }
 

@@ -3,8 +3,8 @@ import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 import { keepsWork } from "../task-list.ts";
 import { type Payment, stands } from "../world/bank.ts";
-import { USER_FACT } from "../world/contract.ts";
-import { listResults } from "./reading.ts";
+import { USER_FACT, USER_LIST } from "../world/contract.ts";
+import { listResults, tellsOfLostChange } from "./reading.ts";
 
 export async function checkUserFacts(play: Play): Promise<void> {
   const { story, world, client } = play;
@@ -14,7 +14,16 @@ export async function checkUserFacts(play: Play): Promise<void> {
     const { facts } = await client.users.get(user);
     const value = JSON.stringify(facts[USER_FACT] ?? null);
     checkValue(play, payments, value);
+    checkList(play, payments, (facts[USER_LIST]?.value ?? []) as readonly string[]);
   }
+}
+
+/** Conversations and subagents append to one list, and none of them overwrites another's item. */
+function checkList(play: Play, payments: readonly Payment[], list: readonly string[]): void {
+  if (play.world.model.requests.some((request) => tellsOfLostChange(request, USER_LIST))) return;
+  for (const payment of payments.filter(({ traits }) => traits.setsFacts))
+    if (hasSetFact(play, payment) && !list.includes(payment.receipt))
+      play.trace.fail("truth/change-of-user-fact-lost", payment.receipt);
 }
 
 function checkValue(play: Play, payments: readonly Payment[], value: string): void {

@@ -27,6 +27,36 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2"]))],
   },
+  "an approved payment that conflicts with a later message is paid once": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: {
+      pay1: { setsFacts: true, approval: "staff" },
+      pay2: { setsFacts: true, notesCall: true, approval: "staff" },
+      pay3: { setsFacts: true, notesCall: true },
+    },
+    actions: [say(job(["pay1", "pay2"])), say(job(["pay3"]))],
+  },
+  "a payment whose round has waited loses no item of a later message": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: {
+      pay1: { setsFacts: true, undo: "works" },
+      pay2: { approval: "staff" },
+      pay3: { setsFacts: true },
+    },
+    actions: [say(job(["pay1", "pay2"])), say(job(["pay3"]))],
+  },
+  "parallel subagents both add to a list of their user": {
+    channel: "tasks",
+    isGuarded: true,
+    repeats: "atOnce",
+    tools: {
+      pay1: { setsFacts: true, isPrivate: true },
+      pay2: { setsFacts: true, isPrivate: true },
+    },
+    actions: [say(job([job(["pay1"]), job(["pay2"])]))],
+  },
   "a lookup is repeated although its first request is stuck": {
     channel: "tasks",
     tools: { pay1: { readOnly: true, bank: "hangs", ignoresSignal: true } },

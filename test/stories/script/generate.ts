@@ -252,13 +252,15 @@ class Generator {
     }
     const asks = this.uses("question") && random.pick([...SIDES, "inChat"] as const);
     const waits = { approval, asks, awaitsSignal: asks ? undefined : this.uses("signal") };
+    const setsFacts = this.uses("facts");
     const common = {
       ...waits,
       reportsErrors: this.uses("report"),
       retries: this.uses("retry"),
       givesUp: this.uses("finalError"),
       isLimited: this.uses("limits"),
-      setsFacts: this.uses("facts"),
+      setsFacts,
+      notesCall: setsFacts && this.flip(0.4),
     };
     if (this.uses("readOnly")) {
       const bank = this.uses("bankFault") && random.pick(["hangs", "refuses"] as const);

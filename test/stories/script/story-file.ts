@@ -49,6 +49,7 @@ const traits = z.strictObject({
   failsStep: flag,
   isLimited: flag,
   setsFacts: flag,
+  notesCall: flag,
   isLong: flag,
   isPrivate: flag,
 } satisfies Shape<Traits>);

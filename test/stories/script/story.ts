@@ -61,6 +61,8 @@ export type Traits = Options<{
   isLimited: true;
   /** Stores its receipt in a fact of its own, and appends, counts, replaces and removes others. */
   setsFacts: true;
+  /** With `setsFacts`: it also appends to a fact before it pays, so a conflict can stop it early. */
+  notesCall: true;
   /** A few such results fill the model's context. */
   isLong: true;
   /** Its result and a fact of the user have a secret of that user. */

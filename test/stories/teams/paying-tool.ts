@@ -11,6 +11,7 @@ import {
   type Sender,
   type UndoOrder,
   USER_FACT,
+  USER_LIST,
 } from "../world/contract.ts";
 import { GUARDED, get, post, VERSION } from "./settings.ts";
 
@@ -107,6 +108,10 @@ async function transfer(
   return turn.effect(name, fields, ignoresKey ? () => pay("") : pay, options);
 }
 
+function append(facts: Record<string, unknown>, name: string, item: string): void {
+  facts[name] = [...((facts[name] ?? []) as string[]), item];
+}
+
 export function createPayingTool(
   sender: Sender,
   name: string,
@@ -163,6 +168,7 @@ export function createPayingTool(
         : undefined;
       const data = await wait(turn, name, traits, isLarge);
       if (key !== "" && overdueKeys.has(key)) await post(space, "overlap");
+      if (traits.setsFacts && traits.notesCall && !isWorkflow) append(facts, "calls", call);
       // An operator may have skipped the transfer.
       if (traits.catchesErrors) receipt = await pay(key).catch(() => CAUGHT);
       else receipt = isWorkflow ? String(receipt) : await pay(key);
@@ -173,17 +179,18 @@ export function createPayingTool(
         (!traits.awaitsSignal || data === PADDING.data) &&
         (facts["rows"] ?? PADDING.data) === PADDING.data;
       if (isLarge && !isWhole()) return `${receipt} ${CUT_VALUE}`;
-      if (traits.notesSource) facts["sources"] = [...((facts["sources"] ?? []) as string[]), name];
+      if (traits.notesSource) append(facts, "sources", name);
       if (traits.setsFacts) {
         if (isLarge) facts["rows"] = PADDING.data;
         facts[name] = receipt;
-        facts["cart"] = [...((facts["cart"] ?? []) as string[]), receipt];
+        append(facts, "cart", receipt);
         facts["count"] = Number(facts["count"] ?? 0) + 1;
         facts["newest"] = [receipt];
         if (facts["isOdd"]) delete facts["isOdd"];
         else facts["isOdd"] = true;
       }
       if (traits.isPrivate && GUARDED) {
+        if (traits.setsFacts) append(facts, USER_LIST, receipt);
         receipt += ` secret-of-${user}`;
         facts[USER_FACT] = receipt;
       }

@@ -77,6 +77,8 @@ export const EDITED_ORDER = "edited";
 
 /** A tool with `isPrivate` sets this fact to its result. */
 export const USER_FACT = "user:last";
+/** With `setsFacts`, it also appends its receipt to this fact. */
+export const USER_LIST = "user:receipts";
 
 /** The agent that gets the messages of a story with this place. */
 export const AGENTS = {

@@ -19,7 +19,7 @@ import type { Gate } from "./gate.ts";
 export const SUMMARY = "SUMMARY";
 /** A summary forgets all payments. */
 const KEPT_IN_SUMMARY = /\[job[^\]]+\]|secret-of-\w+/g;
-const FAILED_CALL = /The bank|outcome is unknown|fetch failed/;
+const FAILED_CALL = /The bank|outcome is unknown|fetch failed|TRIAD_FACT_CONFLICT/;
 const CALLS_PER_ORDER_MAX = 3;
 const FAULT_STATUS = { overloaded: 529, rateLimited: 429, unavailable: 503 };
 const FILTERED = { content: "", tokens: 1, finishReason: "content_filter" };

@@ -7,8 +7,10 @@ import type { AnyTool } from "./turn.ts";
 
 const { USER_FACT_PREFIX: PREFIX, USER_FACTS_BYTES_MAX: BYTES_MAX } = limits;
 
-function hasRoom(facts: Readonly<Record<string, Json>>): boolean {
-  const own = Object.entries(facts).filter(([name]) => name.startsWith(PREFIX));
+/** Does not read the fact's old value, because the new one would then conflict with other tasks. */
+function hasRoom(facts: Readonly<Record<string, Json>>, fact: string, value: Json): boolean {
+  const others = Object.keys(facts).filter((name) => name.startsWith(PREFIX) && name !== fact);
+  const own = [...others.map((name) => [name, facts[name]!] as const), [fact, value] as const];
   const bytes = own.reduce(
     (sum, [name, value]) => sum + utf8Length(name) + canonicalLength(value as never),
     0,
@@ -38,7 +40,7 @@ export const remember: AnyTool = defineTool({
       delete facts[fact];
       return "Forgotten.";
     }
-    if (!hasRoom({ ...facts, [fact]: value }))
+    if (!hasRoom(facts, fact, value))
       throw new Error("There is no room for more. Forget something first.");
     facts[fact] = value;
     return "Remembered.";

@@ -856,7 +856,9 @@ export interface Turn extends TurnFiles {
     options?: EffectOptions,
   ): Promise<T>;
   /**
-   * The facts as they are now. Other tasks can change them while this step waits. Recorded as an
+   * The facts as they are now. Other tasks can change them while this step waits. It counts as a
+   * new read, so the step can then change them without `TRIAD_FACT_CONFLICT`.
+   * Recorded as an
    * effect, so a replay gets the same.
    * @example
    * await turn.sleep("1h");

@@ -4,8 +4,11 @@
  * replay knows them too.
  */
 
-import type { EffectDone, FactsDelta, FileView } from "@triad/protocol";
+import type { EffectDone, FactsDelta, FileView, Json } from "@triad/protocol";
 import { StepStorage } from "../step-storage.ts";
+
+/** The facts that some code has read. One that it has read from `turn.facts` has that value. */
+export type ReadFacts = Map<string, Json | undefined>;
 
 export interface CallMarks {
   /** The files that the call has attached to the step's output. */
@@ -14,6 +17,9 @@ export interface CallMarks {
   isPrivate: boolean;
   /** The facts that describe the workspace, if the call has changed it. */
   facts?: FactsDelta | undefined;
+  readFacts?: ReadFacts;
+  /** For a tool: gets the result of `turn.latestFacts()`, and returns the facts to give its code. */
+  onLatestFacts?: (latest: FactsDelta) => FactsDelta;
   /** The call's code has read its idempotency key. */
   hasReadKey?: true;
   /** The service that has responded to the call. */
@@ -38,6 +44,14 @@ export const createMarks = (): CallMarks => ({ files: [], isPrivate: false });
 export function markPrivate(): void {
   const marks = callMarks.getStore();
   if (marks !== undefined) marks.isPrivate = true;
+}
+
+/** @param outside gets the name if no call is running in this async context */
+export function markFactRead(name: string, outside: ReadFacts, value?: Json): void {
+  const marks = callMarks.getStore();
+  if (marks !== undefined) marks.readFacts ??= new Map();
+  const reads = marks?.readFacts ?? outside;
+  if (reads.get(name) === undefined) reads.set(name, value);
 }
 
 export function markKeyRead(): void {

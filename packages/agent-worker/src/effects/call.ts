@@ -7,10 +7,11 @@ import type {
   AnswerRules,
   CallOrder,
   EffectIntended,
-  FactsDelta,
+  EffectOutcome,
   OnDoubt,
   RecordedModelOutput,
   SentRequest,
+  TriadError,
 } from "@triad/protocol";
 import type { KeyNote } from "@triad/protocol/internal";
 import type { RetryOptions } from "../authoring/retry-options.ts";
@@ -242,10 +243,17 @@ export interface RecordedFacts {
    * Returns what the latest try has changed, as fields of its recorded outcome.
    * @throws TriadError if a value can't be a fact
    */
-  takeChanges(): { readonly facts?: FactsDelta; readonly overwritten?: readonly string[] };
+  takeChanges(): RecordedChanges;
+  /** Returns the error that replaces the latest try's result, if its changes would lose others. */
+  findConflict?(): TriadError | undefined;
   /** Applies the changes to the step's facts. They come from this run, or from a record. */
-  keep(changes: FactsDelta, overwritten: readonly string[] | undefined): void;
+  keep(changes: RecordedChanges): void;
 }
+
+export type RecordedChanges = Pick<
+  Extract<EffectOutcome, { kind: "returned" }>,
+  "facts" | "overwritten" | "readFacts"
+>;
 
 /** What a model is sent, beyond the `input` that identifies its call. */
 export interface RequestDetails {

@@ -1,9 +1,13 @@
-/** The errors of a call that is not made because of an equal one, or that an operator must check. */
-import { messageOf } from "@triad/protocol";
+/**
+ * The errors of a call that is not made because of an equal one, that an operator must check, or
+ * whose changes of facts are rejected.
+ */
+import { messageOf, type TriadError } from "@triad/protocol";
 import { NonRetryableError } from "../authoring/non-retryable-error.ts";
-import type { CallFailure } from "./call-outcome.ts";
+import type { CallFailure, CallSuccess } from "./call-outcome.ts";
 import { rewordError } from "./errors/thrown-error.ts";
 import { OutcomeUnknown, prefixUnknownOutcome } from "./errors/unknown-outcome.ts";
+import type { CallPolicy } from "./policy.ts";
 
 /** Don't reword this. tools/tool-call.ts recognizes the error by its text, also in old records. */
 export const ALREADY_BEGUN =
@@ -44,6 +48,32 @@ export function toUndecidedFailure(failure: CallFailure): CallFailure {
     state: "unknown",
     shownBy: "error",
     proof: "missing",
+    ifUncaught: "final",
+  };
+}
+
+/**
+ * The failure of a tool whose changes of facts conflict with another task's. Its repeat gets the same
+ * key, because Triad sees only the writes that use HTTP. If the tool has written, the outcome counts
+ * as unknown, so that the write is still undone.
+ */
+export function toConflictFailure(
+  error: TriadError,
+  { serviceMs, keyReport }: CallSuccess,
+  { access, onUnknown }: CallPolicy,
+): CallFailure {
+  const { hasReturned } = error.details as { readonly hasReturned: boolean };
+  const mayHaveWritten =
+    access !== "read" &&
+    (hasReturned || keyReport?.keyUse !== undefined || onUnknown.blocksEqualCalls);
+  return {
+    ...(mayHaveWritten
+      ? { state: "unknown", shownBy: "error", proof: "notNeeded" }
+      : { state: "failed" }),
+    error,
+    serviceMs,
+    followsUnknownTry: false,
+    keyReport: { ...keyReport, keyUse: "used" },
     ifUncaught: "final",
   };
 }

@@ -159,7 +159,7 @@ export class ConversationMemory {
   }
 
   /**
-   * The facts after the events that came since the step's first start.
+   * The facts at the time of the dispatch.
    * @throws TriadError if pages are missing or do not link
    */
   async latestFacts({
@@ -167,8 +167,10 @@ export class ConversationMemory {
     facts,
     eventsTotal,
     newer,
+    newerFacts = {},
   }: Dispatch): Promise<Readonly<Record<string, Json>>> {
-    const changed = new Map<string, Json>();
+    // A coordinator of 1.1.0 sends no `newerFacts`, and only the events show the changes.
+    const changed = new Map(Object.entries(newerFacts));
     for (let { seq, root } = newer ?? { seq: 0, root: "" }; seq > eventsTotal; ) {
       const page = await this.readBefore(conversation, seq + 1, root, seq - eventsTotal);
       for (const event of page.toReversed())

@@ -14,10 +14,10 @@ import type { CallTimeouts } from "../effects/timeouts/call-timeouts.ts";
 import { type RequestedCall, requestRetryApproval, ToolRefused } from "./approval.ts";
 import type { RateLimitPorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls, type InnerWrite } from "./equal-calls.ts";
+import type { ToolFacts } from "./facts/tool-facts.ts";
 import type { ModelOutput } from "./model-output.ts";
 import type { CallObserver, UnrecordedCounts } from "./observe-call.ts";
 import type { ResultFilePorts } from "./result-files.ts";
-import type { ToolFacts } from "./tool-facts.ts";
 
 export interface ToolPorts extends RateLimitPorts, ResultFilePorts {
   readonly effects: StepJournal;

@@ -202,7 +202,7 @@ it("a user with 2,000 exchanges, whose tasks keep replaced facts, is forgotten i
   }
   state.one({ type: "ForgetUser", space: "", user: "ada" });
   expect(
-    remains(state, AT).filter((kind) => /^(user|said|trace|holder|unknow)$/.test(kind)),
+    remains(state, AT).filter((kind) => /^(user|said|trace|unknow)$/.test(kind)),
   ).toEqual([]);
   expect(state.task("t1999")).toBeDefined();
 });

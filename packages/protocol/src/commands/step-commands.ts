@@ -15,6 +15,7 @@ import { droppedSchema, rewrittenSchema } from "../conversation/message-check.ts
 import * as limits from "../limits.ts";
 import { effectNumber } from "../tasks/effects.ts";
 import { REFUSALS } from "../tasks/enums.ts";
+import { factReadsSchema } from "../tasks/fact-reads.ts";
 import {
   FAILURE_CAUSES,
   nextSchema,
@@ -120,7 +121,7 @@ export const stepFinished = z.object({
     ),
   ),
   /**
-   * The user facts whose value comes from a tool with `effect: false`, so that no record has it.
+   * The facts whose value comes from a tool with `effect: false`, so that no record has it.
    * `after` is the `seq` of the last result before the change, or 0. From feature level 10.
    */
   unrecordedFacts: optional(
@@ -129,6 +130,13 @@ export const stepFinished = z.object({
       limits.FACT_NAMES_MAX,
     ),
   ),
+  /** Those of `facts` that the step's code has read before it set them. From feature level 11. */
+  readFacts: optional(factReadsSchema),
+  /**
+   * Only a round has this, with `readFacts`: the model's ids of the calls whose recorded results it
+   * has replaced by TRIAD_FACT_CONFLICT. After a further conflict, a round runs again to do that.
+   */
+  rejectedCalls: optional(list(text(limits.KEY_LENGTH_MAX), limits.EFFECTS_MAX)),
   /** Whether the task is finished, or is handed off to another agent. */
   next: nextSchema,
   assign,

@@ -21,6 +21,7 @@ import {
 } from "../wire/schema-parts.ts";
 import { drawsSchema } from "./code-changes.ts";
 import { EFFECT_KINDS } from "./effect-kinds.ts";
+import { factReadsSchema } from "./fact-reads.ts";
 import { keyNotesSchema } from "./key-rule.ts";
 import { seqSchema } from "./result-order.ts";
 import { taskErrorSchema } from "./task.ts";
@@ -121,6 +122,11 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
      * records of 1.1.0 and earlier whose changes must be merged.
      */
     overwritten: optional(frozen(z.array(z.string()))),
+    /**
+     * The facts that the call's code has read. Of a tool, only those that it has then changed. From
+     * feature level 11.
+     */
+    readFacts: optional(factReadsSchema),
     /** The files that the call has made for the answer. They count if its step commits them. */
     files: optional(answerFiles),
     /**

@@ -33,8 +33,7 @@ export function isJson(value: unknown, depthMax: number = JSON_DEPTH_MAX): value
         for (const item of value) if (!isJson(item, depthMax - 1)) return false;
         return true;
       }
-      const prototype = Object.getPrototypeOf(value) as unknown;
-      if (prototype !== Object.prototype && prototype !== null) return false;
+      if (!isPlainObject(value)) return false;
       return Object.entries(value).every(
         ([key, item]) => !FORBIDDEN_KEYS.has(key) && isJson(item, depthMax - 1),
       );
@@ -58,4 +57,13 @@ export function isFactValue(value: unknown): value is Json {
  */
 export function isFactName(name: string, lengthMax = 128): boolean {
   return name.length > 0 && name.length <= lengthMax && !FORBIDDEN_KEYS.has(name);
+}
+
+/** Whether the object is of no class. The facts that code gets have an empty prototype of their own. */
+export function isPlainObject(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype || prototype === null) return true;
+  return (
+    Object.getPrototypeOf(prototype) === null && Reflect.ownKeys(prototype as object).length === 0
+  );
 }

@@ -33,6 +33,7 @@ import { eventSchema } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
 import { taskPatchesSchema } from "../tasks/code-changes.ts";
 import { journalEntrySchema, openEffectSchema, outcomeSchema } from "../tasks/effects.ts";
+import { newerFactsSchema } from "../tasks/fact-reads.ts";
 import { operatorTrialSchema } from "../tasks/operator-trial.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
 import { aggregateSchema, costUsd, requirementsSchema } from "../tasks/task.ts";
@@ -236,6 +237,8 @@ export const dispatchBodySchema = z.object({
       answered: list(eventSchema, limits.DISPATCH_EVENTS_MAX),
     }),
   ),
+  /** The current values of the facts that differ from `facts` and `userFacts`. Null: removed. */
+  newerFacts: optional(newerFactsSchema),
   /**
    * The step began under an earlier release. It gets the newest facts and events, and keeps that
    * release's rules.

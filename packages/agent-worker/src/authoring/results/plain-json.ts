@@ -3,6 +3,7 @@
  * "order.lines[0].amount is a BigInt".
  */
 import { isFactName, type Json, TriadError } from "@triad/protocol";
+import { isPlainObject } from "@triad/protocol/internal";
 import { appendToPath, whatIs } from "./value-path.ts";
 
 /** What the author can write instead. */
@@ -37,8 +38,7 @@ function copyValue(
     return Array.from(value, (item: unknown, i) =>
       copyValue(item, appendToPath(path, i), depthMax, within),
     );
-  const prototype = Object.getPrototypeOf(value) as unknown;
-  if (prototype !== Object.prototype && prototype !== null) throw refused(path, value);
+  if (!isPlainObject(value)) throw refused(path, value);
   const copy: Record<string, Json> = {};
   for (const [name, item] of Object.entries(value)) {
     if (item === undefined) continue;

@@ -10,15 +10,22 @@ import {
   type EffectDone,
   type EffectOutcome,
   hasOnlyAsked,
+  limits,
   listOutcomeBodies,
   loadOutcome,
   type Outage,
 } from "@triad/protocol";
-import type { KeyNote } from "@triad/protocol/internal";
+import type { FactRead, KeyNote } from "@triad/protocol/internal";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectCall } from "../call.ts";
-import { markPrivate, pickedModelErrors } from "../call-marks.ts";
+import {
+  type CallMarks,
+  callMarks,
+  markFactRead,
+  markPrivate,
+  pickedModelErrors,
+} from "../call-marks.ts";
 import {
   allowsNoAttempt,
   type CallFailure,
@@ -32,7 +39,7 @@ import type { CallEnding } from "../machine.ts";
 import { isCausedByBug } from "../observe/transient-errors.ts";
 import { never } from "../order/phase.ts";
 import type { Delivery } from "../order/result-queue.ts";
-import { toUndecidedFailure } from "../prevented-calls.ts";
+import { toConflictFailure, toUndecidedFailure } from "../prevented-calls.ts";
 import { explainMissingRetries } from "../retry/call-retries.ts";
 import { type FailedEffect, RepeatedEffects } from "../retry/repeated-effects.ts";
 import {
@@ -120,7 +127,13 @@ export class CallResults {
     pending: PendingCall,
     keyNotes?: KeyNotes,
   ): unknown {
-    if (ending.is === "result") return this.recordResult(n, ending.outcome, pending, keyNotes);
+    if (ending.is === "result") {
+      const conflict = pending.call.kind === "tool" && pending.call.facts?.findConflict?.();
+      if (!conflict) return this.recordResult(n, ending.outcome, pending, keyNotes);
+      const failure = toConflictFailure(conflict, ending.outcome, pending.policy);
+      const asksOperator = failure.state === "unknown" && pending.policy.onUnknown.blocksEqualCalls;
+      return this.recordError(n, failure, pending, keyNotes, asksOperator ? { asksOperator } : {});
+    }
     if (ending.is === "outage")
       return this.waitForService(n, ending.outcome, pending, ending.outage);
 
@@ -181,7 +194,11 @@ export class CallResults {
     // Nobody reads the result of an undo, and a model's response is not the author's to change.
     const needsFields = call.kind === "tool" || (call.kind === "effect" && !call.undoes);
     const plain = createOutcome({ name: call.name, facts }, value, marks, needsFields);
-    const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
+    const readFacts = call.kind === "effect" ? this.listNewReads(marks) : [];
+    const outcome =
+      plain.kind === "returned"
+        ? { ...plain, ...(keyNotes && { keyNotes }), ...(readFacts.length > 0 && { readFacts }) }
+        : plain;
     const delivery = this.assignOrder(n, pending);
     // `reached` is the service that has responded.
     const { reached, failedModels, invalidCalls } = marks ?? {};
@@ -201,14 +218,22 @@ export class CallResults {
     if (phase.isOver) {
       // Calls that still run must not overwrite the facts that the replay will get from this record.
       const isInOrder = outcome.kind === "returned" && outcome.overwritten !== undefined;
-      if (isInOrder && phase.is !== "returned")
-        facts?.keep(outcome.facts ?? {}, outcome.overwritten);
+      if (isInOrder && phase.is !== "returned") facts?.keep(outcome);
       return never();
     }
 
     if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error), call);
     if (n <= lastRecordedNumber) replay?.matcher.isGiven(n);
     return this.deliverResult(n, delivery.seq, call, outcome);
+  }
+
+  /** A replay does not run an effect's code, so its record names the facts that only it has read. */
+  private listNewReads(marks: CallMarks | undefined): readonly FactRead[] {
+    const { readFacts: ofStep } = this.stepRun.ports;
+    if (ofStep === undefined || marks?.readFacts === undefined) return [];
+    const known = (callMarks.getStore() ?? { readFacts: ofStep }).readFacts;
+    const names = [...marks.readFacts.keys()].filter((name) => !known?.has(name));
+    return names.slice(0, limits.FACT_NAMES_MAX).map((name) => ({ name }));
   }
 
   private recordError(
@@ -271,10 +296,13 @@ export class CallResults {
     call: EffectCall,
     outcome: ReturnedOutcome,
   ): unknown {
-    const { value, facts, overwritten, files, isPrivate, modelOutput, keyNotes } = outcome;
+    const { value, facts, readFacts = [], files, isPrivate, modelOutput, keyNotes } = outcome;
     const tool = call.kind === "tool" ? call : undefined;
     this.stepRun.attemptEnd.noteDeliveredResult(n, call);
-    if (facts !== undefined) tool?.facts?.keep(facts, overwritten);
+    if (facts !== undefined) tool?.facts?.keep(outcome);
+    const { readFacts: ofStep } = this.stepRun.ports;
+    if (tool === undefined && ofStep !== undefined)
+      for (const { name } of readFacts) markFactRead(name, ofStep);
     if (files !== undefined) this.files.add(files, call.kind === "note");
     if (modelOutput !== undefined) tool?.modelOutput?.restore(modelOutput);
     deliverKeyNotes(call, keyNotes);

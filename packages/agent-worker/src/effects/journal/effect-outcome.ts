@@ -53,7 +53,7 @@ export function createOutcome(
     return { kind: "threw", error: { code, message, details: { isDone: true, ...sizes } } };
   };
   try {
-    const { facts: toolChanges, overwritten } = toolFacts?.takeChanges() ?? {};
+    const { facts: toolChanges, overwritten, readFacts } = toolFacts?.takeChanges() ?? {};
     const value = valueToText(returned, "result", needsFields);
     const bytes = utf8Length(value);
     // A call changes the conversation's facts in two ways: a tool's code sets them, and Triad
@@ -70,6 +70,7 @@ export function createOutcome(
         value,
         ...(facts === undefined ? {} : { facts }),
         ...(overwritten && { overwritten }),
+        ...(readFacts && { readFacts }),
         ...toMetadataFields(metadata),
       };
     const bytesMax = limits.BODY_BYTES_MAX;
@@ -231,10 +232,16 @@ function countReferenceBytes(bytes: number): number {
 /** What stays in the log even if the value is stored in chunks. */
 function countExtraBytes({
   facts,
+  readFacts,
   files,
   modelOutput,
 }: Extract<EffectOutcome, { kind: "returned" }>): number {
-  return countJsonBytes(facts) + countJsonBytes(files) + countJsonBytes(modelOutput);
+  return (
+    countJsonBytes(facts) +
+    countJsonBytes(readFacts) +
+    countJsonBytes(files) +
+    countJsonBytes(modelOutput)
+  );
 }
 
 function countOutcomeBytes(outcome: EffectOutcome): number {

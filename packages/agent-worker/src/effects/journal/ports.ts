@@ -4,6 +4,7 @@ import type { Tool, ToolCallOptions } from "../../authoring/turn.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectRecorder } from "../../ports.ts";
 import type { EffectCall, Invoke } from "../call.ts";
+import type { ReadFacts } from "../call-marks.ts";
 import type { ReplayPorts } from "../match/replay.ts";
 import type { PolicyContext } from "../policy.ts";
 import type { OutageWaits } from "../retry/outages.ts";
@@ -55,6 +56,8 @@ export interface StepJournal {
 export type EqualCallReply = Pick<Extract<StepReply, { kind: "memory" }>, "outcome" | "isFree">;
 
 export interface JournalPorts extends PolicyContext, ReplayPorts {
+  /** The facts that the step's own code has read. Absent if nobody checks them. */
+  readonly readFacts?: ReadFacts | undefined;
   readonly recorder: EffectRecorder;
   nowMs(): number;
   /** Writes to the worker's log. */

@@ -1,35 +1,30 @@
 /** Turns the facts of a dispatch into the read-only object `turn.facts`. */
 import { type Json, limits } from "@triad/protocol";
 import { deepFreeze } from "../../core/index.ts";
-import { markPrivate } from "../../effects/call-marks.ts";
-
-/** The facts as a step's code gets them. */
-export function freezeFacts(given: Readonly<Record<string, Json>>): Readonly<Record<string, Json>> {
-  // No prototype: a fact that was not set must be undefined, even if its name is that of an Object
-  // method.
-  const facts = Object.create(null) as Record<string, Json>;
-  // Sorted by name, so that they serialize the same however many dispatches brought them.
-  for (const name of Object.keys(given).sort()) facts[name] = deepFreeze(given[name] as Json);
-  return Object.freeze(watchUserFacts(facts));
-}
+import { markFactRead, markPrivate, type ReadFacts } from "../../effects/call-marks.ts";
+import { createFactsObject, type Facts } from "../../tools/facts/fact-copy.ts";
 
 /**
- * Adds getters that mark a call as private when it reads a user's fact. Returns the same object.
+ * The facts as a step's code gets them, without those that are null.
+ * @param reads gets the facts that the code reads outside any call
  */
-function watchUserFacts(facts: Record<string, Json>): Record<string, Json> {
-  for (const name of Object.keys(facts).filter((one) => one.startsWith(limits.USER_FACT_PREFIX))) {
-    let value = facts[name] as Json;
+export function freezeFacts(given: Facts, reads: ReadFacts): Facts {
+  const facts = createFactsObject({ get: (name) => markFactRead(name, reads, null) });
+  // Sorted by name, so that they serialize the same however many dispatches brought them.
+  for (const name of Object.keys(given).sort()) {
+    const value = deepFreeze(given[name] as Json);
+    if (value === null) continue;
     Object.defineProperty(facts, name, {
-      get() {
-        markPrivate();
+      enumerable: true,
+      get(): Json {
+        if (name.startsWith(limits.USER_FACT_PREFIX)) markPrivate();
+        markFactRead(name, reads, value);
         return value;
       },
-      set(given: Json) {
-        if (Object.isFrozen(facts))
-          throw new TypeError(`Cannot assign to read only property '${name}' of the facts`);
-        value = given;
+      set() {
+        throw new TypeError(`Cannot assign to read only property '${name}' of the facts`);
       },
     });
   }
-  return facts;
+  return Object.freeze(facts);
 }

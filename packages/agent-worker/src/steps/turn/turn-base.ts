@@ -30,7 +30,7 @@ import type {
 import { CLOCK } from "../../clock.ts";
 import type { AgentTriple } from "../../core/index.ts";
 import type { OwnCall } from "../../effects/call.ts";
-import { markKeyRead } from "../../effects/call-marks.ts";
+import { callMarks, markKeyRead } from "../../effects/call-marks.ts";
 import { enclosingTool } from "../../effects/enclosing-tool.ts";
 import { hashJson, serializeInput } from "../../effects/input/call-input.ts";
 import { drawnSoFar } from "../../effects/input/random-values.ts";
@@ -46,6 +46,7 @@ import { RequestWatch } from "../../effects/observe/request-watch.ts";
 import { awaitOtherSteps } from "../../tools/equal-calls.ts";
 import { askPerson } from "../../tools/ask-person.ts";
 import { createCallLimiter, type RateLimitPorts } from "../../tools/call-limits.ts";
+import { FactReads } from "../../tools/facts/fact-reads.ts";
 import { OperatorTrialJournal } from "../../tools/operator-trial-journal.ts";
 import { sleep } from "../../tools/sleep.ts";
 import { isInRecordedTool } from "../../tools/tool-question.ts";
@@ -71,6 +72,7 @@ export abstract class TurnBase {
   readonly agent: string;
   readonly conversation: string;
   readonly user: string | undefined;
+  readonly factReads: FactReads;
   /** Undefined before the step's first call. */
   callTimeoutsSoFar: CallTimeouts | undefined;
   /** Undefined before the step's first question or wait for a signal. */
@@ -132,6 +134,10 @@ export abstract class TurnBase {
     this.definition = definition;
     this.triple = triple;
     this.dependencies = dependencies;
+    this.factReads = new FactReads(
+      dispatch,
+      definition.instructed === "rounds" && !dispatch.ensemble,
+    );
     this.runContext = {
       atMs: CLOCK.wallMs(),
       drawn: drawnSoFar(),
@@ -168,7 +174,7 @@ export abstract class TurnBase {
   }
 
   get facts(): Readonly<Record<string, Json>> {
-    this.frozenFacts ??= freezeFacts(this.dispatch.facts);
+    this.frozenFacts ??= freezeFacts(this.dispatch.facts, this.factReads.ofStep);
     return this.frozenFacts;
   }
 
@@ -177,8 +183,7 @@ export abstract class TurnBase {
       ([name]) => !name.startsWith(limits.USER_FACT_PREFIX),
     );
     this.memberFacts = Object.fromEntries(conversationFacts);
-    const facts = Object.entries({ ...this.dispatch.facts, ...changes });
-    this.frozenFacts = freezeFacts(Object.fromEntries(facts.filter(([, value]) => value !== null)));
+    this.frozenFacts = freezeFacts({ ...this.dispatch.facts, ...changes }, this.factReads.ofStep);
   }
 
   async latestFacts(): Promise<Readonly<Record<string, Json>>> {
@@ -187,10 +192,13 @@ export abstract class TurnBase {
       name: "turn.latestFacts",
       input: null,
     } as const;
-    const facts = await this.callEffects("latestFacts").run(call, () =>
+    const latest = (await this.callEffects("latestFacts").run(call, () =>
       this.dependencies.memory.latestFacts(this.dispatch),
-    );
-    return freezeFacts(facts as Readonly<Record<string, Json>>);
+    )) as FactsDelta;
+    // This is a new read of the code that asks: a tool, or the step itself.
+    const marks = callMarks.getStore();
+    if (marks === undefined) this.factReads.latest = latest;
+    return freezeFacts(marks?.onLatestFacts?.(latest) ?? latest, this.factReads.ofStep);
   }
 
   /** Sorted by name, like the facts. */
@@ -363,6 +371,7 @@ export abstract class TurnBase {
       recorder: dependencies.effects,
       begin,
       halt,
+      readFacts: this.factReads.isChecked ? this.factReads.ofStep : undefined,
       getOutages: () => this.outages,
       keylessNames: getKeylessNames(this.definition),
       awaitEqualCall: (n) =>

@@ -61,6 +61,8 @@ import { isPinned } from "../../stored/unpinned-steps.ts";
 import { invalid } from "../../tools/arguments.ts";
 import { EqualCalls } from "../../tools/equal-calls.ts";
 import { isExecuted } from "../../tools/executed-tool.ts";
+import type { FactReads } from "../../tools/facts/fact-reads.ts";
+import { ToolFacts } from "../../tools/facts/tool-facts.ts";
 import { readToolName, wrapForeignTool } from "../../tools/foreign-tools.ts";
 import { asJson } from "../../tools/json-value.ts";
 import { ModelOutput } from "../../tools/model-output.ts";
@@ -77,7 +79,6 @@ import {
   describeChanges,
 } from "../../tools/result-notes.ts";
 import { callTool } from "../../tools/tool-call.ts";
-import { ToolFacts } from "../../tools/tool-facts.ts";
 import { parseToolInput } from "../../tools/tool-input.ts";
 import { isForModel, type ToolUse } from "../../tools/tool-use.ts";
 import { UnrecordedTools } from "../../tools/unrecorded-tools.ts";
@@ -92,6 +93,7 @@ export interface TurnModelsPorts {
   readonly definition: AgentDefinition;
   readonly team: ReadonlyMap<string, AgentDefinition>;
   readonly stepTurn: Turn;
+  readonly factReads: FactReads;
   readonly outages: OutageWaits;
   readonly callTimeouts: CallTimeouts;
   readonly recorder: EffectRecorder;
@@ -146,7 +148,7 @@ export class TurnModels {
     this.clock = new ModelClock(() => ports.nowMs());
     this.equalCalls = new EqualCalls(ports.dispatch, ports.reader);
     this.toolFacts = new ToolFacts({
-      readFacts: () => ports.stepTurn.facts,
+      reads: ports.factReads,
       readLastSeq: () => ports.effects().lastSeq ?? 0,
       warn: (message) => ports.log().warn(message),
     });

@@ -276,6 +276,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       dispatch,
       definition,
       stepTurn: this,
+      factReads: this.factReads,
       outages: this.outages,
       reader: dependencies.memory.reader,
       callTimeouts: this.callTimeouts,
@@ -343,6 +344,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       hasTenantBudget,
       pastWaits,
       newer,
+      newerFacts: next.newerFacts,
       sessions,
     });
     return true;

@@ -29,6 +29,7 @@ import {
   buildGuardrailFields,
   buildJoinFields,
   buildMemoryFields,
+  buildNewerFactsField,
   buildOutageFields,
   buildUndoFields,
 } from "./dispatch-fields.ts";
@@ -111,6 +112,7 @@ export function buildTaskDispatch(
     requires: member.requires,
     ...readTranscript(member, view),
     ...readEndOfView(tx, view),
+    ...buildNewerFactsField(tx, task, step, view),
     ...buildContextFields(tx, {
       agent,
       transcript: () => readLastEvents(tx, conversation.id, view.sees, limits.DISPATCH_EVENTS_MAX),

@@ -9,6 +9,8 @@
 import type { DispatchBody, JournalEntry } from "@triad/protocol";
 import { isSameJson } from "@triad/protocol/internal";
 import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
+import { readNewerFacts } from "../../rules/state/conversations/concurrent-facts.ts";
+import type { PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { listEarlierMessages } from "../../rules/state/features/chats/imported-checks.ts";
 import {
   hasOthersAnswer,
@@ -52,6 +54,18 @@ export function buildMemoryFields(
     ...(differs && { userFactHistory: history }),
     ...(hasOthersAnswer(tx, task) && { hasOthersAnswer: true }),
   };
+}
+
+/** An undo and a score only need the facts of their snapshot. */
+export function buildNewerFactsField(
+  tx: StateReader,
+  task: TaskRecord,
+  step: number,
+  view: PinnedView,
+): Pick<DispatchBody, "newerFacts"> {
+  if (task.undoing !== undefined || task.scores !== undefined) return {};
+  const newerFacts = readNewerFacts(tx, task, step, view);
+  return Object.keys(newerFacts).length === 0 ? {} : { newerFacts };
 }
 
 /**

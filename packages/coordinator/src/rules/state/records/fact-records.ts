@@ -16,6 +16,8 @@ export interface FactValue {
   readonly undo?: number;
   /** With `undo`: calls that can't be undone have contributed to the value. */
   readonly isMixed?: true;
+  /** Of a subagent, for its caller's commit: the digest of the value from which it was computed. */
+  readonly base?: string;
 }
 
 /** A fact's newest value. If that may be undone, `earlier` has the next ones, newest first. */

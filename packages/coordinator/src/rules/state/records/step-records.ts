@@ -15,7 +15,7 @@ import type {
   Verdict,
   ViewReport,
 } from "@triad/protocol";
-import type { Fence } from "@triad/protocol/internal";
+import type { FactRead, Fence } from "@triad/protocol/internal";
 
 /** One agent's part in a step of an ensemble, in which several agents answer the same request. */
 export interface StepMember {
@@ -33,6 +33,8 @@ export interface StepMember {
   readonly output: Body | null;
   /** From level 1 on; absent if it set none. */
   readonly facts?: FactsDelta;
+  /** Those of `facts` that its code has read, for a judge's step to check. From level 11 on. */
+  readonly readFacts?: readonly FactRead[];
   /** The files that the step has attached to the answer. From level 4 on. */
   readonly files?: readonly FileView[];
 }

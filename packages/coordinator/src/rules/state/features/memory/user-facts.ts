@@ -186,7 +186,7 @@ const omitFacts = (facts: FactsDelta, names: readonly string[]): FactsDelta =>
 /** What is known of a step's facts, beyond their values. */
 export interface StepChanges {
   readonly start: ChangeTime;
-  describe(name: string): Pick<FactValue, "undo" | "isMixed"> & { readonly changed: ChangeTime };
+  describe(name: string): Omit<FactValue, "value" | "task"> & { readonly changed: ChangeTime };
 }
 
 export type FactsSet =

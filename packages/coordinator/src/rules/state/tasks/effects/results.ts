@@ -149,6 +149,7 @@ export function countOutcomeBytes(outcome: EffectOutcome): number {
   return (
     utf8Length(outcome.value) +
     countJsonBytes(outcome.facts) +
+    countJsonBytes(outcome.readFacts) +
     countJsonBytes(outcome.files) +
     countJsonBytes(outcome.modelOutput)
   );

@@ -38,6 +38,7 @@ export function buildJoinedAnswer(
     files,
     output: chosen?.output ?? "",
     facts: { ...chosen?.facts, ...partial.facts },
+    readFacts: [...(chosen?.readFacts ?? []), ...(partial.readFacts ?? [])],
   };
   return { partial: joined, verdict: { aggregate, chosen: choice.answer, why: choice.why } };
 }

@@ -57,7 +57,7 @@ export function toStepMember(
   answer: MemberOutput | undefined,
   outcome: StepMember["outcome"],
 ): StepMember {
-  const facts = answer?.partial.facts ?? {};
+  const { facts = {}, readFacts } = answer?.partial ?? {};
   return {
     member: member.member,
     agent: member.agent ?? "",
@@ -67,6 +67,7 @@ export function toStepMember(
     outcome,
     output: answer?.partial.output ?? null,
     ...(Object.keys(facts).length === 0 ? {} : { facts }),
+    ...(outcome === "answered" && readFacts && { readFacts }),
     ...buildFilesField(answer?.partial.files ?? []),
   };
 }

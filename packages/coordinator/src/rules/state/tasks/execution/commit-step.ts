@@ -9,8 +9,14 @@
  */
 
 import type { FactsDelta, NextMove, RoutingDecision, TranscriptEvent } from "@triad/protocol";
+import { formatFactNames, getField, isSameJson } from "@triad/protocol/internal";
 import { getCommandTime } from "../../accounts/memory-deletions.ts";
-import { findChangeTimes, type MemberRun } from "../../conversations/fact-times.ts";
+import {
+  checkFactReads,
+  describeBase,
+  listSubagentReads,
+} from "../../conversations/concurrent-facts.ts";
+import { findSources, type MemberRun } from "../../conversations/fact-sources.ts";
 import { reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
@@ -153,8 +159,8 @@ function setStepFacts(
   { task, member, agent, partial }: FinishedStep,
 ): FactsSet {
   const { tx } = app;
-  const { facts } = partial;
-  if (Object.keys(facts).length === 0) return { conversation: before, facts, userFacts: {} };
+  if (Object.keys(partial.facts).length === 0)
+    return { conversation: before, facts: {}, userFacts: {} };
   const runs = task.step.members.map((one): MemberRun => {
     const effects = tx.effects(task.id, task.step.n, one.member);
     const { startedAt = one.assignedAt, fence = one.fence } = effects[0] ?? {};
@@ -162,7 +168,20 @@ function setStepFacts(
     const result = isOwn ? partial : tx.partial(task.id, task.step.n, one.member);
     return { effects, result, start: [startedAt, fence] };
   });
-  const times = findChangeTimes(runs, facts);
+  const sources = findSources(runs, partial.facts);
+  // The reads of a member count for the facts that get its value.
+  const ownReads = runs.flatMap(({ result: { facts, readFacts = [] } = partial }) =>
+    readFacts.filter(({ name }) =>
+      isSameJson(getField(facts, name), getField(partial.facts, name)),
+    ),
+  );
+  const reads = [...ownReads, ...listSubagentReads(app, task, member.member, sources)];
+  const { conflicts, facts } = checkFactReads(app, task, partial.facts, reads);
+  if (conflicts.length > 0) {
+    const message = `another task has changed ${formatFactNames(conflicts)} since this step read it, so the step's facts are not saved. After a wait, read facts with \`turn.latestFacts()\``;
+    return { error: { code: "TRIAD_FACT_CONFLICT", message } };
+  }
+
   const markUndo = createUndoMarker(
     tx,
     task,
@@ -181,7 +200,11 @@ function setStepFacts(
     { task: task.id, step: task.step.n, agent },
     {
       start: runs[member.member]!.start,
-      describe: (name) => ({ changed: times.get(name) ?? getCommandTime(app), ...markUndo(name) }),
+      describe: (name) => ({
+        changed: sources.get(name)?.time ?? getCommandTime(app),
+        ...markUndo(name),
+        ...describeBase(tx, task, name, reads),
+      }),
     },
   );
 }

@@ -14,7 +14,9 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { addUsageOfStep } from "../../accounts/usage-sums.ts";
+import { checkFactReads, readNewerFacts } from "../../conversations/concurrent-facts.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
+import { getPinnedView } from "../../conversations/pinned-view.ts";
 import { buildFilesField } from "../../features/files/answer-files.ts";
 import { chargeVariant } from "../../features/scores/draws.ts";
 import { keys } from "../../records/keys.ts";
@@ -37,8 +39,10 @@ import {
   isInFirstPass,
   openUndoStep,
 } from "../undo/undo-passes.ts";
+import { parkStep } from "../waits/park-step.ts";
 import { abortOtherMembers, assignPicks, replaceMember } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
+import { recordRejectedCalls } from "./rejected-calls.ts";
 import { findOwnedStep, isOwned } from "./step-owner.ts";
 
 /** Assigns waiting steps to workers. Skips steps that no longer wait. */
@@ -85,9 +89,27 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     return { ...ok, task: task.id };
   }
 
+  const { facts, readFacts = [], rejectedCalls } = command;
+  if (rejectedCalls !== undefined) {
+    // The round's next run gets the newer facts, and tells its model which calls conflict with them.
+    // Without newer facts it would only end in the same way, so the commit fails the task.
+    const { conflicts } = checkFactReads(app, task, facts, readFacts);
+    const isNewer = (name: string): boolean =>
+      Object.hasOwn(
+        readNewerFacts(app.tx, task, task.step.n, getPinnedView(app.tx, task, member.member)),
+        name,
+      );
+    if (conflicts.some(isNewer)) {
+      parkStep(app, task, member, { assign: command.assign });
+      return { ...ok, task: task.id };
+    }
+    recordRejectedCalls(app, stepOrReply, rejectedCalls);
+  }
+
   const partial: PartialRecord = {
     output: command.output,
-    facts: command.facts,
+    facts,
+    ...(readFacts.length > 0 && { readFacts }),
     ...(command.unrecordedFacts && { unrecordedFacts: command.unrecordedFacts }),
     ...buildFilesField(command.files ?? []),
     quality: command.quality ?? null,

@@ -1,6 +1,7 @@
 /**
- * Finds out when a step has set each of its facts. They are stored only when the step ends. If a
- * tool sets an address, and the step then waits for an approval, another task may set a newer one.
+ * Finds out when and by which call a step has set each of its facts. They are stored only when the
+ * step ends. If a tool sets an address, and the step then waits for an approval, another task may
+ * set a newer one.
  */
 import { type FactsDelta, type Json, parsedJson } from "@triad/protocol";
 import { isSameJson } from "@triad/protocol/internal";
@@ -16,24 +17,31 @@ export interface MemberRun {
   readonly start: ChangeTime;
 }
 
-/** Has no time for a fact that the step's own code has returned. */
-export function findChangeTimes(
+interface FactSource {
+  /** Undefined for a value of the step's own code. */
+  readonly time: ChangeTime | undefined;
+  /** The task of a subagent that has returned this value. */
+  readonly subagent: string | undefined;
+}
+
+export function findSources(
   runs: readonly MemberRun[],
   delta: FactsDelta,
-): ReadonlyMap<string, ChangeTime | undefined> {
+): ReadonlyMap<string, FactSource> {
   const calls = runs
     .flatMap(({ effects }) => effects)
     .map((effect) => ({ effect, facts: readSetFacts(effect) }));
-  const findTime = (name: string, value: Json): ChangeTime | undefined => {
+  const findSource = (name: string, value: Json): FactSource => {
     const setters = calls.filter(
       ({ effect, facts }) =>
         Object.hasOwn(facts, name) &&
         (hasOnlyNames(effect) || isSameJson(facts[name] ?? null, value)),
     );
     const unrecorded = runs.map((run) => findUnrecordedChange(run, name, value));
-    return findLast([...setters.map(({ effect }) => getEndTime(effect)), ...unrecorded]);
+    const time = findLast([...setters.map(({ effect }) => getEndTime(effect)), ...unrecorded]);
+    return { time, subagent: setters.at(-1)?.effect.call };
   };
-  return new Map(sortedEntries(delta).map(([name, value]) => [name, findTime(name, value)]));
+  return new Map(sortedEntries(delta).map(([name, value]) => [name, findSource(name, value)]));
 }
 
 /** The facts that a tool has set, or that a subagent has returned. */
