@@ -250,7 +250,7 @@ export interface RecordedFacts {
   keep(changes: RecordedChanges): void;
 }
 
-export type RecordedChanges = Pick<
+type RecordedChanges = Pick<
   Extract<EffectOutcome, { kind: "returned" }>,
   "facts" | "overwritten" | "readFacts"
 >;

@@ -201,8 +201,6 @@ it("a user with 2,000 exchanges, whose tasks keep replaced facts, is forgotten i
     state.one(finished(state, `t${n}`, { facts: { "user:seat": n } }));
   }
   state.one({ type: "ForgetUser", space: "", user: "ada" });
-  expect(
-    remains(state, AT).filter((kind) => /^(user|said|trace|unknow)$/.test(kind)),
-  ).toEqual([]);
+  expect(remains(state, AT).filter((kind) => /^(user|said|trace|unknow)$/.test(kind))).toEqual([]);
   expect(state.task("t1999")).toBeDefined();
 });

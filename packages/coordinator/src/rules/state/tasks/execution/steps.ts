@@ -43,7 +43,7 @@ import { parkStep } from "../waits/park-step.ts";
 import { abortOtherMembers, assignPicks, replaceMember } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { recordRejectedCalls } from "./rejected-calls.ts";
-import { findOwnedStep, isOwned } from "./step-owner.ts";
+import { findOwnedStep, isOwned, type OwnedStep } from "./step-owner.ts";
 
 /** Assigns waiting steps to workers. Skips steps that no longer wait. */
 export function applyAssign(app: Application, command: Assign): CommandResult {
@@ -90,21 +90,12 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   }
 
   const { facts, readFacts = [], rejectedCalls } = command;
-  if (rejectedCalls !== undefined) {
+  if (rejectedCalls !== undefined && hasNewConflict(app, stepOrReply, command)) {
     // The round's next run gets the newer facts, and tells its model which calls conflict with them.
-    // Without newer facts it would only end in the same way, so the commit fails the task.
-    const { conflicts } = checkFactReads(app, task, facts, readFacts);
-    const isNewer = (name: string): boolean =>
-      Object.hasOwn(
-        readNewerFacts(app.tx, task, task.step.n, getPinnedView(app.tx, task, member.member)),
-        name,
-      );
-    if (conflicts.some(isNewer)) {
-      parkStep(app, task, member, { assign: command.assign });
-      return { ...ok, task: task.id };
-    }
-    recordRejectedCalls(app, stepOrReply, rejectedCalls);
+    parkStep(app, task, member, { assign: command.assign });
+    return { ...ok, task: task.id };
   }
+  recordRejectedCalls(app, stepOrReply, rejectedCalls ?? []);
 
   const partial: PartialRecord = {
     output: command.output,
@@ -161,6 +152,19 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   settleEnsemble(app, replaceMember(task, { ...member, state: "finished" }), command.assign, false);
   recordVersionSuccess(app, task, member, command);
   return { ...ok, task: task.id };
+}
+
+/** A conflict that no dispatch would show to the worker does not count. It fails the commit. */
+function hasNewConflict(
+  app: Application,
+  { task, member }: OwnedStep,
+  { facts, readFacts = [] }: StepFinished,
+): boolean {
+  const { conflicts } = checkFactReads(app, task, facts, readFacts);
+  if (conflicts.length === 0) return false;
+  const view = getPinnedView(app.tx, task, member.member);
+  const newerFacts = readNewerFacts(app.tx, task, task.step.n, view);
+  return conflicts.some((name) => Object.hasOwn(newerFacts, name));
 }
 
 /**
