@@ -857,8 +857,7 @@ export interface Turn extends TurnFiles {
   ): Promise<T>;
   /**
    * The facts as they are now. Other tasks can change them while this step waits. It counts as a
-   * new read, so the step can then change them without `TRIAD_FACT_CONFLICT`.
-   * Recorded as an
+   * new read, so the step can then change them without `TRIAD_FACT_CONFLICT`. Recorded as an
    * effect, so a replay gets the same.
    * @example
    * await turn.sleep("1h");

@@ -59,7 +59,7 @@ export function isFactName(name: string, lengthMax = 128): boolean {
   return name.length > 0 && name.length <= lengthMax && !FORBIDDEN_KEYS.has(name);
 }
 
-/** Whether the object is of no class. The facts that code gets have an empty prototype of their own. */
+/** Whether the object has no class. `turn.facts` counts too, which has an empty prototype. */
 export function isPlainObject(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return true;
