@@ -51,11 +51,11 @@ const PAGE_RECORDS = 1_024;
 const REMOVED: Address = ["", 0, 0, 0];
 
 function* readEffects(state: State): Generator<readonly [string, Effect]> {
-  for (let after: string | undefined; ; ) {
+  for (let after = "effect/"; ; ) {
     const page = [...state.first("effect/", PAGE_RECORDS, after)];
     yield* page as [string, Effect][];
     if (page.length < PAGE_RECORDS) return;
-    after = page.at(-1)?.[0];
+    after = page.at(-1)![0];
   }
 }
 

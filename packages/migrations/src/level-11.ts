@@ -2,10 +2,9 @@
  * From level 11 on, all teams behave alike, whatever `defaults` they were stored with. Each tenant
  * has an index of its open tasks.
  */
+import { migrateFacts } from "./level-11-facts.ts";
 import { migrateWrites } from "./level-11-writes.ts";
 import type { DeriveKey, State } from "./state.ts";
-import { migrateFacts } from "./level-11-facts.ts";
-import type { State } from "./state.ts";
 
 const TEAM_FIELDS = ["defaults", "idf"];
 /** Only the routing of older `defaults` and of level 1 has read them. */
@@ -36,8 +35,9 @@ function indexOpenTasks(state: State): void {
 
 export function migrateToLevel11(state: State, deriveKey: DeriveKey): void {
   indexOpenTasks(state);
-  migrateWrites(state, deriveKey);
+  // The history of facts is read from fields that the migration of writes removes.
   migrateFacts(state);
+  migrateWrites(state, deriveKey);
 
   const team = state.get("team");
   if (team !== undefined) state.put("team", omit(team, TEAM_FIELDS));

@@ -20,14 +20,10 @@ it("the grouped map finds the same keys under a prefix as a plain map", () => {
           if (asked) grouped.under(`${of}/`);
         }
         expect([...grouped.entries]).toEqual([...plain]);
-        // A prefix with a second slash lies within one group. A prefix with one slash is the group
-        // of keys that have only one.
-        const prefix = `${of}/`;
-        const depth = (text: string): number => text.split("/").length - 1;
-        const wanted = [...plain].filter(
-          ([name]) => name.startsWith(prefix) && (depth(prefix) > 1 || depth(name) === 1),
-        );
-        expect([...grouped.under(prefix)].sort()).toEqual(wanted.sort());
+        for (const prefix of [`${of}/`, of, "kind/"]) {
+          const wanted = [...plain].filter(([name]) => name.startsWith(prefix));
+          expect([...grouped.under(prefix)].sort()).toEqual(wanted.sort());
+        }
       },
     ),
   );

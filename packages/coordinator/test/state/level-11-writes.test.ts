@@ -45,7 +45,10 @@ class History extends Chats {
     const equality = { digest: "pay", rule: "sameKey" } as const;
     const tool = { name: "tool:pay", kind: "tool", toolCall: `call ${n}`, undo: true } as const;
     const intent = { ...call, ...tool, equality, inputDigest: `${n}`, onDoubt: "sameKey" } as const;
-    const { equalCall, effect } = this.one({ type: "EffectIntended", ...intent, ...more }, ++this.at);
+    const { equalCall, effect } = this.one(
+      { type: "EffectIntended", ...intent, ...more },
+      ++this.at,
+    );
     this.keys.push(equalCall?.key ?? sha256(encodeEffectKey(place, n, effect?.round ?? 0)));
     this.run({ type: "EffectDone", ...call, ...PAID, ...end });
   }
@@ -53,7 +56,12 @@ class History extends Chats {
   /** Suspends the task at a question, so that the next message can begin. */
   ask(task: string, n: number): void {
     const call = { task, step: 1, member: 0, fence: fenceOf(this, task), n };
-    const question = { name: "ask", inputDigest: "ask", onDoubt: "ask", question: "Go on?" } as const;
+    const question = {
+      name: "ask",
+      inputDigest: "ask",
+      onDoubt: "ask",
+      question: "Go on?",
+    } as const;
     this.run({ type: "EffectIntended", ...call, ...question });
   }
 
@@ -85,7 +93,8 @@ const HISTORIES: readonly [string, (history: History) => unknown, unknown][] = [
     "repeats keep a key until one has a result, and only that one is undone",
     (history) => {
       history.begin("t1");
-      for (const [i, end] of [UNKNOWN, UNKNOWN, PAID, PAID].entries()) history.pay("t1", i + 1, end);
+      for (const [i, end] of [UNKNOWN, UNKNOWN, PAID, PAID].entries())
+        history.pay("t1", i + 1, end);
       return [history.letters, history.cancel("t1")];
     },
     ["AAAB", [3, 4]],
@@ -118,7 +127,12 @@ const HISTORIES: readonly [string, (history: History) => unknown, unknown][] = [
   [
     "a step's own loop keeps its key",
     (history) => {
-      const plain = { name: "pay", kind: "effect", equality: undefined, toolCall: undefined } as never;
+      const plain = {
+        name: "pay",
+        kind: "effect",
+        equality: undefined,
+        toolCall: undefined,
+      } as never;
       history.begin("t1");
       history.pay("t1", 1, UNKNOWN, plain);
       history.pay("t1", 2, UNKNOWN, Object.assign({ repeats: 1 }, plain));
@@ -133,7 +147,7 @@ const HISTORIES: readonly [string, (history: History) => unknown, unknown][] = [
       history.begin("t1");
       history.pay("t1", 1, UNKNOWN);
       const fence = fenceOf(history, "t1");
-      history.run({ type: "FreeKey", task: "t1", step: 1, member: 0, n: 1, fence });
+      history.run({ type: "FreeKey", task: "t1", step: 1, member: 0, n: 1, fence, who: "" });
       history.pay("t1", 2, PAID);
       return history.letters;
     },

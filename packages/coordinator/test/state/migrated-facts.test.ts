@@ -18,7 +18,7 @@ const BOOKED = { room: "12", guest: null, bill: 1, "user:seat": "aisle", "user:m
 
 function upgrade(state: Counted): Counted {
   const { tx } = state;
-  loadMigrations().migrate(tx, FEATURE_LEVEL);
+  loadMigrations().migrate(tx, FEATURE_LEVEL, (...call) => JSON.stringify(call));
   tx.put(keys.level, { level: FEATURE_LEVEL });
   for (const [key, record] of tx.writes()) {
     if (record === undefined) state.records.delete(key);

@@ -1,13 +1,15 @@
 /**
  * A map of keys of the state that also finds all keys under a prefix without scanning the whole
  * map. Keys are grouped by their text up to the second slash (`fact/<conversation>/`), or up to the
- * first if there is only one (`worker/`). Every prefix that ends in a slash is such a group or lies
- * within one.
+ * first if there is only one (`worker/`). A prefix that ends in a slash lies within one group, or
+ * names a whole table (`fact/`).
  *
  * Most maps are never searched by prefix, so keys are grouped only when that first happens, and
  * later keys at the next search. Keys are never deleted: a record removed from the state is stored
  * as a special value.
  */
+
+const getTable = (key: string): string => key.slice(0, key.indexOf("/") + 1);
 
 function getGroupKey(key: string): string {
   const first = key.indexOf("/");
@@ -26,6 +28,7 @@ export class GroupedMap<V> {
   private readonly values = new Map<string, V>();
   /** Undefined until the first search by prefix. */
   private groups: Map<string, Set<string>> | undefined;
+  private readonly groupsByTable = new Map<string, Set<string>[]>();
   /** Keys added since the last search. */
   private ungrouped: string[] = [];
 
@@ -52,16 +55,17 @@ export class GroupedMap<V> {
    * span groups, so all keys are scanned for it.
    */
   under(prefix: string): readonly (readonly [string, V])[] {
-    if (!prefix.endsWith("/")) return [...this.values].filter(([key]) => key.startsWith(prefix));
     const matches: [string, V][] = [];
-    if (this.groups === undefined && this.values.size <= SCANNED_MAX) {
-      const group = getGroupKey(prefix);
+    if (!prefix.endsWith("/") || (this.groups === undefined && this.values.size <= SCANNED_MAX)) {
       for (const [key, value] of this.values)
-        if (key.startsWith(prefix) && getGroupKey(key) === group) matches.push([key, value]);
+        if (key.startsWith(prefix)) matches.push([key, value]);
       return matches;
     }
-    for (const key of this.updateGroups().get(getGroupKey(prefix)) ?? [])
-      if (key.startsWith(prefix)) matches.push([key, this.values.get(key) as V]);
+    const group = this.updateGroups().get(getGroupKey(prefix));
+    const groups = prefix === getTable(prefix) ? this.groupsByTable.get(prefix) : group && [group];
+    for (const keys of groups ?? [])
+      for (const key of keys)
+        if (key.startsWith(prefix)) matches.push([key, this.values.get(key) as V]);
     return matches;
   }
 
@@ -72,10 +76,18 @@ export class GroupedMap<V> {
     for (const key of keysToGroup) {
       const group = getGroupKey(key);
       const keys = groups.get(group);
-      if (keys === undefined) groups.set(group, new Set([key]));
+      if (keys === undefined) groups.set(group, this.addGroup(key));
       else keys.add(key);
     }
     this.ungrouped = [];
     return groups;
+  }
+
+  private addGroup(key: string): Set<string> {
+    const group = new Set([key]);
+    const others = this.groupsByTable.get(getTable(key));
+    if (others === undefined) this.groupsByTable.set(getTable(key), [group]);
+    else others.push(group);
+    return group;
   }
 }
