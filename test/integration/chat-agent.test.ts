@@ -102,6 +102,17 @@ describe.each([6, 7] as const)("with ai %i", (version) => {
     expect(readResult(await page.request(clicked))).toContain("no open approval");
   });
 
+  it("gives a regenerated answer the result of an equal write", async () => {
+    const page = new AppPage(house.owner, { version });
+    await page.say("write");
+    page.world.plan = ["write"];
+    await page.chat.regenerate();
+    expect([page.world.runs.length, readResult(page.chunks)]).toEqual([
+      1,
+      expect.stringContaining("receipt"),
+    ]);
+  });
+
   it("does not repeat an approved call that Stop has cut off", async () => {
     const [page, clicked] = await approve();
     const [held, first] = [page.world.hold("pay"), page.request(clicked)];

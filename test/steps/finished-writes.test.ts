@@ -1,7 +1,10 @@
 /** A finished write is not made again by another answer to the same message. Models are simulated. */
+import { generateText, type ToolSet } from "ai";
 import type { ToolCallContext, Turn } from "triad";
 import { describe, expect, test } from "vitest";
+import { z } from "zod";
 import { openTask } from "../../packages/coordinator/test/state/memory-state.ts";
+import { calling, createModel, inputSchema, openScene } from "./chat-scene.ts";
 import { HttpBank } from "./http-bank.ts";
 import { Shop } from "./shop.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
@@ -103,4 +106,35 @@ test("an operator is asked if an edited write may repeat either of two", async (
   writes = [3];
   const task = await shop.order([["pay"]]);
   expect([shop.cluster.task(task).status, keys.length]).toEqual(["waiting", 2]);
+});
+
+test("a research that starts over does not make its write again with other arguments", async () => {
+  const orders: unknown[] = [];
+  const order = {
+    inputSchema: z.object({ n: z.number() }),
+    execute: (input: object) => orders.push(input),
+  };
+  const { conversation } = openScene({
+    model({ prompt }) {
+      const [, n] = /^Research (\d)/.exec(prompt) ?? [];
+      const hasResult = JSON.stringify(conversation.modelRequests.at(-1)).includes("call_");
+      if (hasResult) return "Done.";
+      if (n === undefined) return calling("research");
+      return { calls: [{ id: `call_${n}`, name: "order", input: { n: Number(n) } }] };
+    },
+    tools: ({ turn, count, crash }) => ({
+      research: {
+        inputSchema,
+        async execute() {
+          const model = turn.model(createModel("inner"), { id: "research" });
+          const tools = turn.tools({ order } as ToolSet);
+          await generateText({ model, tools, prompt: `Research ${count}` });
+          await crash();
+        },
+      },
+    }),
+  });
+  const { status, chunks } = await conversation.say("Hello");
+  expect([status, orders]).toEqual(["completed", [{ n: 1 }]]);
+  expect(JSON.stringify(chunks)).toContain("outcome is unknown");
 });

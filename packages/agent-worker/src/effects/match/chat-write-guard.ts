@@ -5,7 +5,7 @@
 
 import { pause, TriadError } from "@triad/protocol";
 import { CLOCK } from "../../clock.ts";
-import type { RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import { isReverted, type RecordedEffect } from "../../core/effects/effect-matcher.ts";
 import { createChangedToolError } from "../errors/unknown-outcome.ts";
 import type { CallTraits } from "./call-traits.ts";
 import type { Match } from "./decide-call.ts";
@@ -95,11 +95,13 @@ export class ChatWriteGuard extends OwnWriteGuard {
    * edit. Inside a tool, nobody can be asked.
    */
   private findChangedInput({ call, input }: NewCall): Objection | undefined {
-    if (this.scope !== "tool" || call.id === "own" || this.choices.includesNewCall(input.sought))
-      return undefined;
-    const recorded = this.parts.matcher
-      .listUnclaimed(call.name)
-      .find((one) => !this.choices.includesRecord(one));
+    if (this.scope !== "tool" || call.id === "own") return undefined;
+    const { choices } = this;
+    // A model may call a tool twice. But one that is asked again does not know its earlier write.
+    const mayBeSame = choices.includesNewCall(input.sought)
+      ? (one: RecordedEffect) => choices.isWithdrawn(one) && !isReverted(one)
+      : (one: RecordedEffect) => !choices.includesRecord(one);
+    const recorded = this.parts.matcher.listUnclaimed(call.name).find(mayBeSame);
     return recorded && describeChangedInput(call, recorded);
   }
 

@@ -1,8 +1,8 @@
 /**
  * The write guard of an agent whose prompt, model and tools may be edited at any time. Such an edit
  * changes which calls the model chooses, so the guard protects the writes that the author's own
- * code has made, in a step or in a tool. A model's write stops the step only if an earlier response, which is now replaced, has
- * already made a write of that name.
+ * code has made, in a step or in a tool. A model's write stops the step only if an earlier response,
+ * which is now replaced, has already made a write of that name.
  */
 import type { RecordedEffect } from "../../core/effects/effect-matcher.ts";
 import type { ModelChoices } from "./model-choices.ts";
