@@ -1,6 +1,7 @@
 /** The tasks of one story, as the API last listed them. */
 import type { TaskRow, TaskView, TriadClient, WaitingView } from "triad/client";
 import { unlessRefused } from "./people/requests.ts";
+import { TOOL_SLEEP_MS } from "./script/story.ts";
 import type { Moment, Trace } from "./trace.ts";
 
 export interface Question extends WaitingView {
@@ -65,12 +66,16 @@ export class TaskList {
     );
   }
 
-  /** Each open task waits for a person, a signal or a called agent. */
+  /** Each open task waits for a person, a signal, a called agent, or an equal call that waits so. */
   get isQuiet(): boolean {
     const { open } = this;
     const hasOpenCall = ({ task }: TaskRow): boolean =>
       open.some((other) => other.calledBy?.task === task);
-    return open.every((row) => waitsForPerson(row) || row.awaitedSignals || hasOpenCall(row));
+    const waitsForMove = (row: TaskRow): boolean => waitsForPerson(row) || !!row.awaitedSignals;
+    // Only a call with `once` sleeps longer than the tools of a story do.
+    const waitsForEqualCall = ({ sleepsUntil = "" }: TaskRow): boolean =>
+      Date.parse(sleepsUntil) > Date.now() + TOOL_SLEEP_MS && open.some(waitsForMove);
+    return open.every((row) => waitsForMove(row) || hasOpenCall(row) || waitsForEqualCall(row));
   }
 
   async refresh(): Promise<void> {

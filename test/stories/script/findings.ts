@@ -128,6 +128,22 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "signal" },
     ],
   },
+  "a call with `once` waits for an equal call whose tool asks a person": {
+    channel: "tasks",
+    tools: { pay1: { once: true, asks: "staff" } },
+    actions: [say(job([job(["pay1"]), job(["pay1"])]))],
+  },
+  "a tool that catches a gateway's error pays once when its model repeats it": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: { pay1: { catchesErrors: true, bank: "gatewayFails" } },
+    actions: [say(job(["pay1"]))],
+  },
+  "a payment without a key is not repeated after a lost response": {
+    channel: "tasks",
+    tools: { pay1: { kind: "workflow", ignoresKey: true, bank: "drops" } },
+    actions: [say(job(["pay1"]))],
+  },
   "long results of members leave the writer its message": {
     channel: "tasks",
     tools: { pay1: { isLong: true }, pay2: { isLong: true } },

@@ -12,6 +12,8 @@ export type Side = "anybody" | "user" | "staff";
  * The first three stop a task that has paid. `patched` renames the payment behind `turn.patched`.
  * Where code does the job, it also moves the payment to the job's last step, or back.
  */
+export const TOOL_SLEEP_MS = 200;
+
 export const EDITS = ["renamed", "otherInput", "addedWrite", "patched"] as const;
 export type Edit = (typeof EDITS)[number];
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { defineTool, type EffectOptions, NonRetryableError, type Tool, type Turn } from "triad";
 import { z } from "zod";
-import type { Traits } from "../script/story.ts";
+import { TOOL_SLEEP_MS, type Traits } from "../script/story.ts";
 import {
   CUT_VALUE,
   PADDING,
@@ -71,7 +71,7 @@ async function wait(
   { sleeps, asks, awaitsSignal }: Traits,
   isLarge: boolean,
 ): Promise<unknown> {
-  if (sleeps) await turn.sleep(200);
+  if (sleeps) await turn.sleep(TOOL_SLEEP_MS);
   if (asks) {
     const addressee = asks === "inChat" ? { inChat: true } : addressTo(asks);
     await turn.ask(`Go on, question-for-${asks}?${isLarge ? PADDING.question : ""}`, {
