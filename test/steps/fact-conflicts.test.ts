@@ -12,6 +12,7 @@ import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import type { StepAgentOptions } from "../../packages/agent-worker/src/index.ts";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
+import { HttpBank } from "./http-bank.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 type Facts = Record<string, Json>;
@@ -32,6 +33,7 @@ interface Setup {
 class Bank {
   readonly cluster: SmallCluster;
   readonly errors: string[] = [];
+  lastRequest = "";
 
   constructor({ step, tools = {}, generates, keepsSteps }: Setup) {
     const defined = Object.fromEntries(
@@ -68,6 +70,7 @@ class Bank {
     ];
     const model = fakeModel("simulated", async (request) => {
       const text = JSON.stringify(request);
+      this.lastRequest = text;
       const round = new Set(text.match(/call-\d+/g)).size;
       const results = text.split(`call-${round - 1}-`).slice(1);
       const failed = Object.keys(tools).filter((name) =>
@@ -433,6 +436,23 @@ describe("a tool that has ended while another call of its round waits", () => {
     expect([bank.end, bank.facts]).toEqual([CONFLICT, { balance: 150 }]);
   });
 });
+
+test.each([{ needsApproval: true }, {}])(
+  "the model is told not to repeat a tool with %j that has written without its key",
+  async (options) => {
+    const provider = await HttpBank.start();
+    async function execute(_input: object, { facts }: ToolCallContext): Promise<void> {
+      await fetch(provider.url, { method: "POST" });
+      facts["balance"] = toNumber(facts["balance"]) - 80;
+    }
+    const tools = { withdraw: { ...options, execute }, confirm: { needsApproval: true } };
+    const bank = new Bank({ tools });
+    await bank.begin({ balance: 100 });
+    await bank.change({ balance: 150 });
+    await bank.approve();
+    expect(bank.lastRequest).toContain("Don't repeat the call");
+  },
+);
 
 test("`remember` replaces a newer value", async () => {
   const execute = (_input: object, call: ToolCallContext) =>

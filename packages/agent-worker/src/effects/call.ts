@@ -128,7 +128,7 @@ export interface RecordedModelCall extends CallWithCode {
 export interface NoteCall extends CallWithCode {
   readonly kind: "note" | "data";
   readonly readOnly?: boolean;
-  /** For the lookup of `once`: the call whose result is reused, and whose undo may move here. */
+  /** For the lookup of `once`: the call whose result is reused, and which this record may have to undo. */
   readonly reuses?: {
     readonly digest: string;
     readonly undo: Undo;
@@ -245,9 +245,9 @@ export interface RecordedFacts {
    */
   takeChanges(): RecordedChanges;
   /** Returns the error that replaces the latest try's result, if its changes would lose others. */
-  findConflict?(): TriadError | undefined;
+  findConflict?(isKeyless: boolean | undefined): TriadError | undefined;
   /** Applies the changes to the step's facts. They come from this run, or from a record. */
-  keep(changes: RecordedChanges): void;
+  keep(changes: RecordedChanges, isKeyless?: boolean): void;
 }
 
 type RecordedChanges = Pick<

@@ -59,13 +59,13 @@ export function toUndecidedFailure(failure: CallFailure): CallFailure {
  */
 export function toConflictFailure(
   error: TriadError,
-  { serviceMs, keyReport }: CallSuccess,
+  { serviceMs, keyReport, isKeyless }: CallSuccess,
   { access, onUnknown }: CallPolicy,
 ): CallFailure {
   const { hasReturned } = error.details as { readonly hasReturned: boolean };
   const mayHaveWritten =
     access !== "read" &&
-    (hasReturned || keyReport?.keyUse !== undefined || onUnknown.blocksEqualCalls);
+    (hasReturned || isKeyless || keyReport?.keyUse !== undefined || onUnknown.blocksEqualCalls);
   return {
     ...(mayHaveWritten
       ? { state: "unknown", shownBy: "error", proof: "notNeeded" }

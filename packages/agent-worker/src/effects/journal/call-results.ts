@@ -105,7 +105,7 @@ export class CallResults {
     if (outcome.kind === "returned") {
       const loadedOutcome = (await loading) ?? outcome;
       stepRun.replay?.matcher.isGiven(undefined);
-      return this.deliverResult(n, seq, call, loadedOutcome);
+      return this.deliverResult(n, seq, call, loadedOutcome, record.isKeyless);
     }
 
     const error = recordToError(outcome.error);
@@ -128,7 +128,8 @@ export class CallResults {
     keyNotes?: KeyNotes,
   ): unknown {
     if (ending.is === "result") {
-      const conflict = pending.call.kind === "tool" && pending.call.facts?.findConflict?.();
+      const facts = pending.call.kind === "tool" ? pending.call.facts : undefined;
+      const conflict = facts?.findConflict?.(ending.outcome.isKeyless);
       if (!conflict) return this.recordResult(n, ending.outcome, pending, keyNotes);
       const failure = toConflictFailure(conflict, ending.outcome, pending.policy);
       const asksOperator = failure.state === "unknown" && pending.policy.onUnknown.blocksEqualCalls;
@@ -224,7 +225,7 @@ export class CallResults {
 
     if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error), call);
     if (n <= lastRecordedNumber) replay?.matcher.isGiven(n);
-    return this.deliverResult(n, delivery.seq, call, outcome);
+    return this.deliverResult(n, delivery.seq, call, outcome, isKeyless);
   }
 
   /** A replay does not run an effect's code, so its record names the facts that only it has read. */
@@ -295,11 +296,12 @@ export class CallResults {
     seq: number,
     call: EffectCall,
     outcome: ReturnedOutcome,
+    isKeyless: boolean | undefined,
   ): unknown {
     const { value, facts, readFacts = [], files, isPrivate, modelOutput, keyNotes } = outcome;
     const tool = call.kind === "tool" ? call : undefined;
     this.stepRun.attemptEnd.noteDeliveredResult(n, call);
-    if (facts !== undefined) tool?.facts?.keep(outcome);
+    if (facts !== undefined) tool?.facts?.keep(outcome, isKeyless);
     const { readFacts: ofStep } = this.stepRun.ports;
     if (tool === undefined && ofStep !== undefined)
       for (const { name } of readFacts) markFactRead(name, ofStep);

@@ -123,8 +123,19 @@ export function createConflictError(names: readonly string[], hasReturned: boole
   const state = hasReturned
     ? "The tool has finished its other work."
     : "The tool was stopped at that change.";
-  const message = `TRIAD_FACT_CONFLICT: another task has changed ${formatFactNames(names)} since this call read it, so none of the call's changes to facts is saved. ${state} A repeat with the same input gets the current facts.`;
+  const message = `TRIAD_FACT_CONFLICT: another task has changed ${formatFactNames(names)} since this call read it, so none of the call's changes to facts is saved. ${state}`;
   return new TriadError("TRIAD_FACT_CONFLICT", message, { hasReturned });
+}
+
+/** @param isKeyless whether the tool has written without its idempotency key */
+export function addRepeatAdvice(
+  { code, message, details }: TriadError,
+  isKeyless = false,
+): TriadError {
+  const advice = isKeyless
+    ? "Don't repeat the call: it has made its write, and would make it again."
+    : "A repeat with the same input gets the current facts.";
+  return new TriadError(code, `${message} ${advice}`, details);
 }
 
 export const isFactConflict = (error: unknown): boolean =>

@@ -35,7 +35,7 @@ import { CallOrder } from "../../effects/order/call-order.ts";
 import { sha256 } from "../../sha256.ts";
 import { UnorderedFacts } from "../../stored/unordered-facts.ts";
 import { FactCopy, type Facts } from "./fact-copy.ts";
-import { createConflictError, type FactReads } from "./fact-reads.ts";
+import { addRepeatAdvice, createConflictError, type FactReads } from "./fact-reads.ts";
 
 /** The facts of one call. */
 export interface CallFacts extends RecordedFacts {
@@ -192,7 +192,8 @@ export class ToolFacts {
         latestTry.conflict = latestTry.thrown;
         return true;
       },
-      findConflict: () => latestTry.conflict,
+      findConflict: (isKeyless) =>
+        latestTry.conflict && addRepeatAdvice(latestTry.conflict, isKeyless),
       assertKept: () => {
         if (rejection !== undefined) throw rejection;
       },
@@ -226,11 +227,11 @@ export class ToolFacts {
         const facts = validateFacts(changes);
         return { facts, overwritten, ...(readFacts.length > 0 && { readFacts }) };
       },
-      keep: ({ facts: changes = {}, overwritten, readFacts = [] }) => {
+      keep: ({ facts: changes = {}, overwritten, readFacts = [] }, isKeyless) => {
         const conflicts = reads.isRound ? reads.findConflicts(changes, readFacts) : [];
         if (conflicts.length > 0) {
           reads.reject(call.toolCallId, changes);
-          rejection = createConflictError(conflicts, true);
+          rejection = addRepeatAdvice(createConflictError(conflicts, true), isKeyless);
           this.updateCopies();
           return;
         }

@@ -290,7 +290,7 @@ function leaveSubagents(
 
 /**
  * Whether the step has called an agent whose calls no result reports: the step did not wait for it,
- * or a tool has called it. The calls of a failed agent may be undone later (shared-calls.ts).
+ * or a tool has called it. The calls of a failed agent may be undone later (ledger/holders.ts).
  */
 function hasUnreportedCalls(
   tx: StateReader,

@@ -6,10 +6,9 @@
 
 import { listOutcomeBodies, type TaskError } from "@triad/protocol";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { markUnknown } from "../../records/effects/stored.ts";
+import { hasAsked, markUnknown } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
 import { writeEffect } from "../../store/journal.ts";
-import { hasAsked } from "../call-history/call-states.ts";
 import { isExternalCall } from "../undo/undoable.ts";
 import { detachQuestions } from "../waits/detach-questions.ts";
 import type { OwnedStep } from "./step-owner.ts";
@@ -36,7 +35,7 @@ export function recordRejectedCalls(
       continue;
     }
     app.release(...listOutcomeBodies(effect.outcome!));
-    const failed: EffectRecord = { ...ended, state: "failed", outcome, keyUse: "used" };
+    const failed: EffectRecord = { ...ended, state: "failed", outcome };
     const record = effect.readOnly ? failed : markUnknown(failed);
     writeEffect(app, address, record);
     // No key protects a call with "ask", so its repeat is blocked until an operator has decided.

@@ -10,7 +10,7 @@
  * the same name in another agent may do something else.
  */
 
-import { kindOf } from "@triad/protocol";
+import { kindOf, limits } from "@triad/protocol";
 import { isWorkspaceFact } from "@triad/protocol/internal";
 import { listSenders } from "../../ledger/writes.ts";
 import { hasResult, mayHaveHappened } from "../../records/effects/stored.ts";
@@ -60,9 +60,11 @@ export function findReusedResult(tx: StateReader, call: PlacedEffect): Lookup | 
 function readResult({ task, effect: { outcome } }: PlacedEffect, reader: TaskRecord): Lookup {
   if (outcome?.kind !== "returned") return {};
   if (task.conversation === reader.conversation) return { outcome };
-  // Files belong to their conversation.
+  // Files belong to their conversation. The user's facts are set already, and may be newer by now.
   const { files: _, facts = {}, ...rest } = outcome;
-  const kept = sortedEntries(facts).filter(([name]) => !isWorkspaceFact(name));
+  const kept = sortedEntries(facts).filter(
+    ([name]) => !isWorkspaceFact(name) && !name.startsWith(limits.USER_FACT_PREFIX),
+  );
   return { outcome: { ...rest, ...(kept.length > 0 && { facts: Object.fromEntries(kept) }) } };
 }
 
