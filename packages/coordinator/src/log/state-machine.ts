@@ -8,9 +8,9 @@
  *   always match its level.
  */
 import {
-  encodeEffectKey,
   type Command,
   decodeCommands,
+  encodeEffectKey,
   FEATURE_LEVEL,
   levelOfEntry,
   limits,

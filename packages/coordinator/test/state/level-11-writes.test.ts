@@ -12,8 +12,8 @@ import {
 } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { StateMachine } from "../../src/log/state-machine.ts";
-import { readKnownEffects } from "../../src/rules/state/store/journal.ts";
 import { ownsUndo } from "../../src/rules/state/ledger/holders.ts";
+import { readKnownEffects } from "../../src/rules/state/store/journal.ts";
 import { Chats } from "./chat-state.ts";
 import { fenceOf, finished, pick, sha256 } from "./memory-state.ts";
 

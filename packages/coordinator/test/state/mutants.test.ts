@@ -69,9 +69,8 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "effect with a result called again",
     file: `${STATE}/tasks/effects/effect-intended.ts`,
-    find: "if (before.again === true) return callWithNewKey(app, owner, before, command);",
-    replace:
-      "if (before.again === true) return callWithNewKey(app, owner, before, command); else return markIntended(app, owner, before);",
+    find: "// The worker was sent this outcome with the step, and must use it (J1).",
+    replace: "return markIntended(app, owner, before);",
   },
   {
     name: "no question asked about an effect in doubt",

@@ -10,9 +10,9 @@ import {
   listUiApprovals,
   nameApproval,
 } from "@triad/protocol/internal";
+import { CONTINUED_ANSWER } from "../../rules/state/features/chats/chat-agents.ts";
 import { isUnusedApproval } from "../../rules/state/features/chats/chat-approvals.ts";
 import { getSkillIndex } from "../../rules/state/store/skill-index.ts";
-import { CONTINUED_ANSWER } from "../../rules/state/features/chats/chat-agents.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { packRequest } from "./chat-pieces.ts";
 

@@ -22,8 +22,8 @@ import {
 } from "@triad/protocol";
 import { answererWords, PICKED_MODEL } from "@triad/protocol/internal";
 import { iso } from "../../../iso-time.ts";
-import { hasAsked } from "../../../rules/state/records/effects/stored.ts";
 import type { EffectRecord } from "../../../rules/state/records/effect-records.ts";
+import { hasAsked } from "../../../rules/state/records/effects/stored.ts";
 import {
   getEffectState,
   isDenied,

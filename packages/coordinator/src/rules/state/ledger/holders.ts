@@ -7,6 +7,7 @@
  */
 
 import { wasSupersededAtLevel10 } from "../../stored/old-records.ts";
+import type { EffectRecord } from "../records/effect-records.ts";
 import {
   hasAsked,
   hasResult,
@@ -14,7 +15,6 @@ import {
   mayHaveHappened,
   wasNeverMade,
 } from "../records/effects/stored.ts";
-import type { EffectRecord } from "../records/effect-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import {

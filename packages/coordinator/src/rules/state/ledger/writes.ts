@@ -10,6 +10,7 @@
 import { type EffectDone, encodeEffectKey, kindOf } from "@triad/protocol";
 import { addTry, WRITES_KEPT } from "@triad/protocol/internal";
 import { readLevel10Write } from "../../stored/old-records.ts";
+import type { EffectAddress, EffectRecord } from "../records/effect-records.ts";
 import {
   getGivenKey,
   hasAsked,
@@ -18,9 +19,8 @@ import {
   markUnknown,
   mayHaveHappened,
 } from "../records/effects/stored.ts";
-import type { EffectAddress, EffectRecord } from "../records/effect-records.ts";
-import { keys } from "../records/keys.ts";
 import type { WriteRecord } from "../records/effects/write-record.ts";
+import { keys } from "../records/keys.ts";
 import type { Application } from "../store/application.ts";
 import {
   getAddress,

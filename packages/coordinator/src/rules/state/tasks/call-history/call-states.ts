@@ -13,8 +13,8 @@ import { approvedCall, calledName, isAgentsDeed, kindOf } from "@triad/protocol"
 import type { CallState } from "@triad/protocol/internal";
 import { holdsWrite, isReplaced, listOtherHolders } from "../../ledger/holders.ts";
 import { readWrite } from "../../ledger/writes.ts";
-import { hasAsked, hasUnknownTry, readProgress } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { hasAsked, hasUnknownTry, readProgress } from "../../records/effects/stored.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import { readPlacedEffects } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";

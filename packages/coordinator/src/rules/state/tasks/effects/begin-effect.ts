@@ -19,8 +19,8 @@ import {
 } from "@triad/protocol";
 import { isInputNote } from "@triad/protocol/internal";
 import { noteActingTask } from "../../conversations/acting-tasks.ts";
-import { keepUnknownTry, replacesUndoneResult } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { keepUnknownTry, replacesUndoneResult } from "../../records/effects/stored.ts";
 import type { Member } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { putJournal, readJournal, writeEffect } from "../../store/journal.ts";

@@ -23,8 +23,8 @@ import { noteCallOutcome } from "../../accounts/call-outcomes.ts";
 import { addUsageOfCall } from "../../accounts/usage-sums.ts";
 import { noteSessions } from "../../conversations/mcp-sessions.ts";
 import { recordTry } from "../../ledger/writes.ts";
-import { endTry, leavesOpen } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { endTry, leavesOpen } from "../../records/effects/stored.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {
   computeNextSeq,

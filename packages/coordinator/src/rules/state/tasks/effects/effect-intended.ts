@@ -19,6 +19,7 @@ import { findExhaustedBudget } from "../../accounts/budget.ts";
 import { checkChatQuestion } from "../../features/chats/chat-agents.ts";
 import { noteChatWait } from "../../features/chats/chat-store.ts";
 import { findWrite, isClosed, renewKey } from "../../ledger/writes.ts";
+import type { EffectRecord } from "../../records/effect-records.ts";
 import {
   clearFailure,
   forgetTries,
@@ -27,7 +28,6 @@ import {
   readProgress,
   replacesUndoneResult,
 } from "../../records/effects/stored.ts";
-import type { EffectRecord } from "../../records/effect-records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {
   isUndelivered,

@@ -15,8 +15,8 @@ import {
   listSenders,
   readWrite,
 } from "../../ledger/writes.ts";
-import { forgetTries, hasAsked, hasUnknownTry } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { forgetTries, hasAsked, hasUnknownTry } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
 import {

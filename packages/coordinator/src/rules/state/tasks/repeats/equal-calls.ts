@@ -18,8 +18,8 @@ import {
   listSenders,
   readWrite,
 } from "../../ledger/writes.ts";
-import { getGivenKey, hasUnknownTry, mayHaveHappened } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { getGivenKey, hasUnknownTry, mayHaveHappened } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
 import { isDetached } from "../../store/detached-questions.ts";
@@ -29,7 +29,6 @@ import { isStanding } from "../call-history/call-states.ts";
 import { FOR_OPERATOR } from "../undo/undo-by-hand.ts";
 import { lacksOutcome } from "../waits/detach-questions.ts";
 import { isInEnsemble } from "./alternatives.ts";
-import { findReusedResult } from "./reused-results.ts";
 import { indexApproval } from "./approval-warnings.ts";
 import {
   addToList,
@@ -42,6 +41,7 @@ import {
 import { chooseKey, type NewCall } from "./choose-key.ts";
 import { isDuplicate, reuseWrite } from "./once-calls.ts";
 import { areSiblings, maySendKey, readState } from "./open-writes.ts";
+import { findReusedResult } from "./reused-results.ts";
 
 const MAY_REPEAT_SEVERAL =
   "After a deployment, this call may be the repeat of more than one earlier write of its tool, so its idempotency key is not known.";

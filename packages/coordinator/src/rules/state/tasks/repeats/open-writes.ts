@@ -12,12 +12,11 @@ import { effectKind, kindOf } from "@triad/protocol";
 import type { CallState } from "@triad/protocol/internal";
 import { isInRounds } from "../../conversations/pinned-view.ts";
 import { isClosed, listSenders, readWrite } from "../../ledger/writes.ts";
-import { hasAsked, hasResult } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { hasAsked, hasResult } from "../../records/effects/stored.ts";
 import { findRootTask } from "../../store/callers.ts";
 import { isSameEffect, isSameStep, type PlacedEffect } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { areAlternatives } from "./alternatives.ts";
 import {
   type Call,
   createCall,
@@ -27,6 +26,7 @@ import {
   readStepState,
   type StepState,
 } from "../call-history/call-states.ts";
+import { areAlternatives } from "./alternatives.ts";
 
 /** How long the user's later messages get the key. The approval may take much longer. */
 const INHERITANCE_MS = 24 * 3_600_000;

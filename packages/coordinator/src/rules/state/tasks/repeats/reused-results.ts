@@ -20,8 +20,8 @@ import type { JournalAddress } from "../../store/journal.ts";
 import { isSameEffect, type PlacedEffect } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { areAlternatives } from "./alternatives.ts";
-import { hasSameRoot } from "./open-writes.ts";
 import type { Lookup } from "./once-calls.ts";
+import { hasSameRoot } from "./open-writes.ts";
 
 const checksKey = ({ effect }: PlacedEffect): boolean =>
   effect.onDoubt === "sameKey" && !effect.isKeyless;

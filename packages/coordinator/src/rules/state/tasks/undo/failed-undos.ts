@@ -5,8 +5,8 @@
  */
 import { cutWithMark, type EffectIntended } from "@triad/protocol";
 import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
-import { clearFailure } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { clearFailure } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
 import { type JournalAddress, writeEffect } from "../../store/journal.ts";
 import { keepEarlierTries } from "../effects/earlier-tries.ts";

@@ -4,8 +4,8 @@
  * questions, one of those runs would make the call.
  */
 
-import { hasAsked, readProgress } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { hasAsked, readProgress } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
 import { type JournalAddress, writeEffect } from "../../store/journal.ts";
 

@@ -6,8 +6,8 @@
 
 import { CHECK_STEP, effectKind, SEQS_APART } from "@triad/protocol";
 import { claimUndo, holdsWrite, ownsUndo } from "../../ledger/holders.ts";
-import { mayHaveHappened } from "../../records/effects/stored.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
+import { mayHaveHappened } from "../../records/effects/stored.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";

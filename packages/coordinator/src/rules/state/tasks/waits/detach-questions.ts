@@ -13,8 +13,8 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { releaseKey, renewKey, updateWrite } from "../../ledger/writes.ts";
-import { clearFailure, forgetTries, markAsFailed } from "../../records/effects/stored.ts";
 import type { DetachedQuestion, EffectRecord } from "../../records/effect-records.ts";
+import { clearFailure, forgetTries, markAsFailed } from "../../records/effects/stored.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { addDetached } from "../../store/detached-questions.ts";
