@@ -90,6 +90,9 @@ catalogs:
     axe-core:
       specifier: 4.14.1
       version: 4.14.1
+    chrono-node:
+      specifier: 2.10.4
+      version: 2.10.4
     cjs-module-lexer:
       specifier: 2.3.0
       version: 2.3.0
@@ -299,6 +302,9 @@ importers:
       ajv-formats:
         specifier: 3.0.1
         version: 3.0.1(ajv@8.20.0)
+      chrono-node:
+        specifier: 2.10.4
+        version: 2.10.4
       cjs-module-lexer:
         specifier: 2.3.0
         version: 2.3.0
@@ -456,6 +462,9 @@ importers:
       ai:
         specifier: 'catalog:'
         version: 7.0.173(zod@4.6.7)
+      chrono-node:
+        specifier: 'catalog:'
+        version: 2.10.4
       cjs-module-lexer:
         specifier: 'catalog:'
         version: 2.3.0
@@ -651,6 +660,9 @@ importers:
       ajv-formats:
         specifier: 'catalog:'
         version: 3.0.1(ajv@8.20.0)
+      chrono-node:
+        specifier: 'catalog:'
+        version: 2.10.4
       croner:
         specifier: 'catalog:'
         version: 11.0.0
@@ -727,6 +739,9 @@ importers:
       '@nats-io/transport-node':
         specifier: 'catalog:'
         version: 3.4.0
+      chrono-node:
+        specifier: 'catalog:'
+        version: 2.10.4
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.4
@@ -2668,6 +2683,10 @@ packages:
 
   chownr@1.1.4:
     resolution: {integrity: sha512-jJ0bqzaylmJtVnNgzTeSOs8DPavpbYgEr/b0YL8/2GO3xJEhInFmhKMUnEJQjZumK7KXGFhUy89PrsJWlakBVg==}
+
+  chrono-node@2.10.4:
+    resolution: {integrity: sha512-SCHAeyGBWpEjH8IaATBrDc3nuF43glrmtBc7k9VMKc7Z77g8+144T8C+ebRDAGYus2DhmTPUBYycihv4J5z9PQ==}
+    engines: {node: ^12.20.0 || ^14.13.1 || >=16.0.0}
 
   chunk-data@0.1.0:
     resolution: {integrity: sha512-zFyPtyC0SZ6Zu79b9sOYtXZcgrsXe0RpePrzRyj52hYVFG1+Rk6rBqjjOEk+GNQwc3PIX+86teQMok970pod1g==}
@@ -5664,6 +5683,8 @@ snapshots:
 
   chownr@1.1.4:
     optional: true
+
+  chrono-node@2.10.4: {}
 
   chunk-data@0.1.0: {}
 

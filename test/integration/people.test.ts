@@ -214,7 +214,7 @@ describe("a task with a start time", () => {
       error: { code, message: expect.stringContaining(message) },
     });
     expect(await refused({ startAt: "tomorrow" })).toMatchObject(
-      error("TRIAD_BAD_REQUEST", "startAt: must be a date with a time zone"),
+      error("TRIAD_BAD_REQUEST", "startAt: must be a time from now"),
     );
     expect(await refused({ startAt: "2030-02-30T08:00:00Z" })).toMatchObject(
       error("TRIAD_BAD_REQUEST", "startAt"),

@@ -211,7 +211,6 @@ test.each([
   ["a\n", {}],
   ["x".repeat(257), {}],
   ["x", { otherwise: 1 }],
-  ["x", { deadline: "soon" }],
   ["x", { schema: {} }],
 ])("a wait with wrong arguments is refused (%#)", async (name, options) => {
   const team = createStepTeam((turn) => turn.waitFor(name as string, options as object));

@@ -20,6 +20,8 @@ describe("a duration", () => {
     ["30s", 30_000],
     ["1.5m", 90_000],
     ["2h", 7_200_000],
+    ["1h30m", 5_400_000],
+    ["1 day", 86_400_000],
   ])("can be written as %s", (word, ms) =>
     expect(parseDurationMs(word)).toEqual({ ok: true, value: ms }),
   );
@@ -31,11 +33,9 @@ describe("a duration", () => {
     "-1s",
     "+1s",
     "1e3s",
-    "30 s",
-    "30S",
     "0s",
     "0.4ms",
-    "1d",
+    "31d",
     "Infinitys",
     "0x10s",
     "9999999h",
@@ -63,13 +63,13 @@ describe("an age", () => {
     ["7d", 604_800_000],
     ["0.5d", 43_200_000],
     ["1500ms", 1_500],
+    ["1w", 604_800_000],
   ])("can be written as %s", (word, ms) =>
     expect(parseAgeMs(word)).toEqual({ ok: true, value: ms }),
   );
 
-  it.each(["", "7", "d", "999ms", "0s", "-1d", "4000d", "1w", "7 d", "1e3s"])(
-    "can't be written as %j",
-    (word) => expect(parseAgeMs(word).ok).toBe(false),
+  it.each(["", "7", "d", "999ms", "0s", "-1d", "4000d", "1e3s"])("can't be written as %j", (word) =>
+    expect(parseAgeMs(word).ok).toBe(false),
   );
 });
 

@@ -25,7 +25,7 @@ import type {
 } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { SubagentCall } from "../effects/call.ts";
-import { invalid, parseDuration } from "./arguments.ts";
+import { invalid, parseDeadline } from "./arguments.ts";
 import { type CallPorts, RemoteCall } from "./remote-call.ts";
 import { notCalled } from "./tool-question.ts";
 import { parseOutput } from "./typed-answer.ts";
@@ -63,9 +63,7 @@ function checkCall(callee: Callee, options: AnyCall, caller: string): CheckedCal
     throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
   const input = readCallInput(callee, options, caller);
   const deadlineMs =
-    options.deadline === undefined
-      ? undefined
-      : parseDuration(caller, "`deadline`", options.deadline);
+    options.deadline === undefined ? undefined : parseDeadline(caller, options.deadline);
   return { callee, options, input, deadlineMs, address: parseAddress(callee, options, caller) };
 }
 

@@ -3,14 +3,7 @@
  * that don't fit the choices or the JSON Schema. Rules that only the author's own schema knows are
  * checked here, and the person is asked again if the answer breaks one.
  */
-import {
-  type AnswerRules,
-  durationMs,
-  limits,
-  TriadError,
-  truncateText,
-  utf8Length,
-} from "@triad/protocol";
+import { type AnswerRules, limits, TriadError, truncateText, utf8Length } from "@triad/protocol";
 import {
   type Checked,
   checkBySchema,
@@ -23,6 +16,7 @@ import type { AnswerSchema, AskOptions } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { QuestionCall } from "../effects/call.ts";
 import type { StepJournal } from "../effects/journal/ports.ts";
+import { parseDeadline } from "./arguments.ts";
 import { askFromTool, askOnce } from "./tool-question.ts";
 
 export async function askPerson(
@@ -106,7 +100,7 @@ function buildAnswerRules({
     ...(inChat === true || inChat === "user" ? { inChat: true as const } : {}),
     ...(inChat === "user" || answeredBy === "user" ? { onlyUser: true as const } : {}),
     ...(answeredBy !== "anyone" && { answeredBy }),
-    ...(deadline === undefined ? {} : { withinMs: parseWaitTime(deadline) }),
+    ...(deadline === undefined ? {} : { withinMs: parseDeadline("turn.ask", deadline) }),
     ...(otherwise === undefined ? {} : { otherwise: valueToText(otherwise, "otherwise") }),
   };
   if (otherwise !== undefined && deadline === undefined)
@@ -135,15 +129,6 @@ function validateChoices(choices: readonly string[]): readonly string[] {
     );
   }
   return choices;
-}
-
-/** Accepts milliseconds, or a number with a unit: "30m", "2d". */
-function parseWaitTime(deadline: number | string): number {
-  const ms = durationMs(deadline);
-  if (ms !== undefined) return ms;
-  throw invalid(
-    `\`deadline\` must be a time from now, in milliseconds or as a text such as "30m", "12h" or "2d", not ${JSON.stringify(deadline)}`,
-  );
 }
 
 /**

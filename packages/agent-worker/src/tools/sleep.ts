@@ -1,32 +1,32 @@
 /** Implements `turn.sleep`, a durable timer during which the step needs no worker. */
 
-import { limits, parseStart } from "@triad/protocol";
+import { durationMs, limits } from "@triad/protocol";
 import { valueToText } from "../authoring/results/stored-value.ts";
 import { CLOCK } from "../clock.ts";
 import type { StepJournal } from "../effects/journal/ports.ts";
-import { invalid, parseDuration } from "./arguments.ts";
+import { parseTime } from "./arguments.ts";
 import { notCalled } from "./tool-question.ts";
 
-/** A sleep is recorded as a question that nobody sees, and that ends at its deadline. */
+/**
+ * A sleep is recorded as a question that nobody sees, and that ends at its deadline.
+ * @param nowMs the time that "tomorrow" counts from
+ */
 export async function sleep(
   time: number | string | Date,
   journal: StepJournal,
   id?: string,
+  nowMs: () => number = () => CLOCK.wallMs(),
 ): Promise<void> {
-  if (time instanceof Date && Number.isNaN(time.getTime()))
-    throw invalid("turn.sleep", "the date is invalid");
-  const until = parseWakeTime(time);
+  // Unlike a start, a sleep may take longer than ten years.
+  const inMs = time instanceof Date ? undefined : durationMs(time);
+  const end = inMs === undefined ? parseTime("turn.sleep", "the time", time, nowMs) : { inMs };
   // A time in the past ends the sleep at once, also when the step runs again after it.
-  const withinMs =
-    until === undefined
-      ? parseDuration("turn.sleep", "the time", time as number | string)
-      : Math.max(1, until.at - CLOCK.wallMs());
+  const withinMs = Math.max(1, "at" in end ? end.at - CLOCK.wallMs() : end.inMs);
+  const text = time instanceof Date ? time.toISOString() : String(time);
   const description =
-    until === undefined
-      ? `for ${typeof time === "number" ? `${time} ms` : time}`
-      : `until ${until.text}`;
+    "at" in end ? `until ${text}` : `for ${text}${typeof time === "number" ? " ms" : ""}`;
   const answer = { withinMs, otherwise: valueToText(undefined, "sleep") };
-  const input = until === undefined ? { ms: withinMs } : { until: until.text };
+  const input = "at" in end ? { until: text } : { ms: withinMs };
   // Code such as "now plus ten minutes" gives another time in each run of the step. With
   // `stableInput: null`, the call still matches the recorded sleep.
   await journal.run(
@@ -42,13 +42,4 @@ export async function sleep(
     },
     notCalled,
   );
-}
-
-/** Undefined if the sleep has a length instead of an end. */
-function parseWakeTime(
-  time: number | string | Date,
-): { readonly at: number; readonly text: string } | undefined {
-  if (time instanceof Date) return { at: time.getTime(), text: time.toISOString() };
-  const start = typeof time === "string" ? parseStart(time) : undefined;
-  return start !== undefined && "at" in start ? { at: start.at, text: String(time) } : undefined;
 }

@@ -16,7 +16,7 @@ import { checkBySchema, isSchema } from "../authoring/answer-schema.ts";
 import type { WaitForOptions } from "../authoring/turn.ts";
 import type { SleepCall } from "../effects/call.ts";
 import type { StepJournal } from "../effects/journal/ports.ts";
-import { invalid, parseDuration } from "./arguments.ts";
+import { invalid, parseDeadline } from "./arguments.ts";
 import { askFromTool, type GivenAnswer, isInRecordedTool, notCalled } from "./tool-question.ts";
 
 const METHOD = "turn.waitFor";
@@ -71,7 +71,7 @@ function buildDeadlineRules({ deadline, otherwise }: WaitForOptions): AnswerRule
     if (otherwise !== undefined) throw invalid(METHOD, "`otherwise` needs a `deadline`");
     return {};
   }
-  const withinMs = parseDuration(METHOD, "`deadline`", deadline);
+  const withinMs = parseDeadline(METHOD, deadline);
   return otherwise !== undefined || isInRecordedTool()
     ? { withinMs, otherwise: "null" }
     : { withinMs };

@@ -794,7 +794,6 @@ describe("turn.ask", () => {
   });
 
   test.each<[string, Parameters<Turn["ask"]>[1]]>([
-    ["an invalid deadline", { deadline: "soon" }],
     ["a default answer without a deadline", { otherwise: 1 }],
     ["an empty list of choices", { choices: [] }],
   ])("refuses %s", async (_what, options) => {

@@ -175,13 +175,7 @@ export const handOver: Setting<number, undefined> = optional({
   flag: "--hand-over",
   env: "TRIAD_HAND_OVER",
   key: "handOver",
-  parse(word) {
-    const parsed = parseDurationMs(word);
-    if (parsed.ok) return parsed;
-    return /^0(ms|s|m|h)?$/.test(word)
-      ? { ok: true, value: 0 }
-      : { ok: false, problem: `must be 0 or a duration such as 500ms, 2s or 1m, not "${word}"` };
-  },
+  parse: (word) => parseDurationMs(word, 0),
 });
 
 /** @throws TriadError if the drain would end before the hand-over begins */

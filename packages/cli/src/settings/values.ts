@@ -2,7 +2,13 @@
  * Parses words of the command line strictly: `30s` is a duration, `3x` is an error. Pure. Each
  * parser returns either the value or a problem, so that a caller can report all problems at once.
  */
-import { shownAddress, withoutLogins } from "@triad/protocol/words";
+import {
+  type Duration,
+  readDuration,
+  retentionMs,
+  shownAddress,
+  withoutLogins,
+} from "@triad/protocol/words";
 
 export type Parsed<T> =
   | { readonly ok: true; readonly value: T }
@@ -35,67 +41,36 @@ export function parseTrafficShare(word: string): Parsed<number> {
     : bad(`must be a share of the tasks, such as 10% or 0.1, not "${word}"`);
 }
 
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-/** A longer deadline is probably a wrong unit. */
-const DURATION_MS_MAX = 30 * 24 * 3_600_000;
-
-/**
- * `500ms`, `30s`, `1.5m`, `2h`. Twelve digits are enough for every duration up to the limit in
- * milliseconds. A number without a unit is rejected, because it is ambiguous.
- */
-export function parseDurationMs(word: string): Parsed<number> {
-  const match = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|h)$/.exec(word);
-  const value =
-    match === null
-      ? Number.NaN
-      : Math.round(Number(match[1]) * (UNIT_MS[match[2] ?? ""] ?? Number.NaN));
-  return value >= 1 && value <= DURATION_MS_MAX
-    ? good(value)
-    : bad(`must be a duration such as 500ms, 30s, 5m or 1h, not "${word}"`);
-}
-
 const DAY_MS = 24 * 3_600_000;
+/** A longer deadline is probably a wrong unit. */
+const DURATION_MS_MAX = 30 * DAY_MS;
 /** With a shorter time, a polling client could miss its own answer. */
 const AGE_MS_MIN = 1_000;
 /** Ten years. A longer time is probably a wrong unit. */
 const AGE_MS_MAX = 3_650 * DAY_MS;
 
-const AGE_UNITS: Readonly<Record<string, readonly [name: string, ms: number]>> = {
-  ms: ["millisecond", 1],
-  s: ["second", 1_000],
-  m: ["minute", 60_000],
-  min: ["minute", 60_000],
-  h: ["hour", 3_600_000],
-  d: ["day", DAY_MS],
-  mo: ["month", (365 / 12) * DAY_MS],
-  y: ["year", 365 * DAY_MS],
-};
-
-interface Age {
-  readonly ms: number;
-  /** With its unit spelled out: "6 minutes". */
-  readonly words: string;
+function readInRange(word: string, msMin: number, msMax: number): Duration | undefined {
+  const duration = readDuration(word);
+  return duration && duration.ms >= msMin && duration.ms <= msMax ? duration : undefined;
 }
 
-function readAge(word: string): Age | undefined {
-  const [, digits, unit = ""] = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|min|h|d|mo|y)$/.exec(word) ?? [];
-  const [name, unitMs = Number.NaN] = AGE_UNITS[unit] ?? [];
-  const count = Number(digits);
-  const ms = Math.round(count * unitMs);
-  return ms >= AGE_MS_MIN && ms <= AGE_MS_MAX
-    ? { ms, words: `${count} ${name}${count === 1 ? "" : "s"}` }
-    : undefined;
+/** A timeout or an interval: `500ms`, `30s`, `1.5m`, `2h`. */
+export function parseDurationMs(word: string, msMin = 1): Parsed<number> {
+  const duration = readInRange(word, msMin, DURATION_MS_MAX);
+  return duration === undefined
+    ? bad(`must be a duration such as 500ms, 30s, 5m or 1h, not "${word}"`)
+    : good(duration.ms);
 }
 
 /**
  * The age at which data is deleted: `30min`, `90d`, `6mo`, `1y`. A bare `m` is refused, because
  * somebody who means months would lose that much history.
  */
-export function parseDeletionAge(word: string): Parsed<Age> {
+export function parseDeletionAge(word: string): Parsed<Duration> {
   if (/\dm$/.test(word))
     return bad(`must be "${word}in" for minutes or "${word}o" for months, not "${word}"`);
-  const age = readAge(word);
-  return age === undefined
+  const age = readInRange(word, AGE_MS_MIN, AGE_MS_MAX);
+  return age === undefined || retentionMs(word) === undefined
     ? bad(`must be a duration from 1s to 10y, such as 30min, 24h, 90d, 6mo or 1y, not "${word}"`)
     : good(age);
 }
@@ -107,10 +82,10 @@ export function parseRetentionMs(word: string): Parsed<number> {
 
 /** An age that deletes nothing: `7d`, `24h`, `10m`, `30s`. */
 export function parseAgeMs(word: string): Parsed<number> {
-  const age = readAge(word);
-  return age !== undefined && !/mo|y/.test(word)
-    ? good(age.ms)
-    : bad(`must be a duration from 1s to 3650d, such as 30s, 10m, 24h or 7d, not "${word}"`);
+  const age = readInRange(word, AGE_MS_MIN, AGE_MS_MAX);
+  return age === undefined
+    ? bad(`must be a duration from 1s to 3650d, such as 30s, 10m, 24h or 7d, not "${word}"`)
+    : good(age.ms);
 }
 
 /** `skill=weight`, or `skill` alone for weight 1. */

@@ -181,6 +181,13 @@ describe("a request is refused with 400 for", () => {
     }
   });
 
+  test.each(["tomorrow", "tomorrow at 9", "Friday at 9 in Atlantis"])(
+    "the start time %j",
+    async (startAt) => {
+      expectError(await send("POST", "/v1/tasks", { input: "x", startAt }), "TRIAD_BAD_REQUEST");
+    },
+  );
+
   test("invalid queries and headers", async () => {
     for (const url of [
       "?wait=30",

@@ -1,24 +1,33 @@
 /**
- * Parses the start time of a task as people write it: a date with its time zone, a time from now,
- * or a day, a time and a place.
+ * Parses a time as people write it: a time from now, a timestamp, or a day and a time in a place.
+ * A text without a place is rejected, because the time zone of a server says nothing about its users.
  */
+import { type Chrono, parseCalendarTime } from "./calendar-time.ts";
 import { durationMs } from "./duration.ts";
 import { localOf, momentOf } from "./local-time.ts";
 
 export type Start = { readonly at: number } | { readonly inMs: number };
 
-/** Exact times and durations. Its type is part of the released surface. */
-export const START_EXAMPLES =
-  'a date with a time zone, such as 2030-12-24T18:00Z, or a time from now, such as "2h" or "3 days"';
-/** All accepted forms, for error messages. */
-export const START_FORMS: string = `${START_EXAMPLES}, or a day and a time in a city or time zone, such as "tomorrow at 9 in Berlin"`;
+export interface TimePorts {
+  /** The time that "tomorrow" counts from. Only called for a text that has a place. */
+  nowMs(): number;
+  /** Loads `chrono-node/en`. Neither a delay nor a timestamp needs it. */
+  loadChrono(): Chrono;
+}
 
-const DAY_MS = 86_400_000;
+/** The accepted forms, for error messages. */
+export const START_FORMS =
+  'a time from now, such as "2h" or "in 3 days", a date with a time zone, such as 2030-12-24T18:00Z, or a day and a time in a time zone, such as "tomorrow at 9 in America/New_York"';
+
 /** Ten years. A longer time is a mistake in the unit. */
-const IN_MS_MAX = 3_650 * DAY_MS;
-const DATE = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d)$/i;
-const TIME_WITH_PLACE =
-  /^\s*(today|tomorrow|\d{4}-\d\d-\d\d)\s+(?:at\s+)?(\d{1,2})(?::([0-5]\d))?\s*(am|pm)?\s+(?:in\s+)?([a-z][\w+/ -]*?)\s*$/i;
+const IN_MS_MAX = 3_650 * 86_400_000;
+const TEXT_LENGTH_MAX = 200;
+const TIMESTAMP = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d)$/i;
+/** "Z", "UTC+2" or "-05:00". A minus right after the minutes is none, because "9:00-10:00" is a range. */
+const OFFSET =
+  /(?:(?<=\d) ?Z|(?<!\/)(?:UTC|GMT) ?([+-])(\d\d?)(?::?(\d\d))?|(?:(?<= )|(?<=:\d\d:[\d.]+)|(?=\+))([+-])(\d\d):?(\d\d))$/i;
+/** As in "Ho Chi Minh" and "America/Port of Spain". */
+const PLACE_WORDS_MAX = 3;
 const REGIONS = [
   "Europe",
   "America",
@@ -32,52 +41,54 @@ const REGIONS = [
   "Arctic",
 ];
 
-/** Undefined if the text is none of these. @param nowMs the time that "tomorrow" counts from */
-export function parseStart(text: string, nowMs: number = Date.now()): Start | undefined {
+/** Undefined if the text is none of these forms, or could mean several times. */
+export function parseStart(text: string, ports: TimePorts): Start | undefined {
   const inMs = durationMs(text);
   if (inMs !== undefined) return inMs > IN_MS_MAX ? undefined : { inMs };
-  const [, date] = DATE.exec(text) ?? [];
-  const at =
-    date === undefined
-      ? parseTimeWithPlace(text, nowMs)
-      : parseDay(date) === undefined
-        ? undefined
-        : Date.parse(text);
+  if (text.length > TEXT_LENGTH_MAX) return undefined;
+  const [, day] = TIMESTAMP.exec(text) ?? [];
+  if (day !== undefined && !isDay(day)) return undefined;
+  const at = day === undefined ? parseTimeWithPlace(text, ports) : Date.parse(text);
   return at !== undefined && at >= 0 ? { at } : undefined;
 }
 
-/** Parses a text like "tomorrow at 9 in Berlin". Clock changes are handled as for schedules. */
-function parseTimeWithPlace(text: string, nowMs: number): number | undefined {
-  const [, day = "", hour = "", minute = "0", meridiem, location = ""] =
-    TIME_WITH_PLACE.exec(text) ?? [];
-  const zone = findTimeZone(location);
-  const hours = to24Hours(Number(hour), meridiem?.toLowerCase());
-  if (zone === undefined || hours === undefined) return undefined;
-  // `localOf` converts an instant to the zone's wall-clock time, and `momentOf` converts it back.
-  const today = Math.floor(localOf(nowMs, zone) / DAY_MS) * DAY_MS;
-  const dayStartMs = { today, tomorrow: today + DAY_MS }[day.toLowerCase()] ?? parseDay(day);
-  return dayStartMs === undefined
-    ? undefined
-    : momentOf(dayStartMs + hours * 3_600_000 + Number(minute) * 60_000, zone);
+/** False for a day such as February 30, which Date.parse would turn into March 2. */
+const isDay = (day: string): boolean =>
+  new Date(`${day}T00:00Z`).toJSON()?.startsWith(day) === true;
+
+/** Clock changes are handled as for schedules. */
+function parseTimeWithPlace(text: string, ports: TimePorts): number | undefined {
+  const { time, zone } = splitOffPlace(text.trim().replaceAll(/\s+/g, " ")) ?? {};
+  if (time === undefined || zone === undefined) return undefined;
+  const localMs = parseCalendarTime(time, localOf(ports.nowMs(), zone), ports.loadChrono());
+  return localMs === undefined ? undefined : momentOf(localMs, zone);
 }
 
-function to24Hours(hour: number, meridiem: string | undefined): number | undefined {
-  if (meridiem === undefined) return hour <= 23 ? hour : undefined;
-  return hour >= 1 && hour <= 12 ? (hour % 12) + (meridiem === "pm" ? 12 : 0) : undefined;
-}
-
-/** Undefined for a day such as February 30, which Date.parse would turn into March 2. */
-function parseDay(date: string): number | undefined {
-  const at = Date.parse(`${date}T00:00Z`);
-  return !Number.isNaN(at) && new Date(at).toISOString().startsWith(date) ? at : undefined;
+/** The place ends the text: "in Berlin", "Berlin time", "(Europe/Berlin)" or "UTC+1". */
+function splitOffPlace(text: string): { readonly time: string; readonly zone: string } | undefined {
+  const trimTime = (time: string): string => time.replace(/,?(?: in)? ?$/i, "");
+  const offset = OFFSET.exec(text);
+  if (offset !== null) {
+    const [sign = "+", hours = "0", minutes = "00"] = offset.slice(1).filter(Boolean);
+    const zone = `${sign}${hours.padStart(2, "0")}:${minutes}`;
+    return isZone(zone) ? { time: trimTime(text.slice(0, offset.index)), zone } : undefined;
+  }
+  const words = text
+    .replace(/\(([^()]+)\)$/, "$1")
+    .replace(/ time$/i, "")
+    .split(" ");
+  for (let count = Math.min(PLACE_WORDS_MAX, words.length - 1); count > 0; count--) {
+    const zone = findTimeZone(words.slice(-count).join("_"));
+    if (zone !== undefined) return { time: trimTime(words.slice(0, -count).join(" ")), zone };
+  }
+  return undefined;
 }
 
 /**
  * A time zone by its name or its city. Abbreviations are rejected: CST is a time in Chicago, in
  * Shanghai and in Havana.
  */
-function findTimeZone(location: string): string | undefined {
-  const name = location.replaceAll(" ", "_");
+function findTimeZone(name: string): string | undefined {
   if (/^(?:UTC|GMT)$/i.test(name)) return "UTC";
   return (name.includes("/") ? [name] : REGIONS.map((region) => `${region}/${name}`)).find(isZone);
 }

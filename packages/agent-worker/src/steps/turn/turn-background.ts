@@ -11,8 +11,6 @@ import {
   type FactsDelta,
   isId,
   type Json,
-  parseStart,
-  START_FORMS,
   type TaskStatus,
   TriadError,
   utf8Length,
@@ -28,7 +26,7 @@ import { createEffectKey, hashJson } from "../../effects/input/call-input.ts";
 import type { EffectJournal } from "../../effects/journal/effect-journal.ts";
 import type { EffectRecorder } from "../../ports.ts";
 import { readCallInput } from "../../tools/agent-calls.ts";
-import { invalid, parseDuration } from "../../tools/arguments.ts";
+import { invalid, parseTime } from "../../tools/arguments.ts";
 import { asJson } from "../../tools/json-value.ts";
 
 const START_EFFECT = "turn.start";
@@ -46,6 +44,8 @@ export interface BackgroundPorts {
   facts(): FactsDelta;
   /** The schema of an agent's typed input, if it has one. */
   findSchema(agent: string): AnswerSchema<unknown> | undefined;
+  /** The time that "tomorrow" counts from. It is the same in a replay. */
+  nowMs(): number;
 }
 
 /** For each run of a call's code: how often it has started a task of each name. */
@@ -61,7 +61,7 @@ export async function startTask(
   if (problem !== undefined) throw invalid(START_EFFECT, problem);
   const input = readCallInput(callee, options ?? {}, START_EFFECT);
   const { facts, startAt, report, id } = options;
-  const time = parseStartTime(startAt);
+  const time = parseStartTime(startAt, ports);
   const target = typeof callee === "string" ? { to: callee } : { requires: callee.requires };
   const untimed = { ...target, input, facts, report: report || undefined };
   const content = asJson({ ...untimed, startAt });
@@ -131,13 +131,10 @@ async function checkInput(agent: string, input: string, ports: BackgroundPorts):
 
 function parseStartTime(
   startAt: BackgroundOptions["startAt"],
+  { nowMs }: BackgroundPorts,
 ): Pick<StartBackground, "startAt" | "startInMs"> {
   if (startAt === undefined) return {};
-  if (typeof startAt === "number")
-    return { startInMs: parseDuration(START_EFFECT, "`startAt`", startAt) };
-  const time = startAt instanceof Date ? { at: startAt.getTime() } : parseStart(String(startAt));
-  if (time === undefined || ("at" in time && Number.isNaN(time.at)))
-    throw invalid(START_EFFECT, `\`startAt\` must be milliseconds, a date, or ${START_FORMS}`);
+  const time = parseTime(START_EFFECT, "`startAt`", startAt, nowMs);
   return "at" in time ? { startAt: Math.max(0, time.at) } : { startInMs: time.inMs };
 }
 

@@ -418,7 +418,7 @@ export abstract class TurnBase {
 
   sleep(time: number | string | Date): Promise<void> {
     return this.track("`turn.sleep`", async () => {
-      await sleep(time, this.callEffects("sleep"));
+      await sleep(time, this.callEffects("sleep"), undefined, () => this.lastResultAt());
     });
   }
 

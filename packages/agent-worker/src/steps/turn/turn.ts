@@ -632,6 +632,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       recorder: dependencies.effects,
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
       findSchema: (agent) => dependencies.team.get(agent)?.input,
+      nowMs: () => this.lastResultAt(),
     };
   }
 

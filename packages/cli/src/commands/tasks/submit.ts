@@ -12,9 +12,7 @@ import {
 import {
   type Labels,
   labelsOf,
-  parseStart,
   refusalWords,
-  START_FORMS,
   spaceOf,
   TriadError,
   verdictWords,
@@ -46,7 +44,7 @@ export interface SubmitFlags extends ClusterFlags, StrategyFlags, Labels {
 const SLOW_MS = 3_000;
 
 export async function runSubmit(text: string, flags: SubmitFlags): Promise<number> {
-  const request = buildRequest(text, flags);
+  const request = await buildRequest(text, flags);
   checkFiles(flags.file ?? []);
   const client = await connectCluster(flags);
   const files = await uploadFiles(client, flags.file ?? [], spaceOf(flags.conversation ?? ""));
@@ -105,13 +103,18 @@ async function printDelayedTask(task: Task, flags: SubmitFlags): Promise<number>
   return EXIT.done;
 }
 
-function buildRequest(text: string, flags: SubmitFlags): SubmitRequest {
+async function checkStartAt(startAt: string): Promise<void> {
+  const { parseStartAt, START_FORMS } = await import("@triad/coordinator/start-time");
+  if (parseStartAt(startAt) === undefined)
+    throw new TriadError("TRIAD_USAGE", `--start-at must be ${START_FORMS}, not "${startAt}"`);
+}
+
+async function buildRequest(text: string, flags: SubmitFlags): Promise<SubmitRequest> {
   if (text === "") throw new TriadError("TRIAD_USAGE", "the input is empty");
   const deadline = flags.deadline === undefined ? undefined : parseDurationMs(flags.deadline);
   if (deadline?.ok === false) throw new TriadError("TRIAD_USAGE", `--deadline ${deadline.problem}`);
   const { to, startAt, whenBusy } = flags;
-  if (startAt !== undefined && parseStart(startAt) === undefined)
-    throw new TriadError("TRIAD_USAGE", `--start-at must be ${START_FORMS}, not "${startAt}"`);
+  if (startAt !== undefined) await checkStartAt(startAt);
   return {
     input: text,
     ...(flags.conversation === undefined ? {} : { conversation: flags.conversation }),

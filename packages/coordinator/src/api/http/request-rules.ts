@@ -69,25 +69,8 @@ export const SUBMIT_RULE: Rule = {
     },
   },
 };
-/**
- * The forms of a start time that `parseStart` reads, in this order: a timestamp
- * ("2027-01-05T09:00Z"), a delay ("2h"), and a day with a time and zone ("tomorrow at 9:00
- * Europe/Berlin").
- */
-export const START_RULE: Rule = {
-  pattern: [
-    "^\\d{4}-\\d\\d-\\d\\d[Tt]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?(?:[Zz]|[+\\-]\\d\\d:\\d\\d)$",
-    "^\\s*\\d+(?:\\.\\d+)?\\s*[A-Za-z]+\\s*$",
-    "^\\s*(?:[Tt][Oo][A-Za-z]+|\\d{4}-\\d\\d-\\d\\d)\\s+(?:[Aa][Tt]\\s+)?\\d{1,2}(?::\\d\\d)?\\s*[A-Za-z][\\w+/ \\-]*\\s*$",
-  ].join("|"),
-};
 /** findCronProblem: five fields, or a name. */
 export const CRON_RULE: Rule = { pattern: "^\\s*(?:@[A-Za-z]+|\\S+(?:\\s+\\S+){4})\\s*$" };
-/** The rule of `parseDurationMs`. */
-export const WAIT_RULE: Rule = {
-  pattern: "^(?:0|\\d{1,9}(?:\\.\\d{1,3})?(?:ms|s|m))$",
-  examples: ["30s"],
-};
 
 export const atLeastOne = (...fields: readonly string[]): Rule => ({
   anyOf: fields.map((field) => ({ required: [field] })),

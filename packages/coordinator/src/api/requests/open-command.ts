@@ -1,14 +1,7 @@
 /** Converts a client's request to the command that opens the task. */
-import {
-  canonicalFacts,
-  fileNameOf,
-  limits,
-  type OpenTask,
-  parseStart,
-  START_FORMS,
-  TriadError,
-} from "@triad/protocol";
+import { canonicalFacts, fileNameOf, limits, type OpenTask, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "./api.ts";
+import { parseStartAt, START_FORMS } from "./start-time.ts";
 
 /** Everything except what identifies this one task. */
 export type OpenOrder = Omit<
@@ -43,7 +36,7 @@ export function toOpenOrder(
 
 function readStartTime(startAt: string | undefined): Pick<OpenTask, "startAt" | "startInMs"> {
   if (startAt === undefined) return {};
-  const start = parseStart(startAt);
+  const start = parseStartAt(startAt);
   if (start === undefined)
     throw new TriadError("TRIAD_BAD_REQUEST", `startAt: must be ${START_FORMS}`);
   return "at" in start ? { startAt: start.at } : { startInMs: start.inMs };
