@@ -109,6 +109,7 @@ export abstract class SimulatedDeployment implements Deployment {
     process: SimulatedProcess,
     id: string,
     bus: SimulatedBus,
+    share?: number,
   ): Promise<RunningWorker> {
     return process.run(async () => {
       const threads = this.simulation.random.integer(1, 2);
@@ -120,6 +121,7 @@ export abstract class SimulatedDeployment implements Deployment {
           threads,
           skipModelCheck: true,
           ...DRAIN,
+          ...(share !== undefined && { share }),
         },
         { ...this.env, VERSION: `${this.version}` },
       );
@@ -209,6 +211,14 @@ export class SimulatedCluster extends SimulatedDeployment {
         await this.startProcess(id);
       }),
     );
+  }
+
+  /** A further worker brings the next version, which gets half of the new conversations. */
+  async startCanary(): Promise<void> {
+    const process = this.spawn("the canary");
+    this.version++;
+    await this.runWorker(process, "canary", this.bus, 0.5);
+    await this.waitForWorker(process);
   }
 
   private async startProcess(id: string): Promise<void> {

@@ -34,13 +34,15 @@ export class Faults {
   async deploy(story: Story, env: Environment): Promise<Deployment> {
     const { simulation } = this;
     const { random } = simulation;
-    const isCluster = random.chance(CLUSTER_SHARE) || needsCluster(story);
-    const lossRate = isCluster ? random.pick(LOSS_RATES) : 0;
+    const isCluster = random.chance(CLUSTER_SHARE) || needsCluster(story) || !!story.hasCanary;
+    // If the canary's worker were given up, its tasks would rightly move to the other version.
+    const lossRate = isCluster && !story.hasCanary ? random.pick(LOSS_RATES) : 0;
     const stallMsMax = random.pick(STALLS_MS_MAX);
     const deployment = isCluster
       ? new SimulatedCluster(simulation, env, lossRate)
       : new SimulatedServer(simulation, env);
     await deployment.start();
+    if (story.hasCanary && deployment instanceof SimulatedCluster) await deployment.startCanary();
     this.trace.note(`simulates ${JSON.stringify({ isCluster, lossRate, stallMsMax })}`);
     if (stallMsMax > 0) void this.stallProcesses(deployment, stallMsMax);
     return deployment;

@@ -42,6 +42,19 @@ const withoutGuardBesideInstructions = {
 
 export const PAST_FAULTS: readonly ShownMutant[] = [
   {
+    name: "a background task ignores the version of its owner",
+    file: "packages/coordinator/src/rules/state/store/version-choice.ts",
+    find: "isReport(task) ? undefined",
+    replace: "task.background ? undefined",
+    rule: "truth/other-version",
+    story: {
+      channel: "tasks",
+      hasCanary: true,
+      tools: {},
+      actions: [say(job([{ id: "job2", rounds: [], isBackground: true }]))],
+    },
+  },
+  {
     name: "a commit overwrites a fact that another task has changed",
     file: "packages/coordinator/src/rules/state/conversations/concurrent-facts.ts",
     find: "else conflicts.add(name);",

@@ -1,6 +1,7 @@
 /** A deployment of the team, real or simulated, and the world around it. Each story gets a space there. */
 import { type NewKeyView, TriadClient } from "triad/client";
 import { type Deployment, type Environment, OWNER_TOKEN } from "./deployments.ts";
+import { checkVersions } from "./invariants/versions.ts";
 import { createCheckedFetch, unlessRefused } from "./people/requests.ts";
 import { PATIENCE_MS, Play } from "./play.ts";
 import { type PlayHooks, playStory } from "./play-story.ts";
@@ -62,6 +63,7 @@ export class Site {
     await play.world.start();
     worlds.set(space, play.world);
     await playStory(play, hooks);
+    if (story.hasCanary && (await this.isCanaryRunning())) checkVersions(play);
     worlds.delete(space);
     await play.world.stop();
     await unlessRefused(this.owner.removeKey(key), "TRIAD_KEY_NOT_FOUND");
@@ -70,6 +72,11 @@ export class Site {
 
   stop(): Promise<void> {
     return this.deployment.stop().finally(() => this.worldServer.stop());
+  }
+
+  /** A canary that fails its trial is rolled back, and all tasks then move to the other version. */
+  private async isCanaryRunning(): Promise<boolean> {
+    return (await this.owner.versions()).some(({ share }) => share > 0 && share < 1);
   }
 
   private async createSpace(): Promise<NewKeyView & { space: string }> {

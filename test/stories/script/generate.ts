@@ -135,7 +135,10 @@ class Generator {
     const shape =
       this.flip(channel === "ownRoute" ? 0.6 : 0) &&
       random.pick(["onlyTexts", "withNotes", "window", "summarized"] as const);
-    const story = { shape, channel, isGuarded, hasLargeValues, repeats, tools, actions };
+    // A disruption would move tasks to the other version.
+    const startsTasks = listJobs(actions).some(({ isBackground }) => isBackground);
+    const hasCanary = disruption ? undefined : this.flip(startsTasks ? 0.4 : 0.03);
+    const story = { shape, channel, isGuarded, hasLargeValues, hasCanary, repeats, tools, actions };
     if (this.flip(isPage(channel) ? 0.25 : 0)) {
       return tidy({
         ...moveToChatAgent(story, random.pick(["chat", "tool", "innerTool"] as const)),

@@ -115,6 +115,7 @@ const story = z.strictObject({
   isTemporary: flag,
   shape: oneOf("onlyTexts", "withNotes", "window", "summarized"),
   hasLargeValues: flag,
+  hasCanary: flag,
   repeats: oneOf("atOnce", "later"),
 } satisfies Shape<Story>);
 

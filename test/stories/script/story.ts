@@ -180,6 +180,8 @@ export interface Story
     shape: "onlyTexts" | "withNotes" | "window" | "summarized";
     /** Messages, arguments, questions, signals and facts are too large for the log. */
     hasLargeValues: true;
+    /** Two versions of the team share the conversations. Only the simulation starts the second one. */
+    hasCanary: true;
     /** The model repeats a call after any error: at once, or when the user writes again. */
     repeats: "atOnce" | "later";
   }> {

@@ -4,7 +4,7 @@ import { defineTool, type Tool, type Turn } from "triad";
 import { z } from "zod";
 import { findJob, SENDER_TOOL, type Sender, type Setup } from "../world/contract.ts";
 import { createPayingTool, inputSchema, requireApproval } from "./paying-tool.ts";
-import { get } from "./settings.ts";
+import { get, VERSION } from "./settings.ts";
 
 /** What a chat agent can provide too. */
 export type AnyTurn = Pick<Turn, "task" | "step" | "agent" | "user" | "conversation" | "input"> &
@@ -18,6 +18,7 @@ export const toSender = ({ task, step, agent, user, conversation, input }: AnyTu
   task,
   step,
   agent: findJob(agent),
+  version: VERSION,
   user,
   input: input.slice(0, 80),
 });

@@ -15,6 +15,7 @@ export interface Sender {
   readonly task: string;
   readonly step: number;
   readonly agent: string;
+  readonly version: number;
   readonly user: string | undefined;
   readonly input: string;
 }

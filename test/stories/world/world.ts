@@ -22,6 +22,8 @@ export class World {
   readonly bills: Bill[] = [];
   private readonly story: Story;
   private readonly trace: Trace;
+  /** Who has sent each inquiry. */
+  readonly inquirers: Inquiry["sender"][] = [];
   /** The receipts that the code of a job has got, with its task. */
   readonly receivedByCode: { readonly task: string; readonly receipt: string }[] = [];
   /** When the round of each order with a price began. */
@@ -104,6 +106,7 @@ export class World {
     const answer = isOver ? "" : (fault ?? "");
     this.failedMarks.add(mark);
     const { task, step, agent } = sender;
+    this.inquirers.push(sender);
     this.receivedByCode.push(...receipts.map((receipt) => ({ task, receipt })));
     const line = `code: ${this.trace.name(task)} step ${step} ${agent}: ${mark} ${answer}`;
     this.roundsOfCode.set(task, { at: this.trace.note(line), tools });

@@ -22,7 +22,10 @@ export function listOrigins(tx: StateReader, task: TaskRecord): readonly TaskRec
   return origins;
 }
 
-function findOrigin(tx: StateReader, { parent, background }: TaskRecord): TaskRecord | undefined {
+export function findOrigin(
+  tx: StateReader,
+  { parent, background }: TaskRecord,
+): TaskRecord | undefined {
   if (background === undefined) return parent && tx.task(parent.task);
   if (background.kind === "report") return tx.task(background.of[0] ?? "");
   // Retention keeps the owner for its started tasks, but not its subagents.
