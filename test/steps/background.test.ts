@@ -1,9 +1,11 @@
 /** `turn.start` and `turn.cancel`: what becomes of a background task, its owner and its report. */
 import { setTimeout as pause } from "node:timers/promises";
 import { limits } from "@triad/protocol";
-import { defineAgent, NonRetryableError, type Turn } from "triad";
+import { defineAgent, defineTool, NonRetryableError, type Turn } from "triad";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
+import { labelInput } from "@triad/protocol/internal";
+import { showCallers } from "../../packages/coordinator/src/api/views/event-callers.ts";
 import { taskSummary } from "../../packages/coordinator/src/api/views/tasks/task-summary.ts";
 import { defineDeskTeam, listTasks, openDesk, runAll } from "./background-cluster.ts";
 import { SmallCluster } from "./small-cluster.ts";
@@ -30,6 +32,20 @@ async function readError(cluster: SmallCluster): Promise<unknown> {
 }
 
 describe("a background task", () => {
+  test("shows its input as the words of the agent that has started it", async () => {
+    const cluster = openDesk(async (turn) => {
+      await turn.effect("look", {}, () => "found", { readOnly: true });
+      return startOne(turn);
+    });
+    await cluster.rest();
+    const { state } = cluster;
+    const task = listTasks(cluster, "started")[0]!;
+    const events = cluster.events(task.conversation);
+    expect(await showCallers(state, task.conversation, events)).toEqual({ callers: { 1: "desk" } });
+    expect(await showCallers(state, "chat", cluster.events("chat"))).toEqual({});
+    expect(labelInput({ ...taskSummary(state, task), input: "bees" })).toBe("[background] bees");
+  });
+
   test("outlives its owner, and its result arrives as a note", async () => {
     const cluster = openDesk(startOne, async (turn) => `<triad>${(await waitForGo(turn)) && "x"}"`);
     await cluster.rest();
@@ -188,6 +204,27 @@ describe("a wrong start", () => {
     await cluster.rest();
     cluster.answer(cluster.questions()[0]!, '"yes"');
     expect(await readError(cluster)).toMatchObject({ code: "TRIAD_STEP_INVALID" });
+  });
+
+  const runTool = (turn: Turn, fields: object): unknown => {
+    const execute = (): Promise<string> => startOne(turn);
+    const look = defineTool({
+      description: "Looks.",
+      inputSchema: z.object({}),
+      execute,
+      ...fields,
+    });
+    return turn.tools({ look }).look.execute?.({}, { toolCallId: "1", messages: [] } as never);
+  };
+  test.each<[string, (turn: Turn) => unknown]>([
+    ["effect", (turn) => turn.effect("look", {}, () => startOne(turn), { readOnly: true })],
+    ["tool", (turn) => runTool(turn, { readOnly: true })],
+    ["tool without a record", (turn) => runTool(turn, { readOnly: true, effect: false })],
+  ])("in a `readOnly` %s fails", async (_what, code) => {
+    expect(await readError(openDesk(code))).toMatchObject({
+      code: "TRIAD_STEP_INVALID",
+      message: expect.stringContaining("remove `readOnly`"),
+    });
   });
 
   test("below feature level 10 says when it becomes available", async () => {

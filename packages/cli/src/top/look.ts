@@ -93,6 +93,7 @@ export class ClusterPoller {
         input: labelInput({
           input: String(row.input ?? ""),
           reportOf: row.reportOf as readonly string[] | undefined,
+          startedBy: row.startedBy,
         }),
         agent: String(row.lastAgent ?? ""),
         steps: Number(row.steps ?? 0),

@@ -187,7 +187,10 @@ function TaskFooter({ view, path }: { readonly view: TaskView; readonly path: st
 }
 
 export interface TurnProps
-  extends Pick<TaskTimelineView, "task" | "input" | "status" | "asked" | "endedAt" | "reportOf"> {
+  extends Pick<
+    TaskTimelineView,
+    "task" | "input" | "status" | "asked" | "endedAt" | "reportOf" | "startedBy"
+  > {
   readonly conversation: string;
   /** Its latest events of the type `round`. */
   readonly rounds: readonly TranscriptEvent[];
@@ -203,6 +206,7 @@ export function Turn({
   endedAt,
   asked = [],
   reportOf,
+  startedBy,
   rounds,
   isFollowed,
 }: TurnProps) {
@@ -250,14 +254,15 @@ export function Turn({
     rounds
       .filter(({ step }) => step >= from && step <= n)
       .map((event) => <RoundDetails key={`round ${event.seq}`} event={event} />);
+  const origin = reportOf ? "Report of background tasks" : startedBy && "Started by an agent";
   return (
     <li ref={item} class="turn" tabIndex={-1}>
-      <div class={reportOf === undefined ? "said is-own" : "said is-round"}>
-        {reportOf === undefined ? null : <p class="quiet">Report of background tasks</p>}
+      <div class={origin === undefined ? "said is-own" : "said is-round"}>
+        {origin === undefined ? null : <p class="quiet">{origin}</p>}
         <FieldsOr text={view?.input ?? input}>
           <LongText
             text={view?.input ?? input}
-            label={reportOf === undefined ? "Asked" : "Report"}
+            label={reportOf ? "Report" : startedBy ? "Input" : "Asked"}
           />
         </FieldsOr>
         <Files of={view?.files} />

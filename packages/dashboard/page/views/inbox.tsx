@@ -43,23 +43,21 @@ interface Receipt {
 function Receipts({ of: receipts }: { readonly of: readonly Receipt[] }) {
   return (
     <div role="log" aria-label="Your last answers" class="receipts">
-      {receipts
-        .slice(0, RECEIPTS_SHOWN)
-        .map(({ asked: { task, conversation, input, reportOf }, sent }, i) => (
-          <p key={receipts.length - i}>
-            <Shape tone={sent.state === "stored" ? "ok" : "bad"} />{" "}
-            {sent.state === "stored" ? (
-              <>
-                Answered: <bdi>{sent.said}</bdi>
-              </>
-            ) : sent.state === "refused" ? (
-              refusalOf(sent.said, sent.error)
-            ) : null}
-            <a class="one-line" href={hrefs.conversation(conversation, task)}>
-              <bdi>{summarizeJson(labelInput({ input, reportOf })) || task}</bdi>
-            </a>
-          </p>
-        ))}
+      {receipts.slice(0, RECEIPTS_SHOWN).map(({ asked, sent }, i) => (
+        <p key={receipts.length - i}>
+          <Shape tone={sent.state === "stored" ? "ok" : "bad"} />{" "}
+          {sent.state === "stored" ? (
+            <>
+              Answered: <bdi>{sent.said}</bdi>
+            </>
+          ) : sent.state === "refused" ? (
+            refusalOf(sent.said, sent.error)
+          ) : null}
+          <a class="one-line" href={hrefs.conversation(asked.conversation, asked.task)}>
+            <bdi>{summarizeJson(labelInput(asked)) || asked.task}</bdi>
+          </a>
+        </p>
+      ))}
     </div>
   );
 }

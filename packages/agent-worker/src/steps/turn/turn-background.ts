@@ -24,6 +24,7 @@ import { type CallMarks, callMarks } from "../../effects/call-marks.ts";
 import { enclosingTool } from "../../effects/enclosing-tool.ts";
 import { createEffectKey, hashJson } from "../../effects/input/call-input.ts";
 import type { EffectJournal } from "../../effects/journal/effect-journal.ts";
+import { isInReadOnlyCall } from "../../effects/read-only-call.ts";
 import type { EffectRecorder } from "../../ports.ts";
 import { readCallInput } from "../../tools/agent-calls.ts";
 import { invalid, parseTime } from "../../tools/arguments.ts";
@@ -90,6 +91,8 @@ export async function startTask(
 }
 
 function findProblem(callee: Callee, { facts, report }: BackgroundOptions): string | undefined {
+  if (isInReadOnlyCall())
+    return "a start is a write, and a `readOnly` call may be repeated; remove `readOnly` from the tool or effect";
   if (typeof callee !== "string" && typeof callee?.requires !== "object")
     return "it takes the name of an agent, or `{ requires }`";
   if (typeof callee === "string" && /^https?:/i.test(callee))

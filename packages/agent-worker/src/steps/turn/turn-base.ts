@@ -39,6 +39,7 @@ import { EffectJournal } from "../../effects/journal/effect-journal.ts";
 import type { JournalPorts } from "../../effects/journal/ports.ts";
 import { getKeylessNames } from "../../effects/observe/keyless-writes.ts";
 import { RequestWatch } from "../../effects/observe/request-watch.ts";
+import { markIfReadOnly } from "../../effects/read-only-call.ts";
 import { markOutage, OutageWaits } from "../../effects/retry/outages.ts";
 import { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
 import { sha256 } from "../../sha256.ts";
@@ -504,7 +505,9 @@ export abstract class TurnBase {
       if (call.takesKey) markKeyRead();
       else if (this.hasReadStepKey) RequestWatch.addKey(this.stepKey);
       const timed = { name, timeoutMs, listIdentities, signal: this.stepSignal };
-      return this.callTimeouts.run({ kind: "effect", ...timed }, () => run(key));
+      return this.callTimeouts.run({ kind: "effect", ...timed }, () =>
+        markIfReadOnly(readOnly, () => run(key)),
+      );
     };
     return (await this.effects.run(nestedCall ?? call, runTimed)) as T;
   }

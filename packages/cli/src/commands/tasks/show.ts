@@ -89,8 +89,12 @@ async function print(
   data(`${styled("bold", task.task)}  ${task.status}  in conversation ${task.conversation}`);
   const open = details.find(isOpen);
   if (task.reportOf !== undefined) data(`report of ${task.reportOf.join(", ")}`);
-  if (task.input !== undefined)
-    data(`${task.reportOf === undefined ? "asked" : "note from Triad"}: ${task.input}`);
+  const inputLabel = task.reportOf
+    ? "note from Triad"
+    : task.startedBy
+      ? "input from an agent"
+      : "asked";
+  if (task.input !== undefined) data(`${inputLabel}: ${task.input}`);
   for (const file of task.files ?? []) data(`with ${describeFile(file)}`);
   if (task.calledBy !== undefined)
     data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);

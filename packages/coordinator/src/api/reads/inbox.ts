@@ -206,11 +206,19 @@ export class Inbox {
     const waiting = task && this.buildQuestionView(task, question);
     if (task === undefined || waiting === undefined) return [];
     const { askedAt, dueAt } = question;
+    const { background } = task;
     const taskFields = {
       task: task.id,
       conversation: task.conversation,
       input: beginning(inputOf(this.state, task), INPUT_LENGTH),
-      ...(task.background?.kind === "report" && { reportOf: task.background.of }),
+      ...(background?.kind === "report" && { reportOf: background.of }),
+      ...(background?.kind === "started" && {
+        startedBy: {
+          task: background.owner,
+          step: background.step,
+          conversation: background.conversation,
+        },
+      }),
     };
     const times = { askedAt: iso(askedAt), ...(dueAt === null ? {} : { dueAt: iso(dueAt) }) };
     return [

@@ -41,6 +41,7 @@ export function toQuestionProps({
   conversation,
   input,
   reportOf,
+  startedBy,
   user,
   askedAt,
   dueAt,
@@ -51,7 +52,7 @@ export function toQuestionProps({
     waiting,
     dueAt,
     about: {
-      text: labelInput({ input, reportOf }) || task,
+      text: labelInput({ input, reportOf, startedBy }) || task,
       href: hrefs.conversation(conversation, task),
       conversation,
       askedAt,

@@ -130,8 +130,8 @@ function TaskLine({
         <p dir="auto">{summarizeJson(labelInput(task)) || "(empty)"}</p>
         <p class="quiet">
           <Id id={task.task} what="task id" /> ·{" "}
-          {task.reportOf === undefined ? "asked" : "reported"} <Ago at={task.openedAt} /> ·{" "}
-          {formatMetrics(task)}
+          {task.reportOf ? "reported" : task.startedBy ? "started" : "asked"}{" "}
+          <Ago at={task.openedAt} /> · {formatMetrics(task)}
           {task.user === undefined ? null : (
             <>
               {" · for "}

@@ -8,7 +8,7 @@ import { ID_RULE } from "../request-rules.ts";
 import { labels, optional, time, whole } from "./parts.ts";
 import { retryBodySchema } from "./requests.ts";
 import { taskFilter } from "./task-filter.ts";
-import { taskError, taskStatus, usage, waitingView } from "./tasks.ts";
+import { callerView, taskError, taskStatus, usage, waitingView } from "./tasks.ts";
 
 const count = (most: number) =>
   z
@@ -48,6 +48,9 @@ export const openQuestion = z
     input: z.string().describe("The beginning of the task's input."),
     reportOf: optional(z.array(z.string())).describe(
       "If the task is a report: the background tasks whose results it brings.",
+    ),
+    startedBy: optional(callerView).describe(
+      "If an agent has started the task in the background: its owner.",
     ),
     ...labels,
     askedAt: time,

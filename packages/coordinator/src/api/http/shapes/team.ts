@@ -74,7 +74,7 @@ export const conversationView = z
     ),
     eventsTotal: optional(whole).describe("With `last` or `before`: the number of all its events."),
     callers: optional(z.record(z.string(), z.string())).describe(
-      "For each event that is a subagent's input, by its `seq`: the agent that has written it.",
+      "For each event that is the input of a subagent or a background task, by its `seq`: the agent that has written it.",
     ),
     facts,
     provenance: z
