@@ -8,6 +8,7 @@ import type {
   CallOrder,
   EffectIntended,
   EffectOutcome,
+  FileView,
   OnDoubt,
   RecordedModelOutput,
   SentRequest,
@@ -177,6 +178,8 @@ export interface SubagentCall extends NamedCall {
   readonly order: Omit<CallOrder, "task" | "conversation">;
   /** The subagent's input. */
   readonly words?: string;
+  /** Gets the files that the subagent has attached, just before the code gets its result. */
+  onFiles?(files: readonly FileView[]): void;
 }
 
 export type Undo = (result: never, key: string) => unknown;

@@ -7,6 +7,7 @@ import {
   checkValueSize,
   FACTS_ADVICE,
   type FactsDelta,
+  type FileView,
   type Json,
   limits,
   TriadError,
@@ -89,11 +90,20 @@ async function makeCall(call: CheckedCall, ports: CallPorts): Promise<Called<unk
   const approver = getApprover(options);
   const result =
     address === undefined
-      ? ((await ports.journal.run(buildSubagentCall(call, ports), notCalled)) as Called)
+      ? await callSubagent(call, ports)
       : await new RemoteCall({ address, input, headers, id, deadlineMs, approver }, ports).run();
   return schema === undefined
     ? result
     : { ...result, output: await parseCalledOutput(result, schema) };
+}
+
+async function callSubagent(call: CheckedCall, ports: CallPorts): Promise<Called> {
+  const files: FileView[] = [];
+  const onFiles: SubagentCall["onFiles"] = (attached) => files.push(...attached);
+  const subagentCall = { ...buildSubagentCall(call, ports), onFiles };
+  const result = (await ports.journal.run(subagentCall, notCalled)) as Called;
+  if (files.length > 0) await ports.receiveFiles(result.task, files);
+  return result;
 }
 
 /** Returns the address of a remote agent, or undefined for an agent of the team. */

@@ -11,7 +11,7 @@
  *   effects that were undone, and it must not send the message again.
  */
 
-import { approvalIn, type FactsDelta, TriadError, textOf } from "@triad/protocol";
+import { approvalIn, type FactsDelta, type FileView, TriadError, textOf } from "@triad/protocol";
 import type { AnsweredBy } from "../authoring/answered-by.ts";
 import type { Called } from "../authoring/turn.ts";
 import { CLOCK } from "../clock.ts";
@@ -32,6 +32,8 @@ export interface CallPorts {
   readonly callCount: { planned: number };
   /** The effects that the step has reached, without calls of agents. */
   countOtherEffects(): number;
+  /** Puts the files that a subagent has attached into the workspace. */
+  receiveFiles(task: string, files: readonly FileView[]): Promise<void>;
   remote(address: URL, headers: Readonly<Record<string, string>>): Promise<RemoteAgent>;
   signal(): AbortSignal;
   /** Stops the step's clock until the returned function is called. */

@@ -1,9 +1,9 @@
 /**
- * Finds the files that users have sent in a conversation, also those that a summary covers. A
- * thread reads each event once.
+ * Finds the files that users have sent in a conversation, and that reports of background tasks have
+ * brought, also those that a summary covers. A thread reads each event once.
  */
 
-import type { Dispatch, FileView, TranscriptEvent } from "@triad/protocol";
+import { CLUSTER_VOICE, type Dispatch, type FileView, type TranscriptEvent } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
 
 interface Known {
@@ -26,7 +26,7 @@ export interface EventPages {
 const FILES_KEPT = 65_536;
 
 export const sentIn = (events: readonly TranscriptEvent[]): readonly FileView[] =>
-  events.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
+  events.flatMap(({ by, files = [] }) => (by === "user" || by === CLUSTER_VOICE ? files : []));
 
 export class SentFiles {
   private readonly kept = new ExpiringMap<Known>(FILES_KEPT);

@@ -36,6 +36,7 @@ export interface StepWorkspacePorts extends WorkspacePorts {
 }
 
 const PATHS_IN_ERROR_MAX = 30;
+const EFFECT_PREFIX = "turn.workspace.";
 
 export class StepWorkspace implements Workspace {
   private readonly ports: StepWorkspacePorts;
@@ -68,7 +69,7 @@ export class StepWorkspace implements Workspace {
     const effects = this.ports.effects();
     if (journalOfRunningCall.getStore() === effects) return work();
     // Nobody must be asked whether a file was read or written, because doing it again does no harm.
-    const named = { name: `turn.workspace.${name}`, input };
+    const named = { name: EFFECT_PREFIX + name, input };
     const call: EffectCall =
       kind === "note"
         ? { ...named, kind, readOnly: true }
@@ -158,6 +159,14 @@ export class StepWorkspace implements Workspace {
   /** For a file of the running tool's result. Returns it with its name in the workspace. */
   async add(file: FileView): Promise<FileView> {
     return { ...file, name: await this.files.add(file) };
+  }
+
+  /** Adds the files that a subagent has attached. @param task the subagent's task */
+  async receive(task: string, files: readonly FileView[]): Promise<void> {
+    // The replay of an undo stops at a call without a record, and release 1.1.0 has made none here.
+    const { undoes, effects = [] } = this.ports.dispatch;
+    if (undoes === true && !effects.some(({ name }) => name === `${EFFECT_PREFIX}receive`)) return;
+    await this.runAsEffect("receive", { task }, () => this.files.receive(files));
   }
 
   async remove(rawPath: string): Promise<void> {

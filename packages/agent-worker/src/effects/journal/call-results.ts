@@ -306,6 +306,7 @@ export class CallResults {
     if (tool === undefined && ofStep !== undefined)
       for (const { name } of readFacts) markFactRead(name, ofStep);
     if (files !== undefined) this.files.add(files, call.kind === "note");
+    if (files !== undefined && call.kind === "agent") call.onFiles?.(files);
     if (modelOutput !== undefined) tool?.modelOutput?.restore(modelOutput);
     deliverKeyNotes(call, keyNotes);
     if (isPrivate === true) markPrivate();

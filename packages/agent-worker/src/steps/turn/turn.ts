@@ -648,6 +648,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       countOtherEffects: () => this.effects.otherEffects,
       journal: this.callEffects(method),
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
+      receiveFiles: (task, files) => this.workspace.receive(task, files),
       remote: (address, headers) => this.dependencies.sdk.a2a(address, headers, this.stepSignal),
       signal: () => this.stepSignal,
       pauseClock: () => this.models.clock.pause(),
