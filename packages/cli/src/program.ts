@@ -357,7 +357,7 @@ function addChangeCommands(program: Command, done: Done): void {
     .option("--back", "return to the previous version")
     .option(
       "--check",
-      "deploy nothing, but replay the waiting tasks with the new code, and exit with 1 if one would stop. No effect runs, but a step's code outside of effects does",
+      "deploy nothing, but check the waiting and scheduled tasks with the new code, and exit with 1 if one would stop. No effect runs, but a step's code outside of effects does",
     )
     .option("--strict", "with --check: also exit with 1 if the check can't verify a task")
     .option("--url <url>", "with --check: address of a coordinator, such as http://127.0.0.1:7070")

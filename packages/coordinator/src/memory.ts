@@ -13,4 +13,5 @@ export {
   startAgain,
 } from "./memory/given-step.ts";
 export { MemoryLeader, type Question, type TaskRequest } from "./memory/memory-leader.ts";
+export { findReceivers } from "./memory/request-receivers.ts";
 export type { TaskRecord } from "./rules/state/records/records.ts";

@@ -4,6 +4,7 @@
  */
 
 export {
+  type PendingRequest,
   type StepRead,
   stepReadSchema,
   type WaitingStep,

@@ -1,6 +1,7 @@
 /** What `triad deploy --check` needs of a worker: a team with its version, and the check itself. */
-import type { WaitingStep } from "@triad/protocol/internal";
+import type { WaitingStepPage } from "@triad/protocol/internal";
 import { digestOf, manifestOf } from "../authoring/manifest.ts";
+import { RequestCheck } from "../check/check-requests.ts";
 import { checkTasks, type TaskForecast } from "../check/check-tasks.ts";
 import { createClusterReader, type ReadForStep } from "../check/cluster-reader.ts";
 import type { DryStartPorts } from "../check/dry-start.ts";
@@ -13,7 +14,7 @@ import { openContext } from "./open-context.ts";
 
 export interface TeamCheck {
   readonly version: string;
-  check(steps: readonly WaitingStep[]): Promise<readonly TaskForecast[]>;
+  check(page: WaitingStepPage): Promise<readonly TaskForecast[]>;
 }
 
 /** Loads the team as a worker's thread does. @throws TriadError if it can't be loaded */
@@ -32,5 +33,14 @@ export async function loadForCheck(teamUrl: string, read: ReadForStep): Promise<
     sdk: LAZY_SDK,
     openContext,
   };
-  return { version, check: (steps) => checkTasks(steps, ports) };
+  const requestCheck = new RequestCheck(ports);
+  return {
+    version,
+    async check({ steps, requests = [] }) {
+      const forecasts = [...(await checkTasks(steps, ports))];
+      // One after the other, because an input may be large.
+      for (const request of requests) forecasts.push(await requestCheck.check(request));
+      return forecasts;
+    },
+  };
 }

@@ -18,6 +18,8 @@ const STEP_BYTES = 1024 ** 2;
 export interface TaskForecast extends Forecast {
   readonly task: string;
   readonly agent: string;
+  /** Absent for a task. For a schedule, `task` is its id. */
+  readonly kind?: "report" | "schedule";
   /** The task has failed, and the forecast is about its retry. */
   readonly hasFailed?: true;
 }

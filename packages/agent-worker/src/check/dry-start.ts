@@ -34,7 +34,7 @@ import type { SampleAnswer } from "./sample-answers.ts";
 /** After a new call, parallel branches get this long to make theirs. */
 const BRANCHES_MS = 50;
 /** A replay that gets no result for this long awaits something that the check can't give it. */
-const SILENCE_MS = 10_000;
+export const SILENCE_MS = 10_000;
 const SILENT_LOG = pino({ level: "silent" });
 
 export interface DryStartPorts extends Pick<TurnDependencies, "model" | "sdk"> {

@@ -43,7 +43,7 @@ export function pickMostSerious<T extends Forecast>(forecasts: readonly T[]): T 
  * the question that an operator would get because the code no longer matches its records.
  */
 export function forecastStep(dispatch: Dispatch, { end, position }: DryResult): Forecast {
-  if (end.kind === "obstacle") return { verdict: "unknown", ...describeObstacle(end.obstacle) };
+  if (end.kind === "obstacle") return forecastObstacle(end.obstacle);
 
   const records = [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])];
   const hasOpenWait = dispatch.openEffects?.some((one) => one.isOpen && !isStop(one)) === true;
@@ -142,6 +142,11 @@ function describeNewCall(intent: EffectIntended): Forecast {
     call,
   };
 }
+
+export const forecastObstacle = (obstacle: Obstacle): Forecast => ({
+  verdict: "unknown",
+  ...describeObstacle(obstacle),
+});
 
 function describeObstacle({ kind, detail }: Obstacle): Pick<Forecast, "reason" | "remedy"> {
   switch (kind) {

@@ -3,6 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
 import { defineAgent, defineTeam, defineTool, type Turn } from "../../src/index.ts";
 import { runStep, testConversation } from "../../src/testing.ts";
+import { call } from "../loop/airline.ts";
 
 const timer = defineAgent({ name: "timer", step: (turn) => turn.finish({ output: "Due." }) });
 
@@ -51,14 +52,14 @@ test.each(Object.entries(DELAYS))(
     });
     const desk = defineAgent({ name: "desk", instructions: "Help.", tools: { book, wait } });
     const team = defineTeam({ name: "desk", model: "openai:gpt-4.1", agents: [desk, timer] });
-    const calls = [
-      { name: "book", input: {} },
-      { name: "wait", input: { when: "tomorrow at 9 in Munich" } },
+    const model = [
+      call("book", {}),
+      call("wait", { when: "tomorrow at 9 in Munich" }),
+      "Which time zone is that?",
     ];
-    const model = [...calls.map((call) => ({ toolCalls: [call] })), "Which time zone is that?"];
     const reply = await testConversation(team, { model }).say("Book it.", { to: "desk" });
     expect([reply.status, undone]).toEqual(["completed", []]);
-    expect(JSON.stringify(reply.toolCalls[1]?.result)).toMatch(/must be a time from now.*in Munich/);
+    expect(reply.toolCalls[1]?.error).toMatch(/must be a time from now.*in Munich/);
   },
 );
 

@@ -74,7 +74,7 @@ function createGroup({ task, reason, call, ...rest }: TaskForecast): CheckGroup 
 }
 
 /** Words with digits are left out, because ids, amounts and times differ between equal causes. */
-function describeCause({ agent, reason, recorded, call, hasFailed }: TaskForecast): string {
+function describeCause({ agent, kind, reason, recorded, call, hasFailed }: TaskForecast): string {
   const words = [reason, recorded?.name, call?.name].join(" ").slice(0, TEXT_LENGTH_MAX).split(" ");
-  return [agent, hasFailed, ...words.filter((word) => !/\d/.test(word))].join(" ");
+  return [agent, kind, hasFailed, ...words.filter((word) => !/\d/.test(word))].join(" ");
 }

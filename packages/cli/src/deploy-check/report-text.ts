@@ -25,7 +25,7 @@ function formatGroups(label: string, groups: readonly CheckGroup[]): readonly st
 }
 
 export function formatCheckReport({ version, checked, counts, groups }: CheckReport): string {
-  if (checked === 0) return "No task is waiting, so there is nothing to check.";
+  if (checked === 0) return "No task is waiting or scheduled, so there is nothing to check.";
 
   const sections = LABELS.flatMap(([verdict, label]) =>
     formatGroups(
@@ -37,7 +37,12 @@ export function formatCheckReport({ version, checked, counts, groups }: CheckRep
   const what = groups.some(({ hasFailed }) => hasFailed)
     ? "waiting or failed task"
     : "waiting task";
-  const summary = `Checked ${plural(checked, what)} against version ${version}:\n${sums}`;
+  const count = (kind: CheckGroup["kind"]): number =>
+    groups.reduce((sum, group) => sum + (group.kind === kind ? group.count : 0), 0);
+  const amounts = ([undefined, "report", "schedule"] as const).flatMap((kind) =>
+    count(kind) === 0 ? [] : plural(count(kind), kind ?? what),
+  );
+  const summary = `Checked ${amounts.join(", ")} against version ${version}:\n${sums}`;
   const lastLines = counts.unknown === 0 ? summary : `${summary}\n${nameUnknownTasks(groups)}`;
   return [...sections, lastLines].join("\n\n");
 }
@@ -52,8 +57,19 @@ function nameUnknownTasks(groups: readonly CheckGroup[]): string {
 }
 
 function formatGroup(label: string, group: CheckGroup): string {
-  const { verdict, count, agent, example, reason, recorded, call, remedy, hasFailed } = group;
-  const title = `${label}: ${plural(count, hasFailed ? "failed task" : "task")} of ${agent}, such as ${example}`;
+  const {
+    verdict,
+    count,
+    agent,
+    example,
+    reason,
+    recorded,
+    call,
+    remedy,
+    hasFailed,
+    kind = "task",
+  } = group;
+  const title = `${label}: ${plural(count, hasFailed ? "failed task" : kind)} of ${agent}, such as ${example}`;
   if (verdict === "fits") return title;
 
   const details = [

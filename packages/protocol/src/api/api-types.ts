@@ -333,7 +333,7 @@ export interface ConversationView {
   readonly eventsLeftOut?: number;
   /** With `last` or `before`: the number of all its events. */
   readonly eventsTotal?: number;
-  /** For each event that is a subagent's input, by its `seq`: the agent that has written it. */
+  /** For each event that is the input of a subagent or a background task, by its `seq`: the agent that has written it. */
   readonly callers?: Readonly<Record<string, string>>;
   readonly facts: Readonly<Record<string, Json>>;
   /** For each fact: its version, and the task, step and agent that set it. */
@@ -819,6 +819,8 @@ export interface OpenQuestion {
   readonly input: string;
   /** If the task is a report: the background tasks whose results it brings. */
   readonly reportOf?: readonly string[];
+  /** If an agent has started the task in the background: its owner. */
+  readonly startedBy?: CallerView;
   /** The person for whom the task is done. */
   readonly user?: string;
   /** ISO 8601, by the leader's clock. */
@@ -1376,7 +1378,7 @@ export interface SubmitFields<How, Start> {
     readonly type?: string;
     readonly bytes?: number;
   }[];
-  /** When the task starts: a date with a time zone, such as 2030-12-24T18:00Z, or a time from now, such as "2h" or "3 days", or a day and a time in a city or time zone, such as "tomorrow at 9 in Berlin". `deadlineMs` counts from then. */
+  /** When the task starts: a time from now, such as "2h" or "in 3 days", a date with a time zone, such as 2030-12-24T18:00Z, or a day and a time in a time zone, such as "tomorrow at 9 in America/New_York". `deadlineMs` counts from then. */
   readonly startAt?: Start;
   /** Makes it safe to repeat the request: the same request with the same key gets the same answer and has no further effect. */
   readonly idempotencyKey?: string;

@@ -1,6 +1,7 @@
 /** What `triad deploy --check` reads from a cluster to replay its waiting steps. */
 import { z } from "zod";
 import { type ReadFile, readFile } from "../commands/files.ts";
+import type { OpenTask } from "../commands/task-commands.ts";
 import { type ReadMemory, readMemory } from "../commands/user-memory.ts";
 import { type StoredBody, storedBodySchema } from "../wire/body.ts";
 import { type DispatchHead, type ReadTranscript, readTranscript } from "../wire/messages.ts";
@@ -14,10 +15,29 @@ export interface WaitingStep {
   readonly hasFailed?: true;
 }
 
+/** Work that is still to come, and has no recorded calls. */
+export interface PendingRequest {
+  /** That of a task or a schedule. A report that does not exist yet has the id of its background task. */
+  readonly id: string;
+  readonly kind: "task" | "report" | "schedule";
+  /** Only an agent can reach an internal one. */
+  readonly asker: "user" | "agent";
+  /** The agent that has answered last in the request's conversation, and may keep it. */
+  readonly lastAgent: string | null;
+  readonly to?: string | undefined;
+  readonly requires?: OpenTask["requires"] | undefined;
+  readonly strategy: OpenTask["strategy"];
+  readonly chatRequest?: OpenTask["chatRequest"] | undefined;
+  /** Absent after a task's first step. */
+  readonly input?: string | StoredBody;
+}
+
 export interface WaitingStepPage {
   /** One for each waiting member. All members of a task are on the same page. */
   readonly steps: readonly WaitingStep[];
-  /** How many tasks this page covers, including those that don't wait. */
+  /** Absent from the pages of release 1.1.0. */
+  readonly requests?: readonly PendingRequest[];
+  /** How many tasks and schedules this page covers, including those that don't wait. */
   readonly covered: number;
   /** How many tasks are open in the cluster. */
   readonly total: number;

@@ -55,7 +55,7 @@ async function check(team: string, urls: readonly string[], say: Say): Promise<C
   let covered = 0;
   for (let after: string | undefined = ""; after !== undefined; ) {
     const page = await readPage(client, after, "open");
-    for (const forecast of await code.check(page.steps)) report.add(forecast);
+    for (const forecast of await code.check(page)) report.add(forecast);
     covered += page.covered;
     after = page.next;
     say(`${whole(covered)} of ${plural(Math.max(covered, page.total), "open task")}`);
@@ -65,7 +65,7 @@ async function check(team: string, urls: readonly string[], say: Say): Promise<C
   covered = 0;
   for (let after: string | undefined = ""; after !== undefined; ) {
     const page = await readPage(client, after, "failed");
-    for (const forecast of await code.check(page.steps))
+    for (const forecast of await code.check(page))
       if (forecast.needsOperator) report.add({ ...forecast, hasFailed: true });
     covered += page.covered;
     after = page.next;

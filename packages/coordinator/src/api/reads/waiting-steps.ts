@@ -1,7 +1,8 @@
 /**
  * Serves `triad deploy --check`, which replays the steps of waiting and failed tasks on new code. It
  * returns the dispatch (the message to a worker) that each such step would get at its next start,
- * and the data that its replay reads. Nothing is assigned, and nothing is written.
+ * the data that its replay reads, and the work that has not begun (pending-requests.ts). Nothing is
+ * assigned, and nothing is written.
  */
 import {
   encodeDispatchBody,
@@ -10,7 +11,12 @@ import {
   type Message,
   type StoredBody,
 } from "@triad/protocol";
-import type { StepRead, WaitingStep, WaitingStepPage } from "@triad/protocol/internal";
+import type {
+  PendingRequest,
+  StepRead,
+  WaitingStep,
+  WaitingStepPage,
+} from "@triad/protocol/internal";
 import { buildTaskDispatch } from "../../leader/dispatch/dispatch-body.ts";
 import type { OpenIndex } from "../../leader/live/open-index.ts";
 import { keys } from "../../rules/state/records/keys.ts";
@@ -21,6 +27,7 @@ import { previewRetry } from "../../rules/state/tasks/lifecycle/retry.ts";
 import { readTranscript } from "../requests/message-handlers.ts";
 import type { StepRequests } from "../requests/step-requests.ts";
 import { Pace } from "../views/pace.ts";
+import { listNextStep, listReport, listScheduled } from "./pending-requests.ts";
 
 const PAGE_TASKS = 256;
 /** Few ended tasks have failed, so a page can cover more of them. */
@@ -54,6 +61,7 @@ export class WaitingSteps {
     const listed = isOpen ? listOpenTasks(state, after) : listEndedTasks(state, after);
     const coveredMax = isOpen ? PAGE_TASKS : PAGE_ENDED_TASKS;
     const steps: WaitingStep[] = [];
+    const requests: PendingRequest[] = [];
     const pace = new Pace();
     let covered = 0;
     let length = 0;
@@ -61,14 +69,17 @@ export class WaitingSteps {
       if (covered === coveredMax || length > PAGE_LENGTH) break;
       const task = state.task(id);
       const taskSteps = isOpen ? listWaitingSteps(state, task) : listFailedSteps(state, task);
-      const taskLength = taskSteps.reduce((sum, { body }) => sum + body.length, 0);
+      const pending = isOpen ? listRequests(state, id, taskSteps) : [];
+      const taskLength =
+        taskSteps.reduce((sum, { body }) => sum + body.length, 0) + JSON.stringify(pending).length;
       steps.push(...taskSteps);
+      requests.push(...pending);
       covered++;
       length += taskLength;
       if (pace.shouldYield(taskLength, READS_PER_DISPATCH)) await pace.yield();
     }
     const next = covered < listed.length ? listed[covered - 1]?.cursor : undefined;
-    return { steps, covered, total: openTasks.size, ...(next !== undefined && { next }) };
+    return { steps, requests, covered, total: openTasks.size, ...(next !== undefined && { next }) };
   }
 
   /**
@@ -97,22 +108,35 @@ interface ListedTask {
 }
 
 /**
- * The next open tasks in order, more than a page if there are so many. A task moves
- * between two lists when it is suspended or woken, so one cursor covers both.
+ * The next open tasks and schedules in order, more than a page if there are so many. A task moves
+ * between two lists when it is suspended or woken, so one cursor covers all lists.
  */
 function listOpenTasks(state: StateReader, after: string): readonly ListedTask[] {
-  const ids = [keys.opens, keys.rests].flatMap((prefix) =>
+  const ids = [keys.opens, keys.rests, keys.schedules].flatMap((prefix) =>
     [...state.first(prefix, PAGE_TASKS + 1, prefix + after).keys()].map((key) =>
       key.slice(prefix.length),
     ),
   );
-  return ids.sort().map((id) => ({ id, cursor: id }));
+  return [...new Set(ids)].sort().map((id) => ({ id, cursor: id }));
 }
 
 function listEndedTasks(state: StateReader, after: string): readonly ListedTask[] {
   const prefix = keys.dues("task");
   const ended = state.first(prefix, PAGE_ENDED_TASKS + 1, prefix + after);
   return [...ended].map(([key, { id }]) => ({ id, cursor: key.slice(prefix.length) }));
+}
+
+/** @param id that of an open task, of a schedule, or of both */
+function listRequests(
+  state: StateReader,
+  id: string,
+  steps: readonly WaitingStep[],
+): readonly PendingRequest[] {
+  const task = state.task(id);
+  const scheduled = listScheduled(state, state.schedule(id));
+  if (task === undefined || task.phase === "ended") return scheduled;
+  const next = steps.length === 0 ? listNextStep(state, task) : [];
+  return [...next, ...listReport(state, task), ...scheduled];
 }
 
 function listFailedSteps(state: StateReader, task: TaskRecord | undefined): readonly WaitingStep[] {

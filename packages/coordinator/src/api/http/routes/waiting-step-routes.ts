@@ -15,7 +15,12 @@ const pageSchema = z.object({
   steps: z
     .array(z.unknown())
     .describe("What a worker would get for each step. The format is internal to Triad."),
-  covered: z.number().describe("How many tasks this page covers, waiting or not."),
+  requests: z
+    .array(z.unknown())
+    .describe(
+      "The tasks, reports and schedules that have not begun. The format is internal to Triad.",
+    ),
+  covered: z.number().describe("How many tasks and schedules this page covers, waiting or not."),
   total: z.number().describe("How many tasks are open."),
   next: z.exactOptional(z.string()).describe("The `after` of the next page, if there is one."),
 });
