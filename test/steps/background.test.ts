@@ -1,10 +1,10 @@
 /** `turn.start` and `turn.cancel`: what becomes of a background task, its owner and its report. */
 import { setTimeout as pause } from "node:timers/promises";
 import { limits } from "@triad/protocol";
+import { labelInput } from "@triad/protocol/internal";
 import { defineAgent, defineTool, NonRetryableError, type Turn } from "triad";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { labelInput } from "@triad/protocol/internal";
 import { showCallers } from "../../packages/coordinator/src/api/views/event-callers.ts";
 import { taskSummary } from "../../packages/coordinator/src/api/views/tasks/task-summary.ts";
 import { defineDeskTeam, listTasks, openDesk, runAll } from "./background-cluster.ts";

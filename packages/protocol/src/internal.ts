@@ -156,5 +156,5 @@ export { findLikelyName, isTypo, suggestAgent, suggestOption } from "./text/typo
 export { BUSY_WINDOW_MS, BusyRatio } from "./time/busy-ratio.ts";
 export type { Clock, NextPass } from "./time/clock.ts";
 export { NodeClock } from "./time/node-clock.ts";
-export { pickOwnHeaders } from "./wire/own-headers.ts";
 export { parseStart, START_FORMS, type Start, type TimePorts } from "./time/start-at.ts";
+export { pickOwnHeaders } from "./wire/own-headers.ts";
