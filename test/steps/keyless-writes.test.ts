@@ -180,6 +180,13 @@ describe("a caught error", () => {
     expect(new Set(bank.keys).size).toBe(count);
   });
 
+  test('keeps the key with `onDoubt: "ask"` too', async () => {
+    const bank = await HttpBank.start();
+    bank.next.push(504);
+    await runTool(payOrSayWhy(bank), { onDoubt: "ask" }, {}, [PAY, PAY, "Done."]);
+    expect([bank.keys.length, bank.payments.length]).toEqual([2, 1]);
+  });
+
   test("keeps the key only until a call has a response", async () => {
     const bank = await HttpBank.start();
     bank.next.push(504);

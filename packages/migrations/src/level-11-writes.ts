@@ -10,7 +10,12 @@ interface Effect {
   readonly kind?: string;
   readonly round: number;
   readonly state: string;
-  readonly outcome: { readonly kind: string; readonly value?: string } | null;
+  readonly onDoubt: string;
+  readonly outcome: {
+    readonly kind: string;
+    readonly value?: string;
+    readonly body?: { readonly head: string };
+  } | null;
   readonly shares?: readonly unknown[];
   readonly startedAt?: number;
   readonly equality?: { readonly digest: string; readonly rule?: string };
@@ -35,7 +40,7 @@ interface Task {
 }
 
 /** A call without its result, which may be large. */
-interface Call extends Omit<Effect, "outcome" | "shares"> {
+interface Call extends Omit<Effect, "onDoubt" | "outcome" | "shares"> {
   readonly recordKey: string;
   readonly address: Address;
   /** It has got a new key since it had the one of its group. */
@@ -83,6 +88,13 @@ function findRoot(state: State, id: string): string {
     : findRoot(state, caller);
 }
 
+/** Such a result has kept its `doubt`, which now means that a tool has only caught an error. */
+const isSettledByOperator = ({ state, doubt, onDoubt, outcome }: Effect): boolean =>
+  state === "done" &&
+  doubt === true &&
+  onDoubt !== "repeat" &&
+  !/^(devalue \[)?\{"triad:asked":/.test(outcome?.value || (outcome?.body?.head ?? ""));
+
 export function migrateWrites(state: State, deriveKey: DeriveKey): void {
   const callsByKey = new Map<string, Call[]>();
   /** The lookups of `once` that may have a result, by their outermost task and their digest. */
@@ -90,9 +102,10 @@ export function migrateWrites(state: State, deriveKey: DeriveKey): void {
   const cleaned = new Map<string, object>();
   for (const [recordKey, effect] of readEffects(state)) {
     const { kind, equality, outcome, key, round, isBlocked } = effect;
-    const hasOldFields = OLD_FIELDS.some((name) => name in effect);
+    const oldFields = isSettledByOperator(effect) ? [...OLD_FIELDS, "doubt"] : OLD_FIELDS;
+    const hasOldFields = oldFields.some((name) => name in effect);
     if (hasOldFields) {
-      const fields = Object.entries(effect).filter(([name]) => !OLD_FIELDS.includes(name));
+      const fields = Object.entries(effect).filter(([name]) => !oldFields.includes(name));
       const prevented = isBlocked && { preventedBy: "operator" };
       cleaned.set(recordKey, { ...Object.fromEntries(fields), ...prevented });
     }

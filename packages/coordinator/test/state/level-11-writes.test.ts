@@ -25,7 +25,7 @@ const PAID = { outcome: { kind: "returned", value: '"receipt"' } } as const;
 class History extends Chats {
   /** The key of each call. */
   readonly keys: string[] = [];
-  private commandsLeft: number;
+  commandsLeft: number;
 
   /** @param upgradeAfter the number of commands that the rules of level 10 apply */
   constructor(upgradeAfter: number) {
@@ -170,4 +170,14 @@ test("a write is removed with the last of its calls", () => {
   history.run({ type: "ForgetConversation", conversation: "of-t1" });
   history.pass(1_000);
   expect([history.task("t1"), history.list("write/").size]).toEqual([undefined, 0]);
+});
+
+test("a result that has kept its doubt at level 10 is not taken for a caught error", () => {
+  const history = new History(Number.POSITIVE_INFINITY);
+  history.begin("t1");
+  // An operator's `--done` has left such a record.
+  history.pay("t1", 1, { doubt: true }, { onDoubt: "ask" });
+  history.commandsLeft = 0;
+  history.pay("t1", 2, PAID, { onDoubt: "ask" });
+  expect(history.letters).toBe("AB");
 });

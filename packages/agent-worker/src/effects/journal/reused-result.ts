@@ -24,9 +24,7 @@ export async function reuseResult(
   const reply = await phase.unlessAborted(ports.awaitEqualCall(n)).finally(resumeTimeout);
   if (reply.isFree) return undefined;
   if (reply.outcome?.kind !== "returned")
-    throw new OutcomeUnknown(
-      "an equal call has no result and no idempotency key, so this one was not made",
-    );
+    throw new OutcomeUnknown("it is shared with an equal call, which has no result");
 
   const outcome = await loadOutcome(reply.outcome, (body) => log.loadBody(body));
   const { facts, files = [], isPrivate = false, modelOutput } = outcome;

@@ -144,7 +144,7 @@ export function explainMissingRetries(
   const { unsafeWrite } = failure.assessment ?? {};
   const keepsKey = policy.onUnknown.onDoubt === "sameKey";
   if (unsafeWrite === undefined || !hasOnlyDefaultRetries(policy) || !keepsKey) return undefined;
-  return `"${call.name}" got no default retries, because ${unsafeWrite} did not have its idempotency key; ${RETRY_ADVICE}`;
+  return `"${call.name}" got no default retries, because ${unsafeWrite} did not have its idempotency key; ${RETRY_ADVICE}, or \`readOnly\` if it only reads`;
 }
 
 /** Whether the default retries apply to this error. */

@@ -49,10 +49,10 @@ export const hasAsked = ({ outcome }: EffectRecord): boolean => isQuestionOutcom
 
 /**
  * Whether the call has got the response of its service. A tool that has caught a timeout has not,
- * although it has returned. With "repeat" or "ask", the unknown try is another one than that.
+ * although it has returned. With "repeat", the unknown try has had another key.
  */
 export const hasResult = (record: StoredEffect): boolean =>
-  record.state === "done" && !hasAsked(record) && (!record.doubt || record.onDoubt !== "sameKey");
+  record.state === "done" && !hasAsked(record) && (!record.doubt || record.onDoubt === "repeat");
 
 /** An equal call has prevented this one, which has had no earlier try that may have happened. */
 export const wasNeverMade = ({ preventedBy, doubt }: StoredEffect): boolean =>

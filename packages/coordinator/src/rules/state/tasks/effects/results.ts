@@ -146,13 +146,10 @@ function storeInlineOrAsChunk(
 
 export function countOutcomeBytes(outcome: EffectOutcome): number {
   if (outcome.kind === "threw") return encodeCanonical(outcome.error as never).length;
-  return (
-    utf8Length(outcome.value) +
-    countJsonBytes(outcome.facts) +
-    countJsonBytes(outcome.readFacts) +
-    countJsonBytes(outcome.files) +
-    countJsonBytes(outcome.modelOutput)
-  );
+  let bytes = utf8Length(outcome.value);
+  for (const field of [outcome.facts, outcome.readFacts, outcome.files, outcome.modelOutput])
+    if (field !== undefined) bytes += countJsonBytes(field);
+  return bytes;
 }
 
 const countJsonBytes = (value: object | undefined): number =>
