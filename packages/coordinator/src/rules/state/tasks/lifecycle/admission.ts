@@ -28,7 +28,9 @@ import {
   suggestReachable,
 } from "../../learning/candidates.ts";
 import { findUnknownSkills } from "../../learning/unknown-skills.ts";
+import { isReport } from "../../records/background-records.ts";
 import { listInputBodies } from "../../records/input-records.ts";
+import type { ConversationRecord } from "../../records/records.ts";
 import { SCORING_PREFIX } from "../../records/score-records.ts";
 import { refuseCommand } from "../../store/application.ts";
 import { sumBodyBytes } from "../../store/bodies.ts";
@@ -162,14 +164,12 @@ export function checkAdmission(
   // An operator's trial run (`staffTry`) may reach internal agents, as an agent may.
   const refusal = validateTaskOrder(app, command, asker) ?? checkRequestFiles(app.tx, command);
   if (refusal !== undefined) return refusal;
-  const { whenBusy } = command;
   const storedBytes = countStoredBytes(command, asker);
   const overload =
     checkBodyQuotas(app.tx, command, storedBytes) ??
     checkOverload(app.tx, command.task, countRequestBytes(command) + storedBytes);
   if (overload !== undefined) return overload;
   const conversation = app.tx.conversation(command.conversation);
-  const queueLength = conversation?.queue.length ?? 0;
   if (
     conversation?.id.startsWith(SCORING_PREFIX) === true &&
     app.tx.task(conversation.id)?.scores !== undefined
@@ -183,20 +183,27 @@ export function checkAdmission(
       "TRIAD_BAD_REQUEST",
       `the conversation ${conversation.id} is an operator's trial of a step, and takes no further messages; start a new trial`,
     );
-  if (
-    whenBusy === "reject" &&
-    conversation !== undefined &&
-    (queueLength > 0 || !isFree(app.tx, conversation))
-  ) {
-    const message = `task ${conversation.busy ?? conversation.queue[0]} of this conversation has not ended`;
-    return refuseCommand("TRIAD_CONVERSATION_BUSY", message, {
-      task: conversation.busy ?? conversation.queue[0],
-    });
+  return conversation && checkQueue(app.tx, conversation, command);
+}
+
+/** Only other messages can keep a message out. Its sender has no influence on reports. */
+function checkQueue(
+  tx: StateReader,
+  conversation: ConversationRecord,
+  { whenBusy }: OpenTask,
+): CommandResult | undefined {
+  const isMessage = (id: string | null): id is string => id !== null && !isReport(tx.task(id));
+  const queued = conversation.queue.filter(isMessage);
+  if (whenBusy === "reject") {
+    const { busy } = conversation;
+    const task = isMessage(busy) && !isFree(tx, conversation) ? busy : queued[0];
+    const message = `task ${task} of this conversation has not ended`;
+    if (task !== undefined) return refuseCommand("TRIAD_CONVERSATION_BUSY", message, { task });
   }
   // A message that interrupts must get into a full queue, which it will empty. It still has a
   // limit, because it does so only once it has passed the input guardrails.
-  if (queueLength >= limits.CONVERSATION_QUEUE_MAX * (whenBusy === "interrupt" ? 2 : 1))
-    return refuseCommand("TRIAD_QUEUE_FULL", `${queueLength} tasks wait in this conversation`);
+  if (queued.length >= limits.CONVERSATION_QUEUE_MAX * (whenBusy === "interrupt" ? 2 : 1))
+    return refuseCommand("TRIAD_QUEUE_FULL", `${queued.length} tasks wait in this conversation`);
   return undefined;
 }
 
