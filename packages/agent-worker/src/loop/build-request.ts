@@ -49,7 +49,7 @@ export interface RequestPlan {
   readonly isLast?: true;
   /** The model had to answer because its rounds have made no progress. */
   readonly isStuck?: true;
-  /** The model had to answer because `stopWhen` was met. */
+  /** The model had to answer because `stopWhen` was met, or the budget is spent. */
   readonly isStopped?: true;
   /** What this request leaves out, because the provider has rejected the whole one. */
   readonly less?: Omissions;
@@ -104,10 +104,11 @@ function computeFlags({ dispatch, agent, history }: RequestInput): Flags {
   const { entries } = history;
   const hasNoProgress = isStuck(findLastRepeats(history, dispatch.task), agent.repeatsMax);
   const isStopped =
-    agent.stopWhen !== undefined &&
-    findOwnRounds(history, dispatch).entries.some(
-      ({ messages }) => messages.at(-1)?.hookData?.mustAnswer,
-    );
+    dispatch.hasLastCall === true ||
+    (agent.stopWhen !== undefined &&
+      findOwnRounds(history, dispatch).entries.some(
+        ({ messages }) => messages.at(-1)?.hookData?.mustAnswer,
+      ));
   const isLast = hasNoProgress || isStopped || (dispatch.rounds ?? 0) + 1 >= (agent.roundsMax ?? 1);
   const lastUsable = entries.findLastIndex(
     ({ messages }) => findParts(messages, "again").length === 0,

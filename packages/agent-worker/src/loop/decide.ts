@@ -22,7 +22,7 @@ export interface Policy {
   readonly isLast?: boolean;
   /** This is the last round because the rounds have made no progress. */
   readonly isStuck?: boolean;
-  /** This is the last round because `stopWhen` was met. */
+  /** This is the last round because `stopWhen` was met, or the budget is spent. */
   readonly isStopped?: boolean;
   /** The response before this one could not be used. */
   readonly isAgain?: boolean;

@@ -23,6 +23,15 @@ const WAIT_MS_MAX = 1_000;
 export const hasBudget = ({ budgetLeftUsd, hasTenantBudget }: Dispatch): boolean =>
   budgetLeftUsd !== undefined || hasTenantBudget === true;
 
+/** A call may begin while anything is left, so the smallest amount allows exactly one. */
+export function computeBudgetLeft(
+  { budgetLeftUsd, hasLastCall }: Dispatch,
+  spentUsd: number,
+): number | undefined {
+  if (budgetLeftUsd === undefined) return undefined;
+  return (hasLastCall ? Number.MIN_VALUE : budgetLeftUsd) - spentUsd;
+}
+
 /** Coordinators of 1.1.0, which may run below level 11, don't know the command. */
 export function createReserver(
   dispatch: Dispatch,

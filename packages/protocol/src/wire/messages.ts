@@ -206,6 +206,8 @@ export const dispatchBodySchema = z.object({
   deadlineAt: optional(whole),
   /** What is left of the task's budget for models. Absent if there is no budget. */
   budgetLeftUsd: optional(costUsd),
+  /** The budget is spent, but the step may make one more model call, in order to answer. */
+  hasLastCall: optional(z.literal(true)),
   /** The monthly budget of the task's tenant covers this step. */
   hasTenantBudget: optional(z.literal(true)),
   ensemble: z.boolean(),

@@ -35,7 +35,7 @@ import { shortenToolName } from "../../effects/tool-names.ts";
 import { findIncompleteError, generate } from "../../loop/generate.ts";
 import { findLastUserText } from "../../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../../model.ts";
-import { createReserver, hasBudget } from "../../models/budget.ts";
+import { computeBudgetLeft, createReserver, hasBudget } from "../../models/budget.ts";
 import { createVectorComparer } from "../../models/by-vectors.ts";
 import type { GenerationPorts } from "../../models/call-model.ts";
 import { explainEarlyEnd } from "../../models/early-end.ts";
@@ -376,10 +376,7 @@ export class TurnModels {
       hasBudget: hasBudget(dispatch),
       reserve: createReserver(dispatch, ports.recorder),
       handOver: ports.handOver,
-      budgetLeftUsd: () =>
-        dispatch.budgetLeftUsd === undefined
-          ? undefined
-          : dispatch.budgetLeftUsd - this.spent.costUsd,
+      budgetLeftUsd: () => computeBudgetLeft(dispatch, this.spent.costUsd),
       signal: () => ports.signal(),
       nowMs: () => ports.nowMs(),
       random: IDS.random,

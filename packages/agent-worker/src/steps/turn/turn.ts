@@ -336,11 +336,13 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       UNCHANGED_IN_KEPT_STEP.every((field) => next[field] === dispatch[field]);
     if (!isNext || !resumeRun(this.effects.stepRun, next)) return false;
     // All parts of the turn share this object. Its facts and events are pinned by the first effect.
-    const { fence, start, budgetLeftUsd, hasTenantBudget, pastWaits, newer, sessions } = next;
+    const { fence, start, pastWaits, newer, sessions } = next;
+    const { budgetLeftUsd, hasLastCall, hasTenantBudget } = next;
     Object.assign(dispatch, {
       fence,
       start,
       budgetLeftUsd,
+      hasLastCall,
       hasTenantBudget,
       pastWaits,
       newer,

@@ -8,7 +8,11 @@
 
 import type { DispatchBody, JournalEntry } from "@triad/protocol";
 import { isSameJson } from "@triad/protocol/internal";
-import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
+import {
+  findTightestBudget,
+  getRemainingUsd,
+  hasLastCall,
+} from "../../rules/state/accounts/budget.ts";
 import { readNewerFacts } from "../../rules/state/conversations/concurrent-facts.ts";
 import type { PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { listEarlierMessages } from "../../rules/state/features/chats/imported-checks.ts";
@@ -76,9 +80,10 @@ export function buildBudgetFields(
   tx: StateReader,
   task: TaskRecord,
   step: OpenStep,
-): Pick<DispatchBody, "budgetLeftUsd"> {
+): Pick<DispatchBody, "budgetLeftUsd" | "hasLastCall"> {
   const budget = findTightestBudget(tx, task);
   if (budget === undefined) return {};
+  if (hasLastCall(tx, task)) return { budgetLeftUsd: 0, hasLastCall: true };
   const remainingUsd = getRemainingUsd(budget) + (sumStepUsage(tx, task.id, step)?.costUsd ?? 0);
   const clampedUsd = Math.min(budget.limitUsd, Math.max(0, remainingUsd));
   return { budgetLeftUsd: clampedUsd / step.members.length };

@@ -13,7 +13,7 @@ import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { listOrigins } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { findJournalWriter, isOwned } from "../tasks/execution/step-owner.ts";
-import { findExhaustedBudget, readSpentUsd } from "./budget.ts";
+import { isOutOfBudget, readSpentUsd } from "./budget.ts";
 import { findTenantBudget, hasReached, readSpace, waitsForBudget } from "./spaces.ts";
 
 /** One budget, with the calls that have reserved a part of it. */
@@ -29,7 +29,7 @@ export function applyReserveCost(app: Application, command: ReserveCost): Comman
   const owner = findJournalWriter(app, command);
   if (!isOwned(owner)) return owner;
   const { task } = owner;
-  if (findExhaustedBudget(tx, task) !== undefined)
+  if (isOutOfBudget(tx, task))
     return refuseCommand("TRIAD_BUDGET_EXCEEDED", "the task's budget is spent");
   if (waitsForBudget(tx, task, at))
     return refuseCommand("TRIAD_SPACE_LIMIT", "the tenant's budget is spent");

@@ -15,7 +15,7 @@
  */
 
 import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
-import { findExhaustedBudget } from "../../accounts/budget.ts";
+import { isOutOfBudget } from "../../accounts/budget.ts";
 import { checkChatQuestion } from "../../features/chats/chat-agents.ts";
 import { noteChatWait } from "../../features/chats/chat-store.ts";
 import { findWrite, isClosed, renewKey } from "../../ledger/writes.ts";
@@ -68,7 +68,7 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   const equalCall =
     effect && describeCallToWorker(app.tx, { task: owner.task, place: command, effect });
   const withEqualCall = equalCall === undefined ? reply : { ...reply, equalCall };
-  const isBudgetSpent = findExhaustedBudget(app.tx, owner.task) !== undefined;
+  const isBudgetSpent = isOutOfBudget(app.tx, owner.task);
   return isBudgetSpent ? { ...withEqualCall, isBudgetSpent } : withEqualCall;
 }
 
