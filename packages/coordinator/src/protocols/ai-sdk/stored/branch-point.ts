@@ -5,6 +5,7 @@
  */
 import type { ChatPlace } from "@triad/protocol";
 import { Pace } from "../../../api/views/pace.ts";
+import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 
@@ -28,7 +29,7 @@ export async function findBranchPoint(
     if (task?.conversation === conversation && task.place > place)
       [events, lastAgent] = [seq - 1, undefined];
     else if (event.type === "opened") hasPassedOpening = true;
-    else if ((event.type === "step" || event.type === "round") && task?.refusal !== "input")
+    else if (["step", "round"].includes(event.type) && task?.refusal !== "input" && !isReport(task))
       lastAgent ??= event.by;
     if (pace.shouldYield(event.text.length)) await pace.yield();
   }

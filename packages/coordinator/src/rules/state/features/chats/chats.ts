@@ -23,6 +23,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { countFactBytes, readStoredFacts } from "../../conversations/facts.ts";
+import { listRecentTasks } from "../../conversations/recent-tasks.ts";
 import { inheritWatchedTasks } from "../../conversations/watched-tasks.ts";
 import type { ChatRecord } from "../../records/chat-records.ts";
 import { isBeingDeleted } from "../../records/deletion.ts";
@@ -177,6 +178,7 @@ function createBranch(
   const records = readStoredFacts(tx, source, events);
   for (const [name, fact] of records) tx.put(keys.fact(empty.id, name), fact);
   const facts = records.filter(([, { value }]) => value !== null);
+  const [lastMessage = task] = listRecentTasks(tx, source, task.place + 1);
   return {
     ...empty,
     events,
@@ -186,7 +188,7 @@ function createBranch(
     factNames: facts.length,
     factBytes: facts.reduce((sum, [name, { value }]) => sum + countFactBytes(name, value), 0),
     lastAgent: after.lastAgent ?? null,
-    lastTurn: tx.input(task.id)?.embedding ?? null,
+    lastTurn: tx.input(lastMessage.id)?.embedding ?? null,
   };
 }
 

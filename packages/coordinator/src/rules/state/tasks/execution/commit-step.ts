@@ -22,6 +22,7 @@ import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
 import { type FactsSet, setFacts } from "../../features/memory/user-facts.ts";
 import { buildNegotiationTerms, learnCommitted } from "../../learning/learning.ts";
+import { isReport } from "../../records/background-records.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { keys } from "../../records/keys.ts";
 import type {
@@ -124,12 +125,10 @@ export function commitStep(
   };
   let conversation = appendStepEvents(app, factsResult.conversation, task, event, options);
   // If a judge chose an answer, that answer's agent counts as the last one.
-  if (refusal !== "input")
-    conversation = {
-      ...conversation,
-      lastAgent: options.verdict?.chosen ?? agent,
-      lastWorker: member.worker,
-    };
+  const author = options.verdict?.chosen ?? agent;
+  // The user may not have seen a report, so their next message goes where it would have gone.
+  if (refusal !== "input" && !isReport(task))
+    conversation = { ...conversation, lastAgent: author, lastWorker: member.worker };
 
   // 3. Update the statistics of the agent, and of the team's version.
   const measure = measureRounds(task, partial);
@@ -147,7 +146,7 @@ export function commitStep(
   if (goesOn !== undefined) {
     const nextRound = { ...createStep(record.n + 1, null, agent, 1), ...getJob(task.step) };
     openNextRound(app, committed, conversation, nextRound, options.picks);
-  } else if (next.kind === "handoff") handOff(app, committed, conversation, next, options);
+  } else if (next.kind === "handoff") handOff(app, committed, conversation, author, next, options);
   else if (next.kind === "finish")
     finishTask(app, committed, conversation, partial, options, agent);
 }
