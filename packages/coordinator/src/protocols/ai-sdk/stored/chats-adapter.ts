@@ -22,6 +22,7 @@ import { iso } from "../../../iso-time.ts";
 import { listFollowers } from "../../../rules/state/features/background/followers.ts";
 import { readChat } from "../../../rules/state/features/chats/chat-store.ts";
 import { readFileRecord } from "../../../rules/state/features/files/files.ts";
+import { CANCELLED } from "../../../rules/state/records/background-records.ts";
 import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import { keys } from "../../../rules/state/records/keys.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
@@ -230,7 +231,8 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
   // The newest first, so that no queued task begins.
   const cancelAll = async (tasks: Iterable<TaskRecord>): Promise<void> => {
     for (const task of tasks) {
-      if (task.phase !== "ended") cancelled.push((await commands.cancel(task.id, who)).task);
+      const error = task.background && CANCELLED.withChat;
+      if (task.phase !== "ended") cancelled.push((await commands.cancel(task.id, who, error)).task);
       if (pace.shouldYield()) await pace.yield();
     }
   };

@@ -20,9 +20,16 @@ export interface StartRecord extends BackgroundFields {
   readonly step: number;
   /** The agent that gets the report. Absent if the task sends none. */
   readonly reportTo?: string;
-  /** The task that has reported its latest end. */
+  /** Its latest report. */
   readonly report?: string;
 }
+
+/** The cancellations that come from the owner's conversation, which therefore needs no report. */
+export const CANCELLED = {
+  byAgent: { code: "TRIAD_CANCELLED", message: "an agent has cancelled it" },
+  withOwner: { code: "TRIAD_CANCELLED", message: "the task that started it did not complete" },
+  withChat: { code: "TRIAD_CANCELLED", message: "its chat is being deleted" },
+} as const;
 
 /** Marks a task whose message is a note with the results of started tasks. */
 export interface ReportRecord extends BackgroundFields {

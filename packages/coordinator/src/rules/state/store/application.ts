@@ -146,8 +146,8 @@ export class Application {
   /** The tasks that were written, and may have become suspended or woken up. See idle-tasks.ts. */
   readonly mayRest: string[] = [];
   /**
-   * Background tasks that have ended, each with the `runtimeContext` that it had. After the command,
-   * their results are reported.
+   * Background tasks and reports that have ended, each with the `runtimeContext` that it had. After
+   * the command, their results are reported.
    */
   readonly endedStarts: { readonly task: string; readonly context: string | undefined }[] = [];
   /** Background tasks were marked as cancelled. After the command, the first batch of them ends. */

@@ -5,7 +5,7 @@
 
 import type { CommandResult } from "@triad/protocol";
 import type { CancelBackground } from "@triad/protocol/internal";
-import type { BackgroundRecord } from "../../records/background-records.ts";
+import { type BackgroundRecord, CANCELLED } from "../../records/background-records.ts";
 import { isRealEnd } from "../../records/deletion.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
@@ -16,8 +16,6 @@ import { endTask, getConversation, startOrEnqueue } from "../../tasks/lifecycle/
 import { listBranches } from "../chats/chat-store.ts";
 import { copyRuntimeContext } from "./background-order.ts";
 import { isCancellable, keepCancelled, listCancelledWith, noteFollowers } from "./followers.ts";
-
-const BY_AGENT = { code: "TRIAD_CANCELLED", message: "an agent has cancelled it" };
 
 export function cancelBackground(
   app: Application,
@@ -38,7 +36,10 @@ export function cancelBackground(
     );
   const kept = caller.undoing === undefined ? keepCancelled(app, task) : markCancelledByUndo(task);
   if (!isCancellable(task)) return { ...ok, task: id, status: task.undoing?.status ?? task.status };
-  endTask(app, kept, getConversation(app, task), "cancelled", { error: BY_AGENT, picks: [] });
+  endTask(app, kept, getConversation(app, task), "cancelled", {
+    error: CANCELLED.byAgent,
+    picks: [],
+  });
   return { ...ok, task: id, status: "cancelled" };
 }
 

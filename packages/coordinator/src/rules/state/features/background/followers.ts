@@ -25,12 +25,11 @@ export function listFollowers(tx: StateReader, owner: TaskRecord): readonly Task
   // A set may grow while it is iterated. Added tasks are visited too.
   for (const id of ids) {
     const task = tx.task(id);
-    if (task === undefined) continue;
+    if (task?.background === undefined) continue;
     followers.push(task);
-    const { background, started = [] } = task;
-    for (const entry of started) ids.add(entry.task);
-    if (background?.kind === "started" && background.report && background.owner !== owner.id)
-      ids.add(background.report);
+    for (const entry of task.started ?? []) ids.add(entry.task);
+    if (task.background.kind === "started" && task.started !== undefined)
+      for (const entry of tx.conversationTasks(task.conversation)) ids.add(entry.task);
   }
   return followers;
 }

@@ -5,6 +5,8 @@
  * - R1: The log entry that ends the task also queues its report, so there is exactly one.
  * - R2: A result joins a report that still waits in the queue, so that one model call reads both.
  * - R3: A long result is not quoted in the note. It enters the conversation just before the note.
+ * - R4: Every task of a background task's conversation is reported, because nobody else reads there.
+ *   So if a background task gets a report itself, its answer is passed on.
  */
 
 import {
@@ -18,7 +20,11 @@ import {
 import { isQueuedReport } from "../../conversations/conversation-order.ts";
 import { putInput } from "../../conversations/input-store.ts";
 import { truncateText } from "../../conversations/notes.ts";
-import type { ReportRecord } from "../../records/background-records.ts";
+import {
+  CANCELLED,
+  type ReportRecord,
+  type StartRecord,
+} from "../../records/background-records.ts";
 import { isRealEnd } from "../../records/deletion.ts";
 import type { InputRecord } from "../../records/input-records.ts";
 import { keys } from "../../records/keys.ts";
@@ -49,9 +55,12 @@ export function reportEnd(
 ): void {
   const { tx } = app;
   const task = tx.task(id);
-  const start = task?.background;
-  if (task?.phase !== "ended" || task.status === "cancelled") return;
-  if (start?.kind !== "started" || start.reportTo === undefined) return;
+  if (task?.phase !== "ended" || isCancelledSilently(task)) return;
+  const started = findStartedTask(tx, task);
+  if (started?.background.reportTo === undefined) return;
+  // Nothing is passed on after a cancellation.
+  if (started.id !== id && (started.undoing ?? started).status === "cancelled") return;
+  const { background: start } = started;
   const owner = tx.task(start.owner);
   // The owner is being removed, and somebody else may use the id of its conversation afterwards.
   if (owner === undefined || (owner.phase === "ended" && !isRealEnd(owner.endedAt))) return;
@@ -59,10 +68,10 @@ export function reportEnd(
   const { replyTo } = tx.input(owner.id) ?? {};
   const order: OpenTask = {
     ...inheritOrder(app, task),
-    ...describeEnd(tx, task),
+    ...describeEnd(tx, started, task),
     task: deriveId(app, "t", task, `report after ${start.report}`),
     conversation: chooseConversation(tx, owner),
-    to: start.reportTo,
+    to: started.background.reportTo,
     facts: {},
     ...(task.outputFiles && { files: task.outputFiles }),
     ...(replyTo !== undefined && { replyTo }),
@@ -71,14 +80,29 @@ export function reportEnd(
   if (checkRemoval(tx, order) !== undefined) return;
 
   const queued = findQueuedReport(tx, task, order);
-  app.putTask({ ...task, background: { ...start, report: queued?.id ?? order.task } });
-  if (queued !== undefined) joinReport(app, queued, task, order);
+  app.putTask({ ...started, background: { ...start, report: queued?.id ?? order.task } });
+  if (queued !== undefined) joinReport(app, queued, started, order);
   else {
     if (context !== undefined) tx.put(keys.runtimeContext(order.task), { sealed: context });
     const { chat } = start;
-    addTask(app, order, { background: { kind: "report", of: [id], ...(chat && { chat }) } });
+    const of = [started.id];
+    addTask(app, order, { background: { kind: "report", of, ...(chat && { chat }) } });
   }
   attachFiles(app, queued?.id ?? order.task);
+}
+
+const isCancelledSilently = ({ status, error }: TaskRecord): boolean =>
+  status === "cancelled" &&
+  Object.values(CANCELLED).some(({ message }) => message === error?.message);
+
+type StartedTask = TaskRecord & { readonly background: StartRecord };
+
+/** The background task in whose conversation this task runs: itself, or the one that gets it as a report. */
+function findStartedTask(tx: StateReader, task: TaskRecord): StartedTask | undefined {
+  return listOrigins(tx, task).find(
+    (one): one is StartedTask =>
+      one.background?.kind === "started" && one.conversation === task.conversation,
+  );
 }
 
 /** As with a subagent, the files that the reported tasks have made come with the answer. */
@@ -88,20 +112,24 @@ function attachFiles(app: Application, id: string): void {
   if (report !== undefined && files !== undefined) app.putTask({ ...report, outputFiles: files });
 }
 
-function describeEnd(tx: StateReader, task: TaskRecord): Pick<OpenTask, "input" | "observations"> {
-  const { id, status, output, error } = task;
+function describeEnd(
+  tx: StateReader,
+  started: TaskRecord,
+  { id: endedId, status, output, error }: TaskRecord,
+): Pick<OpenTask, "input" | "observations"> {
+  const { id } = started;
   const request = JSON.stringify(truncateText(tx.input(id)?.input ?? "", REQUEST_LENGTH_MAX));
-  const agent = task.to ?? task.firstAgent;
+  const agent = started.to ?? started.firstAgent;
   const subject = `The background task ${id} (${agent === null ? "" : `agent ${agent}, `}input ${request})`;
+  if (status === "cancelled")
+    return { input: `${subject} was cancelled, and has no result.`, observations: [] };
   if (output === null) {
     const reason = truncateText(error?.message ?? status, QUOTE_LENGTH_MAX);
     return { input: `${subject} has failed: ${JSON.stringify(reason)}`, observations: [] };
   }
+  const news = `${subject} ${endedId === id ? "has completed" : "has heard from the tasks that it started"}.`;
   if (typeof output === "string" && output.length <= QUOTE_LENGTH_MAX)
-    return {
-      input: `${subject} has completed. It said: ${JSON.stringify(output)}`,
-      observations: [],
-    };
+    return { input: `${news} It said: ${JSON.stringify(output)}`, observations: [] };
 
   // A model reads this message as a quote (R3), because its author is neither the user nor itself.
   const by = nameIn(id);
@@ -109,7 +137,7 @@ function describeEnd(tx: StateReader, task: TaskRecord): Pick<OpenTask, "input" 
     typeof output === "string"
       ? { by, text: output }
       : { by, text: output.head, body: withoutHead(output) };
-  return { input: `${subject} has completed. What it said is above.`, observations: [result] };
+  return { input: `${news} What it said is above.`, observations: [result] };
 }
 
 /** After an edit of a later message, the owner is also a part of the chat's new branch. */
@@ -163,5 +191,6 @@ function joinReport(app: Application, report: TaskRecord, task: TaskRecord, orde
     ...(files.length > 0 && { files }),
   });
   countInputBytes(app, report, addedBytes);
-  app.putTask({ ...report, background: { ...background, of: [...background.of, task.id] } });
+  const of = [...new Set([...background.of, task.id])];
+  app.putTask({ ...report, background: { ...background, of } });
 }

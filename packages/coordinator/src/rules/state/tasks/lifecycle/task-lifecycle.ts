@@ -261,7 +261,7 @@ export function endTask(
   if (status !== "completed") addUnansweredTask(app, task.id, ended.failedStep?.members ?? []);
   watchFailedCaller(app, ended);
   tx.remove(keys.open(task.id));
-  if (task.background?.kind === "started") app.endedStarts.push({ task: task.id, context });
+  if (task.background !== undefined) app.endedStarts.push({ task: task.id, context });
   removeContext(app, task.id);
   rememberExchange(app, ended, conversation.lastAgent ?? "");
   if (task.scores === undefined) {

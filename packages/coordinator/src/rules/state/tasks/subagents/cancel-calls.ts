@@ -8,6 +8,7 @@
  */
 
 import { chargeCallers } from "../../accounts/paid-calls.ts";
+import { CANCELLED } from "../../records/background-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
@@ -20,10 +21,6 @@ import { countMembers } from "../execution/members.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 
 const ERROR = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
-const OWNER_ERROR = {
-  code: "TRIAD_CANCELLED",
-  message: "the task that started it did not complete",
-};
 /** How many records one command may spend on ending subagent tasks. */
 const BATCH_RECORDS = 600;
 
@@ -52,7 +49,7 @@ function cancelCall(app: Application, id: string): void {
   const { task = "", step = 0 } = called.parent ?? {};
   const caller = app.tx.task(task);
   const keepsWork = caller !== undefined && keepsCalledWork(caller, step);
-  const error = called.background === undefined ? ERROR : OWNER_ERROR;
+  const error = called.background === undefined ? ERROR : CANCELLED.withOwner;
   const ending = { error, picks: [], ...(keepsWork && { keepsWork }) };
   endTask(app, called, conversation, "cancelled", ending);
 }
