@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { chatHandler } from "@triad/client";
 import { runCli } from "@triad/testkit";
 import { createUIMessageStreamResponse, type UIMessage } from "ai";
+import OpenAI from "openai";
 import { describe, expect, it } from "vitest";
 import { House, TOKEN } from "./protocols/house.ts";
 import { type Route, RoutePage } from "./protocols/route-page.ts";
@@ -129,6 +130,137 @@ describe.each([
     await holding;
     await page.sendMessage({ text: "thanks" });
     expect(page.text).toBe(`heard research,hold,thanks; read found ${user}`);
+  });
+});
+
+/** Lets the task for this topic go on, and waits until it, or its report, asks something. */
+async function awaitQuestion(user: string): Promise<void> {
+  await house.owner.signal(user, {});
+  const isAsking = async () => (await listTasks(user)).some(({ waitingFor }) => waitingFor);
+  await expect.poll(isAsking, WAIT).toBe(true);
+}
+
+const awaitFinding = (user: string, output: string): Promise<void> =>
+  expect
+    .poll(async () => {
+      const started = (await listTasks(user)).find(({ startedBy }) => startedBy);
+      return (await house.owner.task(started?.task ?? "")).output;
+    }, WAIT)
+    .toBe(output);
+
+const countConversations = async (user: string): Promise<number> =>
+  new Set((await listTasks(user)).flatMap((one) => (one.startedBy ? [] : one.conversation))).size;
+
+const storedRoute =
+  (user: string): Route =>
+  (request) =>
+    chatHandler({ url: house.url, token: TOKEN, user: () => user, history: "stored" })(request);
+
+describe.each([
+  ["streamChat", "route", streamRoute],
+  ["a history that the browser keeps", "browser", browserRoute],
+  ["a stored history", "stored", storedRoute],
+])("a question from the background, in a chat with %s,", (_name, kind, createRoute) => {
+  async function begin(topic: string): Promise<{ user: string; page: RoutePage }> {
+    const user = `${topic}${kind}`;
+    const page = new RoutePage(createRoute(user));
+    await page.sendMessage({ text: `research ${user}` });
+    await awaitQuestion(user);
+    return { user, page };
+  }
+
+  it("ends each answer until a click approves it, and takes no yes before it is shown", async () => {
+    const { user, page } = await begin("buy");
+    for (const text of ["yes", "hello"]) {
+      await page.sendMessage({ text });
+      expect(page.text).toMatch(`${text}; read`);
+      expect(page.states).toEqual({ buy: "approval-requested" });
+    }
+    await page.click(true);
+    await page.sendMessage();
+    expect([page.states, page.wouldSend]).toEqual([{ buy: "output-available" }, false]);
+    await awaitFinding(user, "found ticket");
+    await page.sendMessage({ text: "thanks" });
+    expect([page.text, page.states]).toEqual([
+      "heard research,yes,hello,thanks; read found ticket",
+      {},
+    ]);
+  });
+
+  it("takes a typed answer once it is shown", async () => {
+    const { user, page } = await begin("seat");
+    await page.sendMessage({ text: "hello" });
+    await page.sendMessage({ text: "aisle" });
+    expect(page.text).toBe("Your answer was passed on.");
+    await awaitFinding(user, "found aisle");
+    await page.sendMessage({ text: "thanks" });
+    expect(page.text).toBe("heard research,hello,thanks; read found aisle");
+    expect(await countConversations(user)).toBe(1);
+  });
+
+  it("takes no yes before it is shown, if a report asks it", async () => {
+    const { user, page } = await begin("renew");
+    await page.sendMessage({ text: "yes" });
+    expect(page.calls).toMatchObject([{ input: { question: "Renew?" } }]);
+    expect(await listReports(user)).toMatchObject([{ status: "waiting" }]);
+    await page.sendMessage({ text: "yes" });
+    await expect.poll(() => listReports(user), WAIT).toMatchObject([{ status: "completed" }]);
+  });
+
+  it("is not shown unless it is meant for the user", async () => {
+    const { page } = await begin("fraud");
+    await page.sendMessage({ text: "hello" });
+    expect(page.calls).toEqual([]);
+  });
+});
+
+describe("a question from the background", () => {
+  it("appears once in an opened chat, and stays there with its answer", async () => {
+    const site = new Site(house, "buyopened");
+    const listCalls = async () =>
+      (await site.open("chat")).messages.flatMap(({ parts }, at) =>
+        parts.flatMap((part) => (part.type === "tool-buy" ? `${at} ${part.state}` : [])),
+      );
+    await new StoredPage(site, "chat").type("research buyopened");
+    await awaitQuestion("buyopened");
+    expect(await listCalls()).toEqual(["1 approval-requested"]);
+
+    // This request has no earlier messages, so nothing shows that its sender has seen the question.
+    const page = new StoredPage(site, "chat", "last", [...(await site.open("chat")).messages]);
+    await page.type("yes");
+    expect(await listCalls()).toEqual(["3 approval-requested"]);
+    await page.click(true);
+    await expect
+      .poll(() => listReports("buyopened"), WAIT)
+      .toMatchObject([{ status: "completed" }]);
+    expect(await listCalls()).toEqual(["3 output-available"]);
+  });
+
+  it.each(["chat/completions", "responses"])("is asked and answered in /v1/%s", async (api) => {
+    const user = `buy${api.length}`;
+    const openai = new OpenAI({ baseURL: `${house.url}/v1`, apiKey: TOKEN });
+    const messages: { role: "user" | "assistant"; content: string }[] = [];
+    let previous: string | null = null;
+    async function say(input: string): Promise<string> {
+      if (api === "responses") {
+        const request = { model: "triad", user, input, previous_response_id: previous };
+        const { id, output_text } = await openai.responses.create(request);
+        previous = id;
+        return output_text;
+      }
+      messages.push({ role: "user", content: input });
+      const { choices } = await openai.chat.completions.create({ model: "triad", user, messages });
+      const content = choices[0]?.message.content ?? "";
+      messages.push({ role: "assistant", content });
+      return content;
+    }
+    await say(`research ${user}`);
+    await awaitQuestion(user);
+    expect(await say("yes")).toMatch(/^heard research,yes;.*"buy".*Answer with: yes, no$/s);
+    expect(await say("hello")).toMatch(/^heard research,yes,hello;.*"buy"/s);
+    expect(await say("yes")).toBe("Your answer was passed on.");
+    await awaitFinding(user, "found ticket");
+    expect(await say("thanks")).toBe("heard research,yes,hello,thanks; read found ticket");
   });
 });
 

@@ -18,3 +18,6 @@ export const BUSY_LEADER_MS = 8_000;
 export const NEW_TASK_WAIT_MS_MAX = 5_000;
 /** A temporary chat is deleted this long after its last answer, unless it waits for the user. */
 export const TEMPORARY_CHAT_MS: number = 10 * 60_000;
+
+/** How many of the open questions that its sender has seen a chat message names. */
+export const SEEN_QUESTIONS_MAX = 16;

@@ -99,6 +99,7 @@ export {
   NEW_TASK_WAIT_MS_MAX,
   OUTAGE_ATTEMPTS,
   OUTAGE_BACKOFF_MS,
+  SEEN_QUESTIONS_MAX,
   TEMPORARY_CHAT_MS,
 } from "./internal-limits.ts";
 export { type Described, describeDeclaredJob } from "./meaning/purposes.ts";

@@ -1,9 +1,16 @@
 /** Agents that start background tasks: one for chats, and one that follows a plan. */
 import { appendFileSync, existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, defineTeam, NonRetryableError, type Turn } from "@triad/agent-worker";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  NonRetryableError,
+  type Turn,
+} from "@triad/agent-worker";
 import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
+import { z } from "zod";
 
 type Prompt = Parameters<MockLanguageModelV4["doStream"]>[0]["prompt"];
 
@@ -19,7 +26,7 @@ async function waitForFile(file: string, signal?: AbortSignal): Promise<void> {
 
 /**
  * "research X" starts a task, and "hold FILE" waits for that file. Any other answer lists the user's
- * words and the results that the model has read in notes.
+ * words and the results that the model has read in notes. The result "found renew…" makes it ask.
  */
 async function answer(prompt: Prompt, signal?: AbortSignal) {
   const text = prompt
@@ -34,15 +41,17 @@ async function answer(prompt: Prompt, signal?: AbortSignal) {
   if (word === "hold") await waitForFile(rest, signal);
   const input = JSON.stringify({ input: rest });
   const delta = `heard ${lines.map((line) => line.split(" ")[0])}; read ${results}`;
-  const parts =
-    word === "research"
-      ? ([{ type: "tool-call", toolCallId: rest, toolName: "ask_researcher", input }] as const)
-      : ([
-          { type: "text-start", id: "t" },
-          { type: "text-delta", id: "t", delta },
-          { type: "text-end", id: "t" },
-        ] as const);
-  const finishReason = { unified: word === "research" ? "tool-calls" : "stop", raw: "" } as const;
+  const renews =
+    prompt.at(-1)?.role === "user" && !isNew && /found renew/.test(results.at(-1) ?? "");
+  const toolName = word === "research" ? "ask_researcher" : renews && "renew";
+  const parts = toolName
+    ? ([{ type: "tool-call", toolCallId: rest || toolName, toolName, input }] as const)
+    : ([
+        { type: "text-start", id: "t" },
+        { type: "text-delta", id: "t", delta },
+        { type: "text-end", id: "t" },
+      ] as const);
+  const finishReason = { unified: toolName ? "tool-calls" : "stop", raw: "" } as const;
   return [...parts, { type: "finish", finishReason, usage: USAGE } as const];
 }
 
@@ -56,10 +65,36 @@ const model = new MockLanguageModelV4({
   }),
 });
 
+const renew = defineTool({
+  description: "Renews, if the user agrees.",
+  inputSchema: z.object({}),
+  execute: (_, { turn }) => turn.ask("Renew?", { choices: ["yes", "no"], inChat: true }),
+});
+
+const buy = defineTool({
+  description: "Buys.",
+  inputSchema: z.object({}),
+  needsApproval: true,
+  answeredBy: "user",
+  execute: () => "ticket",
+});
+
+/** Some topics have a question, whose answer is the finding. */
+async function research(turn: Turn): Promise<unknown> {
+  const topic = turn.input;
+  if (topic.startsWith("buy"))
+    return turn.tools({ buy }).buy.execute({}, { toolCallId: "buy", messages: [] });
+  if (topic.startsWith("seat")) return turn.ask("Which seat?", { answeredBy: "user" });
+  if (topic.startsWith("fraud"))
+    await Promise.all([turn.ask("Is it fraud?", { answeredBy: "staff" }), turn.ask("Why fraud?")]);
+  return topic;
+}
+
 const desk = defineAgent({
   name: "desk",
   instructions: "Help.",
   model,
+  tools: { renew },
   calls: [{ to: "researcher", background: true }],
 });
 
@@ -69,7 +104,7 @@ const researcher = defineAgent({
   async step(turn) {
     await turn.waitFor(turn.input);
     const appendix = turn.input.startsWith("long") ? " word".repeat(40_000) : "";
-    return turn.finish({ output: `found ${turn.input}${appendix}` });
+    return turn.finish({ output: `found ${await research(turn)}${appendix}` });
   },
 });
 

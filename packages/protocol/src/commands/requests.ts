@@ -7,6 +7,7 @@
  * complete, the second request would have opened a new task.
  */
 import { z } from "zod";
+import { SEEN_QUESTIONS_MAX } from "../internal-limits.ts";
 import { OTHER_VERSIONS_MAX, SHOWN_LENGTH_MAX } from "../limits.ts";
 import { id, list, optional, type Shape, text } from "../wire/schema-parts.ts";
 import { chatPlaceSchema } from "./chats.ts";
@@ -30,6 +31,11 @@ export const sender = z.object({
    * TRIAD_TASK_CONFLICT.
    */
   follows: optional(id),
+  /**
+   * The ids of the open `inChat` questions that the sender has seen. The message answers no other.
+   * Absent if the protocol can't tell.
+   */
+  seenQuestions: optional(list(text(512), SEEN_QUESTIONS_MAX)),
   /** The task is a message of a stored chat. */
   place: optional(chatPlaceSchema),
   /** The user asks for another answer than this task's. */

@@ -8,6 +8,7 @@ import { isId, limits } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf } from "../../api/access/owners.ts";
+import { isReport } from "../../rules/state/records/background-records.ts";
 import { anyJson } from "../../api/http/body-bounds.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { toObservations } from "../chats/history.ts";
@@ -140,7 +141,8 @@ export async function handleA2aMessage(
 function asksInChat({ ports: { state }, caller }: Session, context: string): boolean {
   const tasks = state
     .conversationTasks(conversationOf(caller, context))
-    .flatMap(({ task }) => state.task(task) ?? []);
+    .flatMap(({ task }) => state.task(task) ?? [])
+    .filter((task) => !isReport(task));
   const open = tasks.flatMap((task) => listOpenQuestions(state, task));
   return open.some(
     ({ task, asked, member, n }) => state.effect(task, asked, member, n)?.answer?.inChat === true,

@@ -10,7 +10,11 @@ import { waitsForOutsideEvent } from "../../rules/state/conversations/conversati
 import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { listQuestions } from "../chats/asked-before.ts";
+import {
+  isBackgroundId,
+  listAllQuestions,
+  listBackgroundQuestions,
+} from "../chats/background-questions.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
 import type { Session } from "../session/session.ts";
 import type { AnswerMessage } from "./chunks/answer-message.ts";
@@ -48,14 +52,13 @@ export class UiAnswers {
    */
   async continueMessage(continued: SentMessage): Promise<AnswerMessage> {
     const { state } = this.session.ports;
-    const matches = this.match([continued], (task) => listOpenQuestions(state, task));
+    const matches = this.match([continued], (task) => listAnswerable(state, task));
     for (const match of matches) {
       const rejection = await this.submitAnswer(match);
       if (rejection !== undefined) throw new TriadError("TRIAD_ANSWER_INVALID", rejection);
     }
     await this.passAll();
-    const listAll = (task: TaskRecord): readonly Question[] =>
-      [...listQuestions(state, task)].map(([question]) => question).reverse();
+    const listAll = (task: TaskRecord): readonly Question[] => listAllQuestions(state, task);
     // An earlier request, or somebody else, may have answered them all.
     const first = matches[0] ?? this.match([continued], listAll).at(-1);
     if (first !== undefined)
@@ -83,9 +86,7 @@ export class UiAnswers {
     const { session, user } = this;
     const { state } = session.ports;
     let hasAnswered = false;
-    for (const match of this.match(this.request.messages, (task) =>
-      listOpenQuestions(state, task),
-    )) {
+    for (const match of this.match(this.request.messages, (task) => listAnswerable(state, task))) {
       const isUsable = match.given.kind !== "error" || isBrowserCall(state, match.question);
       if (
         isUsable &&
@@ -101,11 +102,12 @@ export class UiAnswers {
    * Declines the open approvals, and fails the open calls of browser tools. As in the AI SDK, a new
    * message to a route replaces them. A typed message never approves a call.
    */
-  async declineCalls(): Promise<void> {
+  async declineCalls(isMeant: (question: Question) => boolean): Promise<void> {
     const { session, user } = this;
     const { state } = session.ports;
     for (const question of this.tasks.flatMap((task) => listOpenQuestions(state, task))) {
       if (!isAboutCall(state, question) || !session.mayAnswer(question, user)) continue;
+      if (!isMeant(question)) continue;
       const value = isBrowserCall(state, question)
         ? { error: "The page has not answered this call." }
         : "no";
@@ -179,10 +181,18 @@ export class UiAnswers {
   private submitAnswer({ question, given }: Match): Promise<string | undefined> {
     const { session, user } = this;
     const value = toAnswerValue(session.ports.state, question, given);
-    const expectsMessage = this.request.continued === undefined;
+    const expectsMessage = this.request.continued === undefined && !isBackgroundId(question.id);
     return session.answer(question, value, session.digest(question.id), user, expectsMessage);
   }
 }
+
+/** The open questions in the task's answer. */
+const listAnswerable = (state: StateReader, task: TaskRecord): readonly Question[] => [
+  ...listOpenQuestions(state, task),
+  ...listBackgroundQuestions(state, task).flatMap(({ question }) =>
+    question.isOpen ? question : [],
+  ),
+];
 
 /** Whether the chat UI shows the question as a part of its call, and not as the tool `ask`. */
 export function isAboutCall(state: StateReader, question: Question): boolean {
@@ -192,7 +202,11 @@ export function isAboutCall(state: StateReader, question: Question): boolean {
 }
 
 /** The ids by which the chat UI may know a question. */
-const listUiIds = (state: StateReader, task: TaskRecord, question: Question): readonly string[] => [
+export const listUiIds = (
+  state: StateReader,
+  task: TaskRecord,
+  question: Question,
+): readonly string[] => [
   question.id,
   createPortableId(task.id, question.id),
   findSharedId(state, task, question),

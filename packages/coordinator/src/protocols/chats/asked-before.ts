@@ -24,7 +24,7 @@ const COMPARED_LENGTH = 1_000;
  * Makes texts comparable, because clients trim messages. A stream also shows more than the output,
  * so callers test for a substring.
  */
-const normalizeText = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
+export const normalizeText = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
 
 /** Whether the message ends with the task's output, or has the beginning of a long one. */
 export function isAnsweredWith({ phase, output }: TaskRecord, message: string): boolean {
@@ -131,7 +131,7 @@ export function isLastQuestionOver(
 }
 
 /** The latest first. Ids (`asks`) decide if the protocol has them, and otherwise the text. */
-function* listShownQuestions(
+export function* listShownQuestions(
   state: StateReader,
   task: TaskRecord,
   message: PlainChatMessage | undefined,

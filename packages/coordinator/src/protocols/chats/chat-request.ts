@@ -20,6 +20,8 @@ import type { Caller } from "../../api/access/guard.ts";
 import { headerName, userIn } from "../../api/http/name-headers.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { Sha256 } from "../../ports.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { Question } from "../parts/questions.ts";
 import type { ChatFile } from "./chat-files.ts";
 
 /** One message of a chat. `by` is `user`, `assistant`, `system` or another name. */
@@ -68,7 +70,13 @@ export interface ChatRequest {
   /** The task's position in the chat, if the chat is stored. */
   readonly place?: ChatPlace | undefined;
   readonly otherVersions?: RequestSender["otherVersions"];
+  /** Whether the sender has seen this question of the task. Default: `said` decides. */
+  readonly hasSeen?: (task: TaskRecord, question: Question) => boolean;
 }
+
+/** Whether the request has earlier messages, and so tells what its sender has seen. */
+export const hasHistory = (messages: readonly PlainChatMessage[]): boolean =>
+  omitSystemMessages(messages).length > 1;
 
 /** Whether the last message is the user's and has a text or files, as every request must. */
 export function endsWithUser(messages: readonly PlainChatMessage[]): boolean {
@@ -183,7 +191,8 @@ export class ChatDigests {
   }
 }
 
-const omitSystemMessages = (messages: readonly PlainChatMessage[]): readonly PlainChatMessage[] =>
-  messages.filter(({ by }) => by !== "system");
+export const omitSystemMessages = (
+  messages: readonly PlainChatMessage[],
+): readonly PlainChatMessage[] => messages.filter(({ by }) => by !== "system");
 const trimMessages = (messages: readonly PlainChatMessage[]): readonly (readonly string[])[] =>
   messages.map(({ by, text }) => [by, text.trim()]);

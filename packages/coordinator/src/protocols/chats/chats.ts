@@ -16,15 +16,19 @@
  *   never silently repeats a tool call (regenerated.ts).
  * - C6: A new conversation of a chat with an id inherits the idempotency keys of the earlier ones.
  *   So a client that shortens its history does not cause a payment to be made twice.
+ * - C7: A message answers only a question that its sender has seen.
  */
 
 import { type RequestSender, TriadError } from "@triad/protocol";
+import { SEEN_QUESTIONS_MAX } from "@triad/protocol/internal";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
+import { listChatQuestions } from "../../leader/questions/chat-answer.ts";
 import { skipLaterReports } from "../../rules/state/conversations/conversation-order.ts";
+import { isReport } from "../../rules/state/records/background-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { listAnswerIds } from "../parts/questions.ts";
+import { listAnswerIds, type Question, toQuestion } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
 import {
   type AskedQuestion,
@@ -35,11 +39,14 @@ import {
   gotAnswer,
   isLastQuestionOver,
   listOpenAsked,
+  listShownQuestions,
 } from "./asked-before.ts";
+import { findBackgroundQuestion, listBackgroundQuestions } from "./background-questions.ts";
 import { storeFiles } from "./chat-files.ts";
 import {
   ChatDigests,
   type ChatRequest,
+  hasHistory,
   type PlainChatMessage,
   resolveChatNames,
 } from "./chat-request.ts";
@@ -176,7 +183,28 @@ export class ChatMessage {
       { state, request, digests, isRepeatedIn },
       this.lastAnswerIndex,
     );
-    return (await this.continueUnfinished(earlier)) ?? this.answerOrOpen(earlier);
+    return (
+      (earlier && (await this.answerInBackground(earlier.task))) ??
+      (await this.continueUnfinished(earlier)) ??
+      this.answerOrOpen(earlier)
+    );
+  }
+
+  /** Returns undefined unless the message answers a background question after the task's answer. */
+  private async answerInBackground(task: TaskRecord): Promise<ChatTask | undefined> {
+    const { request, session } = this;
+    const question =
+      this.findAnsweredInBackground(task) ??
+      (await findBackgroundQuestion(session, resolveChatNames(request).user, task, request.said));
+    return question && this.answer(task, question);
+  }
+
+  /** The background question that an earlier try of this message has answered. */
+  private findAnsweredInBackground(task: TaskRecord): AskedQuestion | undefined {
+    const { state } = this.ports;
+    return listBackgroundQuestions(state, task).findLast(
+      ({ question }) => !question.isOpen && this.isAmong(state.task(question.task)?.resolutions),
+    )?.question;
   }
 
   /**
@@ -255,6 +283,8 @@ export class ChatMessage {
       !isOwnTask(this.ports, request.caller, resolveChatNames(request).user, task)
     )
       throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
+    const answered = await this.answerInBackground(task);
+    if (answered !== undefined) return answered;
     const question = findQuestion(state, task);
     if (question !== undefined && this.hasAnswered(task)) return this.answer(task, question);
     if (question?.isOpen !== true) return this.open(task, () => readHistory(this.ports, task));
@@ -266,7 +296,35 @@ export class ChatMessage {
   }
 
   private hasAnswered(task: TaskRecord): boolean {
-    return listAnswerIds(this.ports.state, task).some((id) => id.startsWith(this.answerId.ofChat));
+    return (
+      this.isAmong(listAnswerIds(this.ports.state, task)) ||
+      this.findAnsweredInBackground(task) !== undefined
+    );
+  }
+
+  private isAmong(answerIds: readonly string[] = []): boolean {
+    return answerIds.some((id) => id.startsWith(this.answerId.ofChat));
+  }
+
+  /** The ids of the conversation's `inChat` questions that this message may answer (rule C7). */
+  private listSeenQuestions(conversation: string): readonly string[] {
+    const { hasSeen = (task, question) => this.hasShown(task, question) } = this.request;
+    return [...listChatQuestions(this.ports.state, conversation)]
+      .map(({ task, address, effect }) => ({ task, question: toQuestion(address, effect) }))
+      .filter(({ task, question }) => hasSeen(task, question))
+      .slice(0, SEEN_QUESTIONS_MAX)
+      .map(({ question }) => question.id);
+  }
+
+  /** Such a chat has no message for a report. It gets a report's question as a background question. */
+  private hasShown(task: TaskRecord, { id }: Question): boolean {
+    const { said, hasPage } = this.request;
+    if (isReport(task)) return false;
+    const isIn = (message: PlainChatMessage): boolean =>
+      hasPage
+        ? message.asks?.includes(id) === true
+        : [...listShownQuestions(this.ports.state, task, message)].some((one) => one.id === id);
+    return !hasHistory(said) || said.some((one) => one.by === "assistant" && isIn(one));
   }
 
   /**
@@ -418,6 +476,7 @@ export class ChatMessage {
     const sender = {
       ...this.sender,
       ...(follows === undefined ? {} : { follows }),
+      ...(target.conversation && { seenQuestions: this.listSeenQuestions(target.conversation) }),
       ...(place === undefined ? {} : { place }),
       ...(otherVersions && { otherVersions }),
       ...(this.keySourceTaskId !== undefined && { regenerates: this.keySourceTaskId }),

@@ -10,10 +10,12 @@
  *   messages are preferred, and after that tasks with an open question.
  */
 import { reaches } from "../../api/access/owners.ts";
+import { listAskers } from "../../rules/state/features/background/askers.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { type AskedQuestion, findQuestion, isAnsweredWith } from "./asked-before.ts";
+import { type AskedQuestion, findQuestion, isAnsweredWith, normalizeText } from "./asked-before.ts";
+import { PASSED_ON } from "./background-questions.ts";
 import {
   type ChatDigests,
   type ChatNames,
@@ -105,8 +107,17 @@ function filterMatching(
   return tasks.flatMap((task) => {
     if (isAnsweredWith(task, message.text)) return [{ task }];
     const question = findQuestion(state, task, message);
-    return question === undefined ? [] : [{ task, question }];
+    if (question !== undefined) return [{ task, question }];
+    return hasBackgroundText(state, task, message.text) ? [{ task }] : [];
   });
+}
+
+/** Whether the text is the task's answer with background questions, or the response to their answer. */
+function hasBackgroundText(state: StateReader, task: TaskRecord, text: string): boolean {
+  const { phase, conversation, output } = task;
+  if (phase !== "ended" || listAskers(state, conversation).length === 0) return false;
+  if (text.startsWith(PASSED_ON)) return true;
+  return typeof output === "string" && normalizeText(text).includes(normalizeText(output));
 }
 
 function chooseTask(

@@ -35,7 +35,7 @@ const toFinishReason = (end: AnswerEnd): string => REASONS[cutBy(end) ?? "nothin
 const getRefusal = (end: AnswerEnd): string | null =>
   end.type === "end" && end.refusal !== undefined ? end.output : null;
 const formatQuestions = (end: AnswerEnd): readonly string[] =>
-  end.type === "waits" ? end.questions.map((one) => formatQuestion(one)) : [];
+  end.questions.map((one) => formatQuestion(one));
 
 /** The whole answer. Undefined if the client has gone. */
 export async function createCompletion(
@@ -55,7 +55,8 @@ export async function createCompletion(
   if (end === undefined) return undefined;
   const content = [
     ...(notice === undefined ? [] : [notice]),
-    ...(end.type === "end" ? [end.output] : formatQuestions(end)),
+    ...(end.type === "end" ? [end.output] : []),
+    ...formatQuestions(end),
   ].join("\n\n");
   const optionalFields = {
     ...toAnnotations(sources, content.length),

@@ -10,6 +10,7 @@ import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import { listCapableAgents } from "../../rules/state/learning/candidates.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
+import { listBackgroundQuestions } from "../chats/background-questions.ts";
 import { followChatParts } from "../chats/chat-parts.ts";
 import { type ChatRequest, type PlainChatMessage, readChatHeaders } from "../chats/chat-request.ts";
 import { type ChatTask, takeChat } from "../chats/chats.ts";
@@ -96,10 +97,7 @@ class OpenAiAdapter {
       typeof previous === "string" ? parseResponseId(previous) : undefined,
       (parts, { task, answered }) => {
         // A task has a response for each question, and one for its end.
-        const answers =
-          answered === undefined
-            ? 0
-            : listAnswerIds(this.ports.state, this.ports.reads.found(task)).length;
+        const answers = answered === undefined ? 0 : this.countAnswers(task);
         const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
         const metadata = {
           ...this.buildMetadata(id, parsed),
@@ -112,6 +110,13 @@ class OpenAiAdapter {
         return parsed.stream ? numberEvents(events) : awaitLastResponse(events);
       },
     );
+  }
+
+  private countAnswers(id: string): number {
+    const { state, reads } = this.ports;
+    const task = reads.found(id);
+    const closed = listBackgroundQuestions(state, task).filter(({ question }) => !question.isOpen);
+    return listAnswerIds(state, task).length + closed.length;
   }
 
   private async readImageAsBase64(

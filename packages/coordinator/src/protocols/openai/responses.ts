@@ -127,7 +127,7 @@ export class Response {
   }
 
   private *finish(end: AnswerEnd): Generator<ResponseEvent> {
-    for (const question of end.type === "waits" ? end.questions : []) {
+    for (const question of end.questions) {
       yield* this.close();
       yield* this.write(formatQuestion(question));
     }

@@ -11,12 +11,14 @@ import type {
   WaitsPart,
 } from "@triad/protocol";
 import { NO_USAGE, sumUsage } from "../../rules/state/store/usage.ts";
+import { isBackgroundId } from "../chats/background-questions.ts";
 import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
 import { TaskFailed } from "./errors.ts";
 
-export type AnswerEnd =
-  | (WaitsPart & { readonly questions: readonly Pick<QuestionPart, "text" | "choices">[] })
-  | TaskEnds;
+/** If the task has ended, `questions` are those of background tasks. */
+export type AnswerEnd = (WaitsPart | TaskEnds) & {
+  readonly questions: readonly Pick<QuestionPart, "text" | "choices">[];
+};
 export type AnswerParts = AsyncGenerator<AnyPart, AnswerEnd | undefined>;
 
 /**
@@ -40,7 +42,8 @@ export async function* answerParts(
         throw new TaskFailed(
           part.error ?? { code: "TRIAD_TASK_FAILED", message: `the task is ${part.status}` },
         );
-      return { ...part, usage: subtractUsage(part.usage, earlierUsage) };
+      const questions = [...openQuestions.values()].filter(({ id }) => isBackgroundId(id));
+      return { ...part, usage: subtractUsage(part.usage, earlierUsage), questions };
     }
     if (part.type === "waits") {
       const questions = [

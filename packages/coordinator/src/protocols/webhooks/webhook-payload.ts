@@ -11,6 +11,7 @@ import type { Reads } from "../../api/reads/reads.ts";
 import { streamEvent } from "../../api/views/tasks/task-event-view.ts";
 import { readWaitingFor } from "../../api/views/tasks/task-summary.ts";
 import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
+import { isForUser } from "../../rules/state/records/effect-records.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type {
   OutboxMessageRecord,
@@ -20,6 +21,7 @@ import type {
 } from "../../rules/state/records/outbox-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { TaskEventRecord } from "../../rules/state/records/task-event-records.ts";
+import { findRequest } from "../../rules/state/store/callers.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 export type PayloadReads = Pick<Reads, "task" | "earlierTask">;
@@ -88,7 +90,7 @@ async function buildTaskPayload(
     ...(space !== "" && { space }),
     ...(output !== undefined && !isOutputCut && { output }),
     event,
-    ...(isWaiting && { question: findQuestion(state, taskId, eventRecord) }),
+    ...(isWaiting && describeQuestion(state, taskRecord, eventRecord)),
   };
   return {
     id: `${taskId}.${eventNumber}`.slice(0, limits.KEY_LENGTH_MAX),
@@ -102,18 +104,21 @@ function serializeBody(type: string, atMs: number, data: object): string {
 
 /**
  * Returns the question of a `waiting` event, or undefined if the task only sleeps. Its `task` says
- * where to send the answer, which is a subagent's task if a subagent has asked.
+ * where to send the answer, which is a subagent's task if a subagent has asked. A background task
+ * has no `replyTo`, but its question for the user gets that of the user's request.
  */
-function findQuestion(
+function describeQuestion(
   state: StateReader,
-  taskId: string,
+  waiting: TaskRecord,
   event: TaskEventRecord,
-): (WaitingView & { readonly task: string }) | undefined {
+): { question: WaitingView & { readonly task: string }; replyTo?: string } | undefined {
   if (event.effect === undefined) return undefined;
-  const { task, step } = event.called ?? { task: taskId, step: event.step };
+  const { task, step } = event.called ?? { task: waiting.id, step: event.step };
   const effect = state.effect(task, step, event.member, event.effect);
   if (effect === undefined || isSleep(effect)) return undefined;
-  return { task, ...buildWaitingView(task, step, event, effect) };
+  const question = { task, ...buildWaitingView(task, step, event, effect) };
+  const { replyTo } = state.input(findRequest(state, waiting).id) ?? {};
+  return { question, ...(replyTo !== undefined && isForUser(effect) && { replyTo }) };
 }
 
 /** Shows the task with the questions that were open at the snapshot, even if answered since. */

@@ -13,6 +13,7 @@ import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import { hasInputGuardrails } from "../../../rules/state/store/guardrail-state.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
+import { isBackgroundId } from "../../chats/background-questions.ts";
 import type { StoredChat } from "../stored/stored-chat.ts";
 import type { SentMessage } from "../ui-messages.ts";
 import { ChatEvents, readMessages } from "./chat-events.ts";
@@ -46,7 +47,8 @@ export async function planShape(
   const events = await ChatEvents.read(ports, after?.conversation ?? "", upTo);
   const wanted = new WantedHistory(ports, chat, events);
   const { warnings } = wanted;
-  const items = importPieces(await wanted.collect(messages.slice(0, -1), position), {
+  const history = messages.slice(0, -1).map(omitBackgroundQuestions);
+  const items = importPieces(await wanted.collect(history, position), {
     stored: events.byKey,
     hasGuardrails: hasInputGuardrails(state),
     isShown: after === undefined,
@@ -87,6 +89,12 @@ export async function planShape(
     warnings,
   };
 }
+
+/** They look like calls, but are no part of the answer that they follow. */
+const omitBackgroundQuestions = (message: SentMessage): SentMessage => ({
+  ...message,
+  parts: message.parts.filter(({ toolCallId }) => !isBackgroundId(toolCallId)),
+});
 
 /**
  * Returns the `seq` of each event that stays in place, and the items to append after them.

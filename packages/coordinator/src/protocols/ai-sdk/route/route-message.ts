@@ -7,6 +7,7 @@
  */
 import { TriadError } from "@triad/protocol";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
+import { isReport } from "../../../rules/state/records/background-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import type { ChatRequest } from "../../chats/chat-request.ts";
@@ -107,18 +108,21 @@ export class RouteMessage extends StoredMessage {
    * if the message does not follow that task, or if there is no question that a text can answer.
    */
   async answerOpenQuestion({ after }: HistoryMatch): Promise<Taken | undefined> {
-    const { head, asking } = this;
-    if (asking === undefined || after?.id !== head?.id || this.asked.hasClicked) return undefined;
-    const question = this.questionOf(asking);
-    if (question === undefined || isAboutCall(this.ports.state, question)) return undefined;
-    return this.reply(asking, question);
+    if (after?.id !== this.head?.id || this.asked.hasClicked) return undefined;
+    const found = await this.findQuestion();
+    if (found === undefined || isAboutCall(this.ports.state, found[1])) return undefined;
+    return this.reply(...found);
   }
 
-  /** If the message follows the chat's last task, it declines its open approvals and browser tools. */
+  /**
+   * If the message follows the chat's last task, it declines its open approvals and browser tools.
+   * Those of a report stay open unless the sender has seen them.
+   */
   async declineOpenCalls({ after }: HistoryMatch): Promise<void> {
-    const { head, asking } = this;
-    if (asking !== undefined && after?.id === head?.id)
-      await this.createUiAnswers(asking).declineCalls();
+    for (const task of after?.id === this.head?.id ? this.asking : [])
+      await this.createUiAnswers(task).declineCalls(
+        (question) => !isReport(task) || this.hasSeen(task, question),
+      );
   }
 
   /** Opens a new task. Only an edit or a repeated message cancels the tasks that it replaces. */

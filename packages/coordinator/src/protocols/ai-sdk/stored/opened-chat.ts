@@ -14,6 +14,7 @@ import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { NO_USAGE } from "../../../rules/state/store/usage.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
+import { withBackgroundQuestions } from "../../chats/background-parts.ts";
 import { createNoticeParts } from "../../chats/chat-parts.ts";
 import { hideReviewerQuestions, waitsForReviewer } from "../../parts/reviewer-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
@@ -81,15 +82,16 @@ export async function readMessagePage(
   const versions: MessagePage["versions"][number][] = [];
   const optionalFields: { next?: string; error?: string; waitsForStaff?: true } = {};
   let [tasks, length] = [0, 0];
-  for (const task of chat.path(
-    query.before === undefined ? head : findPreviousTask(chat, query.before),
-  )) {
+  const following = query.before === undefined ? undefined : findTask(chat, query.before);
+  let nextEndedAt = following?.endedAt ?? undefined;
+  for (const task of chat.path(following === undefined ? head : chat.parentOf(following))) {
     if (!chat.shows(task)) continue;
     const {
       messages: taskMessages,
       error,
       waitsForStaff,
-    } = await readExchange(ports, task, query.reader);
+    } = await readExchange(ports, task, query.reader, nextEndedAt);
+    nextEndedAt = task.endedAt ?? nextEndedAt;
     const isFirst = chat.parentOf(task) === undefined;
     messages.unshift(...(isFirst ? readImportedHistory(ports, task) : []), ...taskMessages);
     if (task.id === head?.id && error !== undefined) optionalFields.error = error;
@@ -109,11 +111,11 @@ export async function readMessagePage(
   return { messages, versions, running, ...optionalFields };
 }
 
-function findPreviousTask(chat: StoredChat, message: string): TaskRecord | undefined {
+function findTask(chat: StoredChat, message: string): TaskRecord {
   const found = chat.find(message);
   if (found === undefined)
     throw new TriadError("TRIAD_BAD_REQUEST", "`before` is not a message of this chat.");
-  return chat.parentOf(found.task);
+  return found.task;
 }
 
 function readImportedHistory(
@@ -137,18 +139,26 @@ function readImportedHistory(
 /**
  * The user's message and the answer. Each typed answer to a question adds two more. A report has only
  * an answer, because its message is a note for the model.
+ * @param until when the next answer ended, if there is one
  */
 async function readExchange(
   ports: AdapterPorts,
   task: TaskRecord,
   reader: UiReader,
+  until: number | undefined,
 ): Promise<RebuiltMessages & { readonly waitsForStaff: boolean }> {
   const { id } = task;
   const { notice, replies = [] } = readChatMessage(ports.state, id);
   const taskParts = await collectItems(readTaskParts(id, ports, "sdk"));
+  const shownParts = withBackgroundQuestions(ports, hideReviewerQuestions(taskParts), {
+    task: id,
+    isChatUi: true,
+    typed: replies.map(({ question }) => question),
+    until,
+  });
   const parts = [
     ...createNoticeParts(notice),
-    ...(await collectItems(hideReviewerQuestions(taskParts))).map(withoutIsOver),
+    ...(await collectItems(shownParts)).map(withoutIsOver),
   ];
   const withFileUrls = (message: UIMessage): UIMessage => ({
     ...message,

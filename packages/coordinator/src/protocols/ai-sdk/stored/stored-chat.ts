@@ -33,8 +33,8 @@ import {
 
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
-/** How many of the chat's last tasks are searched for an open question. */
-const LATEST_TASKS_MAX = 64;
+/** How many of the chat's last messages are searched for an open question. Reports don't count. */
+const LATEST_MESSAGES_MAX = 64;
 const TRIES_MAX = 16;
 
 export interface FoundMessage {
@@ -160,11 +160,26 @@ export class StoredChat {
     return undefined;
   }
 
+  /** The task of the user's last message and the reports after it, the newest first. */
+  sinceLastMessage(): readonly TaskRecord[] {
+    return this.listLastTasks(1);
+  }
+
   /** The last tasks of the shown branch, the oldest first. */
   latest(): readonly TaskRecord[] {
+    return this.listLastTasks(LATEST_MESSAGES_MAX)
+      .filter((task) => this.shows(task))
+      .reverse();
+  }
+
+  private listLastTasks(messages: number): readonly TaskRecord[] {
     const tasks: TaskRecord[] = [];
-    for (const task of this.path(this.head())) if (tasks.unshift(task) === LATEST_TASKS_MAX) break;
-    return tasks.filter((task) => this.shows(task));
+    let left = messages;
+    for (const task of this.path(this.head())) {
+      tasks.push(task);
+      if (!isReport(task) && --left === 0) break;
+    }
+    return tasks;
   }
 
   /**

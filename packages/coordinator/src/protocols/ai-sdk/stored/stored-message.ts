@@ -7,7 +7,8 @@
  *   files is an edit, whatever the request calls it.
  * - S2: A message continues the conversation of the task that it follows, if that task is the
  *   conversation's newest. Otherwise the message begins a branch.
- * - S3: While the head has an open question that the sender may answer, a message is the answer.
+ * - S3: While the head has an open question that the sender may answer, a message is the answer, if
+ *   its sender has seen that question. Otherwise the response shows it.
  * - S4: The same id with the same content gets the same task. A regenerate never silently repeats a
  *   tool call (chats/regenerated.ts).
  * - S5: A chat that is not stored yet keeps the conversation that Triad already has for it. If
@@ -29,7 +30,12 @@ import {
   listOpenAsked,
   listQuestions,
 } from "../../chats/asked-before.ts";
-import type { ChatRequest, PlainChatMessage } from "../../chats/chat-request.ts";
+import {
+  findBackgroundQuestion,
+  isBackgroundId,
+  listAllQuestions,
+} from "../../chats/background-questions.ts";
+import { type ChatRequest, hasHistory, type PlainChatMessage } from "../../chats/chat-request.ts";
 import { ChatMessage, type ChatTask, getTaskInput, OVERTAKEN } from "../../chats/chats.ts";
 import { findTasksByDigest } from "../../chats/earlier-task.ts";
 import {
@@ -41,12 +47,13 @@ import {
 import { planRegeneration } from "../../chats/regenerated.ts";
 import { wasRedacted } from "../../chats/sent-text.ts";
 import { isInstructed } from "../../chats/unfinished-task.ts";
-import { listOpenQuestions } from "../../parts/questions.ts";
+import { listOpenQuestions, type Question } from "../../parts/questions.ts";
 import { Session } from "../../session/session.ts";
 import type { AnswerMessage } from "../chunks/answer-message.ts";
-import { createPortableId } from "../chunks/ui-ids.ts";
+import { parseAnswerId } from "../chunks/ui-ids.ts";
 import type { RoutePosition } from "../route/known-messages.ts";
 import { planShape } from "../route/plan-shape.ts";
+import { listUiIds } from "../ui-answers.ts";
 import {
   readRouteMessage,
   readUiMessage,
@@ -83,6 +90,7 @@ export interface Position {
 const STORED_QUESTION_IDS_MAX = 16;
 const NO_REPORT_EDIT =
   "This answer follows the result of a background task, so there is no message to send again.";
+const UNSEEN = "Your message was not passed on, because this question needs an answer first:";
 const NO_EDIT =
   "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
 
@@ -102,8 +110,11 @@ export class StoredMessage {
   protected readonly caller: ChatRequest["caller"];
   /** The last task of the branch that the chat shows. */
   protected readonly head: TaskRecord | undefined;
-  /** The task whose open question the message may answer. A report that follows it does not hide it. */
-  protected readonly asking: TaskRecord | undefined;
+  /**
+   * The tasks whose questions the message may answer, the newest first: that of the user's last
+   * message, and the reports after it.
+   */
+  protected readonly asking: readonly TaskRecord[];
   /** The request's last message, in the AI SDK's format. */
   protected readonly sent: SentMessage;
   /** The message that an edit or a regenerate names. */
@@ -126,7 +137,7 @@ export class StoredMessage {
     this.chat = chat;
     this.asked = asked;
     this.head = chat.head();
-    this.asking = this.head?.phase === "open" ? this.head : chat.skipReports(this.head);
+    this.asking = chat.sinceLastMessage();
     const storedMessage =
       asked.route === undefined ? this.findLast(last?.id ?? messageId) : undefined;
     const isSame =
@@ -172,9 +183,7 @@ export class StoredMessage {
     const earlierTasks = findTasksByDigest(state, this.request().sender.chat).filter(
       ({ id }) => this.chat.task(id) !== undefined,
     );
-    for (const task of [named?.task, head, asking, ...earlierTasks].filter(
-      (one) => one !== undefined,
-    )) {
+    for (const task of [named?.task ?? [], asking, earlierTasks].flat()) {
       const reply = readChatMessage(state, task.id).replies?.find(
         ({ message }) => message === sent.id,
       );
@@ -186,10 +195,8 @@ export class StoredMessage {
     if (existingTask !== undefined) return this.repeat(existingTask, earlierTasks); // Follows S4.
     const position = this.choosePosition();
     const mayBeAnswer = named === undefined && position.after?.id === head?.id && !asked.hasClicked;
-    const question = mayBeAnswer ? this.questionOf(asking) : undefined;
-    return asking === undefined || question === undefined
-      ? this.open(position)
-      : this.reply(asking, question); // Follows S3.
+    const found = mayBeAnswer ? await this.findQuestion() : undefined;
+    return found === undefined ? this.open(position) : this.reply(...found); // Follows S3.
   }
 
   /**
@@ -216,6 +223,7 @@ export class StoredMessage {
       hasPage: true,
       place,
       otherVersions,
+      hasSeen: (task, question) => this.hasSeen(task, question),
     });
   }
 
@@ -415,9 +423,40 @@ export class StoredMessage {
     ];
   }
 
+  /**
+   * The question that the message is taken to answer. A report's unseen question holds up no message,
+   * because the next answer ends with it.
+   */
+  protected async findQuestion(): Promise<readonly [TaskRecord, AskedQuestion] | undefined> {
+    const { asking, asked, chat } = this;
+    const session = new Session(this.ports, this.caller);
+    for (const task of asking.filter((one) => chat.shows(one))) {
+      const own = this.questionOf(task);
+      if (own !== undefined && (!isReport(task) || this.hasSeen(task, own))) return [task, own];
+      const question = await findBackgroundQuestion(session, chat.user, task, asked.said);
+      if (question !== undefined) return [task, question];
+    }
+    return undefined;
+  }
+
+  protected hasSeen(task: TaskRecord, question: Question): boolean {
+    const { state } = this.ports;
+    const { said, parentId } = this.asked;
+    if (!hasHistory(said)) {
+      if (parentId === undefined) return !isReport(task);
+      return (this.chat.task(parseAnswerId(parentId ?? "") ?? "")?.place ?? 0) >= task.place;
+    }
+    const ids = listUiIds(state, task, question);
+    if (said.some(({ asks }) => asks?.some((id) => ids.includes(id)))) return true;
+    // A route may remove all calls from its messages, but it keeps the text that came with one.
+    const { question: repeated, complaint } = readChatMessage(state, task.id).replies?.at(-1) ?? {};
+    const shown = said.findLast(({ by }) => by === "assistant")?.text ?? "";
+    return repeated === question.id && complaint !== undefined && shown.includes(complaint);
+  }
+
   /** Finds an open question of the task that the sender may answer. */
-  protected questionOf(task: TaskRecord | undefined): AskedQuestion | undefined {
-    if (task === undefined || task.phase === "ended" || !this.chat.shows(task)) return undefined;
+  protected questionOf(task: TaskRecord): AskedQuestion | undefined {
+    if (task.phase === "ended" || !this.chat.shows(task)) return undefined;
     const session = new Session(this.ports, this.caller);
     return [...listQuestions(this.ports.state, task)].find(
       ([question]) => question.isOpen && session.mayAnswer(question, this.chat.user),
@@ -438,18 +477,22 @@ export class StoredMessage {
     };
   }
 
-  /**
-   * Answers the question with this message. The message is recorded first, so that a retry finds it
-   * and never opens a task.
-   */
+  /** Answers the question with this message, or shows it if the sender has not seen it. */
   protected async reply(task: TaskRecord, question: AskedQuestion): Promise<Taken> {
     const reply = this.buildReply(question);
+    if (isBackgroundId(question.id) || this.hasSeen(task, question))
+      return this.passReply(task, question, reply);
+    // With `asks`, the chat UI still shows an earlier question, which somebody else has answered.
     const { asks } = this.asked.said.findLast(({ by }) => by === "assistant") ?? {};
-    // The chat UI still shows an earlier question, which somebody else has answered. A route's UI has
-    // the question under its portable id.
-    const ids = [question.id, createPortableId(task.id, question.id)];
-    if (asks?.some((id) => ids.includes(id)) === false)
-      return this.recordReply(task.id, { ...reply, complaint: OVERTAKEN });
+    return this.recordReply(task.id, { ...reply, complaint: asks ? OVERTAKEN : UNSEEN });
+  }
+
+  /** The message is recorded first, so that a retry finds it and never opens a task. */
+  private async passReply(
+    task: TaskRecord,
+    question: AskedQuestion,
+    reply: ChatReply,
+  ): Promise<Taken> {
     const result = await this.recordReply(task.id, reply);
     const { complaint } = await this.request().answer(task, question);
     return complaint === undefined ? result : this.recordReply(task.id, { ...reply, complaint });
@@ -469,10 +512,9 @@ export class StoredMessage {
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
     if (this.replacedMessage !== undefined)
       await this.ports.commands.write({ type: "ChangeChat", chat: this.chat.key, head: task.id });
-    const [question] =
-      [...listQuestions(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ??
-      [];
-    if (question !== undefined && reply.complaint === undefined) return this.reply(task, question);
+    const question = listAllQuestions(state, task).find(({ id }) => id === reply.question);
+    if (question?.isOpen && reply.complaint === undefined)
+      return this.passReply(task, question, this.buildReply(question));
     return { ...getAnswerMessage(this.ports, task.id, reply), left: nothingLeft };
   }
 

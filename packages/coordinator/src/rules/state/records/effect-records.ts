@@ -404,3 +404,7 @@ export interface WatchedTask {
     readonly isFinal: boolean;
   };
 }
+
+/** Whether a question is meant for the user. Any other question may be meant for a reviewer. */
+export const isForUser = ({ answer }: { readonly answer?: AnswerRules | undefined }): boolean =>
+  answer?.inChat === true || answer?.answeredBy === "user";

@@ -22,6 +22,10 @@ export function listOrigins(tx: StateReader, task: TaskRecord): readonly TaskRec
   return origins;
 }
 
+/** The task of the request from which this one follows. */
+export const findRequest = (tx: StateReader, task: TaskRecord): TaskRecord =>
+  listOrigins(tx, task).at(-1) ?? task;
+
 export function findOrigin(
   tx: StateReader,
   { parent, background }: TaskRecord,

@@ -17,6 +17,7 @@
 import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
 import { isOutOfBudget } from "../../accounts/budget.ts";
 import { checkChatQuestion } from "../../features/chats/chat-agents.ts";
+import { noteAsker } from "../../features/background/askers.ts";
 import { noteChatWait } from "../../features/chats/chat-store.ts";
 import { findWrite, isClosed, renewKey } from "../../ledger/writes.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
@@ -55,7 +56,10 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   const isAccepted = reply.effect !== undefined;
   if (!isAccepted) return reply;
   const isWaiting = reply.effect?.parked === true || command.question !== undefined;
-  if (isWaiting && reply.outcome !== "duplicate") noteChatWait(app, owner.task);
+  if (isWaiting && reply.outcome !== "duplicate") {
+    noteChatWait(app, owner.task);
+    noteAsker(app, owner.task, command);
+  }
   if (awaitsHumanDecision(app, command)) return { ...reply, isAsked: true };
 
   // The worker also learns of an earlier call with the same tool and input, and of a spent budget.
