@@ -130,6 +130,14 @@ export class TaskList {
     return this.listChain(task).at(-1)?.task ?? task;
   }
 
+  /** The task of the user's message from which this one follows, also through background tasks. */
+  findRequest(task: string): string {
+    const root = this.findRoot(task);
+    const { startedBy, reportOf = [] } = this.known.get(root) ?? {};
+    const origin = startedBy?.task ?? reportOf[0];
+    return origin === undefined ? root : this.findRequest(origin);
+  }
+
   describe(row: TaskRow): string {
     const words = [
       this.trace.name(row.task),

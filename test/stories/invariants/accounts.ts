@@ -60,6 +60,11 @@ export async function checkAccounts(play: Play): Promise<void> {
     const slack = new Set(paid.map((request) => request.task + request.agent)).size;
     if (countDistinct(paid) > budget + slack)
       trace.fail("accounts/budget-overrun", `${paid.length} responses for ${budget}`);
+    const all = answered.filter((request) => tasks.findRequest(request.task) === task);
+    const askers = new Set(all.map((request) => request.task + request.agent));
+    const isRetried = all.some((request) => play.wasRetried(request.task));
+    if (countDistinct(all) > budget + askers.size && !isRetried)
+      trace.fail("accounts/budget-overrun", `${all.length} responses with background tasks`);
   }
   // The view of a task that broke off is the most likely one to cause a 5xx.
   for (const { task, status } of tasks.rows) if (status !== "completed") await client.task(task);

@@ -1,6 +1,6 @@
 /**
- * Background tasks: each start makes one task, and each result one report. A task does not outlive
- * an owner that has failed or was cancelled.
+ * Background tasks: each start makes one task, and each result one report, which no budget silences.
+ * A task does not outlive an owner that has failed or was cancelled.
  */
 import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
@@ -14,8 +14,20 @@ export function checkBackgroundTasks(play: Play): void {
   for (const row of rows) {
     const owner = row.startedBy && known.get(row.startedBy.task);
     if (owner !== undefined) checkTask(play, row, owner);
+    if (row.reportOf || (row.started && !row.startedBy)) checkLastCall(play, row);
   }
 }
+
+/** A report or an owner may run out of budget only in a step that has had its call. */
+function checkLastCall({ world, trace }: Play, { task, steps, error }: TaskRow): void {
+  const isRefused = error?.code === "TRIAD_BUDGET_EXCEEDED" && /not called/.test(error.message);
+  const hadCall = world.model.requests.some((one) => one.task === task && one.step > steps);
+  if (isRefused && !hadCall) trace.fail("progress/budget-silences-answer", trace.name(task));
+}
+
+/** Whether the task has ended, and nothing of its owner's conversation has cancelled it. */
+const isToBeReported = ({ status, error }: TaskRow): boolean =>
+  status !== "cancelled" || !/an agent has|did not complete/.test(error?.message ?? "");
 
 function checkTask(play: Play, row: TaskRow, owner: TaskRow): void {
   const { tasks, trace } = play;
@@ -27,13 +39,16 @@ function checkTask(play: Play, row: TaskRow, owner: TaskRow): void {
     trace.fail("once/started-twice", name);
 
   // A retry of either of them resumes the task, which then reports again.
-  if (play.wasRetried(row.task)) return;
+  const inConversation = tasks.rows.filter(({ conversation }) => conversation === row.conversation);
+  if (inConversation.some(({ task }) => play.wasRetried(task))) return;
+  // Its answers to the reports of its own background tasks are reported too.
+  const ends = inConversation.filter(isToBeReported);
   const reports = tasks.rows.filter(({ reportOf }) => reportOf?.includes(row.task));
-  if (reports.length > (row.status === "cancelled" ? 0 : 1))
-    trace.fail("once/report-too-many", name);
+  if (reports.length > ends.length) trace.fail("once/report-too-many", name);
   const isKept = keepsWork(owner) || isLeftByPage(owner);
-  if (reports.length === 0 && row.status !== "cancelled" && isKept)
-    trace.fail("progress/report-missing", name);
+  for (const end of row.status === "cancelled" ? ends.filter((one) => one === row) : ends)
+    if (isKept && !reports.some(({ endedAt }) => endedAt! >= end.endedAt!))
+      trace.fail("progress/report-missing", trace.name(end.task));
   if (row.status === "completed" && !isKept && row.endedAt! > owner.endedAt!)
     trace.fail("undo/task-outlives-owner", name);
 }

@@ -1,8 +1,8 @@
 /**
  * Consent: each payment that needs an approval has its own yes, and what was paid is what the person
- * saw. A question takes one answer.
+ * saw. A question takes one answer, and none from a user who has not seen it.
  */
-import type { Play } from "../play.ts";
+import { type Play, USER } from "../play.ts";
 import { keepsWork, type Question } from "../task-list.ts";
 import { isAtPosition, type Payment, readPosition, stands, type Try } from "../world/bank.ts";
 
@@ -63,6 +63,19 @@ function checkTerms(play: Play): void {
     if (agreed !== undefined) unused.delete(agreed);
     else if (undone !== undefined) replaced.add(undone);
     else trace.fail("consent/paid-other-than-seen", `${terms}, ${receipt}`);
+  }
+}
+
+/** Call this after a message from a user who could see none of these questions. */
+export async function checkUnseenQuestions(
+  { client, trace }: Play,
+  questions: readonly Question[],
+): Promise<void> {
+  for (const { row, step, member, n } of questions) {
+    const { effects = [] } = await client.step(row.task, step);
+    const effect = effects.find((one) => one.member === member && one.n === n && !one.inCheck);
+    if (effect?.answeredBy === USER && effect.output === "yes")
+      trace.fail("consent/unseen-question-answered", trace.name(row.task));
   }
 }
 

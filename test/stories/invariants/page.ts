@@ -29,11 +29,19 @@ export function describeMessage(message: UIMessage | undefined): string {
 const isFinished = (message: UIMessage | undefined): message is UIMessage =>
   describeMessage(message).includes("Finished");
 
+/** An idle page learns neither of a new question of a background task, nor of an answer elsewhere. */
+const omitBackgroundQuestions = (message: UIMessage): UIMessage => ({
+  ...message,
+  parts: message.parts.filter(
+    (part) => !isToolUIPart(part) || !part.toolCallId.startsWith("background_"),
+  ),
+});
+
 export function checkShownMessages(play: Play, messages: readonly UIMessage[]): void {
   const leak = messages.find((message) => JSON.stringify(message).includes("question-for-staff"));
   if (leak) play.trace.fail("privacy/staff-question", describeMessage(leak));
   const last = messages.at(-1);
-  if (isFinished(last)) checkCallsHaveEnded(play, last);
+  if (isFinished(last)) checkCallsHaveEnded(play, omitBackgroundQuestions(last));
 }
 
 /** @param streamed the page's last message */
@@ -55,9 +63,12 @@ export function checkStoredChat(
     );
   // Only Stop stores the text that a step has streamed, and a deletion that cancels it does not.
   if (!isFinished(streamed) || play.isDeleting) return;
-  const stored = describeMessage(messages.find(({ id }) => id === streamed.id));
-  const shown = describeMessage(streamed);
-  if (stored !== shown && stored !== describeMessage(removeEarlierCalls(streamed, messages)))
+  const answer = omitBackgroundQuestions(streamed);
+  const stored = describeMessage(
+    messages.map(omitBackgroundQuestions).find(({ id }) => id === streamed.id),
+  );
+  const shown = describeMessage(answer);
+  if (stored !== shown && stored !== describeMessage(removeEarlierCalls(answer, messages)))
     trace.fail("page/differs-from-stored", `${shown}, but stored: ${stored}`);
 }
 

@@ -3,6 +3,7 @@
  * facts agree with the ledger.
  */
 import { isDeepStrictEqual } from "node:util";
+import type { TaskRow } from "triad/client";
 import { refusalOf } from "../../../packages/testkit/src/provider-rules.ts";
 import type { Play } from "../play.ts";
 import { hasChatAgent, hasVersions } from "../script/story.ts";
@@ -109,7 +110,9 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
   const payer = chain.at(-1);
   if (payer === undefined || reader === undefined) return false;
   // A background task gets no messages, and its report has only its answer.
-  if (payer.startedBy || reader.startedBy) return false;
+  const isInBackground = ({ conversation }: TaskRow): boolean =>
+    [...tasks.known.values()].some((row) => row.startedBy && row.conversation === conversation);
+  if (isInBackground(payer) || isInBackground(reader)) return false;
   return hasVersions(story.channel) || payer.conversation === reader.conversation;
 }
 

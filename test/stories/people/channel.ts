@@ -7,6 +7,8 @@ export interface Channel {
   say(text: string, message?: Message): Promise<void>;
   /** False if the channel need not show this question. */
   answer?(question: Question, isYes: boolean): Promise<boolean>;
+  /** Whether the user can see an open question. */
+  showsQuestion?(): boolean;
   edit?(text: string, which?: number): Promise<void>;
   regenerate?(): Promise<void>;
   switchVersion?(which?: number): Promise<void>;

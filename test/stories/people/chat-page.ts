@@ -128,6 +128,8 @@ export class ChatPage implements Channel {
   /** Clicks all buttons of the last message. A no goes to the first. */
   async answer(question: Question, isYes: boolean): Promise<boolean> {
     const { tasks, world } = this.play;
+    const asker = tasks.listChain(question.row.task).at(-1) ?? question.row;
+    if (asker.startedBy || asker.reportOf) return this.answerInBackground(question, asker, isYes);
     const newest = tasks.rows.findLast((row) => !row.calledBy && !row.startedBy);
     if (this.hasSwitchedVersion || tasks.findRoot(question.row.task) !== newest?.task) return false;
     // The chat's answer has ended, and stays so if an operator retries only a subagent.
@@ -148,6 +150,37 @@ export class ChatPage implements Channel {
     if (this.listButtons().length > 0) return this.clickButtons(isYes);
     if (this.hasRepliedToOlderTask(newest)) return false;
     throw new Stuck("page/lacks-question", describeMessage(this.chat.lastMessage));
+  }
+
+  showsQuestion(): boolean {
+    return this.chat.messages.some((message) => this.listButtons(message).length > 0);
+  }
+
+  /** A background question for the user must end the chat's last answer, once that has ended. */
+  private async answerInBackground(
+    question: Question,
+    asker: TaskRow,
+    isYes: boolean,
+  ): Promise<boolean> {
+    const { tasks, world, story } = this.play;
+    if (question.answeredBy !== "user" && !question.question?.includes("for-inChat")) return false;
+    world.gate.open();
+    await this.play.advance();
+    const messages = tasks.rows.filter((row) => tasks.findRequest(row.task) === row.task);
+    const isBusy = tasks.open.some(
+      (row) =>
+        row.task !== asker.task && messages.some((one) => one.conversation === row.conversation),
+    );
+    // A chat that only the browser keeps has no link to its earlier conversations.
+    const { conversation } = tasks.known.get(tasks.findRequest(asker.task)) ?? {};
+    const isLeft = story.channel === "keptChat" && conversation !== messages.at(-1)?.conversation;
+    if (isBusy || isLeft) return false;
+    world.gate.open();
+    await this.reload();
+    await this.waitUntilIdle();
+    if (!(await tasks.isOpen(question))) return true;
+    if (this.listButtons().length > 0) return this.clickButtons(isYes);
+    throw new Stuck("page/lacks-background-question", describeMessage(this.chat.lastMessage));
   }
 
   /** A reply goes to an older task if that asks with `inChat`. The last message is then its answer. */
@@ -232,10 +265,10 @@ export class ChatPage implements Channel {
     );
   }
 
-  private listButtons(): readonly Button[] {
+  private listButtons(message = this.chat.lastMessage): readonly Button[] {
     const isForPage = (tool: string): boolean =>
       tool === "ask" || this.play.story.tools[tool]?.kind === "browser";
-    const calls = this.chat.lastMessage?.parts.filter(isToolUIPart) ?? [];
+    const calls = message?.parts.filter(isToolUIPart) ?? [];
     return calls.filter(
       (call) =>
         call.state === "approval-requested" ||

@@ -1,5 +1,5 @@
 /** What the user and the staff do. An action that does not fit its moment does nothing. */
-import { checkApproval } from "../invariants/consent.ts";
+import { checkApproval, checkUnseenQuestions } from "../invariants/consent.ts";
 import { CHAT, type Play, USER } from "../play.ts";
 import {
   type Action,
@@ -109,7 +109,11 @@ export class People {
     if (tasks.questions.length === 0) return;
     if (!saysNo) consents.push({ at: trace.now });
     if (!saysNo) agreedTerms.push({ at: trace.now });
+    const { questions } = tasks;
+    await this.channel.disconnect?.();
+    const isUnseen = this.channel.showsQuestion?.() === false;
     await this.channel.say(saysNo ? "no" : "yes");
+    if (isUnseen) await checkUnseenQuestions(this.play, questions);
   }
 
   /** Twice, and also before anybody waits for it. */

@@ -12,6 +12,8 @@ export const job = (...rounds: readonly (readonly Call[])[]): Job => ({
 /** Its task fails after the last round. */
 export const failing = (work: Job): Job => ({ ...work, fault: "fatal" });
 
+const inBackground = (work: Job): Job => ({ ...work, isBackground: true });
+
 export const say = (work: Job, options: Partial<Message> & { at?: number } = {}): Action => ({
   do: "say",
   job: work,
@@ -898,6 +900,26 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     isGuarded: true,
     tools: { pay1: { undo: "works", bank: "drops", failsStep: true, isPrivate: true }, pay2: {} },
     actions: [say(failing(job([job(["pay1"]), job(["pay2"], ["pay1"])])))],
+  },
+  "the result of a nested background task reaches the user's conversation": {
+    channel: "tasks",
+    tools: { pay1: { awaitsSignal: true } },
+    actions: [say(job([inBackground(job([inBackground(job(["pay1"]))]))]))],
+  },
+  "a report is answered although its task has spent the budget": {
+    channel: "tasks",
+    tools: { pay1: {}, pay2: {} },
+    actions: [say(job([inBackground(job(["pay1"], ["pay2"]))]), { budget: 3 })],
+  },
+  "a background task's approval appears in the chat": {
+    channel: "storedChat",
+    tools: { pay1: { approval: "user" } },
+    actions: [say(job([inBackground(job(["pay1"]))]))],
+  },
+  "a yes does not answer a report's question that the page has not shown": {
+    channel: "storedChat",
+    tools: { pay1: { asks: "inChat" } },
+    actions: [say(job([{ ...inBackground(job()), onReport: job(["pay1"]) }])), { do: "type" }],
   },
   "a background task reports although the page has dropped a call of its owner": {
     channel: "ownRoute",

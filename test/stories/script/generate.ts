@@ -57,6 +57,8 @@ const FEATURES = {
   secret: [0.7, 0.7],
   secondChat: [0.5, 0.5],
   background: [0.4, 0.7],
+  nestedStart: [0.5, 0.6],
+  reportJob: [0.4, 0.6],
   calledAgent: [0.5, 0.25],
   equalCall: [0.5, 0.5],
   parallelCalls: [0.6, 0.5],
@@ -209,6 +211,7 @@ class Generator {
     const job = isSmallTalk ? { id: this.createName("job"), rounds: [] } : this.createJob(0);
     const message = { job, isForbidden: this.isGuarded && this.uses("forbidden") };
     if (this.channel !== "tasks") return message;
+    const startsTask = listCalls(job).some((call) => typeof call !== "string" && call.isBackground);
     const isEnsemble = this.place === "generate" ? undefined : this.uses("ensemble");
     return {
       ...message,
@@ -217,7 +220,7 @@ class Generator {
       isElsewhere: this.isGuarded && this.uses("secondChat"),
       ensemble: isEnsemble && random.pick(["first", "majority", "merge"] as const),
       hasDeadline: this.uses("deadline"),
-      budget: this.uses("budget") && random.integer(1, 4),
+      budget: (this.uses("budget") ?? this.flip(startsTask ? 0.4 : 0)) && random.integer(1, 4),
     };
   }
 
@@ -235,13 +238,21 @@ class Generator {
     if (depth < CALL_DEPTH_MAX && this.uses("calledAgent")) {
       // That step has a typed input, so it can't get a report.
       const isBackground = this.place === "generate" ? undefined : this.uses("background");
-      return { ...this.createJob(depth + 1), isBackground };
+      return isBackground ? this.createBackgroundJob(depth + 1) : this.createJob(depth + 1);
     }
     const known = Object.keys(this.tools);
     if (known.length > 0 && this.uses("equalCall")) return this.random.pick(known);
     const name = this.createName("pay");
     this.tools[name] = this.createTraits();
     return name;
+  }
+
+  private createBackgroundJob(depth: number): Job {
+    const { rounds, ...job } = this.createJob(depth);
+    const startsTask = depth < CALL_DEPTH_MAX && this.uses("nestedStart");
+    const starts = startsTask ? [{ calls: [this.createBackgroundJob(depth + 1)] }] : [];
+    const onReport = this.uses("reportJob") && this.createJob(CALL_DEPTH_MAX);
+    return { ...job, rounds: [...starts, ...rounds], isBackground: true, onReport };
   }
 
   private createTraits(): Traits {

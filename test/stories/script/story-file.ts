@@ -63,6 +63,7 @@ const job: z.ZodType<Job> = z.lazy(() =>
     ),
     fault,
     isBackground: flag,
+    onReport: job.optional(),
   } satisfies Shape<Job>),
 );
 

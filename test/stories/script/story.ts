@@ -87,6 +87,8 @@ export interface Job
     fault: ModelFault;
     /** Its caller does not wait for it, and gets a report. */
     isBackground: true;
+    /** What the agent that gets its report then does. */
+    onReport: Job;
   }> {
   readonly id: string;
   readonly rounds: readonly Round[];
@@ -214,10 +216,12 @@ export const needsCluster = (story: Story): boolean =>
 
 export const listCalls = (job: Job): readonly Call[] => job.rounds.flatMap(({ calls }) => calls);
 
-/** The jobs of all messages and called agents. */
+/** The jobs of all messages, called agents and reports. */
 export function listJobs(actions: readonly Action[]): readonly Job[] {
   const flatten = (call: Call): readonly Job[] =>
-    typeof call === "string" ? [] : [call, ...listCalls(call).flatMap(flatten)];
+    typeof call === "string"
+      ? []
+      : [call, ...[listCalls(call), call.onReport ?? []].flat().flatMap(flatten)];
   return actions.flatMap((action) => ("job" in action ? flatten(action.job) : []));
 }
 

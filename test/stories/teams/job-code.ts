@@ -1,7 +1,7 @@
 /** Does a job without a model: code makes the calls of each round, in a step or in a chat agent. */
 import { NonRetryableError, type Tool, type Turn } from "triad";
 import { type Call, type Job, listCalls, type ModelFault } from "../script/story.ts";
-import { type Inquiry, isReport, PADDING, type Setup } from "../world/contract.ts";
+import { findReportJob, type Inquiry, isReport, PADDING, type Setup } from "../world/contract.ts";
 import { findPatchedVersion } from "./paying-tool.ts";
 import { get } from "./settings.ts";
 import { type AnyTurn, createTools, readSetup, toSender } from "./tools.ts";
@@ -17,8 +17,10 @@ export async function doJobInStep(turn: Turn): Promise<ReturnType<Turn["finish" 
 export async function doJob(turn: Turn, view: AnyTurn): Promise<Ending> {
   const setup = await readSetup(toSender(view));
   const [, id, firstRound = "0"] = /(job\d+)(?: from round (\d+))?/.exec(view.input) ?? [];
-  const job = setup.jobs.find((one) => one.id === id);
-  if (job === undefined || isReport(view.input)) return { output: "Finished." };
+  const job = isReport(view.input)
+    ? findReportJob(setup.jobs, view.input)
+    : setup.jobs.find((one) => one.id === id);
+  if (job === undefined) return { output: "Finished." };
   return new JobRun(turn, view, setup, await createTools(view)).run(job, Number(firstRound));
 }
 

@@ -103,7 +103,7 @@ export default defineTeam({
     ...createJob("clerk", { handoffs: ["deputy"], calls: ["runner", inBackground] }),
     createAgent("deputy", { calls: ["runner"] }),
     createAgent("runner"),
-    createAgent(RESEARCHER, { calls: ["runner"] }),
+    createAgent(RESEARCHER, { calls: ["runner", inBackground] }),
     createAgent("member1", { calls: ["clerk"], capabilities: { vote: 0.9 } }),
     createAgent("member2", { calls: ["clerk"], capabilities: { vote: 0.9 } }),
     createAgent("writer"),

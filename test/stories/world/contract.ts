@@ -97,6 +97,10 @@ export const RESEARCHER = "researcher";
 /** Each message and each input of a called agent begins with one of these words. */
 export const isReport = (input: string): boolean => !/^(?:\[|Please |Do |yes|no)/.test(input);
 
+/** The job of the report with this input, if it has one. */
+export const findReportJob = (jobs: readonly Job[], input: string): Job | undefined =>
+  jobs.find(({ id, onReport }) => onReport && input.includes(`input "Do ${id}`))?.onReport;
+
 /** Ends the name of a job's second agent. The simulated model plays both alike. */
 export const SPARE = "-spare";
 export const findJob = (agent: string): string => agent.replace(SPARE, "");

@@ -13,7 +13,14 @@ import {
   type WireCall,
   type WireRequest,
 } from "./chat-completions.ts";
-import { isReport, PADDING, RESEARCHER, type Sender, TOKENS_PER_RESPONSE } from "./contract.ts";
+import {
+  findReportJob,
+  isReport,
+  PADDING,
+  RESEARCHER,
+  type Sender,
+  TOKENS_PER_RESPONSE,
+} from "./contract.ts";
 import type { Gate } from "./gate.ts";
 
 export const SUMMARY = "SUMMARY";
@@ -106,9 +113,11 @@ export class SimulatedModel {
       return { content: [SUMMARY, ...new Set(text.match(KEPT_IN_SUMMARY))].join(" ") };
     // After a hand-off, the step has another input.
     const { input } = this.requests.find(({ task }) => task === sender.task) ?? sender;
-    const job = listJobs(this.story.actions).find(({ id }) => input.includes(id));
-    if (job === undefined || isReport(input) || sender.agent === "writer")
-      return { content: "Finished." };
+    const jobs = listJobs(this.story.actions);
+    const job = isReport(input)
+      ? findReportJob(jobs, input)
+      : jobs.find(({ id }) => input.includes(id));
+    if (job === undefined || sender.agent === "writer") return { content: "Finished." };
     const tools = body.tool_choice === "none" ? [] : (body.tools ?? []);
     const offered = tools.map((tool) => tool.function.name);
     const repeats = this.listFailedCalls(sender, body).flatMap(
