@@ -16,10 +16,14 @@ const WAIT = { timeout: WAIT_MS };
 const listTasks = async (user: string) => (await house.owner.tasks({ user })).tasks;
 const listReports = async (user: string) => (await listTasks(user)).filter((one) => one.reportOf);
 
-/** Lets the task for this topic complete, and waits until the user's report has this status. */
-async function finish(user: string, topic: string, status = "completed"): Promise<void> {
+async function release(user: string, topic: string): Promise<void> {
   const [{ task = "" } = {}] = await listTasks(user);
   await house.owner.signal(topic, {}, task.endsWith("@acme") ? { space: "acme" } : {});
+}
+
+/** Lets the task for this topic complete, and waits until the user's report has this status. */
+async function finish(user: string, topic: string, status = "completed"): Promise<void> {
+  await release(user, topic);
   await expect.poll(() => listReports(user), WAIT).toMatchObject([{ status }]);
 }
 
@@ -135,7 +139,7 @@ describe.each([
 
 /** Lets the task for this topic go on, and waits until it, or its report, asks something. */
 async function awaitQuestion(user: string): Promise<void> {
-  await house.owner.signal(user, {});
+  await release(user, user);
   const isAsking = async () => (await listTasks(user)).some(({ waitingFor }) => waitingFor);
   await expect.poll(isAsking, WAIT).toBe(true);
 }
