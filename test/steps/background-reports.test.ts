@@ -1,10 +1,11 @@
 /** Whoever was promised a report hears how the work ended, and a report takes nothing from the user. */
-import { limits } from "@triad/protocol";
+import { limits, type TaskView } from "@triad/protocol";
 import { defineAgent, defineTeam, defineTool, NonRetryableError, type Turn } from "triad";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
-import { listTasks, openDesk, runAll } from "./background-cluster.ts";
+import { buildWebhookPayload } from "../../packages/coordinator/src/protocols/webhooks/webhook-payload.ts";
+import { defineDeskTeam, listTasks, openDesk, runAll } from "./background-cluster.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const start = (turn: Turn, input: string, report = true): Promise<string> =>
@@ -216,6 +217,28 @@ test("queued reports take no place from the user's messages", async () => {
   await cluster.rest();
   expect(cluster.task(first).status).toBe("completed");
 });
+
+test.each([
+  ["user", "thread"],
+  ["staff", undefined],
+] as const)(
+  "the webhook of a question for the %s has the `replyTo` %s",
+  async (answeredBy, replyTo) => {
+    const team = defineDeskTeam(
+      (turn) => start(turn, "x"),
+      (turn) => turn.ask("Go on?", { answeredBy }),
+    );
+    const cluster = new SmallCluster(team);
+    cluster.open("owner", "go", { user: "ada", replyTo: "thread" });
+    await cluster.rest();
+    const { id: task, events: event } = cluster.task(findTask(cluster, "x"));
+    const readView = async (): Promise<TaskView> => ({ task }) as TaskView;
+    const reads = { task: readView, earlierTask: readView };
+    const payload = await buildWebhookPayload(cluster.state, reads, { task, event });
+    const { data } = JSON.parse(payload?.body ?? "");
+    expect([data.question.question, data.replyTo]).toEqual(["Go on?", replyTo]);
+  },
+);
 
 describe("a report", () => {
   test("that hands off does not change who gets the user's next message", async () => {
