@@ -30,6 +30,7 @@ import type { InputRecord } from "../../records/input-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import { checkRemoval } from "../../retention/forget.ts";
+import { sortedEntries } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import { listOrigins } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
@@ -93,7 +94,7 @@ export function reportEnd(
 
 const isCancelledSilently = ({ status, error }: TaskRecord): boolean =>
   status === "cancelled" &&
-  Object.values(CANCELLED).some(({ message }) => message === error?.message);
+  sortedEntries(CANCELLED).some(([, { message }]) => message === error?.message);
 
 type StartedTask = TaskRecord & { readonly background: StartRecord };
 

@@ -16,8 +16,8 @@
 
 import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
 import { isOutOfBudget } from "../../accounts/budget.ts";
-import { checkChatQuestion } from "../../features/chats/chat-agents.ts";
 import { noteAsker } from "../../features/background/askers.ts";
+import { checkChatQuestion } from "../../features/chats/chat-agents.ts";
 import { noteChatWait } from "../../features/chats/chat-store.ts";
 import { findWrite, isClosed, renewKey } from "../../ledger/writes.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
