@@ -20,7 +20,8 @@ export const toSender = ({ task, step, agent, user, conversation, input }: AnyTu
   agent: findJob(agent),
   version: VERSION,
   user,
-  input: input.slice(0, 80),
+  // Enough for the first job that a report names.
+  input: input.slice(0, 130),
 });
 
 export async function readSetup({ space }: Sender): Promise<Setup> {
