@@ -146,6 +146,28 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { kind: "workflow", ignoresKey: true, bank: "drops" } },
     actions: [say(job(["pay1"]))],
   },
+  "a tool that catches the 409 of its own interrupted payment keeps its key": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: { pay1: { catchesErrors: true, bank: "hangs" } },
+    actions: [say(job(["pay1"])), { do: "kill", at: 2 }],
+  },
+  "a model's repeat of a payment without a key is a second payment to undo": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: { pay1: { ignoresKey: true, undo: "works", bank: "drops" } },
+    actions: [say(failing(job(["pay1"])))],
+  },
+  "an approved workflow does not repeat its payment without a key": {
+    channel: "tasks",
+    tools: { pay1: { kind: "workflow", approval: "anybody", ignoresKey: true, bank: "drops" } },
+    actions: [say(job(["pay1"]))],
+  },
+  "a member that reuses two results has each change of facts once": {
+    channel: "tasks",
+    tools: { pay1: { setsFacts: true }, pay2: { setsFacts: true } },
+    actions: [say(job(["pay1", "pay2"]), { ensemble: "majority" })],
+  },
   "long results of members leave the writer its message": {
     channel: "tasks",
     tools: { pay1: { isLong: true }, pay2: { isLong: true } },

@@ -6,6 +6,7 @@
 
 import type { EffectDone, FactsDelta, FileView, Json } from "@triad/protocol";
 import { StepStorage } from "../step-storage.ts";
+import type { RecordedChanges } from "./call.ts";
 
 /** The facts that some code has read. One that it has read from `turn.facts` has that value. */
 export type ReadFacts = Map<string, Json | undefined>;
@@ -17,6 +18,8 @@ export interface CallMarks {
   isPrivate: boolean;
   /** The facts that describe the workspace, if the call has changed it. */
   facts?: FactsDelta | undefined;
+  /** The changes of facts that came with the reused result of an equal call. */
+  reusedChanges?: RecordedChanges;
   readFacts?: ReadFacts;
   /** For a tool: gets the result of `turn.latestFacts()`, and returns the facts to give its code. */
   onLatestFacts?: (latest: FactsDelta) => FactsDelta;

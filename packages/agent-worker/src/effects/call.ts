@@ -253,7 +253,7 @@ export interface RecordedFacts {
   keep(changes: RecordedChanges, isKeyless?: boolean): void;
 }
 
-type RecordedChanges = Pick<
+export type RecordedChanges = Pick<
   Extract<EffectOutcome, { kind: "returned" }>,
   "facts" | "overwritten" | "readFacts"
 >;

@@ -53,7 +53,11 @@ export function createOutcome(
     return { kind: "threw", error: { code, message, details: { isDone: true, ...sizes } } };
   };
   try {
-    const { facts: toolChanges, overwritten, readFacts } = toolFacts?.takeChanges() ?? {};
+    const {
+      facts: toolChanges,
+      overwritten,
+      readFacts,
+    } = metadata?.reusedChanges ?? toolFacts?.takeChanges() ?? {};
     const value = valueToText(returned, "result", needsFields);
     const bytes = utf8Length(value);
     // A call changes the conversation's facts in two ways: a tool's code sets them, and Triad

@@ -28,7 +28,8 @@ export async function reuseResult(
 
   const outcome = await loadOutcome(reply.outcome, (body) => log.loadBody(body));
   const { facts, files = [], isPrivate = false, modelOutput } = outcome;
-  Object.assign(callMarks.getStore() ?? {}, { facts, files, isPrivate });
+  const reusedChanges = facts && { facts, overwritten: [] };
+  Object.assign(callMarks.getStore() ?? {}, { reusedChanges, files, isPrivate });
   if (call.kind === "tool" && modelOutput !== undefined) call.modelOutput?.restore(modelOutput);
   return { value: textToValue(outcome.value) };
 }

@@ -123,7 +123,7 @@ async function tryOnce(
       serviceMs: measureMs(),
       keyReport,
       isKeyless: ownWrites.size > 0 && !metadata.hasReadKey,
-      hasCaughtError: passesKey && lacksResponse(traffic.exchanges, metadata),
+      hasCaughtError: passesKey && lacksResponse(traffic.exchanges, metadata, followsUnknownTry),
     };
   } catch (error) {
     const [threwAt, serviceMs] = [nextLogicalTime(), measureMs()];

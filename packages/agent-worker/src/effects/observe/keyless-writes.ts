@@ -8,6 +8,9 @@ import type { CallMarks } from "../call-marks.ts";
 import type { Exchange } from "./http-exchanges.ts";
 import { isOverloaded } from "./transient-errors.ts";
 
+/** These say nothing about an earlier try. With 409, the service may still be working on that one. */
+const TRY_LATER: ReadonlySet<number> = new Set([408, 409, 429]);
+
 const namesByAgent = new WeakMap<object, Set<string>>();
 
 /** The names of the agent's calls that this thread has seen write without their keys. */
@@ -50,11 +53,16 @@ export function mayWriteTwice(
  * Whether a call that has returned has only caught an error, so that its repeat needs the same key.
  * If the key is in no header, it may be in the body of any write.
  */
-export function lacksResponse(exchanges: readonly Exchange[], { hasReadKey }: CallMarks): boolean {
+export function lacksResponse(
+  exchanges: readonly Exchange[],
+  { hasReadKey }: CallMarks,
+  followsUnknownTry: boolean,
+): boolean {
   const writes = exchanges.filter(({ isWrite }) => isWrite);
   const last =
     writes.findLast(({ hasKey }) => hasKey) ??
     writes.findLast(({ isOpen, status }) => hasReadKey && (!isOpen || status !== undefined));
   if (last === undefined) return false;
-  return last.status === undefined ? last.answer !== "unsent" : last.status >= 500;
+  if (last.status === undefined) return followsUnknownTry || last.answer !== "unsent";
+  return last.status >= 500 || (followsUnknownTry && TRY_LATER.has(last.status));
 }

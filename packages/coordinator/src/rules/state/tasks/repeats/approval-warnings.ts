@@ -164,9 +164,8 @@ function addWarnings(tx: StateReader, openApproval: PlacedEffect): EffectRecord 
   const earlierCalls = equalCalls.filter(({ call }) => isStanding(call.state)).slice(-CALLS_SHOWN);
   const keyHolder = findKeyHolder(tx, openApproval, digest);
   const senders = keyHolder === undefined ? [] : listSenders(tx, keyHolder);
-  // A key that the tool has not sent protects nothing.
   const callWithSameKey = equalCalls.findLast((one) =>
-    senders.some((use) => !use.effect.isKeyless && areSiblings(use, one)),
+    senders.some((use) => areSiblings(use, one)),
   );
 
   const otherCallsOfTool = readListOfChat(

@@ -60,7 +60,8 @@ export function findOpenWrite(
   const records = listRecordsOfCall(tx, call);
   const madeAt = findCallTime(records);
   const isRepeatOf = (use: PlacedEffect): boolean => {
-    if (!lacksResult(tx, use) || isInOtherOpenTool(tx, use, call)) return false;
+    if (isMadeAnew(use.effect) || !lacksResult(tx, use) || isInOtherOpenTool(tx, use, call))
+      return false;
     const { startedAt = 0, endedAt = startedAt, onDoubt } = use.effect;
     const isRecent = onDoubt !== "repeat" && madeAt - endedAt <= INHERITANCE_MS;
     return isRecent || hasSameRoot(tx, use, call);
@@ -91,6 +92,10 @@ export function findOpenWrite(
     writes.find((uses) => uses.every(isAlternative));
   return senders?.at(-1);
 }
+
+/** The repeat of a failed write that has not sent its key is a second write, unless `once` stops it. */
+const isMadeAnew = (effect: EffectRecord): boolean =>
+  effect.isKeyless === true && !hasResult(effect) && effect.equality?.rule !== "once";
 
 const getDigest = ({ effect }: PlacedEffect): string | undefined => effect.equality?.digest;
 
