@@ -240,6 +240,18 @@ describe("a question from the background", () => {
     expect(await listCalls()).toEqual(["3 output-available"]);
   });
 
+  it("takes no typed answer if the page may have loaded a later question", async () => {
+    const user = "seatfirst";
+    const page = new StoredPage(new Site(house, user), "chat", "last");
+    const listWaiting = async () => (await listTasks(user)).filter(({ waitingFor }) => waitingFor);
+    await page.type(`research ${user}`);
+    await awaitQuestion(user);
+    await page.type("research seatsecond");
+    await release(user, "seatsecond");
+    await expect.poll(listWaiting, WAIT).toHaveLength(2);
+    expect(await page.type("aisle")).toContain("heard research,research,aisle");
+  });
+
   it.each(["chat/completions", "responses"])("is asked and answered in /v1/%s", async (api) => {
     const user = `buy${api.length}`;
     const openai = new OpenAI({ baseURL: `${house.url}/v1`, apiKey: TOKEN });

@@ -78,6 +78,7 @@ it.each([
   "1h30",
   "30m 1h",
   "1y6m",
+  "3M",
   "P1M",
   "2 hours ago",
   "in a few days",

@@ -508,8 +508,8 @@ export interface BackgroundOptions extends Pick<CallOptions, "input" | "id"> {
    */
   readonly startAt?: number | string | Date;
   /**
-   * When the task completes or fails, this conversation gets a new task. Its message is a note that
-   * quotes the result. Default: false.
+   * When the task completes, fails or is cancelled by an operator, this conversation gets a new
+   * task. Its message is a note that quotes the result. Default: false.
    */
   readonly report?: boolean;
 }

@@ -19,8 +19,8 @@ const NUMBER_WORDS = "zero one two three four five six seven eight nine ten".spl
 const PART = /(\d+(?:\.\d+)?) ?([a-z]+)(?:,? and |, | )?/y;
 /** ISO 8601, without years and months. Its letters are the abbreviations of the units. */
 const ISO_DURATION = /^p((?:[\d.]+[wd])*)(?:t((?:[\d.]+[hms])+))?$/;
-/** Whoever writes "1y6m" means months. */
-const MONTHS_AS_M = /\d ?y\D*\d+ ?m\b/;
+/** Whoever writes "1y6m" or "3M" means months. */
+const MONTHS_AS_M = /\d ?[yY]\D*\d+ ?[mM]\b|^\d+ ?M$/;
 const TEXT_LENGTH_MAX = 200;
 
 export interface Duration {
@@ -36,7 +36,7 @@ export interface Duration {
 export function readDuration(text: string): Duration | undefined {
   if (text.length > TEXT_LENGTH_MAX) return undefined;
   const plain = normalize(text);
-  if (plain === "" || MONTHS_AS_M.test(plain)) return undefined;
+  if (plain === "" || MONTHS_AS_M.test(text)) return undefined;
   const words: string[] = [];
   let ms = 0;
   let previousUnitMs = Number.POSITIVE_INFINITY;

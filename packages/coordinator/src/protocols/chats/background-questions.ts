@@ -95,6 +95,7 @@ export function loadBackgroundQuestions(
 /**
  * The question at the end of the task's answer that the last of these messages answers (Q3). If the
  * request has no earlier messages, only what Triad has sent in response to a message counts as seen.
+ * A page may have loaded a later question since, so the message then answers neither.
  */
 export async function findBackgroundQuestion(
   session: Session,
@@ -103,11 +104,13 @@ export async function findBackgroundQuestion(
   messages: readonly PlainChatMessage[],
 ): Promise<AskedQuestion | undefined> {
   const [sent, shown] = omitSystemMessages(messages).toReversed();
-  const isSeen = ({ question, effect }: BackgroundQuestion): boolean =>
+  const questions = await loadBackgroundQuestions(session.ports, task);
+  const wasSent = ({ effect }: BackgroundQuestion): boolean =>
+    !isReport(task) && (effect.startedAt ?? 0) <= (task.endedAt ?? 0);
+  const last =
     shown === undefined
-      ? !isReport(task) && (effect.startedAt ?? 0) <= (task.endedAt ?? 0)
-      : endsWithQuestion(shown, question);
-  const last = (await loadBackgroundQuestions(session.ports, task)).findLast(isSeen);
+      ? questions.slice(-1).find(wasSent)
+      : questions.findLast(({ question }) => endsWithQuestion(shown, question));
   if (last === undefined || sent === undefined || sent.files !== undefined) return undefined;
   const { question, effect } = last;
   return question.isOpen && session.mayAnswer(question, user) && isValidAnswer(effect, sent.text)
