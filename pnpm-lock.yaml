@@ -91,8 +91,8 @@ catalogs:
       specifier: 4.14.1
       version: 4.14.1
     chrono-node:
-      specifier: 2.10.4
-      version: 2.10.4
+      specifier: 2.10.3
+      version: 2.10.3
     cjs-module-lexer:
       specifier: 2.3.0
       version: 2.3.0
@@ -303,8 +303,8 @@ importers:
         specifier: 3.0.1
         version: 3.0.1(ajv@8.20.0)
       chrono-node:
-        specifier: 2.10.4
-        version: 2.10.4
+        specifier: 2.10.3
+        version: 2.10.3
       cjs-module-lexer:
         specifier: 2.3.0
         version: 2.3.0
@@ -464,7 +464,7 @@ importers:
         version: 7.0.173(zod@4.6.7)
       chrono-node:
         specifier: 'catalog:'
-        version: 2.10.4
+        version: 2.10.3
       cjs-module-lexer:
         specifier: 'catalog:'
         version: 2.3.0
@@ -662,7 +662,7 @@ importers:
         version: 3.0.1(ajv@8.20.0)
       chrono-node:
         specifier: 'catalog:'
-        version: 2.10.4
+        version: 2.10.3
       croner:
         specifier: 'catalog:'
         version: 11.0.0
@@ -741,7 +741,7 @@ importers:
         version: 3.4.0
       chrono-node:
         specifier: 'catalog:'
-        version: 2.10.4
+        version: 2.10.3
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.4
@@ -2684,8 +2684,8 @@ packages:
   chownr@1.1.4:
     resolution: {integrity: sha512-jJ0bqzaylmJtVnNgzTeSOs8DPavpbYgEr/b0YL8/2GO3xJEhInFmhKMUnEJQjZumK7KXGFhUy89PrsJWlakBVg==}
 
-  chrono-node@2.10.4:
-    resolution: {integrity: sha512-SCHAeyGBWpEjH8IaATBrDc3nuF43glrmtBc7k9VMKc7Z77g8+144T8C+ebRDAGYus2DhmTPUBYycihv4J5z9PQ==}
+  chrono-node@2.10.3:
+    resolution: {integrity: sha512-MOfrzXgSMZTH4SZ5gyRKQCVwiCrCKY+uYkSJiWoRLXS88DA6WGJm8UjgS+VVEuUQeew/UUXaxrO+SeDn/WCisg==}
     engines: {node: ^12.20.0 || ^14.13.1 || >=16.0.0}
 
   chunk-data@0.1.0:
@@ -5684,7 +5684,7 @@ snapshots:
   chownr@1.1.4:
     optional: true
 
-  chrono-node@2.10.4: {}
+  chrono-node@2.10.3: {}
 
   chunk-data@0.1.0: {}
 

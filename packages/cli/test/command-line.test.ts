@@ -279,13 +279,13 @@ describe("a coordinator's settings in the environment", () => {
   const args = ["coordinator", "--id", "c1", "--data-dir", "c1", "--cluster-file", "cluster.json"];
 
   it("are refused with all errors in one line", async () => {
-    vi.stubEnv("TRIAD_RETENTION", "7 days");
+    vi.stubEnv("TRIAD_RETENTION", "7 naps");
     vi.stubEnv("TRIAD_KEY_TTL", "0s");
     try {
       expectError(
         await runHere(args),
         2,
-        /^error TRIAD_CONFIG_INVALID: TRIAD_RETENTION must .*"7 days"; TRIAD_KEY_TTL must .*"0s"/,
+        /^error TRIAD_CONFIG_INVALID: TRIAD_RETENTION must .*"7 naps"; TRIAD_KEY_TTL must .*"0s"/,
       );
     } finally {
       vi.unstubAllEnvs();

@@ -59,7 +59,7 @@ test.each(Object.entries(DELAYS))(
     ];
     const reply = await testConversation(team, { model }).say("Book it.", { to: "desk" });
     expect([reply.status, undone]).toEqual(["completed", []]);
-    expect(JSON.stringify(reply.toolCalls[1]?.error)).toMatch(/must be a time from now.*in Munich/);
+    expect(String(reply.toolCalls[1]?.error)).toMatch(/must be a time from now.*in Munich/);
   },
 );
 
