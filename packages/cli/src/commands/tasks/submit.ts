@@ -104,7 +104,7 @@ async function printDelayedTask(task: Task, flags: SubmitFlags): Promise<number>
 }
 
 async function checkStartAt(startAt: string): Promise<void> {
-  const { parseStartAt, START_FORMS } = await import("@triad/coordinator/start-time");
+  const { parseStartAt, START_FORMS } = await import("@triad/coordinator/submit-check");
   if (parseStartAt(startAt) === undefined)
     throw new TriadError("TRIAD_USAGE", `--start-at must be ${START_FORMS}, not "${startAt}"`);
 }

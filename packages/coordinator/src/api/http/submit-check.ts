@@ -9,6 +9,8 @@ import { checkOrderSize } from "../requests/value-limits.ts";
 import { badRequest, type Issue } from "./problems.ts";
 import { submitFields } from "./shapes/requests.ts";
 
+export { parseStartAt, START_FORMS } from "../requests/start-time.ts";
+
 /** Returns the error that the body would cause, or undefined if it is valid. */
 export function submitRefusal(body: unknown): TriadError | undefined {
   // The schema silently drops `__proto__`, but the route's JSON parser rejects it, so this does
