@@ -106,6 +106,8 @@ describe.each([6, 7] as const)("with ai %i", (version) => {
     const page = new AppPage(house.owner, { version });
     await page.say("write");
     page.world.plan = ["write"];
+    // The simulated model derives its arguments from the number of its requests.
+    page.world.bodies.length = 0;
     await page.chat.regenerate();
     expect([page.world.runs.length, readResult(page.chunks)]).toEqual([
       1,

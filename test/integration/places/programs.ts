@@ -101,7 +101,7 @@ export const PROGRAMS = {
     await pay(scope);
     await generateText({
       model: scope.getModel(),
-      tools: scope.turn.tools({ run: search }),
+      tools: scope.turn.tools({ run: { ...search, readOnly: true } }),
       prompt: scope.isEdited ? "Name 3 sources." : "Find out about tea.",
       stopWhen: isStepCount(2),
     });

@@ -168,6 +168,16 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { setsFacts: true }, pay2: { setsFacts: true } },
     actions: [say(job(["pay1", "pay2"]), { ensemble: "majority" })],
   },
+  "a payment that the subagents of two members share is undone if both fail at once": {
+    channel: "tasks",
+    tools: { pay1: { undo: "works" } },
+    actions: [say(job([failing(job(["pay1"]))]), { ensemble: "majority" })],
+  },
+  "another attempt of an approved payment without a key asks an operator": {
+    channel: "tasks",
+    tools: { pay1: { approval: "user", ignoresKey: true, bank: "drops", failsStep: true } },
+    actions: [say(job(["pay1"]))],
+  },
   "long results of members leave the writer its message": {
     channel: "tasks",
     tools: { pay1: { isLong: true }, pay2: { isLong: true } },

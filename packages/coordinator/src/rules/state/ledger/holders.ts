@@ -134,8 +134,13 @@ export function claimUndo(
   // An undo needs the result, so it is left to the first call that has it, if that is still to come.
   const isOwn = (one: PlacedEffect): boolean =>
     one.task.id === task.id && one.place.step === place.step;
+  // A step that is open for its undo has already left the write to others.
+  const hasClaimed = ({ task: other, place: { step } }: PlacedEffect): boolean =>
+    other.undoing !== undefined && other.step?.n === step;
   const isToCome = (one: PlacedEffect): boolean =>
-    (one.task.id === task.id ? one.place.step < place.step : isUndoing(one.task)) &&
+    (one.task.id === task.id
+      ? one.place.step < place.step
+      : isUndoing(one.task) && !hasClaimed(one)) &&
     isMarkedUndoable(app.tx, one.task.id, one.place.step);
   const candidates = holders.filter((one) => one.effect.undo && (isOwn(one) || isToCome(one)));
   const owner =
