@@ -209,7 +209,7 @@ function findUnrecorded(
   if (ofStep !== undefined || !question?.includes("it may have happened")) return ofStep;
   // The call may have been stopped before its request. An earlier one has then paid its order.
   const orders = [...play.world.model.calls.values()].filter(isOfStep).map(({ order }) => order);
-  return unanswered.find(
+  return [...unanswered, ...unrecorded.filter(isOverdue)].find(
     ({ task, traits, tries }) =>
       (traits.once && task === row.task) || tries.some(({ call }) => orders.includes(call.order)),
   );

@@ -8,6 +8,7 @@
  */
 import type { AnyPart } from "@triad/protocol";
 import type { UiPart } from "./ui-parts.ts";
+import { REJECTED_CALL } from "../../rules/state/tasks/execution/rejected-calls.ts";
 
 /** A part of a step other than its text, such as a tool call or a question. */
 export type NonTextPart = Extract<UiPart, { readonly id: string }>;
@@ -112,6 +113,8 @@ export class ShownStep {
   /** Progress that comes late must not replace the result. */
   private isNew(item: NonTextPart): boolean {
     if (item.type === "result" && this.failedCalls.has(item.id)) return item.error === undefined;
+    // A conflict of facts replaces a result when its round is committed (rejected-calls.ts).
+    if (item.type === "result" && this.isChatUi && item.error?.includes(REJECTED_CALL)) return true;
     return (
       !this.sentPartKeys.has(`${item.type} ${item.id}`) &&
       !(item.type === "progress" && this.sentPartKeys.has(`result ${item.call}`))

@@ -13,10 +13,9 @@ import { isExternalCall } from "../undo/undoable.ts";
 import { detachQuestions } from "../waits/detach-questions.ts";
 import type { OwnedStep } from "./step-owner.ts";
 
-const ERROR: TaskError = {
-  code: "TRIAD_FACT_CONFLICT",
-  message: "The call has run, but another task had changed a fact that it read and set.",
-};
+export const REJECTED_CALL =
+  "The call has run, but another task had changed a fact that it read and set.";
+const ERROR: TaskError = { code: "TRIAD_FACT_CONFLICT", message: REJECTED_CALL };
 
 /** @param toolCalls the model's ids of the calls */
 export function recordRejectedCalls(
