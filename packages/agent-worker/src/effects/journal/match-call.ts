@@ -5,6 +5,7 @@
  * The step's run can end during any wait here. The call then returns `never()`.
  */
 
+import type { EffectOutcome } from "@triad/protocol";
 import { type CallTraits, describeCall } from "../match/call-traits.ts";
 import { decideCall, type Match } from "../match/decide-call.ts";
 import { isUsable } from "../match/recorded-history.ts";
@@ -174,8 +175,20 @@ async function decideAndRun(
     const isRepeated = await askAfterUndo(stepRun.journal as StepJournal, call.name, undoneAt);
     if (isRepeated)
       return startCall(results, pending, { kind: "callAgain", record: decision.record });
+    return startCall(results, pending, { ...decision, outcome: markOverwritten(decision.outcome) });
   }
   return startCall(results, pending, decision);
+}
+
+/**
+ * A kept call has computed some facts from the changes of other calls, which were undone and made
+ * again since. Its values replace the new ones, so its model is told.
+ */
+function markOverwritten(outcome: EffectOutcome): EffectOutcome {
+  if (outcome.kind !== "returned" || outcome.overwritten === undefined) return outcome;
+  const builtOnCalls = (outcome.readFacts ?? []).filter(({ digest }) => digest === undefined);
+  const names = [...outcome.overwritten, ...builtOnCalls.map(({ name }) => name)];
+  return { ...outcome, overwritten: [...new Set(names)] };
 }
 
 /** A skipped effect is recorded as a note with its name and input, so every replay finds it. */
