@@ -34,7 +34,8 @@ function hasLateConflict(play: Play, { task, error }: TaskRow): boolean {
     play.isInEnsemble(task) ||
     Object.values(story.tools).some(({ setsFacts, failsStep }) => setsFacts && failsStep);
   const hasRival = world.bank.ledger.some(
-    ({ traits, tries }) => traits.setsFacts && tries.some(({ call }) => call.task !== task),
+    ({ traits, tries }) =>
+      (traits.setsFacts ?? traits.notesSource) && tries.some(({ call }) => call.task !== task),
   );
   return error?.code === "TRIAD_FACT_CONFLICT" && mayFail && hasRival;
 }
