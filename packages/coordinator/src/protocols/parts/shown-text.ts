@@ -7,8 +7,8 @@
  * `void` part) only from the first difference on.
  */
 import type { AnyPart } from "@triad/protocol";
-import type { UiPart } from "./ui-parts.ts";
 import { REJECTED_CALL } from "../../rules/state/tasks/execution/rejected-calls.ts";
+import type { UiPart } from "./ui-parts.ts";
 
 /** A part of a step other than its text, such as a tool call or a question. */
 export type NonTextPart = Extract<UiPart, { readonly id: string }>;
