@@ -41,6 +41,11 @@ export interface CommonAgentOptions {
   readonly capabilities?: Readonly<Record<string, number>>;
   /** Only hand-offs and calls reach the agent, never a request. Default: false. */
   readonly internal?: boolean;
+  /**
+   * The key of each of its actors is the id of a user. Exporting or deleting that user's data then
+   * includes the actor. Default: false, so an actor outlives its users.
+   */
+  readonly ofUser?: boolean;
   /** Settings for each request to the model, such as `temperature`. Default: each is the team's. */
   readonly settings?: ModelSettings;
   /**

@@ -12,7 +12,14 @@ import type { WorkspaceDefinition } from "./workspace-fields.ts";
 export interface AgentDefinition
   extends Pick<
       AgentManifest,
-      "description" | "toolTexts" | "routing" | "variants" | "scores" | "failover" | "isChat"
+      | "description"
+      | "toolTexts"
+      | "routing"
+      | "variants"
+      | "scores"
+      | "failover"
+      | "isChat"
+      | "handlers"
     >,
     DeclaredModel,
     InstructedDefinition {
@@ -23,6 +30,8 @@ export interface AgentDefinition
   readonly examples: readonly string[];
   readonly tools?: Readonly<Record<string, Tool>>;
   readonly input?: AnswerSchema<unknown>;
+  /** The schema of an actor's state. */
+  readonly state?: AnswerSchema<unknown>;
   readonly workspace?: WorkspaceDefinition;
   /** As the team declares it. */
   readonly embedding?: {

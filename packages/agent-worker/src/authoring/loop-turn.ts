@@ -1,5 +1,7 @@
 /** What the loop and the guardrails need of a step's turn, besides what every step has. */
-import type { Dispatch } from "@triad/protocol";
+
+import type { ActorMessage, Dispatch, Json } from "@triad/protocol";
+import type { AnsweredBy } from "./answered-by.ts";
 import type { AnswerSchema, StepResult, Turn } from "./turn.ts";
 
 export type Message = Pick<Turn, "input" | "files">;
@@ -32,6 +34,20 @@ export interface LoopTurn extends Turn {
   openInput(schema: AnswerSchema<unknown>): OpenInput;
   /** The step of an agent that has no code of its own. */
   round(): Promise<StepResult>;
+}
+
+export interface MessageApproval {
+  readonly needsApproval?: boolean | ((input: never) => boolean);
+  readonly answeredBy?: AnsweredBy;
+}
+
+/** What the step of an actor with handlers needs of a turn, and what its tools do. */
+export interface ActorTurn extends LoopTurn {
+  readonly outbox: { undo: string | undefined; clearTimers(): void };
+  /** `facts` are those of the actor's conversation. @throws unless the task is a message to an actor */
+  openActor(): NonNullable<Dispatch["actor"]> & { readonly facts: Readonly<Record<string, Json>> };
+  approveMessage(message: ActorMessage, approval: MessageApproval): Promise<void>;
+  callActor(name: string, key: unknown, handler: string, input: unknown): Promise<unknown>;
 }
 
 /** What the built-in memory tools need of a turn. */

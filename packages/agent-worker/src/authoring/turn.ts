@@ -21,6 +21,12 @@ import type {
   TaskStatus,
   TranscriptEvent,
 } from "@triad/protocol";
+import type {
+  ActorHandle,
+  ActorType,
+  AgentHandlers,
+  HandlerSignatures,
+} from "@triad/protocol/words";
 import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";
 import type { AnsweredBy } from "./answered-by.ts";
@@ -410,6 +416,20 @@ export type AnswerCheck<T> =
       }[];
     };
 
+export interface TimerOptions {
+  /**
+   * When the timer is due: milliseconds, a text such as "30m" or "tomorrow at 9 in Berlin", or a
+   * date. Default: after `every`.
+   */
+  readonly startAt?: number | string | Date | undefined;
+  /** Repeats the timer at this interval, such as "1 day", until it is cleared. Default: it fires once. */
+  readonly every?: number | string | undefined;
+  /** The handler that gets the message. An actor must name one. Default: none, as in other agents. */
+  readonly handler?: string;
+  /** The input of the handler, or else of this agent's task. Default: none. */
+  readonly input?: unknown;
+}
+
 export interface AskOptions {
   /**
    * Identifies this question within the step, even if it is reworded. See {@link EffectOptions.id}.
@@ -789,6 +809,29 @@ export interface Turn extends TurnFiles {
    * @example await turn.cancel(String(turn.facts["reminder"]));
    */
   cancel(task: string): Promise<TaskStatus>;
+  /**
+   * Returns the actor with this key. A call of a handler waits for its result. A message of `send`
+   * leaves when this step is committed. An agent with instructions has the one handler `ask`
+   * (docs/agents/actors.md).
+   * @throws TriadError TRIAD_CALL_FAILED if the handler fails, TRIAD_CALL_CYCLE if the actor waits
+   *   for this one
+   * @example await turn.actor(cart, "ada").add({ item: "tea" });
+   */
+  actor<Handlers extends HandlerSignatures = AgentHandlers>(
+    actor: ActorType<unknown, Handlers>,
+    key: string,
+  ): ActorHandle<Handlers>;
+  /**
+   * Gives this conversation or actor a message at a later time. It takes effect when this step is
+   * committed, and replaces the timer of the same name, even if that is already due.
+   * @example turn.setTimer("pills", { startAt: "2h", input: "Remind Ada of her pills." });
+   */
+  setTimer(name: string, options: TimerOptions): void;
+  /**
+   * Removes a timer when this step is committed. It does nothing if there is none of this name.
+   * @example turn.clearTimer("pills");
+   */
+  clearTimer(name: string): void;
   /**
    * Waits for milliseconds, for a text such as "30m" or "2 days", or until a date or a time such as
    * "tomorrow at 9 in Berlin". Meanwhile the step holds no worker, and the conversation goes on.

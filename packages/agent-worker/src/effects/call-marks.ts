@@ -21,6 +21,8 @@ export interface CallMarks {
   /** The changes of facts that came with the reused result of an equal call. */
   reusedChanges?: RecordedChanges;
   readFacts?: ReadFacts;
+  /** For a tool: returns its copy of the facts. */
+  getFacts?: () => Record<string, Json>;
   /** For a tool: gets the result of `turn.latestFacts()`, and returns the facts to give its code. */
   onLatestFacts?: (latest: FactsDelta) => FactsDelta;
   /** The call's code has read its idempotency key. */

@@ -4,7 +4,13 @@
  * The agent continues by handing off to itself.
  */
 
-import { encodeRound, kindOf, type MessagePart, markPrivateParts } from "@triad/protocol";
+import {
+  encodeRound,
+  findParts,
+  kindOf,
+  type MessagePart,
+  markPrivateParts,
+} from "@triad/protocol";
 import { createRefusalResult } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import {
@@ -65,8 +71,12 @@ function toStepResult(
   const round = encodeRound(hasMemory ? markPrivateParts(user, messages, privateCalls) : messages);
   switch (next.kind) {
     case "round":
-    case "summary":
-      return withExtras(createHandoffResult({ to: agent }), { round, goesOn: next.kind });
+    case "summary": {
+      // An actor lives for ever, so it drops the events that a summary covers.
+      const [summary] = context.dispatch.actor ? findParts(messages, "summary") : [];
+      const extras = { round, goesOn: next.kind, ...(summary && { summarizedTo: summary.from }) };
+      return withExtras(createHandoffResult({ to: agent }), extras);
+    }
     case "handoff": {
       const isSkill = context.agent.handoffSkills?.has(next.to) === true;
       const receiver = isSkill ? { requires: { [next.to]: 1 } } : { to: next.to };

@@ -92,7 +92,17 @@ export class Histories {
    * @throws TriadError if pages are missing or do not link
    */
   async load(
-    { conversation, events, eventsTotal, root, user, task, steered, ensemble }: Dispatch,
+    {
+      conversation,
+      events,
+      eventsTotal,
+      root,
+      user,
+      task,
+      steered,
+      ensemble,
+      firstEvent = 1,
+    }: Dispatch,
     tokensMax: number,
   ): Promise<History> {
     const cached = this.cache.get(conversation) ?? [];
@@ -106,7 +116,8 @@ export class Histories {
     const hidden = new HiddenEvents({ task, steered });
     const entriesToCache: Entry[] = [];
     let hasReachedTaskMessage = false;
-    const getOldestNeededSeq = (): number => Math.max(summary?.from ?? 1, hidden.oldestVisibleSeq);
+    const getOldestNeededSeq = (): number =>
+      Math.max(summary?.from ?? 1, hidden.oldestVisibleSeq, firstEvent);
     const readEvent = async (): Promise<TranscriptEvent> => {
       if (findBySeq(page, seq)?.id !== id) {
         const pageSize = Math.min(PAGE_EVENTS, seq + 1 - getOldestNeededSeq());

@@ -90,9 +90,10 @@ export class ConversationMemory {
     let bytes = countBytes(events);
     while (bytes < RECALL_BYTES_MAX && spoken(events).length < eventsMax) {
       const from = getFirstSeq(events, dispatch.eventsTotal + 1);
-      if (from <= 1) break;
+      const remainingCount = from - (dispatch.firstEvent ?? 1);
+      if (remainingCount <= 0) break;
       const expectedHash = events[0]?.prev ?? dispatch.root;
-      const page = await this.readBefore(dispatch.conversation, from, expectedHash);
+      const page = await this.readBefore(dispatch.conversation, from, expectedHash, remainingCount);
       events = [...page, ...events];
       bytes += countBytes(page);
     }

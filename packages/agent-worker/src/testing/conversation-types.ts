@@ -1,8 +1,12 @@
 /** Types of `testConversation`: what a test passes in and what it gets back. */
 
 import type {
+  ActorHandle,
+  ActorType,
+  AgentHandlers,
   EndStatus,
   FileView,
+  HandlerSignatures,
   Json,
   Refusal,
   Requirements,
@@ -190,14 +194,27 @@ export interface TestConversation {
   readonly unusedMocks: readonly string[];
 }
 
-/** What `testConversation` returns: a {@link TestConversation} that can also run background tasks. */
+/** What `testConversation` returns: a {@link TestConversation} that can also run background tasks and actors. */
 export interface TestConversationWithReports extends TestConversation {
   /**
    * Runs the background tasks until each has ended or waits for a person or a signal, and skips time
-   * for that. Returns the replies to all reports of this conversation, the oldest first.
+   * for that. Returns the replies to all reports and timers of this conversation, the oldest first.
    * @example
    * await chat.say("Research bees.");
    * const [reply] = await chat.reports();
    */
   reports(): Promise<readonly Reply[]>;
+  /**
+   * Returns the actor with this key, as `client.actor` does. A call returns the handler's result, and
+   * rejects if the handler fails or waits for a person. `send` returns a reply instead. `wait` makes
+   * timers fire.
+   * @example
+   * await chat.actor(cart, "ada").add({ item: "tea" });
+   * await chat.wait("30m");
+   * assert.deepEqual(await chat.actor(cart, "ada").state(), { items: [] });
+   */
+  actor<State, Handlers extends HandlerSignatures = AgentHandlers>(
+    actor: ActorType<State, Handlers>,
+    key: string,
+  ): ActorHandle<Handlers, Promise<Reply>> & { state(): Promise<State> };
 }

@@ -9,6 +9,7 @@
  */
 
 import { journalAfter, placeStep } from "@triad/coordinator/memory";
+import type { StepMessages } from "@triad/protocol";
 import {
   type Dispatch,
   type ErrorCode,
@@ -80,6 +81,7 @@ export async function runStepWith(
   const run: StepRun = {
     ...readHandoffInput(outcome, journal),
     ...withRounds(baseRun, attempt.rounds),
+    ...describeMessages(attempt.messages),
     ...attempt.seen,
     warnings: [...warnings],
     unusedMocks: mocks.unused,
@@ -105,6 +107,7 @@ export async function runStepWith(
 class Attempt {
   readonly test: TestCluster;
   readonly rounds: RoundRun[];
+  readonly messages: StepMessages[] = [];
   private readonly options: StepGiven;
   private readonly usesAgentLoop: boolean;
   private latestRun: LatestRun | undefined;
@@ -219,6 +222,7 @@ class Attempt {
    */
   private handleOutcome({ fence }: Dispatch, outcome: StepOutcome): boolean {
     if (this.latestRun?.dispatch.fence === fence) this.latestRun.outcome = outcome;
+    if (outcome.kind === "finished" && outcome.messages) this.messages.push(outcome.messages);
     // `goesOn` marks a step after which the same agent continues.
     if (outcome.kind === "finished" && outcome.goesOn !== undefined) {
       const { round = "", goesOn, facts, usage } = outcome;
@@ -271,6 +275,15 @@ function withRounds(run: StepRun, rounds: readonly RoundRun[]): StepRun {
     all.reduce((total, { usage }) => total + usage[name], 0);
   const usage = { tokensIn: sum("tokensIn"), tokensOut: sum("tokensOut"), costUsd: sum("costUsd") };
   return { ...run, rounds, usage, facts: Object.assign({}, ...all.map(({ facts }) => facts)) };
+}
+
+function describeMessages(all: readonly StepMessages[]): Pick<StepRun, "sends" | "timers"> {
+  const sends = all.flatMap((one) => one.sends).map(({ id: _, ...send }) => send);
+  const timers = all.flatMap((one) => one.timers).map(({ name, set = null }) => [name, set]);
+  return {
+    ...(sends.length > 0 && { sends }),
+    ...(timers.length > 0 && { timers: Object.fromEntries(timers) }),
+  };
 }
 
 function createFailedOutcome(code: ErrorCode, message: string): StepOutcome {

@@ -1,5 +1,12 @@
 /** Types of `runStep`: what a test passes in and what it gets back. */
-import type { JournalEntry, Json, OpenEffect, Refusal, Requirements } from "@triad/protocol";
+import type {
+  JournalEntry,
+  Json,
+  OpenEffect,
+  Refusal,
+  Requirements,
+  TimerChange,
+} from "@triad/protocol";
 import type { ToolCallContext } from "../authoring/tool-options.ts";
 import type { ModelRequest } from "../model.ts";
 import type { ScriptedAnswer } from "../model-script.ts";
@@ -160,6 +167,10 @@ export interface StepRun {
   readonly output: string;
   /** Facts that the step set. `null` removes one. */
   readonly facts: Readonly<Record<string, Json>>;
+  /** The messages that it has sent to actors, if there are any. Each `input` is a task's input. */
+  readonly sends?: readonly { readonly to: string; readonly key: string; readonly input: string }[];
+  /** The timers that it has set, by name, if it has changed any. `null` clears one. */
+  readonly timers?: Readonly<Record<string, NonNullable<TimerChange["set"]> | null>>;
   /** The step's own rating of its result, from 0 to 1. */
   readonly quality: number | undefined;
   /** The agent that the step handed on to, if it named one. */

@@ -3,6 +3,7 @@
  * effect, so a step that starts again continues with the results that it already has.
  */
 
+import type { Send } from "@triad/protocol";
 import {
   checkValueSize,
   FACTS_ADVICE,
@@ -57,6 +58,18 @@ export function callAgent(
   return makeCall(call, ports);
 }
 
+/** Returns the output of the message's task. */
+export async function callActor(
+  { to, key, input }: Omit<Send, "id">,
+  ports: CallPorts,
+): Promise<string> {
+  checkSize(`"${to}"`, input, undefined);
+  const order = { to, actorKey: key, input, facts: {} };
+  const call = { kind: "agent", name: "call", input: { to, key, input }, order } as const;
+  ports.callCount.planned++;
+  return (await runSubagentCall(call, ports)).output;
+}
+
 /** @param caller name of the function that the step called, for error messages */
 function checkCall(callee: Callee, options: AnyCall, caller: string): CheckedCall {
   const { schema } = options;
@@ -90,17 +103,17 @@ async function makeCall(call: CheckedCall, ports: CallPorts): Promise<Called<unk
   const approver = getApprover(options);
   const result =
     address === undefined
-      ? await callSubagent(call, ports)
+      ? await runSubagentCall(buildSubagentCall(call, ports), ports)
       : await new RemoteCall({ address, input, headers, id, deadlineMs, approver }, ports).run();
   return schema === undefined
     ? result
     : { ...result, output: await parseCalledOutput(result, schema) };
 }
 
-async function callSubagent(call: CheckedCall, ports: CallPorts): Promise<Called> {
+async function runSubagentCall(call: SubagentCall, ports: CallPorts): Promise<Called> {
   const files: FileView[] = [];
   const onFiles: SubagentCall["onFiles"] = (attached) => files.push(...attached);
-  const subagentCall = { ...buildSubagentCall(call, ports), onFiles };
+  const subagentCall = { ...call, onFiles };
   const result = (await ports.journal.run(subagentCall, notCalled)) as Called;
   if (files.length > 0) await ports.receiveFiles(result.task, files);
   return result;

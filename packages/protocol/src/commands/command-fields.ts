@@ -1,6 +1,8 @@
 /** The schemas of fields that the commands about tasks, steps, effects and schedules share. */
+
 import { z } from "zod";
 import * as limits from "../limits.ts";
+import { isActorKey } from "../tasks/actors.ts";
 import { effectNumber } from "../tasks/effects.ts";
 import { pickSchema } from "../tasks/task.ts";
 import { MEANING_DIM, ROUTING_DIM } from "../team/triple.ts";
@@ -9,6 +11,8 @@ import { id, list, optional, text, vectorOf, whole } from "../wire/schema-parts.
 /** A text that is short enough to stay in the log. Longer ones are moved out (large-values.ts). */
 export const inlineText = text(limits.INLINE_BODY_BYTES_MAX);
 export const name = text(limits.NAME_LENGTH_MAX);
+/** Tells an actor from the others of its name. From feature level 11. */
+export const actorKey = z.string().refine(isActorKey, "not the key of an actor");
 /** SHA-256 in hex. */
 export const digest = text(64);
 /** Identifies a request, so that a repetition of it succeeds and changes nothing. */

@@ -6,6 +6,7 @@
  * crashes between the two, the journal shows that the outcome is unknown. `EffectResolved` brings a
  * person's answer to a question, or says what became of such a call.
  */
+
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import { sentRequestSchema } from "../conversation/sent-request.ts";
@@ -40,6 +41,7 @@ import {
   whole,
 } from "../wire/schema-parts.ts";
 import {
+  actorKey,
   asks,
   assign,
   digest,
@@ -62,6 +64,7 @@ const callOrder = z.object({
   /** The whole input, if `input` is only its beginning. */
   inputBody: optional(storedBodySchema),
   to: optional(name),
+  actorKey: optional(actorKey),
   requires: optional(requirementsSchema),
   facts: factsDeltaSchema,
   deadlineMs: optional(whole),

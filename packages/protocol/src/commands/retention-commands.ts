@@ -1,7 +1,9 @@
 /** The commands that decide when records are removed. */
+
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import { id, optional, type Shape, whole } from "../wire/schema-parts.ts";
+import { name } from "./command-fields.ts";
 
 export const setConfig = z.object({
   type: z.literal("SetConfig"),
@@ -17,6 +19,8 @@ export const forgetConversation = z.object({
   conversation: id,
   /** The signals for which it has waited stay. */
   keepsSignals: optional(z.literal(true)),
+  /** Of an actor, only the ended messages of this user are removed. From feature level 11. */
+  user: optional(name),
   who,
 });
 /**

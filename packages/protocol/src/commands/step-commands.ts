@@ -10,6 +10,7 @@
  * | `StepWaits`    | has nothing to do for now  | it is suspended, and runs again after the wait |
  * | `StepLost`     | was stopped, without fault | it runs again, within the same attempt         |
  */
+
 import { z } from "zod";
 import { droppedSchema, rewrittenSchema } from "../conversation/message-check.ts";
 import * as limits from "../limits.ts";
@@ -40,6 +41,7 @@ import { asks, assign, inlineText, runningStep } from "./command-fields.ts";
 import { answerFiles } from "./files.ts";
 import { outageSchema } from "./outages.ts";
 import { neededTextsSchema } from "./shared-texts.ts";
+import { stepMessagesSchema } from "./step-messages.ts";
 
 export const assignSteps = z.object({
   type: z.literal("Assign"),
@@ -137,6 +139,10 @@ export const stepFinished = z.object({
    * has replaced by TRIAD_FACT_CONFLICT. After a further conflict, a round runs again to do that.
    */
   rejectedCalls: optional(list(text(limits.KEY_LENGTH_MAX), limits.EFFECTS_MAX)),
+  /** From feature level 11, like the next field. */
+  messages: optional(stepMessagesSchema),
+  /** If an actor's history was summarized: the first event that the summary does not cover. */
+  summarizedTo: optional(whole),
   /** Whether the task is finished, or is handed off to another agent. */
   next: nextSchema,
   assign,

@@ -2,6 +2,7 @@
  * The commands that open, start, end and retry a task. A task is the work on one request, and runs
  * as a sequence of steps (step-commands.ts).
  */
+
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import { importedMessageSchema } from "../conversation/imported-message.ts";
@@ -30,7 +31,15 @@ import {
   whole,
 } from "../wire/schema-parts.ts";
 import { chatRequestSchema } from "./chat-agents.ts";
-import { assign, digest, idempotencyKey, inlineText, name, textVector } from "./command-fields.ts";
+import {
+  actorKey,
+  assign,
+  digest,
+  idempotencyKey,
+  inlineText,
+  name,
+  textVector,
+} from "./command-fields.ts";
 import { namedFiles } from "./files.ts";
 import { sender } from "./requests.ts";
 
@@ -90,6 +99,8 @@ export const openTask = z.object({
   /** The id of the new task. The sender creates it, so that a retry has the same one. */
   task: id,
   conversation: id,
+  /** The task is a message to the actor `to` with this key. `conversation` is used if that is new. */
+  actorKey: optional(actorKey),
   /** The client's idempotency key. A later request with the same key gets the same task. */
   key: optional(idempotencyKey),
   /** The digest of the request, which detects a key that is reused for another request. */

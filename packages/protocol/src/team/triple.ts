@@ -85,6 +85,10 @@ const agent = z.object({
   internal: optional(z.literal(true)),
   /** The agent takes a typed input, so the router never sends it a text by its meaning. */
   hasInput: optional(z.literal(true)),
+  /** It is an actor with these handlers. From feature level 11, like `ofUser`. */
+  handlers: optional(list(text(limits.NAME_LENGTH_MAX), limits.HANDLERS_MAX)),
+  /** The key of each of its actors is the id of a user, with whose data the actor is deleted. */
+  ofUser: optional(z.literal(true)),
   /** It is a chat agent, which only `client.runChat` reaches. */
   isChat: optional(z.literal(true)),
   /** Its model and its fallback models, as limits and outages name them. */
@@ -137,6 +141,8 @@ export const OPTIONAL_AGENT_FIELDS = [
   "variants",
   "scores",
   "failover",
+  "handlers",
+  "ofUser",
 ] as const;
 
 const experiment = z.object({

@@ -186,7 +186,13 @@ export const dispatchBodySchema = z.object({
   keptSpans: optional(keptSpansSchema),
   /** The chat UI is served through `client.streamChat`. */
   hasRoute: optional(z.literal(true)),
-  /** The input is a note with the results of background tasks. From feature level 10. */
+  /** The task is a message to this actor. From feature level 11, like `firstEvent`. */
+  actor: optional(
+    z.object({ key: text(limits.ACTOR_KEY_LENGTH_MAX), isUndo: optional(z.literal(true)) }),
+  ),
+  /** The events before this one are removed. */
+  firstEvent: optional(whole),
+  /** The input is a note with the results of background tasks, or a timer's. From feature level 10. */
   isReport: optional(z.literal(true)),
   /** The tasks whose work this task has taken over. From feature level 10. */
   steered: optional(list(id, STEERED_TASKS_MAX)),

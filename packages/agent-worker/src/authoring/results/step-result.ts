@@ -269,6 +269,7 @@ function invalid(message: string): TriadError {
 }
 
 /** What only the loop and guardrails add to a step's result. See StepFinished. */
-export interface Extras extends Pick<StepFinished, "goesOn" | "refusal" | "dropped" | "rewritten"> {
+export interface Extras
+  extends Pick<StepFinished, "goesOn" | "refusal" | "dropped" | "rewritten" | "summarizedTo"> {
   readonly round?: string;
 }

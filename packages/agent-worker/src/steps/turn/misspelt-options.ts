@@ -11,6 +11,7 @@ import type {
   EffectOptions,
   HandoffOptions,
   ResultOptions,
+  TimerOptions,
   WaitForOptions,
 } from "../../authoring/turn.ts";
 
@@ -46,7 +47,9 @@ const START: Names<BackgroundOptions> = {
   id: true,
 };
 
-type Method = "start" | "effect" | "finish" | "handoff" | "ask" | "waitFor";
+const TIMER: Names<TimerOptions> = { startAt: true, every: true, handler: true, input: true };
+
+type Method = "setTimer" | "start" | "effect" | "finish" | "handoff" | "ask" | "waitFor";
 const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = {
   effect: EFFECT,
   finish: RESULT,
@@ -54,6 +57,7 @@ const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = {
   ask: ASK,
   waitFor: WAIT_FOR,
   start: START,
+  setTimer: TIMER,
 };
 
 export function findMisspeltOptions(method: Method, options: unknown): readonly string[] {

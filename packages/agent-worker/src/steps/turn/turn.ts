@@ -6,7 +6,11 @@
 
 import type { LanguageModelV4 } from "@ai-sdk/provider";
 import {
+  type ActorMessage,
+  type ActorType,
+  createActorHandle,
   type Dispatch,
+  decodeActorResult,
   type FactsDelta,
   type FileView,
   type Json,
@@ -23,7 +27,13 @@ import { isSchema } from "../../authoring/answer-schema.ts";
 import type { ChatAgentOptions } from "../../authoring/chat-agent.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../../authoring/file-types.ts";
 import { checkTypedText } from "../../authoring/guardrails.ts";
-import type { LoopTurn, MemoryTurn, Message } from "../../authoring/loop-turn.ts";
+import type {
+  ActorTurn,
+  LoopTurn,
+  MemoryTurn,
+  Message,
+  MessageApproval,
+} from "../../authoring/loop-turn.ts";
 import { createFinishResult, createHandoffResult } from "../../authoring/results/step-result.ts";
 import type { RoutingTurn } from "../../authoring/routing/routing-step.ts";
 import type { ScoringTurn } from "../../authoring/scores/scoring-step.ts";
@@ -47,6 +57,7 @@ import type {
   ServerTools,
   StepModelOptions,
   StepResult,
+  TimerOptions,
   ToolGroup,
   Turn,
   Typed,
@@ -56,7 +67,8 @@ import { runChat } from "../../chat/run-chat.ts";
 import { canBeKept, resumeRun } from "../../effects/journal/run-control.ts";
 import type { ReadableFiles } from "../../models/shown-files.ts";
 import { isPinned } from "../../stored/unpinned-steps.ts";
-import { callAgent, fanOut } from "../../tools/agent-calls.ts";
+import { callActor, callAgent, fanOut } from "../../tools/agent-calls.ts";
+import { invalid } from "../../tools/arguments.ts";
 import type { RateLimitPorts } from "../../tools/call-limits.ts";
 import type { CallPorts } from "../../tools/remote-call.ts";
 import { runOfTool } from "../../tools/waits/wait-checks.ts";
@@ -74,11 +86,13 @@ import { StepFiles } from "../step-files.ts";
 import { waitForStore } from "../store-wait.ts";
 import { needsToRemember } from "../user-recall.ts";
 import { createPageWriter } from "./page-writer.ts";
+import { approveMessage, writeMessage, writeTimerInput } from "./turn-actors.ts";
 import { type BackgroundPorts, cancelTask, startTask } from "./turn-background.ts";
 import { TurnBase } from "./turn-base.ts";
 import { makeFile } from "./turn-file.ts";
 import { TurnLoop } from "./turn-loop.ts";
 import { TurnModels } from "./turn-models.ts";
+import { checkStepKind, TurnOutbox } from "./turn-outbox.ts";
 import { recall } from "./turn-recall.ts";
 import { TurnServers } from "./turn-servers.ts";
 import { getContextTokens, TurnView } from "./turn-view.ts";
@@ -97,12 +111,14 @@ const UNCHANGED_IN_KEPT_STEP = [
   "hasOthersAnswer",
 ] as const;
 
-export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
+export class StepTurn extends TurnBase implements ActorTurn, MemoryTurn, RoutingTurn, ScoringTurn {
   /** For a chat agent, once its `chat` runs. */
   answer: RunningAnswer | undefined;
   private callCount: CallPorts["callCount"] | undefined;
   /** The calls of `start` and `cancel` that have not ended. The step ends only after them. */
   readonly pendingStarts: Set<Promise<unknown>> = new Set();
+  /** Undefined before the step's first send or timer. */
+  outboxSoFar: TurnOutbox | undefined;
   private lazyModels: TurnModels | undefined;
   private lazyView: TurnView | undefined;
   private lazyWorkspace: StepWorkspace | undefined;
@@ -619,6 +635,49 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   cancel(task: string): Promise<TaskStatus> {
     return this.trackStart(cancelTask(task, this.backgroundPorts("cancel")));
+  }
+
+  actor({ name }: Pick<ActorType, "name">, key: string): never {
+    const { team } = this.dependencies;
+    return createActorHandle(
+      (handler, input) => this.callActor(name, key, handler, input),
+      (handler, input) => this.outbox.send(writeMessage(team, { name, key }, handler, input)),
+    ) as never;
+  }
+
+  callActor(name: string, key: unknown, handler: string, input: unknown): Promise<unknown> {
+    return this.track(`the call of "${name}"`, async () => {
+      checkStepKind("turn.actor", this.dispatch);
+      const message = writeMessage(this.dependencies.team, { name, key }, handler, input);
+      return decodeActorResult(handler, await callActor(message, this.callPorts("actor")));
+    });
+  }
+
+  setTimer(name: string, options: TimerOptions = {}): void {
+    this.checkNames("setTimer", options);
+    const input = writeTimerInput(this.definition, options);
+    this.outbox.setTimer(name, input, options, () => this.lastResultAt());
+  }
+
+  clearTimer(name: string): void {
+    this.outbox.changeTimer("turn.clearTimer", { name });
+  }
+
+  get outbox(): TurnOutbox {
+    const readToolFacts = (): FactsDelta => this.lazyModels?.toolFacts.changed ?? {};
+    this.outboxSoFar ??= new TurnOutbox({ dispatch: this.dispatch, readToolFacts });
+    return this.outboxSoFar;
+  }
+
+  openActor(): ReturnType<ActorTurn["openActor"]> {
+    const { actor, facts, userFacts = {} } = this.dispatch;
+    if (actor === undefined) throw invalid(`actor "${this.agent}"`, "a message to it needs a key");
+    const own = Object.entries(facts).filter(([name]) => !Object.hasOwn(userFacts, name));
+    return { ...actor, facts: Object.fromEntries(own) };
+  }
+
+  approveMessage(message: ActorMessage, approval: MessageApproval): Promise<void> {
+    return approveMessage(this, this.effects, this.dispatch.actor?.key ?? "", message, approval);
   }
 
   private trackStart<T>(start: Promise<T>): Promise<T> {

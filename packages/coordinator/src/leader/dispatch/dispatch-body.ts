@@ -25,6 +25,7 @@ import { isResumed } from "../../rules/state/tasks/waits/kept-steps.ts";
 import { describeChoice } from "../router/low-confidence.ts";
 import { buildAgentInputFields } from "./agent-input.ts";
 import {
+  buildActorFields,
   buildBudgetFields,
   buildGuardrailFields,
   buildJoinFields,
@@ -130,6 +131,8 @@ export function buildTaskDispatch(
     }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
     ...buildChatFields(tx, task, input, sentChat),
+    ...(conversation.actor && buildActorFields(task, conversation.actor)),
+    ...(conversation.trimmed && { firstEvent: conversation.trimmed.events + 1 }),
     ...(isReport(task) && { isReport: true as const }),
     ...(task.steered && { steered: task.steered }),
     ...(task.hasPage && { hasPage: task.hasPage }),

@@ -22,6 +22,7 @@ import {
   readUserFactsAt,
 } from "../../rules/state/features/memory/user-facts.ts";
 import { ownsUndo } from "../../rules/state/ledger/holders.ts";
+import type { ActorAddress } from "../../rules/state/records/actor-records.ts";
 import {
   getAgentInput,
   getAgentInputBody,
@@ -33,7 +34,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sumStepUsage } from "../../rules/state/store/usage.ts";
 import { listAnswersToJoin } from "../../rules/state/tasks/ensembles/joined-answer.ts";
 import { isInFirstPass, isUndoWaiting } from "../../rules/state/tasks/undo/undo-passes.ts";
-import { findStepToUndo } from "../../rules/state/tasks/undo/undoable.ts";
+import { hasCalledWorkToUndo } from "../../rules/state/tasks/undo/undoable.ts";
 
 export function buildInputFields(
   record: InputRecord | undefined,
@@ -58,6 +59,14 @@ export function buildMemoryFields(
     ...(differs && { userFactHistory: history }),
     ...(hasOthersAnswer(tx, task) && { hasOthersAnswer: true }),
   };
+}
+
+export function buildActorFields(
+  { background }: TaskRecord,
+  { key }: ActorAddress,
+): Pick<DispatchBody, "actor"> {
+  const isUndo = background?.kind === "sent" && background.undoes !== undefined;
+  return { actor: { key, ...(isUndo && { isUndo }) } };
 }
 
 /** An undo and a score only need the facts of their snapshot. */
@@ -152,7 +161,7 @@ function hasNothingToUndo(tx: StateReader, taskId: string): boolean {
   const task = tx.task(taskId);
   // The search through a task without an index has no bound.
   const canSearch = task?.status === "completed" && task.isIndexed === true;
-  return canSearch && findStepToUndo(tx, task) === undefined;
+  return canSearch && !hasCalledWorkToUndo(tx, task);
 }
 
 /**

@@ -368,6 +368,7 @@ export class LeaderDuties {
   private runTimers(at: number): void {
     const { index } = this.ports;
     this.schedules.pass(at);
+    this.ticks.reachTimer(at);
     // In a new month, the tasks of tenants that had spent their budget may run again.
     if (getMonthStart(at) !== this.monthStart) this.assigner.applied(true);
     this.monthStart = getMonthStart(at);

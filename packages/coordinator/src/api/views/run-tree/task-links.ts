@@ -42,6 +42,7 @@ export async function addTaskLinks(
 function listOriginLinks(state: StateReader, { id, background }: TaskRecord): readonly TaskLink[] {
   if (background === undefined) return [];
   if (background.kind === "started") return listOwnerLink(state, id, background);
+  if (background.kind !== "report") return [];
   return background.of
     .flatMap((reported) => state.task(reported) ?? [])
     .map((reported) => createLink(state, "reportOf", reported));

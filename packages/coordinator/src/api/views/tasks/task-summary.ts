@@ -67,6 +67,7 @@ function showBackground({ background, started }: TaskRecord): Partial<TaskSummar
   const startedField = started && { started: started.map(({ task }) => task) };
   if (background === undefined) return { ...startedField };
   if (background.kind === "report") return { ...startedField, reportOf: background.of };
+  if (background.kind !== "started") return { ...startedField };
   const { owner: task, step, conversation, report } = background;
   return { ...startedField, startedBy: { task, step, conversation }, ...(report && { report }) };
 }

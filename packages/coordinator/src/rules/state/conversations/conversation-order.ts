@@ -8,18 +8,27 @@
  * waits for subagents' tasks. Otherwise it waits for a person, a signal or a timer.
  */
 
+import { MESSAGE_APPROVAL } from "@triad/protocol";
 import { isReport } from "../records/background-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
-import { listStepQuestions } from "../store/journal.ts";
+import { listStepQuestions, readAskedEffects } from "../store/journal.ts";
 import { readOpenCalls } from "../store/journal-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /**
  * Whether the task can do nothing until something outside happens: a person answers, a signal
  * arrives or a timer fires. That includes a task whose unfinished subagents all wait in this way.
+ * @param followsQueues whether a call also waits in this way if the message that occupies its actor
+ * does. Only one queue is followed, because thousands of actors may wait for each other
  */
-export function waitsForOutsideEvent(tx: StateReader, task: TaskRecord | undefined): boolean {
+export function waitsForOutsideEvent(
+  tx: StateReader,
+  task: TaskRecord | undefined,
+  followsQueues = true,
+): boolean {
+  if (followsQueues && task?.phase === "queued" && task.parent?.isMessage)
+    return waitsForOutsideEvent(tx, tx.task(tx.conversation(task.conversation)?.busy ?? ""), false);
   if (task?.phase !== "open" || task.step === null) return false;
   const { id, step } = task;
   const unfinished = step.members.filter(({ state }) => state !== "finished");
@@ -39,7 +48,7 @@ export function waitsForOutsideEvent(tx: StateReader, task: TaskRecord | undefin
       // does not wait for a subagent in its second, so the caller still has work to do.
       if (subagentTask?.undoing?.mayAsk && task.undoing !== undefined && !task.undoing.mayAsk)
         return false;
-      if (!waitsForOutsideEvent(tx, subagentTask)) return false;
+      if (!waitsForOutsideEvent(tx, subagentTask, followsQueues)) return false;
       hasWaitingSubagent = true;
     }
     return hasWaitingSubagent;
@@ -77,9 +86,17 @@ export function isAsking(task: TaskRecord): boolean {
   return task.status === "waiting" && findWakeTime(task) === undefined;
 }
 
-/** Whether another task of the conversation may run now. */
-export function isFree(tx: StateReader, { busy: runningTaskId }: ConversationRecord): boolean {
-  return runningTaskId === null || waitsForOutsideEvent(tx, tx.task(runningTaskId));
+/** Whether another task of the conversation may run now. An actor handles one message at a time. */
+export function isFree(tx: StateReader, { busy, actor }: ConversationRecord): boolean {
+  if (busy === null) return true;
+  return (actor === undefined ? waitsForOutsideEvent : awaitsApproval)(tx, tx.task(busy));
+}
+
+/** A message that waits for its own approval has not read the actor's state yet. */
+function awaitsApproval(tx: StateReader, task: TaskRecord | undefined): boolean {
+  if (task?.step?.members[0]?.state !== "parked") return false;
+  const questions = readAskedEffects(tx, { task: task.id, step: task.step.n, member: 0 });
+  return questions.some(({ toolCall }) => toolCall === MESSAGE_APPROVAL);
 }
 
 /** Whether the task reports results of background tasks, and has not begun. */

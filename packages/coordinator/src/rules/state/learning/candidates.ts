@@ -67,6 +67,9 @@ export function suggestReachable(tx: StateReader, name: string): string {
   );
 }
 
+export const describeActor = (agent: string): string =>
+  `"${agent}" is an actor, so it needs a key; use \`client.actor\` or \`turn.actor\``;
+
 export const describeChatAgent = (agent: string): string =>
   `"${agent}" is a chat agent, and only \`client.runChat\` reaches it`;
 

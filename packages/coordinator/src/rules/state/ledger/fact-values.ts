@@ -8,11 +8,12 @@
  * - V3: Nothing is stored below a value that can't be undone.
  */
 
+import type { UndoableValue } from "../records/fact-records.ts";
 import { compareTimes, type FactValue, type WithEarlier } from "../records/fact-records.ts";
 import { listCallChain } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
-export interface FactUpdate<V extends FactValue> {
+export interface FactUpdate<V extends UndoableValue> {
   readonly name: string;
   /** Undefined if nothing needs to be stored. */
   readonly fact: WithEarlier<V> | undefined;
@@ -21,13 +22,15 @@ export interface FactUpdate<V extends FactValue> {
 }
 
 /** Newest first. */
-export function listValues<V extends FactValue>(fact: WithEarlier<V> | undefined): readonly V[] {
+export function listValues<V extends UndoableValue>(
+  fact: WithEarlier<V> | undefined,
+): readonly V[] {
   if (fact === undefined) return [];
   const { earlier = [], ...newest } = fact;
   return [newest as unknown as V, ...earlier];
 }
 
-export function addValue<V extends FactValue>(
+export function addValue<V extends UndoableValue>(
   tx: StateReader,
   name: string,
   fact: WithEarlier<V> | undefined,
@@ -48,7 +51,7 @@ export function addValue<V extends FactValue>(
  * Removes the values that are undone or no longer needed. Returns the facts that this changes.
  * @param isRemoved selects further values to remove
  */
-export function removeValues<V extends FactValue>(
+export function removeValues<V extends UndoableValue>(
   tx: StateReader,
   facts: readonly (readonly [name: string, fact: WithEarlier<V>])[],
   isRemoved: (value: V) => boolean = () => false,
@@ -64,7 +67,7 @@ export function removeValues<V extends FactValue>(
   });
 }
 
-function toUpdate<V extends FactValue>(
+function toUpdate<V extends UndoableValue>(
   tx: StateReader,
   name: string,
   newest: V | undefined,
@@ -88,11 +91,11 @@ function toUpdate<V extends FactValue>(
   };
 }
 
-const isUndone = (tx: StateReader, { task, undo }: FactValue): boolean =>
+const isUndone = (tx: StateReader, { task, undo }: UndoableValue): boolean =>
   undo !== undefined && undo <= (tx.task(task)?.undoCount ?? 0);
 
 /** A subagent's work is undone with its caller's, and a failed task may be retried. */
-function canBeUndone(tx: StateReader, { task: id, undo }: FactValue): boolean {
+function canBeUndone(tx: StateReader, { task: id, undo }: UndoableValue): boolean {
   const task = undo === undefined ? undefined : tx.task(id);
   if (task === undefined) return false;
   return !listCallChain(tx, task).every(

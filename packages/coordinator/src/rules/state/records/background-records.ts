@@ -38,7 +38,21 @@ export interface ReportRecord extends BackgroundFields {
   readonly of: readonly string[];
 }
 
-export type BackgroundRecord = StartRecord | ReportRecord;
+/** Marks a message that a step has sent to an actor. From level 11 on, like the next type. */
+interface SendRecord extends BackgroundFields {
+  readonly kind: "sent";
+  readonly by: string;
+  /** The message runs the `undo` of this earlier one. */
+  readonly undoes?: string;
+}
+
+/** Marks the task of a timer. */
+interface DueTimerRecord extends BackgroundFields {
+  readonly kind: "timer";
+  readonly name: string;
+}
+
+export type BackgroundRecord = StartRecord | ReportRecord | SendRecord | DueTimerRecord;
 
 /** An entry in the owner's list. It outlasts the started task, so that no replay starts it again. */
 export interface StartedEntry {
@@ -47,5 +61,6 @@ export interface StartedEntry {
   readonly keys: readonly string[];
 }
 
+/** Whether Triad has written the task's message: the results of background tasks, or a timer's. */
 export const isReport = (task: { readonly background?: BackgroundRecord } | undefined): boolean =>
-  task?.background?.kind === "report";
+  task?.background?.kind === "report" || task?.background?.kind === "timer";

@@ -20,8 +20,11 @@ export interface FactValue {
   readonly base?: string;
 }
 
+/** The value of a fact or a timer. */
+export type UndoableValue = Omit<FactValue, "value"> & { readonly value: unknown };
+
 /** A fact's newest value. If that may be undone, `earlier` has the next ones, newest first. */
-export type WithEarlier<V extends FactValue> = V & { readonly earlier?: readonly V[] };
+export type WithEarlier<V extends UndoableValue> = V & { readonly earlier?: readonly V[] };
 
 export type ConversationValue = Fact & FactValue;
 export type FactRecord = WithEarlier<ConversationValue>;

@@ -32,6 +32,8 @@ export interface MetaRecord {
    * No record in expiries.ts expires before this time. Absent if there is none. From level 3 on.
    */
   readonly nextExpiry?: number;
+  /** No timer is due before this log time. Absent if there is none. From level 11 on. */
+  readonly nextTimer?: number;
   /** Tasks that were opened until this log time began below level 10 (task-patches.ts). */
   readonly patchesStoredAfter?: number;
   /**

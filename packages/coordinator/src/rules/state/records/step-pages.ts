@@ -27,6 +27,9 @@ const VERSION = 15;
 const RARE_PARTS = 16;
 const TERMS = 17;
 
+/** An actor with handlers has no transcript. Its steps store their outputs, and not their facts. */
+const NO_EVENT = { text: "", facts: {} };
+
 const getPageKey = (task: string, n: number): Key<"steps"> =>
   keys.stepPage(task, Math.floor((n - 1) / PAGE_STEPS));
 const readPage = (state: Pick<RecordStore, "get">, key: Key<"steps">): StepPage | undefined =>
@@ -125,7 +128,10 @@ export function readStep(
     startedAt,
     finishedAt,
   ] = row;
-  const event = state.get(keys.event(page.conversation, seq)) as TranscriptEvent | undefined;
+  const event =
+    seq === 0
+      ? NO_EVENT
+      : (state.get(keys.event(page.conversation, seq)) as TranscriptEvent | undefined);
   if (event === undefined)
     throw new Error(`step ${n} of task ${task} has no event in its transcript`);
   const usage = { tokensIn: usageTuple[0], tokensOut: usageTuple[1], costUsd: usageTuple[2] };

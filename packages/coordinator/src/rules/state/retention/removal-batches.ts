@@ -25,6 +25,7 @@ import type {
 import { countStepsBeforePage } from "../records/step-pages.ts";
 import { removeLastEvents } from "../records/task-events.ts";
 import type { Application } from "../store/application.ts";
+import { resumeRetention } from "../store/ended-tasks.ts";
 import { removeEffects } from "../store/journal.ts";
 import { removeSignals } from "../store/signal-store.ts";
 import { removeIndex } from "../store/step-index.ts";
@@ -144,6 +145,7 @@ function removeDependents(
   for (const { call: calledTaskId } of effects) {
     if (calledTaskId === undefined) continue;
     if (isForgotten) forgetCalled(app, calledTaskId, removal, budget);
+    else if (app.tx.task(calledTaskId)?.parent?.isMessage) resumeRetention(app, calledTaskId);
     else if (isOfChat === true) expireTask(app, calledTaskId);
   }
 }
@@ -153,7 +155,7 @@ function removeConversationRecords(
   remains: ConversationRemains,
   budget: WorkBudget,
 ): ConversationRemains {
-  const { id, inherited = 0, history } = remains;
+  const { id, inherited = 0, trimmedChanges = 0, history } = remains;
   const removeEvents = (chain: string, count: number, skipped: number): number =>
     countDown(count, budget, (last) => {
       app.release(app.tx.event(chain, skipped + last)?.body);
@@ -165,7 +167,7 @@ function removeConversationRecords(
     history: { ...history, events: removeEvents(history.id, history.events, 0) },
   };
   const factChanges = countDown(remains.factChanges, budget, (change) => {
-    app.tx.remove(keys.factChange(id, change));
+    app.tx.remove(keys.factChange(id, trimmedChanges + change));
     return change - 1;
   });
   return { ...remains, ...sharedHistoryField, events, factChanges };

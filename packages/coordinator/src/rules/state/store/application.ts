@@ -16,6 +16,7 @@ import {
 } from "@triad/protocol";
 import type { Fence } from "@triad/protocol/internal";
 import { appendEvent } from "../../transcript/transcript.ts";
+import { hasHandlers } from "../records/actor-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { CallTarget } from "../records/report-records.ts";
@@ -200,11 +201,11 @@ export class Application {
   }
 
   /** Appends to the hash-chained transcript. Returns the conversation with its new root. */
-  append<Chain extends Pick<ConversationRecord, "id" | "root" | "events">>(
+  append<Chain extends Pick<ConversationRecord, "id" | "root" | "events" | "actor">>(
     conversation: Chain,
     event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at">,
   ): Chain {
-    if (this.isDryRun) return conversation;
+    if (this.isDryRun || hasHandlers(conversation)) return conversation;
     const appended = appendEvent(
       { root: conversation.root, seq: conversation.events },
       { ...event, at: this.at },

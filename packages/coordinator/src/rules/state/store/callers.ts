@@ -5,9 +5,10 @@
 import type { TaskRecord } from "../records/records.ts";
 import type { StateReader } from "./state-reader.ts";
 
-/** The task, the task that called it, and so on. */
+/** The task, the task that called it, and so on. An actor owns its work, so its message is the last. */
 export function listCallChain(tx: StateReader, task: TaskRecord): readonly TaskRecord[] {
-  const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
+  const { parent } = task;
+  const caller = parent === undefined || parent.isMessage ? undefined : tx.task(parent.task);
   return caller === undefined ? [task] : [task, ...listCallChain(tx, caller)];
 }
 
@@ -32,6 +33,7 @@ export function findOrigin(
 ): TaskRecord | undefined {
   if (background === undefined) return parent && tx.task(parent.task);
   if (background.kind === "report") return tx.task(background.of[0] ?? "");
+  if (background.kind !== "started") return undefined;
   // Retention keeps the owner for its started tasks, but not its subagents.
   return tx.task(background.caller) ?? tx.task(background.owner);
 }
@@ -40,10 +42,12 @@ export function findOrigin(
 export const answersAgent = ({ parent, background }: TaskRecord): boolean =>
   parent !== undefined || (background?.kind === "started" && background.reportTo !== undefined);
 
-/**
- * The task that was opened from outside, and that has called this one directly or through others.
- */
+/** The last task of the call chain: one that was opened from outside, or a message to an actor. */
 export function findRootTask(tx: StateReader, task: TaskRecord): TaskRecord {
-  const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
+  const { parent } = task;
+  const caller = parent === undefined || parent.isMessage ? undefined : tx.task(parent.task);
   return caller === undefined ? task : findRootTask(tx, caller);
 }
+
+export const isCompletedMessage = ({ parent, status }: TaskRecord): boolean =>
+  parent?.isMessage === true && status === "completed";

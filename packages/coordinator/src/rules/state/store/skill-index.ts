@@ -48,10 +48,12 @@ export class SkillIndex {
       }
     }
 
-    const agentsWithTextInput = publicAgents.filter(({ hasInput }) => !hasInput);
-    this.needsName = agentsWithTextInput.length === 0 && publicAgents.length > 1;
+    const withoutActors = publicAgents.filter(({ handlers }) => handlers === undefined);
+    const agentsWithTextInput = withoutActors.filter(({ hasInput }) => !hasInput);
+    this.needsName =
+      agentsWithTextInput.length === 0 && withoutActors.length !== 1 && publicAgents.length > 0;
     this.defaultCandidates = (
-      agentsWithTextInput.length > 0 ? agentsWithTextInput : publicAgents
+      [agentsWithTextInput, withoutActors].find(({ length }) => length > 0) ?? publicAgents
     ).map(({ name }) => name);
   }
 

@@ -7,7 +7,7 @@ import type { Application } from "../../store/application.ts";
 import { readRuntimeContext } from "../../store/runtime-context.ts";
 
 /** As long as the ids of other tasks. */
-const ID_LENGTH = 26;
+export const ID_LENGTH = 26;
 
 /** The id of a task (`t`) or a conversation (`c`) in the tenant of `origin`. */
 export function deriveId(

@@ -30,6 +30,6 @@ export function releaseBackground(app: Application, task: TaskRecord, budget: Wo
     else if (hasExpiredWithChat(task)) expireTask(app, entry.task);
     budget.records--;
   }
-  if (background === undefined) return;
-  resumeRetention(app, background.kind === "started" ? background.owner : (background.of[0] ?? ""));
+  if (background?.kind === "started") resumeRetention(app, background.owner);
+  if (background?.kind === "report") resumeRetention(app, background.of[0] ?? "");
 }

@@ -163,7 +163,8 @@ function findQueuedReport(
     const input = tx.input(report.id);
     return (
       input !== undefined &&
-      report.background?.cancelledWith === undefined &&
+      report.background?.kind === "report" &&
+      report.background.cancelledWith === undefined &&
       report.to === order.to &&
       report.user === order.user &&
       input.replyTo === order.replyTo &&

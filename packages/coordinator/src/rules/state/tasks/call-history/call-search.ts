@@ -114,7 +114,8 @@ export class CallSearch {
     return caller.effects.flatMap(({ call: calledTaskId }) => {
       const calledTask =
         calledTaskId === undefined || !this.isComplete ? undefined : this.tx.task(calledTaskId);
-      if (calledTask === undefined) return [];
+      // An actor's own calls are no business of its callers.
+      if (calledTask === undefined || calledTask.parent?.isMessage) return [];
       const calledWorkState = getCalledState(calledTask, caller.task, workState);
       return this.find(calledTask, calledWorkState, [...caller.callers, caller]);
     });
@@ -170,7 +171,7 @@ export const hasLastingEffect = (call: Call): boolean =>
 
 /** Whether the call is of a kind that may change something outside, regardless of its state. */
 export const mayChangeSomething = (call: Call): boolean =>
-  !isAgentCall(call) && (!call.hasBegun || call.effects.some(mayAct));
+  call.callsActor === true || (!isAgentCall(call) && (!call.hasBegun || call.effects.some(mayAct)));
 
 /**
  * Whether the effect may change something outside: a call of a tool or a service, or an open
@@ -216,6 +217,7 @@ export function summarizeCalls(
  * What a caller learns with a subagent's answer. Empty if none of its calls has a lasting effect.
  */
 export function reportToCaller(tx: StateReader, called: TaskRecord): string {
+  if (called.parent?.isMessage) return "";
   const search = new CallSearch(tx);
   const calls = search.find(called);
   const summary = summarizeCalls(calls.filter(hasLastingEffect), search.isComplete);

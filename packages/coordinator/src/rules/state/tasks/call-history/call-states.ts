@@ -34,6 +34,8 @@ export interface Call {
   readonly hasBegun: boolean;
   /** Another call has the same idempotency key, or has prevented this one. The two count as one. */
   readonly isReplaced: boolean;
+  /** It has given an actor a message, which may change the actor's state. */
+  readonly callsActor?: boolean;
   /** Its last record, with the outcome of the whole call. */
   readonly effect: EffectRecord;
   /** All its records, in the order in which its code makes them. */
@@ -173,6 +175,9 @@ export function createCall(step: StepState, effects: readonly EffectRecord[]): C
     input: (inTool ?? approvedCall(last))?.arguments ?? (isTool ? firstRun?.input : undefined),
     effects,
     isReplaced: isReplaced(step.tx, last),
+    callsActor: effects.some(
+      (one) => one.call !== undefined && step.tx.task(one.call)?.parent?.isMessage,
+    ),
   };
   // An approved tool with `effect: false` may leave no record. If its step is committed, it has
   // run.
@@ -246,9 +251,11 @@ const isAnsweredByMessage = (record: EffectRecord): boolean =>
 function getUndoState(step: StepState, record: EffectRecord): "undoing" | "undone" | undefined {
   const { tx } = step;
   if (record.call !== undefined) {
+    const called = tx.task(record.call);
+    if (called?.parent?.isUndone) return "undone";
     // A called task that had nothing to undo stays completed.
     const isUndone = record.undone && record.outcome !== null;
-    return isUndone && tx.task(record.call)?.status !== "completed" ? "undone" : undefined;
+    return isUndone && called?.status !== "completed" ? "undone" : undefined;
   }
   const { state, undoneIn } = readWrite(tx, record);
   if (state === "undone") return "undone";

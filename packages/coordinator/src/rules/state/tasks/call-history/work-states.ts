@@ -3,8 +3,9 @@
  * task that a newer message has taken over is `cancelled`, but its booking stays. A subagent's task
  * is `completed`, but its booking is undone if its caller fails.
  */
+
 import type { ParentRecord, TaskRecord } from "../../records/records.ts";
-import { listCallChain } from "../../store/callers.ts";
+import { isCompletedMessage, listCallChain } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 
 /**
@@ -41,6 +42,7 @@ export function getCalledState(
   caller: TaskRecord,
   callerState: WorkState,
 ): WorkState {
+  if (isCompletedMessage(called)) return "stopped";
   if (callerState === "undoing") return "undoing";
   const ownState = getOwnState(called);
   const { step } = called.parent as ParentRecord;

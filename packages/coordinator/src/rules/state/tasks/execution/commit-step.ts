@@ -8,7 +8,13 @@
  * for the next step.
  */
 
-import type { FactsDelta, NextMove, RoutingDecision, TranscriptEvent } from "@triad/protocol";
+import type {
+  FactsDelta,
+  NextMove,
+  RoutingDecision,
+  StepMessages,
+  TranscriptEvent,
+} from "@triad/protocol";
 import { formatFactNames, getField, isSameJson } from "@triad/protocol/internal";
 import { getCommandTime } from "../../accounts/memory-deletions.ts";
 import {
@@ -19,9 +25,13 @@ import {
 import { findSources, type MemberRun } from "../../conversations/fact-sources.ts";
 import { reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
+import { trimHistory } from "../../features/actors/actor-retention.ts";
+import { deliver, keepUndo } from "../../features/actors/sends.ts";
+import { changeTimers } from "../../features/actors/timers.ts";
 import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
 import { type FactsSet, setFacts } from "../../features/memory/user-facts.ts";
 import { buildNegotiationTerms, learnCommitted } from "../../learning/learning.ts";
+import { hasHandlers } from "../../records/actor-records.ts";
 import { isReport } from "../../records/background-records.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { keys } from "../../records/keys.ts";
@@ -46,7 +56,7 @@ import { storeStepVersions } from "../../store/task-patches.ts";
 import { chargeTask, sumStepUsage, sumUsage } from "../../store/usage.ts";
 import { findVersionByWorkerId } from "../../store/version-lookup.ts";
 import { keepRoutingChoice } from "../failures/failover.ts";
-import { endTask } from "../lifecycle/task-lifecycle.ts";
+import { endTask, getConversation } from "../lifecycle/task-lifecycle.ts";
 import { clearStep } from "../undo/undo.ts";
 import { settleUndoable } from "../undo/undoable.ts";
 import { createUndoMarker, removeUndoneValues } from "../undo/undone-work.ts";
@@ -130,6 +140,11 @@ export function commitStep(
   if (refusal !== "input" && !isReport(task))
     conversation = { ...conversation, lastAgent: author, lastWorker: member.worker };
 
+  if (options.messages !== undefined)
+    conversation = commitMessages(app, finished, conversation, options.messages);
+  if (options.summarizedTo !== undefined && conversation.actor !== undefined)
+    conversation = trimHistory(app, conversation, options.summarizedTo);
+
   // 3. Update the statistics of the agent, and of the team's version.
   const measure = measureRounds(task, partial);
   updateStatistics(app, finished, measure);
@@ -137,10 +152,11 @@ export function commitStep(
   // 4. Close the step, and store its record.
   leaveSubagents(app, task, conversation);
   const record = createStepRecord(app, finished, team, { ...facts, ...userFacts });
-  storeStep(app, task, conversation, record, eventText.text);
+  storeStep(app, task, conversation, record, hasHandlers(conversation) ? "" : eventText.text);
 
   // 5. Tell clients, and update the task.
-  const committed = advanceTask(app, withFiles!, finished, record, measure);
+  const withUndo = options.messages ? keepUndo(app, withFiles!, options.messages.undo) : withFiles!;
+  const committed = advanceTask(app, withUndo, finished, record, measure);
 
   // 6. Go on with the next round, hand off, or finish.
   if (goesOn !== undefined) {
@@ -149,6 +165,20 @@ export function commitStep(
   } else if (next.kind === "handoff") handOff(app, committed, conversation, author, next, options);
   else if (next.kind === "finish")
     finishTask(app, committed, conversation, partial, options, agent);
+}
+
+/** Returns the conversation, whose queue may have grown by a message to the step's own actor. */
+function commitMessages(
+  app: Application,
+  { task, options }: FinishedStep,
+  conversation: ConversationRecord,
+  messages: StepMessages,
+): ConversationRecord {
+  const effects = app.tx.effects(task.id, task.step.n, 0);
+  changeTimers(app, task, messages, createUndoMarker(app.tx, task, [effects]));
+  app.putConversation(conversation);
+  for (const send of messages.sends) deliver(app, task, send, options.picks);
+  return getConversation(app, task);
 }
 
 /** Stores each value with its time, and with whether an undo removes it. */

@@ -17,6 +17,7 @@ import { addUsageOfStep } from "../../accounts/usage-sums.ts";
 import { checkFactReads, readNewerFacts } from "../../conversations/concurrent-facts.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
 import { getPinnedView } from "../../conversations/pinned-view.ts";
+import { checkMessages } from "../../features/actors/sends.ts";
 import { buildFilesField } from "../../features/files/answer-files.ts";
 import { chargeVariant } from "../../features/scores/draws.ts";
 import { keys } from "../../records/keys.ts";
@@ -81,7 +82,8 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
       error,
       retryAt: 0,
     });
-  const error = checkResult(command, task);
+  const error =
+    checkResult(command, task) ?? (command.messages && checkMessages(app, task, command.messages));
   if (error !== undefined) return failAsInvalid(error);
   if (isInGuardrailStep(task)) {
     finishCheck(app, task, member, command);
@@ -125,7 +127,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   if (command.unrecordedTools !== undefined && !app.isDryRun)
     for (const calls of command.unrecordedTools) countToolCalls(app, task.id, member, calls);
 
-  const { round, goesOn, refusal } = command;
+  const { round, goesOn, refusal, messages, summarizedTo } = command;
   // A guardrail's refusal in one member ends the whole ensemble.
   if (!isEnsembleStep(task) || refusal !== undefined) {
     abortOtherMembers(app, task.step, member.member);
@@ -139,6 +141,8 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
       round,
       goesOn,
       refusal,
+      messages,
+      summarizedTo,
       ...verdict,
     };
     commitStep(app, task, member, joinResult?.partial ?? partial, command.next, commitOptions);

@@ -15,6 +15,7 @@ import {
 import { checkOverload } from "../../accounts/shares.ts";
 import { isFree } from "../../conversations/conversation-order.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
+import { checkAddress } from "../../features/actors/addresses.ts";
 import { checkChatAgent } from "../../features/chats/chat-agents.ts";
 import { checkBodyQuotas, checkRequestFiles } from "../../features/files/files.ts";
 import { listUserFactNames, USER_MISSING } from "../../features/memory/user-facts.ts";
@@ -23,6 +24,7 @@ import {
   checkReachable,
   checkRoutable,
   countCandidates,
+  describeActor,
   isOnlyForInternal,
   ONLY_INTERNAL,
   suggestReachable,
@@ -96,7 +98,7 @@ export function countRequestBytes(command: TaskOrder & Pick<OpenTask, "imported"
 /** Returns why the team can never accept this request, or undefined. */
 export function validateTaskOrder(
   app: { readonly tx: StateReader },
-  command: TaskOrder & Pick<OpenTask, "chatRequest" | "staffTry">,
+  command: TaskOrder & Pick<OpenTask, "chatRequest" | "staffTry" | "actorKey">,
   sender: Asker = "user",
 ): CommandResult | undefined {
   const asker = command.staffTry ? "agent" : sender;
@@ -119,7 +121,7 @@ export function validateTaskOrder(
   ) {
     return refuseCommand(
       "TRIAD_NO_CANDIDATE",
-      "each agent takes a typed input, so name one with `to`",
+      "each agent takes a typed input or is an actor, so name one with `to`",
     );
   }
   const checkAgent = command.chatRequest === undefined ? checkReachable : checkChatAgent;
@@ -131,6 +133,8 @@ export function validateTaskOrder(
     const advice = isSkill ? "; that is a skill, so name it in `requires`" : likely;
     return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable + advice);
   }
+  if (to !== undefined && command.actorKey === undefined && app.tx.agent(to)?.manifest.handlers)
+    return refuseCommand("TRIAD_BAD_REQUEST", describeActor(to));
   const skillError = findUnknownSkills(command.requires, team.skills);
   if (skillError !== undefined)
     return refuseCommand("TRIAD_SKILL_UNKNOWN", skillError.message, skillError.details);
@@ -162,7 +166,10 @@ export function checkAdmission(
 ): CommandResult | undefined {
   const asker = caller === undefined ? "user" : "agent";
   // An operator's trial run (`staffTry`) may reach internal agents, as an agent may.
-  const refusal = validateTaskOrder(app, command, asker) ?? checkRequestFiles(app.tx, command);
+  const refusal =
+    validateTaskOrder(app, command, asker) ??
+    checkAddress(app.tx, command) ??
+    checkRequestFiles(app.tx, command);
   if (refusal !== undefined) return refusal;
   const storedBytes = countStoredBytes(command, asker);
   const overload =

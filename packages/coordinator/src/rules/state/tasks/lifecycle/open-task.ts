@@ -16,6 +16,7 @@ import { isQueuedReport } from "../../conversations/conversation-order.ts";
 import { checkFromStep } from "../../conversations/copied-events.ts";
 import { putInput } from "../../conversations/input-store.ts";
 import { inheritFactsOfOriginal } from "../../conversations/shared-facts.ts";
+import { registerActor, resolveAddress } from "../../features/actors/addresses.ts";
 import { denyApprovals } from "../../features/chats/chat-approvals.ts";
 import { checkChatPosition, enterChat } from "../../features/chats/chats.ts";
 import { takeFiles } from "../../features/files/files.ts";
@@ -45,10 +46,11 @@ type Origin = Pick<TaskRecord, "parent" | "scores" | "background">;
  */
 export function openTask(
   app: Application,
-  command: OpenTask,
+  order: OpenTask,
   parent?: ParentRecord,
-  inherit: CallContext["inherit"] = (empty) => inheritFactsOfOriginal(app, empty, command),
+  inherit: CallContext["inherit"] = (empty) => inheritFactsOfOriginal(app, empty, order),
 ): CommandResult {
+  const command = order.actorKey === undefined ? order : resolveAddress(app.tx, order);
   const spaceRefusal =
     parent === undefined ? checkSpaceLimits(app.tx, command.task, app.at) : undefined;
   const duplicateOrRefusal =
@@ -79,6 +81,9 @@ export function addTask(
     !command.staffTry?.isCalled &&
     // A chat agent's request skips the guardrails, which belong to other agents (checkChatAgent).
     command.chatRequest === undefined &&
+    // Guardrails check a user's words, and a handler gets none.
+    (command.actorKey === undefined ||
+      tx.agent(command.to ?? "")?.manifest.handlers === undefined) &&
     hasInputGuardrails(tx);
 
   // 1. End the tasks that this one replaces. A message with guardrails interrupts others only once
@@ -99,7 +104,8 @@ export function addTask(
 
   // 2. Find or create its conversation.
   const baseConversation =
-    tx.conversation(command.conversation) ?? inherit(createConversation(command.conversation));
+    tx.conversation(command.conversation) ??
+    registerActor(app, inherit(createConversation(command.conversation)), command);
   const before = enterChat(app, baseConversation, command, origin);
 
   // 3. Store the task, and the records by which it is found.
@@ -128,7 +134,7 @@ export function addTask(
       task,
       [otherVersions?.reported.toReversed() ?? [], regenerates].flat(),
     );
-  if (task.parent === undefined) noteWriter(app, before.id, task.user);
+  if ((task.parent ?? before.actor) === undefined) noteWriter(app, before.id, task.user);
 
   // 4. Start or queue it, unless it is scheduled for later.
   const conversation = {

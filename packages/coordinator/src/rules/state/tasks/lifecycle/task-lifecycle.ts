@@ -31,12 +31,14 @@ import { readSeenEvents } from "../../conversations/copied-events.ts";
 import { appendHistory, appendMessage } from "../../conversations/opening-events.ts";
 import { reportCallChanges, reportOpenStep } from "../../conversations/reported-calls.ts";
 import { watchFailedCaller, watchTasks } from "../../conversations/watched-tasks.ts";
+import { releaseTimer } from "../../features/actors/timers.ts";
 import { cancelFollowers } from "../../features/background/followers.ts";
 import { planReplayAfterStop, withoutReplay } from "../../features/chats/replay-after-stop.ts";
 import { buildStoppedAnswer } from "../../features/chats/stopped-answer.ts";
 import { selectRequestFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { rememberExchange } from "../../features/memory/user-memory.ts";
 import { checkNamedAgent, checkRequirements } from "../../learning/candidates.ts";
+import { hasHandlers } from "../../records/actor-records.ts";
 import { isReport } from "../../records/background-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { ConversationRecord, OpenStep, TaskRecord } from "../../records/records.ts";
@@ -51,8 +53,12 @@ import { countMembers } from "../execution/members.ts";
 import { applyStepUndone, beginUndo, chooseRetryStep } from "../undo/undo.ts";
 import { revertCopiedFacts } from "../undo/undone-work.ts";
 import { detachStepQuestions } from "../waits/detach-questions.ts";
+import { appendToBacklog, listBacklog, takeFromBacklog } from "./actor-queue.ts";
 import { createFirstStep } from "./first-step.ts";
 import { countTask } from "./task-counts.ts";
+
+const CALLERS_FREED_MAX = 256;
+const TIMER_CHANGED = { code: "TRIAD_CANCELLED", message: "the timer was set anew or cleared" };
 
 /** Starts the task now, or queues it behind earlier ones. */
 export function startOrEnqueue(
@@ -61,8 +67,13 @@ export function startOrEnqueue(
   conversation: ConversationRecord,
   picks: readonly Assignment[],
 ): void {
-  if (conversation.queue.length === 0 && !isUnchecked(task) && isFree(app.tx, conversation)) {
+  const isFirst = conversation.queue.length === 0 && conversation.backlog === undefined;
+  if (isFirst && !isUnchecked(task) && isFree(app.tx, conversation)) {
     startTask(app, task, conversation, picks);
+    return;
+  }
+  if (conversation.actor !== undefined) {
+    startIfFree(app, appendToBacklog(app, conversation, task), picks);
     return;
   }
   const queued = { ...conversation, queue: [...conversation.queue, task.id] };
@@ -105,7 +116,11 @@ export function startDue(app: Application, { task: id, assign: picks }: StartTas
   const { startAt, ...due } = task;
   if (startAt === undefined) return { outcome: "duplicate", task: id, status: task.status };
   if (startAt > app.at) return refuseCommand("TRIAD_BAD_REQUEST", `task ${id} does not begin yet`);
-  startOrEnqueue(app, due, getConversation(app, task), picks);
+  const conversation = getConversation(app, task);
+  // A message for an actor that the team no longer has only needs to fail (`takeFromBacklog`).
+  const isOrphaned = conversation.actor !== undefined && app.tx.agent(task.to ?? "") === undefined;
+  if (isOrphaned && isFree(app.tx, conversation)) startTask(app, due, conversation, picks);
+  else startOrEnqueue(app, due, conversation, picks);
   return { ...ok, task: id };
 }
 
@@ -137,6 +152,10 @@ export function startTask(
 ): void {
   const input = app.tx.input(task.id);
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
+  if (task.background !== undefined && !releaseTimer(app, task)) {
+    endTask(app, task, before, "cancelled", { error: TIMER_CHANGED, picks });
+    return;
+  }
   let conversation = occupyConversation(app, before, task.id);
   // With `fromStep`, this task repeats a step of another, and gets the events that that step saw.
   const copiedEvents = input.fromStep && readSeenEvents(app.tx, task.id, input.fromStep);
@@ -263,7 +282,7 @@ export function endTask(
   tx.remove(keys.open(task.id));
   if (task.background !== undefined) app.endedStarts.push({ task: task.id, context });
   removeContext(app, task.id);
-  rememberExchange(app, ended, conversation.lastAgent ?? "");
+  if (!hasHandlers(conversation)) rememberExchange(app, ended, conversation.lastAgent ?? "");
   if (task.scores === undefined) {
     app.emit({ kind: "taskEnded", task: task.id, status });
     scheduleRemoval(app, ended);
@@ -347,6 +366,7 @@ function leaveConversation(
 ): void {
   const queue = before.queue.filter((id) => id !== task.id);
   if (!hasBegun) {
+    releaseTimer(app, task);
     // The transcript contains nothing of this task. It is scored if its check has run.
     if (task.check?.sees !== undefined) app.ended.push({ task: task.id, sees: task.check.sees });
     startIfFree(app, { ...before, queue }, ending.picks);
@@ -363,7 +383,7 @@ function leaveConversation(
     { ...withCallReport, queue, lastTurn },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },
   );
-  app.ended.push({ task: task.id, sees: conversation.events });
+  if (!hasHandlers(conversation)) app.ended.push({ task: task.id, sees: conversation.events });
   // Another task may have started while this one waited for a person.
   if (conversation.busy !== task.id) app.putConversation(conversation);
   else startNext(app, { ...conversation, busy: null }, ending.picks);
@@ -388,8 +408,26 @@ export function freeConversation(app: Application, task: TaskRecord): void {
   const caller = task.parent === undefined ? undefined : app.tx.task(task.parent.task);
   if (caller !== undefined && caller.phase !== "ended") freeConversation(app, caller);
   const conversation = getConversation(app, task);
-  if (conversation.queue.length > 0 && isFree(app.tx, conversation))
-    startNext(app, conversation, []);
+  const hasQueue = conversation.queue.length > 0 || conversation.backlog !== undefined;
+  if (!hasQueue) return;
+  if (isFree(app.tx, conversation)) startNext(app, conversation, []);
+  else if (conversation.actor !== undefined && waitsForOutsideEvent(app.tx, task, false))
+    freeCallers(app, conversation);
+}
+
+/**
+ * An actor waits for a person, and so do the calls in its queue. The chats of the later ones go on
+ * with their next message.
+ */
+function freeCallers(app: Application, actor: ConversationRecord): void {
+  const first = {
+    ...actor,
+    opened: Math.min(actor.opened, (actor.backlog ?? 0) + CALLERS_FREED_MAX),
+  };
+  for (const { parent } of [...listBacklog(app.tx, first)]) {
+    const caller = parent && app.tx.task(parent.task);
+    if (caller?.phase === "open") freeConversation(app, caller);
+  }
 }
 
 /** Starts the first queued task, unless another one runs. Stores the conversation in both cases. */
@@ -417,9 +455,11 @@ function findNextTask({ tx }: Application, { queue }: ConversationRecord): TaskR
 /** Starts the first queued task or its check, if any. Stores the conversation in both cases. */
 function startNext(
   app: Application,
-  conversation: ConversationRecord,
+  before: ConversationRecord,
   picks: readonly Assignment[],
 ): void {
+  const needsMessage = before.backlog !== undefined && findNextTask(app, before) === undefined;
+  const conversation = needsMessage ? takeFromBacklog(app, before) : before;
   const next = findNextTask(app, conversation);
   const queue = conversation.queue.filter((id) => id !== next?.id);
   const isBeingChecked = next !== undefined && isUnchecked(next) && next.step !== null;
@@ -433,7 +473,8 @@ function startNext(
       assignPicks(app, { ...next, phase: "open", status: getOpenStatus(app.tx, next) }, picks),
     );
     // An undo does not wait for its turn, so the task may be waiting for a person again.
-    if (queue.length > 0) startIfFree(app, getConversation(app, next), picks);
+    if (queue.length > 0 || conversation.backlog !== undefined)
+      startIfFree(app, getConversation(app, next), picks);
   }
 }
 

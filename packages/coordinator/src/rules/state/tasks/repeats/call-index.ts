@@ -29,6 +29,8 @@ export const listNames = {
   tool: (name: string): string => `tool ${encodeURIComponent(name.toWellFormed())}`,
   /** The writes inside the calls of a tool with certain arguments. */
   insideTool: (digest: string): string => `writes ${digest}`,
+  /** The equal calls of an actor. */
+  message: (digest: string): string => `message ${digest}`,
   approvals: (listName: string): string => `asked ${listName}`,
 } as const;
 

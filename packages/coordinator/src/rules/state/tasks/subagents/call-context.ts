@@ -6,7 +6,7 @@
  * asked for.
  */
 
-import { type CallOrder, type FactsDelta, type Heard, limits } from "@triad/protocol";
+import { type CallOrder, type FactsDelta, type Heard, limits, STATE_FACT } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../../accounts/budget.ts";
 import { countDeltaBytes, countFactBytes } from "../../conversations/facts.ts";
 import { truncateText } from "../../conversations/notes.ts";
@@ -41,6 +41,9 @@ export function collectCallContext(
   address: JournalAddress,
   order: CallOrder,
 ): CallContext {
+  // An actor has its own conversation, and gets only the message.
+  if (order.actorKey !== undefined)
+    return { facts: {}, observations: [], inherit: (empty) => empty };
   const { tx } = app;
   const view = getPinnedView(tx, caller, address.member);
   const earlierCalls = findEarlierCalls(tx, caller, address, view, order);
@@ -99,7 +102,9 @@ export function shareCallerContext(
 /** The facts that the caller sees. */
 function readCallerFacts(tx: StateReader, caller: TaskRecord, view: PinnedView): FactsDelta {
   const callerFacts = Object.fromEntries(
-    sortedEntries(view.facts()).map(([name, { value }]) => [name, value]),
+    sortedEntries(view.facts()).flatMap(([name, { value }]) =>
+      name === STATE_FACT ? [] : [[name, value]],
+    ),
   );
   return omitUserFacts(tx, caller, callerFacts);
 }

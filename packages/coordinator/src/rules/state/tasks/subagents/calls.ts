@@ -25,12 +25,15 @@ import {
 import { blamesCustomer } from "@triad/protocol/internal";
 import { storeSpentTotal } from "../../accounts/budget.ts";
 import { chargeCallers } from "../../accounts/paid-calls.ts";
+import { checkCycle, reuseMessage } from "../../features/actors/actor-calls.ts";
+import { checkSender, sendUndo } from "../../features/actors/sends.ts";
 import { buildFilesField } from "../../features/files/answer-files.ts";
 import { findTaskPerson, readUser } from "../../features/memory/user-memory.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { ParentRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { readCalledTaskFacts } from "../../store/called-facts.ts";
+import { isCompletedMessage } from "../../store/callers.ts";
 import { type JournalAddress, putJournal, readJournal } from "../../store/journal.ts";
 import { createWorkBudget, postponeEnd } from "../../store/postponed.ts";
 import { PAGE_STEPS } from "../../store/step-index.ts";
@@ -68,16 +71,18 @@ export function openCall(
     member: address.member,
     n,
     depth,
+    ...(order.actorKey !== undefined && { isMessage: true }),
   };
   if (depth > limits.CALL_DEPTH_MAX) {
     const message = `the call is ${depth} levels deep, and ${limits.CALL_DEPTH_MAX} are allowed`;
     failCall(app, address, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
     return;
   }
+  if (parent.isMessage && settleMessage(app, caller, address, n, order)) return;
   storeSpentTotal(app, caller);
   const { facts, observations, inherit } = collectCallContext(app, caller, address, order);
-  const { task, conversation, input, to, requires } = order;
-  const { files } = app.tx.input(caller.id) ?? {};
+  const { task, conversation, input, to, actorKey, requires } = order;
+  const files = parent.isMessage ? undefined : app.tx.input(caller.id)?.files;
   const result = openTask(
     app,
     {
@@ -93,6 +98,7 @@ export function openCall(
       assign: picks,
       observations,
       ...(to === undefined ? {} : { to }),
+      ...(actorKey === undefined ? {} : { actorKey }),
       ...(requires === undefined ? {} : { requires }),
       ...computeCallLimits(app, caller, order),
       ...labelsOf(caller),
@@ -109,6 +115,25 @@ export function openCall(
       code: result.code ?? "TRIAD_CALL_FAILED",
       message: result.message ?? "",
     });
+}
+
+/** Gives the call of an actor its outcome at once if it must not be made. Returns whether it did. */
+function settleMessage(
+  app: Application,
+  caller: TaskRecord,
+  place: JournalAddress,
+  n: number,
+  order: CallOrder,
+): boolean {
+  const effect = app.tx.effect(place.task, place.step, place.member, n);
+  if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
+  const error = checkSender(app.tx, caller) ?? checkCycle(app.tx, caller, order);
+  const earlier = error ? undefined : reuseMessage(app, { task: caller, place, effect }, order);
+  const outcome = error
+    ? ({ kind: "threw", error } as const)
+    : earlier && createCallResult(app, earlier);
+  if (outcome !== undefined) writeResult(app, place, effect, outcome);
+  return outcome !== undefined;
 }
 
 /** The called task undoes its work. Its end is the result of this effect. */
@@ -134,6 +159,10 @@ function requestUndo(app: Application, calledTaskId: string, n: number): boolean
   if (calledTask?.parent === undefined) return false;
   const conversation = app.tx.conversation(calledTask.conversation);
   if (conversation === undefined) return false;
+  if (isCompletedMessage(calledTask)) {
+    sendUndo(app, calledTask);
+    return false;
+  }
   const parent = { ...calledTask.parent, n };
   if (calledTask.phase !== "ended") {
     app.putTask({ ...calledTask, parent });
@@ -159,9 +188,14 @@ export function continueCall(
   picks: readonly Assignment[],
 ): boolean {
   const calledTask = app.tx.task(effect.call ?? "");
-  if (calledTask === undefined) return false;
+  if (calledTask === undefined || calledTask.parent?.isUndone) return false;
   if (calledTask.phase === "ended" && calledTask.status !== "completed") {
     if (calledTask.failedStep !== undefined) {
+      const error = checkCycle(app.tx, caller, order);
+      if (error !== undefined) {
+        writeResult(app, address, effect, { kind: "threw", error });
+        return true;
+      }
       const { deadlineAt = null } = computeCallLimits(app, caller, order);
       // Its answer must go to this effect. `parent.n` may still name the effect that undid it.
       const parent =
@@ -256,7 +290,7 @@ function createCallResult(app: Application, calledTask: TaskRecord): EffectResul
       kind: "threw",
       error: createCallError(calledTask, reportToCaller(app.tx, calledTask)),
     };
-  const facts = readCalledTaskFacts(app.tx, calledTask);
+  const facts = calledTask.parent?.isMessage ? {} : readCalledTaskFacts(app.tx, calledTask);
   const agent = app.tx.step(id, calledTask.steps)?.agent ?? "";
   const callReport = reportToCaller(app.tx, calledTask);
   const metadata = {

@@ -10,6 +10,7 @@ import type { EffectRecord } from "../../records/effect-records.ts";
 import { mayHaveHappened } from "../../records/effects/stored.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
+import { isCompletedMessage } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import type { Transaction } from "../../store/transaction.ts";
 import { isMarkedUndoable, listUndoableSteps, unmarkUndoable } from "../../store/undo-index.ts";
@@ -146,11 +147,13 @@ export function hasUndo(tx: StateReader, record: EffectRecord): boolean {
   if (call === undefined) return holdsWrite(tx, record);
   if (!mayHaveHappened(record)) return false;
   const called = tx.task(call);
-  return (
-    undo === true ||
-    (called !== undefined &&
-      (called.undoing !== undefined || findStepToUndo(tx, called) !== undefined))
-  );
+  return undo === true || (called !== undefined && hasCalledWorkToUndo(tx, called));
+}
+
+/** A message that an actor has completed is never rolled back. Only its handler's `undo` counts. */
+export function hasCalledWorkToUndo(tx: StateReader, called: TaskRecord): boolean {
+  if (isCompletedMessage(called)) return called.parent?.undo !== undefined;
+  return called.undoing !== undefined || findStepToUndo(tx, called) !== undefined;
 }
 
 /** For a step whose undo has begun: whether that includes this call. */

@@ -8,6 +8,7 @@
 
 import { readStoredFacts, storeFacts } from "../../conversations/facts.ts";
 import { appendNote } from "../../conversations/notes.ts";
+import { removeUndoneTimers } from "../../features/actors/timers.ts";
 import { removeUserValues } from "../../features/memory/user-memory.ts";
 import { formatNames } from "../../format-names.ts";
 import { removeValues } from "../../ledger/fact-values.ts";
@@ -74,6 +75,7 @@ export function revertUndoneWork(
   conversation: ConversationRecord,
 ): ConversationRecord {
   removeUserValues(app, task);
+  removeUndoneTimers(app, task);
   return removeUndoneValues(app, conversation);
 }
 
