@@ -1,9 +1,9 @@
 /**
  * Checks the work that has not begun, for `triad deploy --check`: the new team must have an agent
- * for it, and that agent must accept its input. No step runs.
+ * for it, and that agent must accept its input, or an actor's stored state. No step runs.
  */
 import { findReceivers, MemoryLeader } from "@triad/coordinator/memory";
-import { messageOf } from "@triad/protocol";
+import { messageOf, parseState, TriadError } from "@triad/protocol";
 import type { PendingRequest } from "@triad/protocol/internal";
 import { parseInput } from "../authoring/input/parse-input.ts";
 import { manifestOf } from "../authoring/manifest.ts";
@@ -33,7 +33,7 @@ export class RequestCheck {
 
   /** If several agents could get the request, the forecast is the most serious one of theirs. */
   async check(request: PendingRequest): Promise<TaskForecast> {
-    const { id: task, kind, to, requires = {}, input } = request;
+    const { id: task, kind, to, requires = {}, input, state } = request;
     const receivers = findReceivers(this.leader.state, request);
     const subject = { task, ...(kind !== "task" && { kind }) };
     const addressee = to ?? (Object.keys(requires).join(", ") || "the team");
@@ -44,14 +44,18 @@ export class RequestCheck {
         verdict: "stops",
         reason: `The new team can't take this ${kind}: ${receivers.problem}`,
         remedy:
-          "Keep the agent in the team until this work has ended, or cancel or replace the work.",
+          kind === "actor"
+            ? "Keep the actor in the team, or first remove each one with `triad actors delete`."
+            : "Keep the agent in the team until this work has ended, or cancel or replace the work.",
       };
 
     const forecasts: TaskForecast[] = [{ ...subject, agent: addressee, ...FITS }];
     for (const agent of receivers.agents) {
-      const schema = this.ports.team.agents.find(({ name }) => name === agent)?.input;
-      if (schema !== undefined && input !== undefined)
-        forecasts.push({ ...subject, agent, ...(await this.checkInput(input, schema)) });
+      const schemas = this.ports.team.agents.find(({ name }) => name === agent);
+      if (schemas?.input !== undefined && input !== undefined)
+        forecasts.push({ ...subject, agent, ...(await this.checkInput(input, schemas.input)) });
+      if (schemas?.state !== undefined && state !== undefined)
+        forecasts.push({ ...subject, agent, ...(await checkState(agent, state, schemas.state)) });
     }
     return pickMostSerious(forecasts);
   }
@@ -66,22 +70,43 @@ export class RequestCheck {
     } catch (error) {
       return forecastObstacle({ kind: "read", detail: messageOf(error) });
     }
-
-    // A schema may run any code of its author, so it is sealed like a step.
-    const { promise, resolve } = Promise.withResolvers<Forecast>();
-    const cancelTimer = CLOCK.schedule(SILENCE_MS, () =>
-      resolve(forecastObstacle({ kind: "silence", detail: `${SILENCE_MS / 1_000} s` })),
-    );
-    const seal = {
-      breach: (detail: string) => resolve(forecastObstacle({ kind: "seal", detail })),
-      nowMs: () => unsealed(() => CLOCK.wallMs()),
-    };
-    sealed(seal, () => parseInput(text, schema)).then(
-      (parsed) => resolve("problem" in parsed ? describeInvalidInput(parsed.problem) : FITS),
-      (error) => resolve({ verdict: "unknown", reason: `The schema throws: ${messageOf(error)}` }),
-    );
-    return promise.finally(cancelTimer);
+    return runSchema(async () => {
+      const parsed = await parseInput(text, schema);
+      return "problem" in parsed ? describeInvalidInput(parsed.problem) : FITS;
+    });
   }
+}
+
+function checkState(name: string, state: string, schema: AnswerSchema<unknown>): Promise<Forecast> {
+  return runSchema(async () => {
+    try {
+      await parseState(name, schema, JSON.parse(state));
+      return FITS;
+    } catch (error) {
+      if (!(error instanceof TriadError)) throw error;
+      return {
+        verdict: "stops",
+        reason: `Each message would fail with ${error.code}: ${error.message}`,
+        remedy: "Give new fields a default, and let the `state` schema convert the older form.",
+      };
+    }
+  });
+}
+
+/** A schema may run any code of its author, so it is sealed like a step. */
+function runSchema(parse: () => Promise<Forecast>): Promise<Forecast> {
+  const { promise, resolve } = Promise.withResolvers<Forecast>();
+  const cancelTimer = CLOCK.schedule(SILENCE_MS, () =>
+    resolve(forecastObstacle({ kind: "silence", detail: `${SILENCE_MS / 1_000} s` })),
+  );
+  const seal = {
+    breach: (detail: string) => resolve(forecastObstacle({ kind: "seal", detail })),
+    nowMs: () => unsealed(() => CLOCK.wallMs()),
+  };
+  sealed(seal, parse).then(resolve, (error) =>
+    resolve({ verdict: "unknown", reason: `The schema throws: ${messageOf(error)}` }),
+  );
+  return promise.finally(cancelTimer);
 }
 
 const describeInvalidInput = (problem: string): Forecast => ({

@@ -3,7 +3,7 @@
  * checked at a time, within a bound on memory.
  */
 import { type Dispatch, decodeDispatchBody, listOutcomeBodies, Semaphore } from "@triad/protocol";
-import type { WaitingStep } from "@triad/protocol/internal";
+import type { PendingRequest, WaitingStep } from "@triad/protocol/internal";
 import { KeptTranscripts } from "../core/index.ts";
 import { DryStart, type DryStartPorts } from "./dry-start.ts";
 import { type Forecast, forecastStep, pickMostSerious } from "./forecast.ts";
@@ -18,8 +18,8 @@ const STEP_BYTES = 1024 ** 2;
 export interface TaskForecast extends Forecast {
   readonly task: string;
   readonly agent: string;
-  /** Absent for a task. For a schedule, `task` is its id. */
-  readonly kind?: "report" | "schedule";
+  /** Absent for a task. Otherwise `task` is the id of the `PendingRequest`. */
+  readonly kind?: Exclude<PendingRequest["kind"], "task">;
   /** The task has failed, and the forecast is about its retry. */
   readonly hasFailed?: true;
 }

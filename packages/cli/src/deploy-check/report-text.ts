@@ -39,7 +39,7 @@ export function formatCheckReport({ version, checked, counts, groups }: CheckRep
     : "waiting task";
   const count = (kind: CheckGroup["kind"]): number =>
     groups.reduce((sum, group) => sum + (group.kind === kind ? group.count : 0), 0);
-  const amounts = ([undefined, "report", "schedule"] as const).flatMap((kind) =>
+  const amounts = ([undefined, "report", "schedule", "timer", "actor"] as const).flatMap((kind) =>
     count(kind) === 0 ? [] : plural(count(kind), kind ?? what),
   );
   const summary = `Checked ${amounts.join(", ")} against version ${version}:\n${sums}`;

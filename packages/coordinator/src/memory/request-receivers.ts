@@ -4,6 +4,7 @@
  */
 import { limits } from "@triad/protocol";
 import type { PendingRequest } from "@triad/protocol/internal";
+import { checkAddress } from "../rules/state/features/actors/addresses.ts";
 import { listCapableAgents, listRequiredSkills } from "../rules/state/learning/candidates.ts";
 import { findFixedAgent } from "../rules/state/learning/first-agent.ts";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
@@ -21,16 +22,17 @@ export type Receivers = { readonly agents: readonly string[] } | { readonly prob
 
 /** @param tx a state that has the new team */
 export function findReceivers(tx: StateReader, request: PendingRequest): Receivers {
-  const { kind, asker, lastAgent, requires, strategy, chatRequest } = request;
+  const { kind, asker, lastAgent, requires, strategy, chatRequest, actorKey } = request;
   const fixed = findFixedAgent(tx, { ...createConversation(""), lastAgent });
   const skills = listRequiredSkills(requires ?? {});
   const isForAnybody = skills.length === 0 && strategy.kind === "single";
   const keeper = fixed?.rule === "keeps" ? fixed.agent : undefined;
   const to = kind === "report" ? (keeper ?? request.to) : request.to;
 
-  const named = { ...(to && { to }), ...(requires && { requires }) };
+  const named = { ...(to && { to }), ...(requires && { requires }), ...(actorKey && { actorKey }) };
   const order = { ...EMPTY_ORDER, ...named, strategy, ...(chatRequest && { chatRequest }) };
-  const refusal = validateTaskOrder({ tx }, order, asker);
+  const refusal =
+    validateTaskOrder({ tx }, order, asker) ?? checkAddress(tx, { ...named, conversation: "" });
   if (refusal !== undefined) return { problem: `${refusal.code}: ${refusal.message}` };
   if (to !== undefined) return { agents: [to] };
   if (isForAnybody && fixed !== undefined) return { agents: [fixed.agent] };

@@ -17,19 +17,25 @@ export interface WaitingStep {
 
 /** Work that is still to come, and has no recorded calls. */
 export interface PendingRequest {
-  /** That of a task or a schedule. A report that does not exist yet has the id of its background task. */
+  /**
+   * That of a task or a schedule. A report that does not exist yet has the id of its background
+   * task. An actor has its name and key, and a timer its name and conversation.
+   */
   readonly id: string;
-  readonly kind: "task" | "report" | "schedule";
+  readonly kind: "task" | "report" | "schedule" | "timer" | "actor";
   /** Only an agent can reach an internal one. */
   readonly asker: "user" | "agent";
   /** The agent that has answered last in the request's conversation, and may keep it. */
   readonly lastAgent: string | null;
   readonly to?: string | undefined;
+  readonly actorKey?: string | undefined;
   readonly requires?: OpenTask["requires"] | undefined;
   readonly strategy: OpenTask["strategy"];
   readonly chatRequest?: OpenTask["chatRequest"] | undefined;
   /** Absent after a task's first step. */
   readonly input?: string | StoredBody;
+  /** An actor's stored state, as JSON. */
+  readonly state?: string;
 }
 
 export interface WaitingStepPage {
@@ -37,7 +43,7 @@ export interface WaitingStepPage {
   readonly steps: readonly WaitingStep[];
   /** Absent from the pages of release 1.1.0. */
   readonly requests?: readonly PendingRequest[];
-  /** How many tasks and schedules this page covers, including those that don't wait. */
+  /** How many tasks, schedules, actors and timers this page covers, including those that don't wait. */
   readonly covered: number;
   /** How many tasks are open in the cluster. */
   readonly total: number;

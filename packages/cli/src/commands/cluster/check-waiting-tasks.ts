@@ -58,7 +58,9 @@ async function check(team: string, urls: readonly string[], say: Say): Promise<C
     for (const forecast of await code.check(page)) report.add(forecast);
     covered += page.covered;
     after = page.next;
-    say(`${whole(covered)} of ${plural(Math.max(covered, page.total), "open task")}`);
+    // Actors and timers come after the open tasks, and the cluster does not count them.
+    const tasks = `${whole(Math.min(covered, page.total))} of ${plural(page.total, "open task")}`;
+    say(covered > page.total ? `${tasks}, and ${whole(covered - page.total)} other items` : tasks);
   }
 
   // Of a failed task, only a stop is news. A retry that fails again changes nothing.

@@ -1,13 +1,17 @@
 /**
  * Lists the work that is still to come, and has no recorded calls for `triad deploy --check` to
- * replay: a task's next step, its report, and the tasks of a schedule.
+ * replay: a task's next step, its report, the tasks of a schedule or a timer, and an actor's next
+ * message.
  */
 import type { PendingRequest } from "@triad/protocol/internal";
+import { readActorState } from "../../rules/state/features/actors/addresses.ts";
 import { getAsker } from "../../rules/state/learning/candidates.ts";
-import { isReport } from "../../rules/state/records/background-records.ts";
+import { hasHandlers } from "../../rules/state/records/actor-records.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
+import { keys } from "../../rules/state/records/keys.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { ScheduleRecord } from "../../rules/state/records/schedule-records.ts";
+import type { Key } from "../../rules/state/records/tables.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 const SINGLE = { kind: "single" } as const;
@@ -25,6 +29,7 @@ export function listNextStep(state: StateReader, task: TaskRecord): readonly Pen
   if (isRunning || (task.undoing ?? task.scores) !== undefined) return [];
 
   const lastAgent = findLastAgent(state, task.conversation);
+  const actorKey = state.conversation(task.conversation)?.actor?.key;
   if (steps > 0) {
     const order = { to: step?.named ?? undefined, requires: step?.requires ?? undefined };
     if ((order.to ?? order.requires) === undefined) return [];
@@ -34,11 +39,12 @@ export function listNextStep(state: StateReader, task: TaskRecord): readonly Pen
   return [
     {
       id,
-      kind: isReport(task) ? "report" : "task",
+      kind: task.background?.kind === "report" ? "report" : "task",
       lastAgent,
       // The task was admitted, so it also reaches an agent that has become internal.
       asker: to === undefined ? getAsker(task) : "agent",
       to,
+      actorKey,
       requires: requires ?? undefined,
       strategy,
       chatRequest: request?.chatRequest,
@@ -67,4 +73,28 @@ export function listScheduled(
   const lastAgent = findLastAgent(state, schedule.conversation);
   const order = { to, requires, strategy, input: inputBody ?? input };
   return [{ id: schedule.id, kind: "schedule", asker: "user", lastAgent, ...order }];
+}
+
+const FROM_AGENT = { asker: "agent", lastAgent: null, strategy: SINGLE } as const;
+
+export function listActor(state: StateReader, key: Key<"actor">): readonly PendingRequest[] {
+  const conversation = state.conversation(state.get(key)?.conversation ?? "");
+  if (conversation?.actor === undefined) return [];
+  const { name: to, key: actorKey } = conversation.actor;
+  const stored = hasHandlers(conversation) && {
+    state: JSON.stringify(readActorState(state, conversation)),
+  };
+  return [{ id: `${to} ${actorKey}`, kind: "actor", ...FROM_AGENT, to, actorKey, ...stored }];
+}
+
+export function listTimer(state: StateReader, key: Key<"timer">): readonly PendingRequest[] {
+  const { value, queued } = state.get(key) ?? {};
+  if (value == null || queued !== undefined) return [];
+  const path = key.slice(keys.allTimers.length);
+  const conversation = path.slice(0, path.indexOf("/"));
+  const actor = state.conversation(conversation)?.actor;
+  const owner = actor === undefined ? conversation : `${actor.name} ${actor.key}`;
+  const id = `${path.slice(conversation.length + 1)} in ${owner}`;
+  const order = { to: value.to, actorKey: actor?.key, input: value.input };
+  return [{ id, kind: "timer", ...FROM_AGENT, ...order }];
 }

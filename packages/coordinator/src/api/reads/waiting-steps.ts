@@ -21,13 +21,20 @@ import { buildTaskDispatch } from "../../leader/dispatch/dispatch-body.ts";
 import type { OpenIndex } from "../../leader/live/open-index.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
+import type { Key } from "../../rules/state/records/tables.ts";
 import { readJournal } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { previewRetry } from "../../rules/state/tasks/lifecycle/retry.ts";
 import { readTranscript } from "../requests/message-handlers.ts";
 import type { StepRequests } from "../requests/step-requests.ts";
 import { Pace } from "../views/pace.ts";
-import { listNextStep, listReport, listScheduled } from "./pending-requests.ts";
+import {
+  listActor,
+  listNextStep,
+  listReport,
+  listScheduled,
+  listTimer,
+} from "./pending-requests.ts";
 
 const PAGE_TASKS = 256;
 /** Few ended tasks have failed, so a page can cover more of them. */
@@ -58,7 +65,7 @@ export class WaitingSteps {
     const { state, openTasks, current } = this.ports;
     await current();
     const isOpen = tasks === "open";
-    const listed = isOpen ? listOpenTasks(state, after) : listEndedTasks(state, after);
+    const listed = isOpen ? listOpenWork(state, after) : listEndedTasks(state, after);
     const coveredMax = isOpen ? PAGE_TASKS : PAGE_ENDED_TASKS;
     const steps: WaitingStep[] = [];
     const requests: PendingRequest[] = [];
@@ -107,6 +114,20 @@ interface ListedTask {
   readonly cursor: string;
 }
 
+/** No id begins with this. The rest of such a cursor is the key of an actor or a timer. */
+const RECORD = "~";
+
+/** The open tasks and schedules, then the actors, and then the timers. */
+function listOpenWork(state: StateReader, after: string): readonly ListedTask[] {
+  const lastKey = after.startsWith(RECORD) ? after.slice(RECORD.length) : "";
+  const records = [keys.allActors, keys.allTimers].flatMap((prefix) => {
+    if (lastKey.slice(0, prefix.length) > prefix) return [];
+    const listed = state.first(prefix, PAGE_TASKS + 1, lastKey > prefix ? lastKey : undefined);
+    return [...listed.keys()].map((key) => ({ id: RECORD + key, cursor: RECORD + key }));
+  });
+  return [...(lastKey === "" ? listOpenTasks(state, after) : []), ...records];
+}
+
 /**
  * The next open tasks and schedules in order, more than a page if there are so many. A task moves
  * between two lists when it is suspended or woken, so one cursor covers all lists.
@@ -126,12 +147,15 @@ function listEndedTasks(state: StateReader, after: string): readonly ListedTask[
   return [...ended].map(([key, { id }]) => ({ id, cursor: key.slice(prefix.length) }));
 }
 
-/** @param id that of an open task, of a schedule, or of both */
+/** @param id that of an open task, of a schedule, or of both, or the cursor of a record */
 function listRequests(
   state: StateReader,
   id: string,
   steps: readonly WaitingStep[],
 ): readonly PendingRequest[] {
+  const key = id.slice(RECORD.length);
+  if (id.startsWith(RECORD + keys.allActors)) return listActor(state, key as Key<"actor">);
+  if (id.startsWith(RECORD + keys.allTimers)) return listTimer(state, key as Key<"timer">);
   const task = state.task(id);
   const scheduled = listScheduled(state, state.schedule(id));
   if (task === undefined || task.phase === "ended") return scheduled;

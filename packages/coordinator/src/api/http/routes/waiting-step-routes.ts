@@ -11,6 +11,9 @@ import type { LargeAnswers } from "../large-answers.ts";
 
 export type WaitingStepApi = Pick<WaitingSteps, "page" | "read">;
 
+/** A character in the key of an actor takes up to nine in a cursor. */
+const CURSOR_LENGTH_MAX = 4 * limits.ID_LENGTH_MAX + 9 * limits.ACTOR_KEY_LENGTH_MAX;
+
 const pageSchema = z.object({
   steps: z
     .array(z.unknown())
@@ -18,9 +21,9 @@ const pageSchema = z.object({
   requests: z
     .array(z.unknown())
     .describe(
-      "The tasks, reports and schedules that have not begun. The format is internal to Triad.",
+      "The tasks, reports, schedules and timers that have not begun, and the actors. The format is internal to Triad.",
     ),
-  covered: z.number().describe("How many tasks and schedules this page covers, waiting or not."),
+  covered: z.number().describe("How many of these the page covers, waiting or not."),
   total: z.number().describe("How many tasks are open."),
   next: z.exactOptional(z.string()).describe("The `after` of the next page, if there is one."),
 });
@@ -50,7 +53,7 @@ export function registerWaitingStepRoutes(
       querystring: z.object({
         after: z
           .string()
-          .max(2 * limits.ID_LENGTH_MAX)
+          .max(CURSOR_LENGTH_MAX)
           .default("")
           .describe("The `next` of the previous page."),
         tasks: z
