@@ -404,6 +404,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return options.verify ? { ...view, verified: true } : view;
   }
 
+  actorLoad() {
+    return { queues: new Map(), timerDelayMs: 0 };
+  }
+
   latestVersionTools(): readonly never[] {
     return [];
   }

@@ -22,6 +22,7 @@ import {
 import { listFaults } from "@triad/protocol/internal";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Clock } from "../../ports.ts";
+import { ActorMetrics } from "./actor-metrics.ts";
 import { BoundedLabel } from "./bounded-label.ts";
 import {
   AgentCounter,
@@ -254,6 +255,7 @@ export class Metrics {
 
   readonly disk: DiskMetrics = new DiskMetrics(this.registry);
   readonly scores: ScoreMetrics = new ScoreMetrics(this.registry, FROM_LOG);
+  readonly actors: ActorMetrics = new ActorMetrics(this.registry, FROM_LOG);
   readonly versions: VersionMetrics = new VersionMetrics(this.registry, FROM_LOG);
 
   readonly routeDecisions: AgentCounter<"reason">;
