@@ -806,7 +806,7 @@ export interface Turn extends TurnFiles {
    * Cancels a background task, which undoes its work and sends no report. Returns "cancelled", or
    * the status with which the task had already ended.
    * @throws TriadError TRIAD_TASK_NOT_FOUND unless this conversation and user have started the task
-   * @example await turn.cancel(String(turn.facts["reminder"]));
+   * @example await turn.cancel(String(turn.facts["export"]));
    */
   cancel(task: string): Promise<TaskStatus>;
   /**

@@ -37,7 +37,7 @@ export async function runAgents(
     "AGENT",
     "STATUS",
     "WORKERS",
-    "ACTORS",
+    "RUNNING",
     "PROMPT",
     "SKILL",
     "QUALITY",
@@ -45,6 +45,8 @@ export async function runAgents(
     "SAMPLES",
     "LATENCY MS",
   ];
-  data(table(head, rows, { texts: ["WORKERS"], optional: ["ACTORS", "PROMPT", "DONE", "STATUS"] }));
+  data(
+    table(head, rows, { texts: ["WORKERS"], optional: ["RUNNING", "PROMPT", "DONE", "STATUS"] }),
+  );
   return EXIT.done;
 }

@@ -108,7 +108,7 @@ export class PrometheusMetrics implements WorkerMetrics {
     };
     registerGauge(
       "triad_mailbox_depth",
-      "Steps that wait in the mailboxes of this worker's actors.",
+      "Steps that wait in this worker behind another step of their agent and conversation.",
       () => this.queuedMessages,
     );
     registerGauge(
