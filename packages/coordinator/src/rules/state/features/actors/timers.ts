@@ -103,8 +103,9 @@ function createTimer(
   const conversation = tx.conversation(owner.conversation);
   const { actor, lastAgent } = conversation ?? {};
   const to = owner.step?.members[0]?.agent ?? lastAgent ?? owner.firstAgent ?? "";
-  // The timer of an actor that all users share must not name the one who happened to set it.
-  const isShared = hasHandlers(conversation) && !tx.agent(actor?.name ?? "")?.manifest.ofUser;
+  // A timer must not name a user who happened to set it in an actor that is not that user's own.
+  const isOwn = tx.agent(actor?.name ?? "")?.manifest.ofUser && actor?.key === owner.user;
+  const isShared = hasHandlers(conversation) && !isOwn;
   const { replyTo } = tx.input(owner.id) ?? {};
   return {
     at: at ?? now + inMs,
