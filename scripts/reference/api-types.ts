@@ -8,6 +8,7 @@
 
 import type { z } from "zod";
 import * as access from "../../packages/coordinator/src/api/http/shapes/access.ts";
+import * as actors from "../../packages/coordinator/src/api/http/shapes/actors.ts";
 import * as chats from "../../packages/coordinator/src/api/http/shapes/chats.ts";
 import * as files from "../../packages/coordinator/src/api/http/shapes/files.ts";
 import * as observer from "../../packages/coordinator/src/api/http/shapes/observer.ts";
@@ -66,6 +67,7 @@ const definitionOf = (schema: z.ZodType): Definition => schema.def as unknown as
 
 const schemas = Object.entries({
   ...access,
+  ...actors,
   ...chats,
   ...files,
   ...scores,

@@ -26,6 +26,7 @@ import {
   type UsageReport,
   type VersionView,
 } from "@triad/protocol";
+import { ActorReads } from "../../src/api/reads/actors.ts";
 import type {
   AgentQuery,
   ExplainRequest,
@@ -43,6 +44,7 @@ import type {
 import type { CommandApi } from "../../src/api/requests/commands.ts";
 import type { TaskStreamEvent } from "../../src/api/views/tasks/task-event-view.ts";
 import { NO_SUMS } from "../../src/rules/state/accounts/usage-sums.ts";
+import { ready } from "../state/memory-state.ts";
 
 const PARTS = { time: -0.1, cost: 0, affinity: 0.2, quality: 0.8, incumbent: 0 };
 const AT = "2026-01-02T03:04:05.000Z";
@@ -113,6 +115,8 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     readonly signal: AbortSignal;
     readonly end: () => void;
   }[] = [];
+  /** Its team has no actors. */
+  readonly actors: ActorReads = new ActorReads(ready().tx, async ({ head }) => head);
   isReady = true;
   level = 0;
   /** The error that the next call of a method throws. */
@@ -259,6 +263,18 @@ export class FakeCoordinator implements ReadApi, CommandApi {
 
   found(): never {
     throw new Error("not used by the server");
+  }
+
+  reached(): never {
+    throw new Error("the fake has no task records");
+  }
+
+  recordWhenEnded(): never {
+    throw new Error("the fake has no task records");
+  }
+
+  findAddress(): undefined {
+    return undefined;
   }
 
   follow(): never {

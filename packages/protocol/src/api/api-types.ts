@@ -28,6 +28,62 @@ export interface AccessKeyView {
   readonly madeBy?: string;
 }
 
+export interface ActorList {
+  /** Ordered by tenant, name and key. */
+  readonly actors: readonly ActorRow[];
+  /** Pass it as `after` for the next page. Absent on the last one. */
+  readonly next?: string;
+}
+
+export interface ActorReply {
+  /** The task of the message. */
+  readonly task: string;
+  readonly conversation: string;
+  /** `accepted` without `wait`. */
+  readonly status: "accepted" | "queued" | "running" | "waiting" | "completed" | "failed" | "cancelled" | "expired";
+  /** What the handler has returned. */
+  readonly result?: Json;
+  readonly error?: TaskError;
+  /** A guardrail has rejected the message or its answer. `result` is the guardrail's text. */
+  readonly refusal?: "input" | "output";
+}
+
+export interface ActorRow {
+  readonly name: string;
+  readonly key: string;
+  /** Its tenant. */
+  readonly space?: string;
+  /** Absent if the actor has no state, no timers and no stored messages. */
+  readonly conversation?: string;
+  /** The message that it handles now, which may be waiting. */
+  readonly running?: TaskRow;
+  /** The number of messages in its queue. One that was cancelled there counts until its turn. */
+  readonly queued: number;
+  /** ISO 8601, by the leader's clock. */
+  readonly nextTimerAt?: string;
+}
+
+export interface ActorView {
+  readonly name: string;
+  readonly key: string;
+  /** Its tenant. */
+  readonly space?: string;
+  /** Absent if the actor has no state, no timers and no stored messages. */
+  readonly conversation?: string;
+  /** The message that it handles now, which may be waiting. */
+  readonly running?: TaskRow;
+  /** The number of messages in its queue. One that was cancelled there counts until its turn. */
+  readonly queued: number;
+  /** ISO 8601, by the leader's clock. */
+  readonly nextTimerAt?: string;
+  /** As it is stored, without the defaults of its schema. For an agent with instructions: its facts. */
+  readonly state: Json;
+  /** Up to 10 of the queued messages, the next one first. */
+  readonly queue: readonly TaskRow[];
+  /** The earliest first. */
+  readonly timers: readonly TimerView[];
+}
+
 export interface AgentHistoryView {
   readonly agent: string;
   /** Oldest first. One for each change of a value. */
@@ -203,6 +259,8 @@ export interface CalledView {
   readonly costUsd: number;
   /** The agent that has the task, or took its last step. */
   readonly agent: string | null;
+  /** Set if the task is a message to an actor. */
+  readonly actor?: TaskActor;
 }
 
 /** Who sends the request, and what it may do. */
@@ -353,6 +411,13 @@ export interface ConversationView {
     readonly title: string;
     readonly metadata: Readonly<Record<string, Json>>;
   };
+  /** The actor whose conversation it is. */
+  readonly actor?: {
+    readonly name: string;
+    readonly key: string;
+  };
+  /** The earliest first. */
+  readonly timers?: readonly TimerView[];
   /** It belongs to a temporary chat. */
   readonly temporary?: true;
   /** Only with `verify`: whether the recomputed hash chain ends in `root`. */
@@ -1384,6 +1449,13 @@ export interface SubmitFields<How, Start> {
   readonly idempotencyKey?: string;
 }
 
+export interface TaskActor {
+  readonly name: string;
+  readonly key: string;
+  /** The handler that gets the message. */
+  readonly handler?: string;
+}
+
 export interface TaskError {
   readonly code: string;
   readonly message: string;
@@ -1597,6 +1669,14 @@ export interface TaskRow {
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */
   readonly user?: string;
+  /** Set if the task is a message to an actor. */
+  readonly actor?: TaskActor;
+  /** For a message that a step has sent: the sender's task. */
+  readonly sentBy?: string;
+  /** The earlier message whose `undo` this one runs. */
+  readonly undoes?: string;
+  /** The name of the timer that has opened the task. */
+  readonly timer?: string;
   readonly calledBy?: CallerView;
   /** If an agent started this task in the background: the step that started it, in the outermost task. */
   readonly startedBy?: CallerView;
@@ -1668,6 +1748,14 @@ export interface TaskTimelineView {
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */
   readonly user?: string;
+  /** Set if the task is a message to an actor. */
+  readonly actor?: TaskActor;
+  /** For a message that a step has sent: the sender's task. */
+  readonly sentBy?: string;
+  /** The earlier message whose `undo` this one runs. */
+  readonly undoes?: string;
+  /** The name of the timer that has opened the task. */
+  readonly timer?: string;
   readonly calledBy?: CallerView;
   /** If an agent started this task in the background: the step that started it, in the outermost task. */
   readonly startedBy?: CallerView;
@@ -1736,6 +1824,14 @@ export interface TaskView {
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */
   readonly user?: string;
+  /** Set if the task is a message to an actor. */
+  readonly actor?: TaskActor;
+  /** For a message that a step has sent: the sender's task. */
+  readonly sentBy?: string;
+  /** The earlier message whose `undo` this one runs. */
+  readonly undoes?: string;
+  /** The name of the timer that has opened the task. */
+  readonly timer?: string;
   readonly calledBy?: CallerView;
   /** If an agent started this task in the background: the step that started it, in the outermost task. */
   readonly startedBy?: CallerView;
@@ -1787,6 +1883,8 @@ export interface TaskWait {
   readonly calledTask?: string;
   /** The awaited agent, or the earlier task in the queue. */
   readonly name?: string;
+  /** The actor that is awaited, or in whose queue the message is. For `queue`, `name` is then the message that the actor handles now. */
+  readonly actor?: TaskActor;
   /** The end of a sleep, or the time of the start. */
   readonly until?: string;
   readonly outage?: OutageView;
@@ -1799,6 +1897,19 @@ export interface TimelineView {
   readonly title?: string;
   readonly tasks: readonly TaskTimelineView[];
   readonly tasksLeftOut: number;
+}
+
+export interface TimerView {
+  readonly name: string;
+  /** When it is due next. */
+  readonly at: string;
+  /** The interval of a timer that repeats. */
+  readonly everyMs?: number;
+  readonly handler?: string;
+  /** The handler's input, or the text that an agent gets. */
+  readonly input?: Json;
+  /** The user of the task that it opens. */
+  readonly user?: string;
 }
 
 export interface ToolUsageRow {

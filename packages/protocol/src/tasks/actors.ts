@@ -93,6 +93,21 @@ export function checkActorKey(name: string, key: unknown): asserts key is string
   throw new TriadError("TRIAD_INPUT_INVALID", message);
 }
 
+/**
+ * A key as a segment of a URL's path. URL parsers remove the segments `.` and `..` even if they are
+ * percent-encoded, so these get a `~` in front, and so do the keys that then look like them.
+ */
+export const formatKeyInPath = (key: string): string =>
+  /^~*\.\.?$/.test(key) ? `~${key}` : encodeURIComponent(key);
+
+/** @param segment the result of `formatKeyInPath`, percent-decoded */
+export const parseKeyInPath = (segment: string): string =>
+  /^~+\.\.?$/.test(segment) ? segment.slice(1) : segment;
+
+/** As in `cart "ada"`. */
+export const describeAddress = ({ name, key }: Readonly<Record<"name" | "key", string>>): string =>
+  `${name} ${JSON.stringify(key)}`;
+
 /** The part of a Standard Schema that parses a value. */
 export interface StateSchema<State> {
   readonly "~standard": { validate(value: unknown): Parsed<State> | Promise<Parsed<State>> };

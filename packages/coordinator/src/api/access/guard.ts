@@ -69,6 +69,16 @@ export function allows({ can }: Caller, right: RouteRight): boolean {
   return can.includes(right) || can.includes("operate");
 }
 
+/**
+ * For a field that needs another permission than its route.
+ * @throws TriadError TRIAD_FORBIDDEN
+ */
+export function requirePermission(caller: Caller, right: RouteRight, field: string): void {
+  if (allows(caller, right)) return;
+  const message = `${field} needs the permission "${right}", which ${caller.who} lacks.`;
+  throw new TriadError("TRIAD_FORBIDDEN", message, { right });
+}
+
 const BEARER = /^Bearer +(\S+) *$/i;
 /** The token of somebody who has signed in: a JWT. */
 const JWT_PATTERN = /^ey[\w-]*\.[\w-]+\.[\w-]+$/;

@@ -4,7 +4,8 @@
  * (`space`).
  *
  * - W1: A task belongs to its `user`. The tasks of subagents and of scoring are internal to the
- *   team, so no user owns them.
+ *   team, so no user owns them. Neither does a user own the tasks of an actor, although a message
+ *   has the user of its sender.
  * - W2: The id of a user's conversation begins with a tag, which is a hash of the user, just as the
  *   id of a tenant's conversation ends with the tenant. So each user has their own namespace, and
  *   nobody can take a name away from somebody else. A conversation without a tag belongs to its
@@ -25,7 +26,7 @@ import type { Caller } from "./guard.ts";
 type Person = Pick<Caller, "space" | "user">;
 
 type Resource =
-  | { readonly task: TaskRecord }
+  | { readonly task: TaskRecord; readonly state: StateReader }
   | { readonly conversation: string }
   | { readonly file: string; readonly state: StateReader };
 
@@ -39,13 +40,14 @@ export function reaches({ space, user }: Person, resource: Resource): boolean {
     );
   if ("file" in resource)
     return spaceOf(resource.file) === space && ownsFile(resource.state, user, resource.file);
-  const { task } = resource;
+  const { task, state } = resource;
   return (
     spaceOf(task.id) === space &&
     task.user === user &&
     !answersAgent(task) &&
     task.scores === undefined &&
-    !task.isStaffTry
+    !task.isStaffTry &&
+    state.conversation(task.conversation)?.actor === undefined
   );
 }
 
@@ -53,8 +55,13 @@ export function reaches({ space, user }: Person, resource: Resource): boolean {
  * Returns the task if the caller may access it.
  * @throws TriadError TRIAD_TASK_NOT_FOUND, with the same message as for a task that does not exist
  */
-export function reached(caller: Person, task: TaskRecord, id: string = task.id): TaskRecord {
-  if (reaches(caller, { task })) return task;
+export function reached(
+  state: StateReader,
+  caller: Person,
+  task: TaskRecord,
+  id: string = task.id,
+): TaskRecord {
+  if (reaches(caller, { task, state })) return task;
   throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
 }
 

@@ -29,7 +29,7 @@ export async function describeReferences(
   const texts: string[] = [];
   for (const taskId of taskIds) {
     const task = isId(taskId) && session.may("read") ? state.task(idOf(caller, taskId)) : undefined;
-    if (task === undefined || !reaches(caller, { task })) {
+    if (task === undefined || !reaches(caller, { task, state })) {
       texts.push("The message refers to a task that is not known here.");
       continue;
     }

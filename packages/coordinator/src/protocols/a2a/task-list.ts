@@ -122,7 +122,7 @@ async function readBatch(
   const readAccessibleTasks = (rows: readonly { readonly task: string }[]): readonly TaskRecord[] =>
     rows
       .flatMap(({ task }) => ports.state.task(task) ?? [])
-      .filter((task) => reaches(caller, { task }));
+      .filter((task) => reaches(caller, { task, state: ports.state }));
   if (context !== "")
     return {
       found: isId(context)

@@ -58,7 +58,7 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
       search,
       filterMatching(
         state,
-        tasks.filter((task) => reaches(caller, { task })),
+        tasks.filter((task) => reaches(caller, { task, state })),
         message,
       ),
       names,

@@ -50,7 +50,10 @@ export function isOwnTask(
 ): boolean {
   // A user's task may be in a conversation that others share. A task that followed it would get
   // their messages, so the caller must own the conversation too.
-  if (!reaches(caller, { task }) || !reaches(caller, { conversation: task.conversation }))
+  if (
+    !reaches(caller, { task, state: ports.state }) ||
+    !reaches(caller, { conversation: task.conversation })
+  )
     return false;
   // The id of a tenant's task ends with `@` and the tenant's name.
   if (caller.space !== "" && !task.id.endsWith(`@${caller.space}`)) return false;

@@ -184,7 +184,7 @@ export class Session {
     const continuesConversation =
       followed !== undefined &&
       followed.conversation === request.conversation &&
-      reaches(caller, { task: followed });
+      reaches(caller, { task: followed, state });
     const submitOptions = {
       space: caller.space,
       chat: caller.chat,
@@ -248,7 +248,8 @@ export class Session {
   async find(name: string): Promise<TaskRecord> {
     this.needs("read", "Following a task");
     if (!isId(name)) throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${quoted(name)}`);
-    return reached(this.caller, (await this.ports.reads.current()).found(idOf(this.caller, name)));
+    const { state, reads } = this.ports;
+    return reached(state, this.caller, (await reads.current()).found(idOf(this.caller, name)));
   }
 
   async standing(id: string): Promise<TaskProgress> {

@@ -1,6 +1,6 @@
 /** /v1/conversations: transcript, facts and the hash chain. */
 
-import { isId, TriadError } from "@triad/protocol";
+import { describeAddress, isId, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
@@ -49,7 +49,7 @@ export function registerConversationRoutes(
       tags: ["conversations"],
       operationId: "removeConversation",
       summary:
-        "Remove a conversation now, with its files, its tasks and those that they called. All of them must have ended.",
+        "Remove a conversation now, with its files, its tasks and those that they called. All of them must have ended. The actors that they called stay.",
       params: idParamsSchema,
       response: {
         200: jsonAnswer("It is removed.", z.object({ conversation: z.string() })),
@@ -66,7 +66,13 @@ export function registerConversationRoutes(
     handler: async ({ params: { id }, caller }) => {
       if (!isId(id)) throw new TriadError("TRIAD_CONVERSATION_NOT_FOUND");
       const forget = (): Promise<void> => commands.forget(id, caller.who);
-      await reads.current();
+      // A program that deletes the conversations of a user must not delete an actor that others share.
+      const actor = (await reads.current()).findAddress(id);
+      if (actor !== undefined)
+        throw new TriadError(
+          "TRIAD_BAD_REQUEST",
+          `Conversation ${id} belongs to the actor ${describeAddress(actor)}. Delete it by its name and key, with \`triad actors delete\` or DELETE /v1/actors.`,
+        );
       await (files === undefined ? forget() : files.garbage.after(id, forget));
       return { conversation: id };
     },

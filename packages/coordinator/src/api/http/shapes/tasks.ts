@@ -308,6 +308,21 @@ export const signalList = z
   })
   .meta({ id: "Signals" });
 
+export const taskActor = z.object({
+  name: z.string(),
+  key: z.string(),
+  handler: optional(z.string()).describe("The handler that gets the message."),
+});
+
+export const timerView = z.object({
+  name: z.string(),
+  at: time.describe("When it is due next."),
+  everyMs: optional(whole).describe("The interval of a timer that repeats."),
+  handler: optional(z.string()),
+  input: optional(json).describe("The handler's input, or the text that an agent gets."),
+  user: optional(z.string()).describe("The user of the task that it opens."),
+});
+
 export const taskWait = z.object({
   kind: z
     .string()
@@ -318,6 +333,9 @@ export const taskWait = z.object({
     "The called task that has this wait, or that is awaited.",
   ),
   name: optional(z.string()).describe("The awaited agent, or the earlier task in the queue."),
+  actor: optional(taskActor).describe(
+    "The actor that is awaited, or in whose queue the message is. For `queue`, `name` is then the message that the actor handles now.",
+  ),
   until: optional(time).describe("The end of a sleep, or the time of the start."),
   outage: optional(outageView),
   signal: optional(awaitedSignal),
@@ -358,6 +376,7 @@ export const calledView = z.object({
   status: taskStatus,
   costUsd: z.number(),
   agent: z.string().nullable().describe("The agent that has the task, or took its last step."),
+  actor: optional(taskActor).describe("Set if the task is a message to an actor."),
 });
 
 /** What every view of a task has. */
@@ -379,6 +398,10 @@ export const taskSummarySchema = z.object({
   usage: optional(usage).describe("Tokens and cost of the model calls in its committed steps."),
   ...goesOnView.shape,
   ...labels,
+  actor: optional(taskActor).describe("Set if the task is a message to an actor."),
+  sentBy: optional(z.string()).describe("For a message that a step has sent: the sender's task."),
+  undoes: optional(z.string()).describe("The earlier message whose `undo` this one runs."),
+  timer: optional(z.string()).describe("The name of the timer that has opened the task."),
   calledBy: optional(callerView),
   startedBy: optional(callerView).describe(
     "If an agent started this task in the background: the step that started it, in the outermost task.",

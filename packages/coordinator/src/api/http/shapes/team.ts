@@ -16,6 +16,7 @@ import {
   routeReason,
   routeRule,
   taskStatus,
+  timerView,
 } from "./tasks.ts";
 
 export const messageSchema = z.looseObject({
@@ -87,6 +88,10 @@ export const conversationView = z
     chat: optional(z.object({ id: z.string(), title: z.string(), metadata: facts })).describe(
       "The stored chat of which it is a branch.",
     ),
+    actor: optional(z.object({ name: z.string(), key: z.string() })).describe(
+      "The actor whose conversation it is.",
+    ),
+    timers: optional(z.array(timerView)).describe("The earliest first."),
     temporary: optional(z.literal(true)).describe("It belongs to a temporary chat."),
     verified: optional(z.boolean()).describe(
       "Only with `verify`: whether the recomputed hash chain ends in `root`.",

@@ -7,6 +7,7 @@ import type { EffectRecord } from "../../../rules/state/records/effect-records.t
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { readOpenCalls } from "../../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
+import { showActor } from "./actor-address.ts";
 import { lastAgent } from "./last-agent.ts";
 
 export function calledView(
@@ -23,6 +24,7 @@ export function calledView(
       status,
       agent: lastAgent(state, task),
       costUsd: usage?.costUsd ?? 0,
+      ...(task.parent?.isMessage && showActor(state, task)),
     },
   };
 }

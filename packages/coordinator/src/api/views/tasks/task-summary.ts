@@ -6,6 +6,7 @@ import {
   type Labels,
   labelsOf,
   type Refusal,
+  type TaskActor,
   type TaskError,
   type TaskStatus,
   type Usage,
@@ -21,6 +22,7 @@ import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { type OutcomeView, outcomeView } from "../score-view.ts";
 import type { TextOf } from "../whole-texts.ts";
+import { showActor } from "./actor-address.ts";
 import { showStopChange } from "./stop-change.ts";
 import { showWaits } from "./task-waits.ts";
 
@@ -33,6 +35,10 @@ interface TaskSummary extends GoesOnView, Labels, OutcomeView {
   readonly steeredBy?: string;
   readonly rounds?: number;
   readonly usage?: Usage;
+  readonly actor?: TaskActor;
+  readonly sentBy?: string;
+  readonly undoes?: string;
+  readonly timer?: string;
   readonly calledBy?: CallerView;
   readonly startedBy?: CallerView;
   readonly started?: readonly string[];
@@ -58,6 +64,7 @@ export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
     ...goesOnView(state, task),
     ...labelsOf(task),
     ...(calledBy === undefined ? {} : { calledBy }),
+    ...showActor(state, task),
     ...showBackground(task),
     ...outcomeView(state, task.id),
   };
@@ -67,7 +74,11 @@ function showBackground({ background, started }: TaskRecord): Partial<TaskSummar
   const startedField = started && { started: started.map(({ task }) => task) };
   if (background === undefined) return { ...startedField };
   if (background.kind === "report") return { ...startedField, reportOf: background.of };
-  if (background.kind !== "started") return { ...startedField };
+  if (background.kind === "timer") return { ...startedField, timer: background.name };
+  if (background.kind === "sent") {
+    const { by, undoes } = background;
+    return { ...startedField, sentBy: by, ...(undoes && { undoes }) };
+  }
   const { owner: task, step, conversation, report } = background;
   return { ...startedField, startedBy: { task, step, conversation }, ...(report && { report }) };
 }

@@ -10,6 +10,7 @@ import { listStepQuestions } from "../../../rules/state/store/journal.ts";
 import { readOpenCalls } from "../../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { listOwnSignalWaits } from "../signal-view.ts";
+import { showActor } from "./actor-address.ts";
 import { awaitedTasks } from "./called-tasks.ts";
 import { showOwnOutage } from "./outage-view.ts";
 
@@ -28,11 +29,12 @@ export function listWaits(
   const waits = listOwnWaits(state, root);
   let remainingReads = calledMax;
   const addCalls = (caller: TaskRecord): void => {
-    for (const { task: calledTask, agent } of awaitedTasks(state, caller, remainingReads)) {
+    for (const { task: calledTask, agent, actor } of awaitedTasks(state, caller, remainingReads)) {
       const called = remainingReads-- > 0 ? state.task(calledTask) : undefined;
       if (called === undefined) return;
-      waits.push({ kind: "agent", calledTask, ...(agent !== null && { name: agent }) });
-      for (const wait of listOwnWaits(state, called)) waits.push({ ...wait, calledTask });
+      const callee = { calledTask, ...(actor && { actor }) };
+      waits.push({ kind: "agent", ...callee, ...(agent !== null && { name: agent }) });
+      for (const wait of listOwnWaits(state, called)) waits.push({ ...wait, ...callee });
       addCalls(called);
     }
   };
@@ -45,7 +47,7 @@ function listOwnWaits(state: StateReader, task: TaskRecord): TaskWait[] {
   if (phase === "queued") {
     if (startAt !== undefined) return [{ kind: "start", until: iso(startAt) }];
     const name = findTaskAhead(state, task);
-    return [{ kind: "queue", ...(name !== undefined && { name }) }];
+    return [{ kind: "queue", ...(name !== undefined && { name }), ...showActor(state, task) }];
   }
   const outage = showOwnOutage(task);
   const wakesAt = findWakeTime(task);

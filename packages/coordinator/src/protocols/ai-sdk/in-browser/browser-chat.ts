@@ -51,7 +51,10 @@ export class BrowserChat {
     const theirs = all.filter((task) => task.user === user);
     return theirs.length > 0
       ? theirs
-      : all.filter((task) => task.user === undefined && reaches(this.caller, { task }));
+      : all.filter(
+          (task) =>
+            task.user === undefined && reaches(this.caller, { task, state: this.ports.state }),
+        );
   }
 
   /**

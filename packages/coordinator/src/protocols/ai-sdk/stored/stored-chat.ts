@@ -187,7 +187,7 @@ export class StoredChat {
    * the chat's conversations.
    */
   shows(task: TaskRecord): boolean {
-    return reaches(this.caller, { task });
+    return reaches(this.caller, { task, state: this.ports.state });
   }
 
   /** The tasks that are not on the path to `last`, the newest first. */
