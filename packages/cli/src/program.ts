@@ -6,6 +6,7 @@ import { aggregateNames, TriadError, WHEN_BUSY } from "@triad/protocol/words";
 import { Argument, Command, CommanderError, Option, type OutputConfiguration } from "commander";
 import { addBackupCommands } from "./commands/data/backup-commands.ts";
 import { addAccessCommands } from "./definitions/access-commands.ts";
+import { addActorCommands } from "./definitions/actor-commands.ts";
 import { addExamples } from "./definitions/help-examples.ts";
 import { groupCommands } from "./definitions/help-groups.ts";
 import { addReportCommands } from "./definitions/report-commands.ts";
@@ -600,6 +601,7 @@ function addInspectionCommands(program: Command, done: Done): void {
   addTaskCommands(program, client, done);
   addScheduleCommands(program, client, done);
   addSignalCommands(program, client, done);
+  addActorCommands(program, client, done);
   addStopCommands(program, client, done);
   addReportCommands(program, client, done);
   client(

@@ -151,6 +151,15 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   "signals show": ["triad signals show invoice:7 --json"],
   "signals delete": ["triad signals delete invoice:7"],
+  actors: ["triad actors list --name cart", "triad actors show cart ada"],
+  "actors list": ["triad actors list", "triad actors list --name cart --space acme --json"],
+  "actors show": ["triad actors show cart ada", "triad actors show cart ada --json"],
+  "actors send": [
+    `triad actors send cart ada add '{"item":"tea"}'`,
+    "triad actors send cart ada expire --no-wait",
+    `triad actors send concierge ada ask "What is in my cart?"`,
+  ],
+  "actors delete": ["triad actors delete cart ada", "triad actors delete cart ada --cancel"],
   conversations: ["triad conversations list", "triad conversations show c-1 --verify"],
   "conversations list": [
     "triad conversations list",

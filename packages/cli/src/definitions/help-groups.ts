@@ -3,7 +3,8 @@ import { type Command, Help } from "commander";
 
 const GROUPS: Readonly<Record<string, string>> = {
   "Write a team:": "init dev test replay examples explain agents",
-  "Give it work:": "submit run tasks conversations questions stops signals schedule files mcp",
+  "Give it work:":
+    "submit run tasks conversations actors questions stops signals schedule files mcp",
   "Watch it:": "status top doctor usage scores variants history",
   "Run it in production:":
     "start generate up down deploy restart scale level coordinators worker coordinator",

@@ -8,6 +8,8 @@ import { questionsOf } from "./standstill.ts";
 const OPEN: readonly string[] = ["queued", "running", "waiting"];
 const POLL_MS = 500;
 
+export const isOpenStatus = (status: string): boolean => OPEN.includes(status);
+
 export const isGone = (error: unknown): boolean =>
   error instanceof TriadError && error.code === "TRIAD_CONVERSATION_NOT_FOUND";
 
@@ -38,21 +40,30 @@ export async function cancelOpenTasks(
 }
 
 /**
- * Removes a conversation, and cancels each task that the cluster still reports as open. These can
- * be tasks of a chat's other branches, or tasks that have just begun.
+ * Removes a conversation or an actor, and cancels each task that the cluster still reports as open.
+ * These can be tasks of a chat's other branches, or tasks that have just begun.
  */
-export async function cancelAndRemove(client: TriadClient, conversation: string): Promise<void> {
+export async function cancelUntilRemoved<T>(
+  client: TriadClient,
+  remove: () => Promise<T>,
+): Promise<T> {
   for (;;) {
     try {
-      return await client.removeConversation(conversation);
+      return await remove();
     } catch (error) {
       if (!(error instanceof TriadError && error.code === "TRIAD_CONVERSATION_BUSY")) throw error;
-      await cancelTasks(client, [(error.details as { readonly task: string }).task]);
+      const { task } = error.details as { readonly task: string };
+      // Cancelling a caller sends an undo to each actor that it has called. That message must run.
+      if ((await client.task(task)).undoes === undefined) await cancelTasks(client, [task]);
+      else {
+        note(`task ${task} undoes a message to an actor; waiting for that to finish`);
+        await waitForUndo(client, task);
+      }
     }
   }
 }
 
-async function cancelTasks(client: TriadClient, tasks: readonly string[]): Promise<void> {
+export async function cancelTasks(client: TriadClient, tasks: readonly string[]): Promise<void> {
   for (const task of tasks) {
     const { status } = await client.cancel(task);
     note(

@@ -24,7 +24,8 @@ export function describeStall(
     return awaitedSignals.map((signal) => `the task ${describeSignalWait(signal)}`).join("\n");
   if (wait?.outage !== undefined)
     return `the task ${describeWait(wait)}, until ${wait.outage.until} at most`;
-  if (wait?.until !== undefined) return `the task ${describeWait(wait)}`;
+  if (wait?.until !== undefined || (wait?.kind === "queue" && wait.actor !== undefined))
+    return `the task ${describeWait(wait)}`;
   if (status === "queued") {
     return `the task is queued${queuedBehind === undefined ? "" : ` behind ${queuedBehind}, an earlier task of its conversation`}`;
   }
@@ -36,7 +37,8 @@ export function describeStall(
   const empty = pools?.find((pool) => pool.workers === 0 && pool.waiting > 0)?.pool;
   if (empty !== undefined)
     return `the pool ${empty} has no worker: the tasks of its agents wait until \`triad worker --pool ${empty}\` starts one`;
-  if (workers.some(({ state }) => state === "up")) return undefined;
+  if (workers.some(({ state }) => state === "up"))
+    return wait?.actor && `the task ${describeWait(wait)}`;
   return "no worker is up: the task waits until one is (`triad status` lists them, `triad worker` starts one)";
 }
 

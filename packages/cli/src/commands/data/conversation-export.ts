@@ -6,6 +6,7 @@
 import type { FileView, TaskView, TriadClient } from "@triad/client";
 import { type ConversationView, type Json, TriadError } from "@triad/protocol/words";
 import { isGone } from "../../tasks/open-tasks.ts";
+import type { SharedActor } from "./personal-actors.ts";
 
 type Source = Pick<TriadClient, "conversation" | "task" | "step">;
 type Step = Awaited<ReturnType<TriadClient["step"]>>;
@@ -110,6 +111,7 @@ async function* readOwnPart(
       facts: keepOwnFacts(all.facts),
       provenance: keepOwnFacts(all.provenance),
       tasks: all.tasks.filter(({ task }) => ownTasks.has(task)),
+      ...selectOwnTimers(all, user),
     },
     isShared: true,
   };
@@ -122,15 +124,75 @@ async function* readOwnPart(
       continue;
     }
     yield { task: { ...task, facts: keepOwnFacts(task.facts) } };
-    // A tool gets the answer to its question, so its call would show another person's answer.
-    const hasOthersAnswer = questions.some(({ answeredBy = user }) => answeredBy !== user);
-    const isOwnCall = (effect: Effect): boolean =>
-      isQuestion(effect)
-        ? (effect.answeredBy ?? user) === user
-        : !hasOthersAnswer && OWN_KINDS.includes(effect.kind);
-    for (const { n, agent, effects = [] } of steps)
-      yield { step: { task: task.task, n, agent, effects: effects.filter(isOwnCall) } };
+    yield* selectOwnSteps(task, steps, user);
   }
+}
+
+function selectOwnSteps(
+  { task }: TaskView,
+  steps: readonly Step[],
+  user: string | undefined,
+): readonly ConversationLine[] {
+  const questions = steps.flatMap(({ effects = [] }) => effects.filter(isQuestion));
+  // A tool gets the answer to its question, so its call would show another person's answer.
+  const hasOthersAnswer = questions.some(({ answeredBy = user }) => answeredBy !== user);
+  const isOwnCall = (effect: Effect): boolean =>
+    isQuestion(effect)
+      ? (effect.answeredBy ?? user) === user
+      : !hasOthersAnswer && OWN_KINDS.includes(effect.kind);
+  return steps.map(({ n, agent, effects = [] }) => ({
+    step: { task, n, agent, effects: effects.filter(isOwnCall) },
+  }));
+}
+
+/**
+ * Yields the given messages of a shared actor, and with `user` also that user's part of its history
+ * and timers. It yields no fact, because the facts are the actor's state.
+ */
+export async function* readSharedActorLines(
+  source: Source,
+  { name, key, conversation, messages }: SharedActor,
+  user: string | undefined,
+): AsyncGenerator<ConversationLine, void> {
+  const ids = new Set(messages.map(({ task }) => task));
+  if (user !== undefined) {
+    const all = await fetchWhole(source, conversation);
+    const opened = all.events.filter((event) => event.type === "opened" && event.user === user);
+    const ownTasks = new Set([...ids, ...opened.map(({ task }) => task)]);
+    const events = all.events.filter((event) =>
+      event.user === undefined
+        ? ownTasks.has(event.task) && event.type !== "round"
+        : event.user === user,
+    );
+    yield {
+      conversation: {
+        conversation,
+        actor: { name, key },
+        root: all.root,
+        events: events.map(omitFacts),
+        facts: {},
+        provenance: {},
+        tasks: all.tasks.filter(({ task }) => ids.has(task)),
+        ...selectOwnTimers(all, user),
+      },
+      isShared: true,
+    };
+  }
+  for (const id of ids) {
+    const task = await source.task(id);
+    yield { task: { ...omitFacts(task), steps: task.steps.map(omitFacts) } };
+    yield* selectOwnSteps(task, await fetchSteps(source, task), task.user);
+  }
+}
+
+const omitFacts = <T extends object>(view: T): T => ({ ...view, facts: {} });
+
+function selectOwnTimers(
+  { timers = [] }: Pick<ConversationView, "timers">,
+  user: string,
+): Pick<ConversationView, "timers"> {
+  const own = timers.filter((timer) => timer.user === user);
+  return own.length === 0 ? {} : { timers: own };
 }
 
 /** The calls that are made for the task's user. */
@@ -143,7 +205,7 @@ async function fetchWhole(source: Source, id: string): Promise<ConversationView>
   const { eventsLeftOut, ...newest } = await source.conversation(id);
   let { events, callers } = newest;
   for (let missing = eventsLeftOut ?? 0; missing > 0; ) {
-    const page = await source.conversation(id, { before: missing + 1 });
+    const page = await source.conversation(id, { before: events[0]?.seq ?? missing + 1 });
     if (page.events.length === 0)
       throw new TriadError("TRIAD_INTERNAL", `conversation ${id} lacks its event ${missing}`);
     events = [...page.events, ...events];

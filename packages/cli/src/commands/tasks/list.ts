@@ -167,7 +167,7 @@ export async function runConversationsList(flags: Omit<ListFlags, "status">): Pr
 const formatAge = ({ openedAt, endedAt = openedAt }: TaskRow): string =>
   duration(Math.max(0, Date.now() - Date.parse(endedAt)));
 
-function parseLimit(command: string, text: string | undefined): number {
+export function parseLimit(command: string, text: string | undefined): number {
   const limit = parseIntegerInRange(text ?? String(LIMIT_DEFAULT), 1, LIMIT_MAX);
   if (!limit.ok) throw new TriadError("TRIAD_USAGE", `${command}: --limit ${limit.problem}`);
   return limit.value;

@@ -6,6 +6,7 @@ import type { TaskView, TriadClient } from "@triad/client";
 import {
   begunAt,
   costWords,
+  describeAddress,
   duration,
   plural,
   refusalWords,
@@ -89,11 +90,14 @@ async function print(
   data(`${styled("bold", task.task)}  ${task.status}  in conversation ${task.conversation}`);
   const open = details.find(isOpen);
   if (task.reportOf !== undefined) data(`report of ${task.reportOf.join(", ")}`);
+  for (const line of describeMessage(task)) data(line);
   const inputLabel = task.reportOf
     ? "note from Triad"
     : task.startedBy
       ? "input from an agent"
-      : "asked";
+      : (task.actor ?? task.timer)
+        ? "input"
+        : "asked";
   if (task.input !== undefined) data(`${inputLabel}: ${task.input}`);
   for (const file of task.files ?? []) data(`with ${describeFile(file)}`);
   if (task.calledBy !== undefined)
@@ -130,6 +134,16 @@ async function print(
     data(
       `after fixing the cause, continue from step ${open.n} with: ${hint(`tasks retry ${task.task}`)}`,
     );
+}
+
+function describeMessage({ actor, sentBy, undoes, timer }: TaskView): readonly string[] {
+  const handler = actor?.handler === undefined ? "" : `, handler ${actor.handler}`;
+  return [
+    actor && `message to the actor ${describeAddress(actor)}${handler}`,
+    sentBy && `sent by ${sentBy}`,
+    undoes && `undoes ${undoes}`,
+    timer && `opened by the timer ${JSON.stringify(timer)}`,
+  ].filter((line) => line !== undefined);
 }
 
 function printScores({ scores = {}, variants = {}, steps }: TaskView): void {

@@ -21,7 +21,7 @@ export async function runSignalsSend(
   text: string | undefined,
   flags: SignalFlags,
 ): Promise<number> {
-  const value = text === undefined ? null : parseData(text);
+  const value = text === undefined ? null : parseData("signals send", text);
   const client = await connectCluster(flags);
   const receipt = await client.signal(name, value, selectSpace(flags));
   if (flags.json === true) json(receipt);
@@ -30,17 +30,14 @@ export async function runSignalsSend(
 }
 
 /** Invalid JSON is rejected. If it were sent as plain text, it could irreversibly end a wait. */
-function parseData(text: string): unknown {
+export function parseData(command: string, text: string): unknown {
   const value = parsedJson(text);
   if (value === undefined && /^\s*[{["]/.test(text))
-    throw new TriadError(
-      "TRIAD_USAGE",
-      "signals send: the data begins like JSON, but is not valid",
-    );
+    throw new TriadError("TRIAD_USAGE", `${command}: the data begins like JSON, but is not valid`);
   if (value === undefined) return text;
   const long = longNumberIn(text);
   if (long === undefined) return value;
-  throw new TriadError("TRIAD_USAGE", `signals send: ${longNumberProblem(long)}`);
+  throw new TriadError("TRIAD_USAGE", `${command}: ${longNumberProblem(long)}`);
 }
 
 export async function runSignalsShow(name: string, flags: SignalFlags): Promise<number> {
