@@ -8,7 +8,7 @@ import { account, defineClerk, openBank } from "./bank.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
-const readHead = async ({ head }: { readonly head: string }): Promise<string> => head;
+const readBody = (): never => expect.unreachable("no text is stored outside the log");
 const address = { space: "", name: "account", key: "ada" };
 
 async function openReads() {
@@ -21,7 +21,7 @@ async function openReads() {
     const order = { conversation, to: "account", actorKey: key, input, requires: {} };
     return bank.apply(openTask(task, order));
   };
-  return { ...bank, deposit, reads: new ActorReads(bank.leader.state, readHead) };
+  return { ...bank, deposit, reads: new ActorReads(bank.leader.state, readBody) };
 }
 
 it("reads as many records of an actor with a long past and a long queue", async () => {
@@ -78,7 +78,7 @@ it("traces a message in the trace of its caller", async () => {
   const [entry] = leader.state.conversationTasks(reads.view(address).conversation ?? "");
   const message = leader.task(entry?.task ?? "");
   const traces = [message, leader.task(message.parent?.task ?? "")].map((task) =>
-    taskTrace(leader.state as never, task, readHead, sha256),
+    taskTrace(leader.state as never, task, readBody, sha256),
   );
   const [ofMessage = [], ofCaller = []] = await Promise.all(traces);
   expect(ofMessage.length).toBeGreaterThan(1);

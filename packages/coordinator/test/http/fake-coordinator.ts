@@ -116,7 +116,7 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     readonly end: () => void;
   }[] = [];
   /** Its team has no actors. */
-  readonly actors: ActorReads = new ActorReads(ready().tx, async ({ head }) => head);
+  readonly actors: ActorReads = new ActorReads(ready().tx, async () => "");
   isReady = true;
   level = 0;
   /** The error that the next call of a method throws. */
