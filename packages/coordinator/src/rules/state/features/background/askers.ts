@@ -7,7 +7,7 @@ import type { EffectIntended } from "@triad/protocol";
 import { isForUser } from "../../records/effect-records.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
-import { findRequest, findRootTask } from "../../store/callers.ts";
+import { findRequest, listOrigins } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { listBranches, noteChatWait } from "../chats/chat-store.ts";
 
@@ -20,10 +20,13 @@ const readFirstBranch = (tx: StateReader, conversation: string): ConversationRec
 export const listAskers = (tx: StateReader, conversation: string): readonly TaskRecord[] =>
   (readFirstBranch(tx, conversation)?.askers ?? []).flatMap((id) => tx.task(id) ?? []);
 
-/** Call this when the task begins to wait. A subagent's question is one of its outermost task. */
+/**
+ * Call this when the task begins to wait. The question of a subagent or of a called actor is one of
+ * its outermost caller.
+ */
 export function noteAsker(app: Application, task: TaskRecord, intent: EffectIntended): void {
   const { tx } = app;
-  const asker = findRootTask(tx, task);
+  const asker = listOrigins(tx, task).find(({ parent }) => parent === undefined) ?? task;
   if (asker.background === undefined || !isForUser(intent)) return;
   const request = findRequest(tx, asker);
   const conversation = readFirstBranch(tx, request.conversation);
