@@ -39,6 +39,12 @@ function exposeAgent(team: TeamDefinition, name: string | undefined): TeamDefini
   return { ...team, agents: team.agents.map((one) => (one === agent ? exposed : one)) };
 }
 
+/** A send or a timer opens a task of its own, whose calls the recording does not have. */
+function withoutMessages(command: Command): Command {
+  if (command.type !== "StepFinished" || command.messages === undefined) return command;
+  return { ...command, messages: { ...command.messages, sends: [], timers: [] } };
+}
+
 const STOPPED = Symbol("stopped");
 /** With any other reason, the router has made a choice. */
 const NO_CHOICE: ReadonlySet<string> = new Set(["named", "retry", "lost"]);
@@ -67,7 +73,7 @@ export class TaskRun {
       skipsChecks: past.check === undefined,
       picked: (pick) => this.withRecordedAgent(pick),
       dispatched: (dispatch) => this.withRecordedVariant(dispatch),
-      intercept: (command) => this.withRecordedIds(command),
+      intercept: (command) => this.withRecordedIds(withoutMessages(command)),
     });
     placeHistory(this.cluster.leader, past, (text) => this.cluster.store(text));
   }
