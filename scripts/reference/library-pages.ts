@@ -14,6 +14,7 @@ export const LIBRARY_PAGES: Readonly<Record<string, readonly Entry[]>> = {
     { name: "defineAgent", title: "Usage" },
     { name: "AgentOptions", title: "Options" },
     { name: "StepAgentOptions", title: "Options of a hand-written step" },
+    { name: "defineActor" },
   ],
   "define-chat-agent": [
     { name: "defineChatAgent", title: "Usage" },
@@ -41,6 +42,7 @@ export const LIBRARY_PAGES: Readonly<Record<string, readonly Entry[]>> = {
     { name: "ConnectOptions", title: "Options of connect" },
     { name: "SubmitFields", title: "Fields of a new task" },
     { name: "Task", receiver: "task" },
+    { name: "Actors", receiver: "actors" },
     { name: "Chats", receiver: "chats" },
     { name: "Files", receiver: "files" },
     { name: "Users", receiver: "users" },
