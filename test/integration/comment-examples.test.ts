@@ -17,7 +17,7 @@ import { convertToModelMessages, generateText, hasToolCall, isStepCount, streamT
 import type * as types from "triad";
 import type { AnswerGuardrail, MessageGuardrail } from "triad";
 import { chatHandler, chatListener, defineAgent, defineChatAgent, defineTeam, defineTool } from "triad";
-import { NonRetryableError, recall, remember, startTriad, TriadClient, TriadError } from "triad";
+import { defineActor, NonRetryableError, recall, remember, startTriad, TriadClient, TriadError } from "triad";
 import { recordedAnswers, replayTask, runStep, testConversation } from "triad/testing";
 import type { TestConversationWithReports } from "triad/testing";
 import { z } from "zod";
@@ -30,12 +30,20 @@ declare const taskId: string, chatId: string, fileId: string, apiKey: string, in
 declare const request: Request, app: { use(path: string, listener: RequestListener): void };
 declare const bank: { refund(order: object, options: { idempotencyKey: string }): Promise<object> };
 declare const hotel: { cancel(id: string, key: string): Promise<void> };
+const cart = defineActor({
+  name: "cart",
+  state: z.object({ items: z.array(z.string()).default([]) }),
+  handlers: (on) => ({
+    add: on({ inputSchema: z.object({ item: z.string() }), execute: ({ item }, { state }) => state.items.push(item) }),
+  }),
+});
 const registry = createProviderRegistry({ openai: createOpenAI() });
 const model = registry.languageModel("openai:gpt-4.1");
 declare function readUserId(request: Request): Promise<string>;
 declare function isStaff(user: string | undefined): boolean;
 `;
 const TYPE_ARGUMENTS: Readonly<Record<string, string>> = {
+  ActorOptions: "<{ items: string[] }, object>",
   ToolOptions: "<{ euros: number }, { id: string }>",
   StepAgentOptions: "<types.Models, z.ZodType>",
 };

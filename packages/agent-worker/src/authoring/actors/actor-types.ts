@@ -108,7 +108,7 @@ export interface Actor<State, Handlers>
   /**
    * Returns the handlers that have a description as tools, named like `cart_add`. Your code chooses
    * the key, so a model reaches no other actor.
-   * @example tools: cart.toTools((turn) => turn.user)
+   * @example const tools = cart.toTools((turn) => turn.user)
    */
   toTools(getKey: (turn: Turn) => string | undefined): Record<string, Tool>;
 }
