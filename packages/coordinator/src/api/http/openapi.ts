@@ -91,6 +91,7 @@ export async function describeRoutes(
         { name: "schedules" },
         { name: "signals" },
         { name: "conversations" },
+        { name: "actors" },
         { name: "agents" },
         { name: "cluster" },
         { name: "access" },
