@@ -1,4 +1,4 @@
-/** What `bench agents` and `bench effects` share: signals, output and exit codes. */
+/** What `bench agents`, `bench effects` and `bench actors` share: signals, output and exit codes. */
 import { accessSync, constants, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { messageOf } from "@triad/protocol";

@@ -8,9 +8,10 @@ import { isPeer } from "./trial.ts";
 const FIGURES = ["effects a second", "processor ms an effect", "ms a task"] as const;
 
 /** The first Triad of the series is divided by each other system. */
-export function renderEffectsTable(
+export function renderLoadTable(
   series: readonly Series[],
-  figure: (typeof FIGURES)[number],
+  figure: string,
+  loads: readonly string[],
 ): string {
   const triad = series.find(({ system }) => !isPeer(system));
   const ratios = series.flatMap((other) =>
@@ -18,13 +19,18 @@ export function renderEffectsTable(
   );
   return renderTable(
     [figure, ...series.map(nameColumn), ...ratios.map(({ other }) => `÷ ${nameColumn(other)}`)],
-    EFFECT_LOADS.map(nameLoad).map((load) => [
+    loads.map((load) => [
       load,
       ...series.map((one) => formatCell(one, `${figure}, ${load}`)),
       ...ratios.map((pair) => formatRatio(pair.triad, pair.other, `${figure}, ${load}`)),
     ]),
   );
 }
+
+export const renderEffectsTable = (
+  series: readonly Series[],
+  figure: (typeof FIGURES)[number],
+): string => renderLoadTable(series, figure, EFFECT_LOADS.map(nameLoad));
 
 export function renderEffectsReport(results: AgentsResults): string {
   const tables = [...Map.groupBy(results.series, ({ size }) => size).values()].flatMap((series) =>

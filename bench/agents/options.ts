@@ -12,7 +12,14 @@ interface Plan {
   readonly systems: readonly SystemName[];
   /** Those that `--systems` may choose beside them. */
   readonly others: readonly SystemName[];
-  readonly sizeOption: "chats" | "streams" | "tasks" | "rounds" | "conversations" | "seconds";
+  readonly sizeOption:
+    | "chats"
+    | "streams"
+    | "tasks"
+    | "rounds"
+    | "conversations"
+    | "seconds"
+    | "actors";
   readonly sizes: readonly number[];
   readonly repeats: number;
   readonly limitSeconds: number;
@@ -104,6 +111,14 @@ const PLANS: Readonly<Record<Part, Plan>> = {
     repeats: 3,
     limitSeconds: 300,
   },
+  actors: {
+    systems: ["restate", "start"],
+    others: ["dev", "cluster"],
+    sizeOption: "actors",
+    sizes: [100_000],
+    repeats: 3,
+    limitSeconds: 900,
+  },
 };
 
 export const AGENTS_HELP = `bench agents [PART…] [options]
@@ -190,6 +205,7 @@ export function readAgentsOptions(
     rounds: text,
     conversations: text,
     seconds: text,
+    actors: text,
   };
   const { values, positionals } = parseArgs({
     args: [...args],
@@ -237,7 +253,7 @@ export function readAgentsOptions(
       number("repeats") ?? plan.repeats,
       number("limit") ?? plan.limitSeconds,
     ];
-    const ofTasks = part === "parallel" && { rounds: number("rounds") };
+    const ofTasks = (part === "parallel" || part === "actors") && { rounds: number("rounds") };
     const pace = { warm: number("warm") ?? WARM_DEFAULT, tokenMs: number("token-ms") };
     return sizes.flatMap((size) =>
       systems.map((system) => ({ part, system, size, ...ofTasks, ...pace, repeats, limitSeconds })),

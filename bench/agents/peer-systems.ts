@@ -83,6 +83,10 @@ export class RestateSystem extends System {
     return askJson(`${this.url(INGRESS)}/chain/run`, count);
   }
 
+  override callActor(key: string): Promise<number> {
+    return askJson(`${this.url(INGRESS)}/counter/${key}/add`, { amount: 1 });
+  }
+
   #approve(line: string): void {
     const id = /^awakeable (\S+)$/.exec(line)?.[1];
     if (id !== undefined)

@@ -17,6 +17,7 @@ const TITLES: Readonly<Record<Part, string>> = {
   many: "conversations at once",
   idle: "seconds without work",
   effects: "seconds of each load",
+  actors: "idle actors",
 };
 
 /** These figures get a row of ratios. */

@@ -80,6 +80,11 @@ export abstract class System {
   /** Runs a task that makes `count` effects, one after the other. Returns how many it has made. */
   abstract runEffects(count: number): Promise<number>;
 
+  /** Adds 1 to the counter of the actor with this key, and returns the sum. */
+  callActor(_key: string): Promise<number> {
+    throw new Error("this system has no actors");
+  }
+
   /** Also the processes that the system has started itself. */
   pids(): readonly number[] {
     return marked(this.#mark, SYSTEM_MARK);

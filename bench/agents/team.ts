@@ -1,5 +1,5 @@
 /**
- * The agents of `bench agents` and `bench effects` in Triad. All settings are the defaults, apart from `roundsMax`,
+ * The agents of `bench agents`, `bench effects` and `bench actors` in Triad. All settings are the defaults, apart from `roundsMax`,
  * the time limit of the hand-written step, and the `concurrency` of `chain`.
  */
 
@@ -20,7 +20,7 @@ function toolsOf({ tools }: WorkAgent): Record<string, ReturnType<typeof defineT
 }
 
 const { support, coder } = AGENTS;
-const { BENCH_MODEL_URL: baseURL = "", BENCH_SHAPE: shape } = process.env;
+const { BENCH_MODEL_URL: baseURL = "", BENCH_SHAPE: shape, BENCH_PART: part } = process.env;
 const settings = shape === "start-whole" && { settings: { stream: false } };
 
 const model = createOpenAICompatible({ name: "own", baseURL, includeUsage: true })("simulated");
@@ -40,6 +40,20 @@ async function createChatAgent(): Promise<TeamOptions["agents"][number]> {
         instructions: support.instructions,
         messages: await convertToModelMessages(messages),
       }).toUIMessageStream(),
+  });
+}
+
+async function createCounter(): Promise<TeamOptions["agents"][number]> {
+  const [{ defineActor }, { z }] = await Promise.all([import("triad"), import("zod")]);
+  return defineActor({
+    name: "counter",
+    state: z.object({ count: z.number().default(0) }),
+    handlers: (on) => ({
+      add: on({
+        inputSchema: z.object({ amount: z.number() }),
+        execute: ({ amount }, { state }) => (state.count += amount),
+      }),
+    }),
   });
 }
 
@@ -83,5 +97,6 @@ export default defineTeam({
         return turn.finish({ output: String(made) });
       },
     }),
+    ...(part === "actors" ? [await createCounter()] : []),
   ],
 });

@@ -43,7 +43,7 @@ export class TriadSystem extends System {
     this.#shape = SHAPES[shape];
   }
 
-  async start(): Promise<void> {
+  async start(env?: Readonly<Record<string, string>>): Promise<void> {
     const { args, workers } = this.#shape;
     const { main, team } = this.#files;
     this.run(
@@ -57,7 +57,7 @@ export class TriadSystem extends System {
         "--data-dir",
         join(this.place.folder, "data"),
       ],
-      { BENCH_SHAPE: this.#name },
+      { ...env, BENCH_SHAPE: this.#name },
     );
     await this.ready(
       async () =>
@@ -124,6 +124,13 @@ export class TriadSystem extends System {
     return Number(
       (await askJson<{ readonly output?: string }>(`${tasks}/${task}?wait=60s`)).output,
     );
+  }
+
+  override async callActor(key: string): Promise<number> {
+    const url = this.url(this.#sent++ % this.#shape.coordinators);
+    const path = `/v1/actors/counter/${key}/add?wait=60s`;
+    return (await askJson<{ readonly result: number }>(url + path, { input: { amount: 1 } }))
+      .result;
   }
 
   /** Returns the URL of the task. The coordinators take turns. */

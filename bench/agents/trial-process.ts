@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { DbosSystem } from "./dbos-system.ts";
+import { measureActors } from "./measure-actors.ts";
 import { measureAnswers } from "./measure-answers.ts";
 import { measureChat, measureParallel, measureTask } from "./measure-calls.ts";
 import { measureEffects } from "./measure-effects.ts";
@@ -32,6 +33,7 @@ function measure(part: Part, stage: Stage): Promise<Figures> {
   if (part === "parallel") return measureParallel(stage);
   if (part === "waits") return measureWaits(stage);
   if (part === "effects") return measureEffects(stage);
+  if (part === "actors") return measureActors(stage);
   if (part === "many") return measureMany(stage);
   if (!(system instanceof TriadSystem)) throw new Error(`"${part}" measures only Triad`);
   if (part === "steps") return measureTask(stage, "coder-by-hand");
@@ -41,6 +43,7 @@ function measure(part: Part, stage: Stage): Promise<Figures> {
 const print = (line: TrialLine): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
 
 const { part, place, system: name, ...sizes } = JSON.parse(process.argv[2] ?? "") as TrialOrder;
+process.env.BENCH_PART = part; // for team.ts
 const model = new SimulatedModel();
 const system = systemOf(name, {
   ...place,

@@ -17,7 +17,7 @@ export const PARTS = [
   "many",
   "idle",
 ] as const;
-export type Part = (typeof PARTS)[number] | "effects";
+export type Part = (typeof PARTS)[number] | "effects" | "actors";
 
 export const SYSTEM_TITLES = {
   "ai-sdk": "AI SDK alone",
@@ -41,9 +41,9 @@ export interface Trial {
   readonly system: SystemName;
   /** Whether Triad runs in its previous release. */
   readonly isPrevious?: boolean | undefined;
-  /** Conversations, streams, tasks, rounds or seconds, by the part. */
+  /** Conversations, streams, tasks, rounds, seconds or idle actors, by the part. */
   readonly size: number;
-  /** For `parallel`: the rounds of each task. */
+  /** For `parallel`: the rounds of each task. For `actors`: the calls of each load. */
   readonly rounds?: number | undefined;
   /** How often the work is done between its cold and its warm measurement. Default: never. */
   readonly warm?: number | undefined;

@@ -39,7 +39,15 @@ async function run(context, count) {
   return made;
 }
 
+/** The handler of `bench actors`. */
+async function add(context, { amount }) {
+  const count = ((await context.get("count")) ?? 0) + amount;
+  context.set("count", count);
+  return count;
+}
+
 const services = [
+  object({ name: "counter", handlers: { add } }),
   object({ name: "coder", handlers: { work } }),
   service({ name: "chain", handlers: { run } }),
 ];

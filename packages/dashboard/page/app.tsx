@@ -19,6 +19,8 @@ import { TokenForm } from "./parts/frame/token-form.tsx";
 import { reader, useMay, useSeesAll } from "./reader.ts";
 import { hrefs, parseRoute, type Route } from "./route.ts";
 import { useStore } from "./store.ts";
+import { ActorView } from "./views/actor.tsx";
+import { ActorsView } from "./views/actors.tsx";
 import { AgentView } from "./views/agent.tsx";
 import { AgentsView } from "./views/agents.tsx";
 import { ClusterPage } from "./views/cluster.tsx";
@@ -61,6 +63,7 @@ const SECTIONS: readonly Section[] = [
   { name: "Overview", key: "o", href: hrefs.overview, views: ["overview"] },
   INBOX,
   { name: "Tasks", key: "t", href: hrefs.tasks(), views: ["tasks", "conversation", "user"] },
+  { name: "Actors", key: "r", href: hrefs.actors(), views: ["actors", "actor"] },
   { name: "Schedules", key: "s", href: hrefs.schedules, views: ["schedules"] },
   AGENTS,
   { name: "Usage", key: "u", href: hrefs.usage(), views: ["usage"] },
@@ -112,6 +115,7 @@ function useRoute(): Route {
 function getTitle(route: Route): string {
   if (route.view === "conversation") return route.id;
   if (route.view === "agent") return route.name;
+  if (route.view === "actor") return `${route.name} ${route.key}`;
   if (route.view === "user") return route.user;
   if (route.view === "log") return `Log of ${route.id}`;
   if (route.view === "experiments") return "Experiments";
@@ -176,6 +180,10 @@ function renderView(route: Route): ComponentChildren {
       return (
         <UserView key={`${route.space} ${route.user}`} user={route.user} space={route.space} />
       );
+    case "actors":
+      return <ActorsView key={route.name} name={route.name} />;
+    case "actor":
+      return <ActorView key={hrefs.actor(route)} address={route} />;
     case "agents":
       return <AgentsView />;
     case "agent":

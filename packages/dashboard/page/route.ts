@@ -30,6 +30,8 @@ export type Route =
       readonly run?: string;
     }
   | { readonly view: "user"; readonly user: string; readonly space: string }
+  | { readonly view: "actors"; readonly name: string }
+  | ({ readonly view: "actor" } & Required<ActorAddress>)
   | { readonly view: "agents" }
   | { readonly view: "agent"; readonly name: string }
   /** With `task` and `step`: a new conversation that begins like that step. */
@@ -52,6 +54,12 @@ export type Route =
   | { readonly view: "log"; readonly id: string }
   | { readonly view: "experiments" }
   | { readonly view: "unknown"; readonly path: string };
+
+export interface ActorAddress {
+  readonly name: string;
+  readonly key: string;
+  readonly space?: string;
+}
 
 /** An empty text stands for the default. */
 export interface UsageChoice {
@@ -104,6 +112,11 @@ export function parseRoute(hash: string): Route {
     case "user":
       if (getParam("name") === "") break;
       return { view: "user", user: getParam("name"), space: getParam("space") };
+    case "actors": {
+      const [name, key] = [getParam("name"), getParam("key")];
+      if (key === "") return { view: "actors", name };
+      return { view: "actor", name, key, space: getParam("space") };
+    }
     case "agents":
       return second === "" ? { view: "agents" } : { view: "agent", name: decodeSegment(second) };
     case "try":
@@ -192,6 +205,9 @@ export const hrefs = {
   ): string => withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step, call, run }),
   /** The view of the user for whom a task is done. */
   user: (name: string, task: string): string => withQuery("#/user", { name, space: spaceOf(task) }),
+  actors: (name = ""): string => withQuery("#/actors", { name }),
+  actor: ({ name, key, space = "" }: ActorAddress): string =>
+    withQuery("#/actors", { name, key, space }),
   agents: "#/agents",
   agent: (name: string): string => `#/agents/${encodeURIComponent(name)}`,
   try: (conversation = "", task = "", step = 0): string =>

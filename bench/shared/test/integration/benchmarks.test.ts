@@ -9,6 +9,10 @@ const BENCH = resolve(import.meta.dirname, "../../..");
 
 /** The arguments, and what the benchmark prints near its end. */
 const RUNS: Readonly<Record<string, readonly [args: string, printed: RegExp]>> = {
+  actors: [
+    "--systems start --rounds 40 --actors 50 --warm 1 --repeats 1",
+    /calls a second.*bytes of an idle actor: \d/s,
+  ],
   agents: [
     "answers --systems start --streams 2 --token-ms 1 --warm 1 --repeats 1",
     /an answer \| \d/,

@@ -112,6 +112,12 @@ function formatMetrics(task: TaskTimelineView): string {
   ].join(" · ");
 }
 
+function describeOrigin({ timer, reportOf, startedBy, actor }: TaskTimelineView): string {
+  if (timer !== undefined) return `timer "${timer}" was due`;
+  if (reportOf !== undefined) return "reported";
+  return startedBy ? "started" : actor ? "sent" : "asked";
+}
+
 function TaskLine({
   conversation,
   task,
@@ -130,7 +136,7 @@ function TaskLine({
         <p dir="auto">{summarizeJson(labelInput(task)) || "(empty)"}</p>
         <p class="quiet">
           <Id id={task.task} what="task id" /> ·{" "}
-          {task.reportOf ? "reported" : task.startedBy ? "started" : "asked"}{" "}
+          {describeOrigin(task)}{" "}
           <Ago at={task.openedAt} /> · {formatMetrics(task)}
           {task.user === undefined ? null : (
             <>
