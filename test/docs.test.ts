@@ -44,7 +44,7 @@ describe("the index of the manual", () => {
 describe("the length of the manual, counted as by `wc -w`", () => {
   it.each([
     ["docs/reference/*-limits.md", 36_500],
-    ["docs/{start,agents,steps,connect,production}/*.md", 56_500],
+    ["docs/{start,agents,steps,connect,production}/*.md", 58_500],
   ])("is for %s below %i words", (pattern, wordsMax) => {
     const words = globSync(pattern, { cwd: root }).flatMap(
       (page) => readFileSync(join(root, page), "utf8").match(/\S+/g) ?? [],

@@ -24,6 +24,9 @@ const HELPERS: readonly string[] = [
   "EarlierRounds",
   "ToolRound",
   "TypedTool",
+  "Signatures",
+  "Arguments",
+  "TypedSchema",
 ];
 const OPTIONS = /(?:Options|Config|Limits|Settings|Given|Changes|Price|Choice|Additions)$/;
 const NAMES_DEFAULT = /default|without|another name|no effect/i;

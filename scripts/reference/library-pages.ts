@@ -14,7 +14,12 @@ export const LIBRARY_PAGES: Readonly<Record<string, readonly Entry[]>> = {
     { name: "defineAgent", title: "Usage" },
     { name: "AgentOptions", title: "Options" },
     { name: "StepAgentOptions", title: "Options of a hand-written step" },
-    { name: "defineActor" },
+  ],
+  "define-actor": [
+    { name: "defineActor", title: "Usage" },
+    { name: "ActorOptions", title: "Options" },
+    { name: "Handler", title: "Options of a handler" },
+    { name: "HandlerContext", title: "What a handler gets" },
   ],
   "define-chat-agent": [
     { name: "defineChatAgent", title: "Usage" },
@@ -63,7 +68,11 @@ export const LIBRARY_PAGES: Readonly<Record<string, readonly Entry[]>> = {
     { name: "testConversation" },
     { name: "ConversationGiven", title: "Options of testConversation" },
     { name: "TestConversation", title: "The conversation", receiver: "chat" },
-    { name: "TestConversationWithReports", title: "Its background tasks", receiver: "chat" },
+    {
+      name: "TestConversationWithReports",
+      title: "Its background tasks and actors",
+      receiver: "chat",
+    },
     { name: "runStep" },
     { name: "replayTask" },
     { name: "recordedAnswers" },

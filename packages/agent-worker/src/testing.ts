@@ -178,6 +178,7 @@ export type {
   ModelAnswer,
   ModelUsage,
   OpenEffect,
+  TimerChange,
   ToolCall,
   WhenBusy,
 } from "@triad/protocol";

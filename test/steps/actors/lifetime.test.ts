@@ -82,6 +82,15 @@ test("an agent with instructions drops the events that its summary covers, and r
   expect(TABLES.flatMap(listKeys)).toEqual([]);
 });
 
+test("deleting a user's messages from a shared conversation removes only that user's timers", async () => {
+  const clerk = defineClerk((turn) => turn.setTimer(turn.input, { startAt: "1h" }));
+  const { chat, leader, forget, listKeys } = openBank([clerk]);
+  await chat.say("ada", { user: "ada" });
+  const { conversation } = leader.task((await chat.say("bob", { user: "bob" })).task);
+  await forget(conversation, "ada");
+  expect(listKeys("timer")).toEqual([`timer/${conversation}/bob`]);
+});
+
 test("thousands of messages to an actor that the team has lost fail one by one", async () => {
   const clerk = defineClerk((turn) => {
     for (let n = 0; n < 100; n++) turn.actor(account, "ada").send.deposit({ euros: 1 });

@@ -31,8 +31,8 @@ import { SnapshotService } from "../log/snapshot/snapshot-service.ts";
 import type { NatsLink } from "../nats/nats-link.ts";
 import { natsSnapshotBus } from "../nats/snapshot-bus.ts";
 import type { Snapshot } from "../raft/types.ts";
+import { toConfState } from "../rules/state/members.ts";
 import { keys } from "../rules/state/records/keys.ts";
-import { toConfState } from "../rules/state/records/members.ts";
 
 export interface LogMaintenanceParts {
   readonly options: CoordinatorOptions;

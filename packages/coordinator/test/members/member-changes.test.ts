@@ -6,8 +6,8 @@ import { FEATURE_LEVEL } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { MemberChanges, type MemberChangesPorts } from "../../src/leader/members/member-changes.ts";
 import { encodeConfChange } from "../../src/raft/conf-change-codec.ts";
+import { createMembersRecord, readMemberWrites } from "../../src/rules/state/members.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { createMembersRecord, readMemberWrites } from "../../src/rules/state/records/members.ts";
 
 const LAST = 10_000;
 

@@ -5,7 +5,7 @@
  * serve.
  */
 import { EventQueue, SeededRandom, TraceHash, VirtualNetwork } from "@triad/testkit";
-import { type MemberMove, planMemberChange } from "../../src/rules/state/records/members.ts";
+import { type MemberMove, planMemberChange } from "../../src/rules/state/members.ts";
 import { Invariants } from "./invariants.ts";
 import { Nemesis, PAUSE_MS_MAX } from "./nemesis.ts";
 import { SimNode, type SimWorld } from "./sim-node.ts";

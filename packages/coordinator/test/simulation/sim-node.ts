@@ -17,12 +17,12 @@ import { clusterHash, decodeFrame } from "../../src/log/driver/frame.ts";
 import type { DurableLog, LogBatch, RaftBus } from "../../src/log/driver/ports.ts";
 import { RaftDriver, type RaftDriverLimits } from "../../src/log/driver/raft-driver.ts";
 import type { Entry, Snapshot } from "../../src/raft/types.ts";
-import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   createMembersRecord,
   readMemberWrites,
   toConfState,
-} from "../../src/rules/state/records/members.ts";
+} from "../../src/rules/state/members.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import type { MembersRecord } from "../../src/rules/state/records/members-record.ts";
 import type { Invariants } from "./invariants.ts";
 import { Promises } from "./promises.ts";

@@ -2,7 +2,6 @@
 import { encodeCanonical } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { decodeConfChange, encodeConfChange } from "../../src/raft/conf-change-codec.ts";
-import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   createMembersRecord,
   decodeMembers,
@@ -10,7 +9,8 @@ import {
   planMemberChange,
   readMemberWrites,
   toConfState,
-} from "../../src/rules/state/records/members.ts";
+} from "../../src/rules/state/members.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
 import type { MembersRecord } from "../../src/rules/state/records/members-record.ts";
 
 const member = (n: number) => ({

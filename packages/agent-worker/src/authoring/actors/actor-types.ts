@@ -80,7 +80,10 @@ export interface ActorOptions<State, Handlers>
   readonly state: AnswerSchema<State>;
   /**
    * The handlers by name.
-   * @example handlers: (on) => ({ count: on({ execute: (_, { state }) => state.items.length }) })
+   * @example
+   * handlers: (on) => ({
+   *   count: on({ execute: (_, { state }) => state.items.length }),
+   * })
    */
   readonly handlers: (on: DeclareHandler<State>) => Handlers;
   /** How many of these actors one worker runs at the same time. Default: 1024. */

@@ -34,7 +34,7 @@ import type { ProposeOutcome, RaftDriver } from "../../log/driver/raft-driver.ts
 import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 import { majoritySize } from "../../raft/quorum.ts";
-import { type MemberMove, planMemberChange } from "../../rules/state/records/members.ts";
+import { type MemberMove, planMemberChange } from "../../rules/state/members.ts";
 import type { MembersRecord } from "../../rules/state/records/members-record.ts";
 import { ProposalError } from "../commit/proposal-queue.ts";
 import type { Replica } from "../replica.ts";

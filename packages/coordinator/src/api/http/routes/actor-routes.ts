@@ -171,7 +171,7 @@ function registerDelete(
         "Delete an actor with its state, timers and messages, all of which must have ended. A later message finds a new actor.",
       params: actorParamsSchema,
       querystring: z.strictObject({
-        user: user.describe("Delete only this user's messages. The state and the timers stay."),
+        user: user.describe("Delete only the messages and timers of this user. The state stays."),
         space: spaceQuery,
       }),
       response: {

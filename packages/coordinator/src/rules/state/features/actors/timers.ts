@@ -131,8 +131,10 @@ export function removeUndoneTimers(app: Application, task: TaskRecord): void {
   }
 }
 
-export function removeTimers(app: Application, scope: string): void {
-  for (const [name] of listRecords(app.tx, scope)) putTimer(app, scope, name, undefined);
+/** @param user only the timers that would open a task for this user */
+export function removeTimers(app: Application, scope: string, user?: string): void {
+  for (const [name, { value }] of listRecords(app.tx, scope))
+    if (user === undefined || value?.user === user) putTimer(app, scope, name, undefined);
 }
 
 /** Stores or removes a timer, and keeps the index of the times at which timers are due. */

@@ -16,12 +16,12 @@ import {
   isToken,
   TriadError,
 } from "@triad/protocol";
-import type { ConfChangeV2 } from "../../../raft/conf-change.ts";
-import { asConfChangeV2 } from "../../../raft/conf-change.ts";
-import { decodeConfChange } from "../../../raft/conf-change-codec.ts";
-import type { ConfState, Entry } from "../../../raft/types.ts";
-import { keys } from "./keys.ts";
-import type { MembersRecord } from "./members-record.ts";
+import type { ConfChangeV2 } from "../../raft/conf-change.ts";
+import { asConfChangeV2 } from "../../raft/conf-change.ts";
+import { decodeConfChange } from "../../raft/conf-change-codec.ts";
+import type { ConfState, Entry } from "../../raft/types.ts";
+import { keys } from "./records/keys.ts";
+import type { MembersRecord } from "./records/members-record.ts";
 
 export type { MembersRecord };
 
