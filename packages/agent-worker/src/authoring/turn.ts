@@ -804,7 +804,8 @@ export interface Turn extends TurnFiles {
   start(callee: Callee, options: BackgroundOptions): Promise<string>;
   /**
    * Cancels a background task, which undoes its work and sends no report. Returns "cancelled", or
-   * the status with which the task had already ended.
+   * the status with which the task had already ended. If this task then fails or is stopped, and that
+   * cancels a background task that it has started, the cancelled task runs again.
    * @throws TriadError TRIAD_TASK_NOT_FOUND unless this conversation and user have started the task
    * @example await turn.cancel(String(turn.facts["export"]));
    */

@@ -7,6 +7,8 @@ interface BackgroundFields {
   readonly cancelledWith?: string;
   /** An undo has cancelled it while its owner went on. It resumes if its start runs again. */
   readonly isCancelledByUndo?: true;
+  /** The outermost task of the step that has cancelled this one (replaced.ts). From level 11 on. */
+  readonly cancelledBy?: string;
 }
 
 /** Marks a task that an agent has started. */

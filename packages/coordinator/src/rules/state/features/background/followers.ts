@@ -10,7 +10,9 @@ import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
 import { markCancelled } from "../../store/cancel-marks.ts";
 import { isHeldByGuardrail } from "../../store/guardrail-state.ts";
+import { readRuntimeContext } from "../../store/runtime-context.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { hasContextFor, isCancelled, listReplaced } from "./replaced.ts";
 
 export const isCancellable = (task: TaskRecord): boolean =>
   task.phase !== "ended" && task.undoing === undefined;
@@ -52,20 +54,24 @@ export function cancelFollowers(
     markCancelled(app.tx, task.id);
     app.hasMarkedFollowers = true;
   }
-  return noteFollowers(app, owner, conversation, open, "are cancelled, and send no result");
+  const context = readRuntimeContext(app.tx, owner);
+  const restored = listReplaced(app.tx, owner).filter(
+    (task) => open.length > 0 && isCancelled(task) && hasContextFor(task, context),
+  );
+  return noteFollowers(app, owner, conversation, { cancelled: open, resumed: restored });
 }
 
 export const listCancelledWith = (tx: StateReader, owner: TaskRecord): readonly TaskRecord[] =>
   listFollowers(tx, owner).filter(({ background }) => background?.cancelledWith === owner.id);
 
 /**
- * Call this when somebody cancels a task. If its owner's end or an undo has cancelled it already, a
- * retry must now resume neither the task nor its followers. Returns its new record.
+ * Call this when somebody cancels a task. If its owner's end, an undo or another task has cancelled it
+ * already, nothing must now resume the task or its followers. Returns its new record.
  */
 export function keepCancelled(app: Application, task: TaskRecord): TaskRecord {
   if (task.background === undefined) return task;
-  const { cancelledWith: owner, isCancelledByUndo, ...background } = task.background;
-  if (owner === undefined && !isCancelledByUndo) return task;
+  const { cancelledWith: owner, isCancelledByUndo, cancelledBy, ...background } = task.background;
+  if ((owner ?? isCancelledByUndo ?? cancelledBy) === undefined) return task;
   for (const follower of owner === undefined ? [] : listFollowers(app.tx, task))
     if (follower.background !== undefined && follower.background.cancelledWith === owner)
       app.putTask({ ...follower, background: { ...follower.background, cancelledWith: task.id } });
@@ -87,13 +93,21 @@ export function noteFollowers(
   app: Application,
   owner: TaskRecord,
   conversation: ConversationRecord,
-  followers: readonly TaskRecord[],
-  state: string,
+  { cancelled, resumed }: Readonly<Record<"cancelled" | "resumed", readonly TaskRecord[]>>,
 ): ConversationRecord {
-  const ids = followers.flatMap(({ id, background }) =>
-    background?.kind === "started" && background.owner === owner.id ? id : [],
-  );
-  if (ids.length === 0 || isHeldByGuardrail(owner)) return conversation;
-  const text = `These background tasks ${state}: ${ids.join(", ")}`;
+  const describe = (tasks: readonly TaskRecord[], state: string): readonly string[] => {
+    const ids = tasks.flatMap(({ id, background }) =>
+      background?.kind === "started" &&
+      (background.owner === owner.id || background.cancelledBy === owner.id)
+        ? id
+        : [],
+    );
+    return ids.length === 0 ? [] : [`These background tasks ${state}: ${ids.join(", ")}`];
+  };
+  const text = [
+    ...describe(cancelled, "are cancelled, and send no result"),
+    ...describe(resumed, "are running again"),
+  ].join("\n");
+  if (text === "" || isHeldByGuardrail(owner)) return conversation;
   return appendNote(app, conversation, { task: owner.id, step: 0, text });
 }
