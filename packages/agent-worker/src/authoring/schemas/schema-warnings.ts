@@ -6,7 +6,7 @@ import { listNonJsonFields, type NonJsonField } from "./non-json-fields.ts";
 
 export type AgentSchemas = Pick<
   AgentDefinition,
-  "name" | "tools" | "input" | "output" | "handoffInputs"
+  "name" | "tools" | "input" | "output" | "handoffInputs" | "handlers"
 >;
 
 const FIELDS_NAMED_MAX = 5;
@@ -14,7 +14,8 @@ const FIELDS_NAMED_MAX = 5;
 export function listSchemaWarnings(agent: AgentSchemas): readonly string[] {
   const { name, input, output, tools = {}, handoffInputs = {} } = agent;
   const schemas: readonly (readonly [place: string, schema: unknown])[] = [
-    ["the `input`", input],
+    // An actor's `input` is Triad's own schema, which chooses among those of its handlers.
+    ["the `input`", agent.handlers === undefined ? input : undefined],
     ["the `output`", output],
     ...Object.entries(tools)
       // The provider defines the schema of its own tool.
