@@ -10,6 +10,7 @@ import {
   defineAgent,
   defineChatAgent,
   defineTeam,
+  type TeamOptions,
 } from "triad";
 import { type ConversationGiven, testConversation } from "triad/testing";
 import { z } from "zod";
@@ -32,6 +33,8 @@ export interface Run {
 
 interface Given extends Pick<ConversationGiven, "model"> {
   readonly version?: 6 | 7;
+  /** Further members of the team. */
+  readonly agents?: TeamOptions["agents"];
   /** The run in which `crash` loses the worker. Default: 1. */
   readonly crashingRun?: number;
   tools?(run: Run): object;
@@ -57,7 +60,16 @@ const expert = defineAgent({
 });
 
 export function openScene(options: Given) {
-  const { version = 7, crashingRun = 1, tools, settings, afterSave, mainModel, ...given } = options;
+  const {
+    version = 7,
+    crashingRun = 1,
+    tools,
+    settings,
+    afterSave,
+    mainModel,
+    agents: others = [],
+    ...given
+  } = options;
   const sdk = SDKS[version];
   const saved: UIMessage[] = [];
   const bills: ReturnType<ChatTurn["usage"]>[] = [];
@@ -93,7 +105,7 @@ export function openScene(options: Given) {
         },
       });
   };
-  const agents = [defineChatAgent({ name: "assistant", chat }), expert];
+  const agents = [defineChatAgent({ name: "assistant", chat }), expert, ...others];
   const team = defineTeam({ name: "shop", agents });
   const conversation = testConversation(team, given);
   const cluster: MemoryCluster = Reflect.get(conversation, "cluster");

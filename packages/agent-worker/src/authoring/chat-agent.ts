@@ -51,6 +51,7 @@ export const SHARED_WITH_TURN = [
   "call",
   "start",
   "cancel",
+  "actor",
 ] as const;
 
 /** Gives types to the parameters of a tool that is written without `tool()`, as `streamText` does. */

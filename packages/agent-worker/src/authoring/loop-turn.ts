@@ -41,13 +41,12 @@ export interface MessageApproval {
   readonly answeredBy?: AnsweredBy;
 }
 
-/** What the step of an actor with handlers needs of a turn, and what its tools do. */
+/** What the step of an actor with handlers needs of a turn. */
 export interface ActorTurn extends LoopTurn {
   readonly outbox: { undo: string | undefined; clearTimers(): void };
   /** `facts` are those of the actor's conversation. @throws unless the task is a message to an actor */
   openActor(): NonNullable<Dispatch["actor"]> & { readonly facts: Readonly<Record<string, Json>> };
   approveMessage(message: ActorMessage, approval: MessageApproval): Promise<void>;
-  callActor(name: string, key: unknown, handler: string, input: unknown): Promise<unknown>;
 }
 
 /** What the built-in memory tools need of a turn. */

@@ -20,6 +20,8 @@ import type { Actor, ActorOptions, AnyHandler } from "./actor-types.ts";
 
 type Handlers = ReadonlyMap<string, AnyHandler>;
 
+type AnyHandlers = Record<string, (input: unknown) => unknown>;
+
 interface Definition {
   readonly name: string;
   readonly state: AnswerSchema<unknown>;
@@ -179,8 +181,8 @@ function createTools(
       description,
       inputSchema: createSchema(validate, () => stringifyAnySchema(inputSchema)),
       effect: false,
-      execute: (input: unknown, { turn }: { readonly turn: ActorTurn }) =>
-        turn.callActor(name, getKey(turn), handler, input),
+      execute: (input: unknown, { turn }: { readonly turn: Turn }) =>
+        turn.actor<AnyHandlers>({ name }, getKey(turn) as string)[handler]?.(input),
     };
     return [[`${name}_${handler}`, tool]];
   });

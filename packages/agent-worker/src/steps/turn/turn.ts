@@ -645,7 +645,7 @@ export class StepTurn extends TurnBase implements ActorTurn, MemoryTurn, Routing
     ) as never;
   }
 
-  callActor(name: string, key: unknown, handler: string, input: unknown): Promise<unknown> {
+  private callActor(name: string, key: unknown, handler: string, input: unknown): Promise<unknown> {
     return this.track(`the call of "${name}"`, async () => {
       checkStepKind("turn.actor", this.dispatch);
       const message = writeMessage(this.dependencies.team, { name, key }, handler, input);
