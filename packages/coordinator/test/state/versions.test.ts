@@ -13,6 +13,7 @@ import type { Member, TaskRecord } from "../../src/rules/state/records/records.t
 import { selectWorkers } from "../../src/rules/state/store/worker-selection.ts";
 import { hashManifest } from "../../src/rules/state/team/registry.ts";
 import { isVersionFailing } from "../../src/rules/state/team/version-trial.ts";
+import { withActors } from "./actor-state.ts";
 import {
   fenceOf,
   finished,
@@ -634,5 +635,73 @@ describe("the trial of each tool", () => {
     expect(state.tx.versionTools("two")).toMatchObject([{ tool: "pay", calls: 1 }]);
     join("w3", "last");
     expect(state.tx.versionTools("two")).toEqual([]);
+  });
+});
+
+describe("an actor during a canary", () => {
+  const open = (task: string, to = "cart"): void => {
+    expect(state.one(openTask(task, { to, actorKey: "ada" }), at).outcome).toBe("ok");
+  };
+  const assign = (task: string, worker: string): unknown =>
+    state.one({ type: "Assign", assign: [pick(state, task, 1, "cart", worker)] }, at);
+  const cancel = (task: string): unknown =>
+    state.one({ type: "EndTask", task, status: "cancelled", assign: [] }, at);
+  function run(task: string, worker: string): void {
+    assign(task, worker);
+    expect(state.one(finished(state, task), at).outcome).toBe("ok");
+  }
+
+  /** A task on this worker sends a message. Returns that message's task. */
+  function sendFrom(worker: string, id: string): string {
+    state.one(openTask(id, { assign: [pick(state, id, 1, "alice", worker)] }), at);
+    const sends = [{ id, to: "cart", key: "ada", input: "{}" }];
+    state.one(finished(state, id, { messages: { sends, timers: [] } }), at);
+    const tasks = [...state.list("task/").values()] as TaskRecord[];
+    return (
+      tasks.find(({ background }) => background?.kind === "sent" && background.by === id)?.id ?? ""
+    );
+  }
+
+  beforeEach(() => {
+    state = new MemoryState();
+    join("w1", "one", withActors("cart"));
+    join("w2", "two", withActors("cart", "wallet"), { share: 0.000_001 });
+  });
+
+  it("follows a sender to the new version, and no sender back", () => {
+    const steps = ["w1", "w2", "w1"].map((worker, n) => {
+      const task = sendFrom(worker, `sender${n}`);
+      const [chosen = ""] = takes(task, "cart");
+      run(task, chosen);
+      return chosen;
+    });
+    expect(steps).toEqual(["w1", "w2", "w2"]);
+  });
+
+  it("stays on the new version after many messages that never began", () => {
+    const first = sendFrom("w2", "sender");
+    const cancelled = ["a", "b", "c", "d", "e"];
+    for (const task of [...cancelled, "last"]) open(task);
+    for (const task of cancelled) cancel(task);
+    run(first, "w2");
+    expect(takes("last", "cart")).toEqual(["w2"]);
+  });
+
+  it("retries a message of the old version on the new one", () => {
+    open("failed");
+    assign("failed", "w1");
+    fails("failed", true);
+    run(sendFrom("w2", "sender"), "w2");
+    state.one({ type: "RetryTask", task: "failed", request: "1", assign: [] }, at);
+    expect(takes("failed", "cart")).toEqual(["w2"]);
+  });
+
+  it("runs on the new version if only that has its type", () => {
+    open("first", "wallet");
+    expect(takes("first", "wallet")).toEqual(["w2"]);
+    expect(state.tx.conversation("conversation-of-first")?.actor).toEqual({
+      name: "wallet",
+      key: "ada",
+    });
   });
 });
