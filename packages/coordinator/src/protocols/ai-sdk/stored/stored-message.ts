@@ -21,7 +21,7 @@ import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../../api/access/chat-rules.ts";
 import { skipLaterReports } from "../../../rules/state/conversations/conversation-order.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
-import { isReport } from "../../../rules/state/records/background-records.ts";
+import { EDITED, isReport } from "../../../rules/state/records/background-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import {
@@ -301,8 +301,10 @@ export class StoredMessage {
     if (isEdit) {
       if (task.status === "cancelled" || task.undoing !== undefined)
         return this.open(this.choosePosition(), earlierTasks.map(({ id }) => id).join());
-      for (const id of this.chat.listOpenOnOtherBranches(task))
-        await this.ports.commands.cancel(id, this.caller.who);
+      for (const id of this.chat.listOpenOnOtherBranches(task)) {
+        const error = isReport(this.ports.state.task(id)) ? EDITED : undefined;
+        await this.ports.commands.cancel(id, this.caller.who, error);
+      }
     }
     return isEdit
       ? this.showAgain(task.id, notice)

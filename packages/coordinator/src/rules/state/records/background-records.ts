@@ -33,6 +33,12 @@ export const CANCELLED = {
   withChat: { code: "TRIAD_CANCELLED", message: "its chat is being deleted" },
 } as const;
 
+/** The end of a task whose branch the user has left, by an edit or by Regenerate. */
+export const EDITED = {
+  code: "TRIAD_CANCELLED",
+  message: "the user has edited the message",
+} as const;
+
 /** Marks a task whose message is a note with the results of started tasks. */
 export interface ReportRecord extends BackgroundFields {
   readonly kind: "report";

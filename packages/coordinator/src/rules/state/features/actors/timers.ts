@@ -6,6 +6,7 @@
  * - T1: All branches of a stored chat share their timers, so that Regenerate sets none twice.
  * - T2: Nobody reads the conversation of a subagent or a background task. So their timers belong to
  *   the conversation that they work for.
+ * - T3: If the user leaves the branch in which a due timer waits, it is due again in the new branch.
  */
 import { limits, type StepMessages, type TaskError, type TimerChange } from "@triad/protocol";
 import { getCommandTime } from "../../accounts/memory-deletions.ts";
@@ -16,6 +17,7 @@ import {
   type TimerRecord,
   type TimerValue,
 } from "../../records/actor-records.ts";
+import { EDITED } from "../../records/background-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
@@ -165,12 +167,16 @@ export function putTimer(
  */
 export function releaseTimer(
   app: Application,
-  { id, conversation, background }: TaskRecord,
+  { id, conversation, background, error }: TaskRecord,
 ): boolean {
   if (background?.kind !== "timer") return true;
   const scope = getTimerScope(app.tx, conversation);
   const record = app.tx.get(keys.timer(scope, background.name));
   if (record?.queued !== id || record.value === null) return false;
+  if (error?.message === EDITED.message) {
+    putTimer(app, scope, background.name, omitQueued(record)); // T3
+    return true;
+  }
 
   const { at, everyMs } = record.value;
   // The times that have passed meanwhile, for example during an outage, are skipped.

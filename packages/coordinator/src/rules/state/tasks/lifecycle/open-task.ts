@@ -22,6 +22,7 @@ import { checkChatPosition, enterChat } from "../../features/chats/chats.ts";
 import { takeFiles } from "../../features/files/files.ts";
 import { forgetExchanges } from "../../features/memory/user-memory.ts";
 import { listIgnoredQuestions } from "../../learning/router-question.ts";
+import { EDITED } from "../../records/background-records.ts";
 import type { InputRecord } from "../../records/input-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { ConversationRecord, ParentRecord, TaskRecord } from "../../records/records.ts";
@@ -190,15 +191,16 @@ export function interruptEarlierTasks(
  */
 function cancelEditedTasks(app: Application, { sender, isWorkerSilent }: OpenTask): void {
   const ids = sender?.otherVersions?.replaced ?? [];
-  const error = { code: "TRIAD_CANCELLED", message: "the user has edited the message" };
   const conversationsWithoutChat = new Set<string>();
-  for (const id of ids) {
+  // Timers come first, because the end of the task before them would let them begin.
+  const timerIds = ids.filter((id) => app.tx.task(id)?.background?.kind === "timer");
+  for (const id of new Set([...timerIds.toReversed(), ...ids])) {
     const task = app.tx.task(id);
     if (task === undefined) continue;
     const conversation = getConversation(app, task);
     if (conversation.chat === undefined) conversationsWithoutChat.add(conversation.id);
     if (task.phase !== "ended" && task.undoing === undefined)
-      endTask(app, task, conversation, "cancelled", { error, picks: [], isWorkerSilent });
+      endTask(app, task, conversation, "cancelled", { error: EDITED, picks: [], isWorkerSilent });
   }
   for (const conversation of conversationsWithoutChat)
     forgetExchanges(app, conversation, ({ task }) => ids.includes(task));
