@@ -39,12 +39,17 @@ export interface Outcome {
 
 /** Each line has its virtual time. The hash also covers the number of events before each line. */
 class TimedTrace extends Trace {
-  readonly hash = new TraceHash();
+  readonly hash: TraceHash;
   private readonly simulation: Simulation;
 
-  constructor(simulation: Simulation) {
+  constructor(simulation: Simulation, hash = new TraceHash()) {
     super();
     this.simulation = simulation;
+    this.hash = hash;
+  }
+
+  override branch(): Trace {
+    return new TimedTrace(this.simulation, this.hash);
   }
 
   override note(line: string): Moment {

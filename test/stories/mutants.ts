@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Mutant, REPOSITORY_ROOT } from "@triad/testkit";
 import { MUTANT_VARIABLE } from "../../packages/testkit/src/mutants/register-mutant.ts";
+import type { Move } from "./actors/script.ts";
 import type { Environment } from "./deployments.ts";
 import { failing, job, say } from "./script/findings.ts";
 import type { Story } from "./script/story.ts";
@@ -16,6 +17,14 @@ const PRELOAD = join(REPOSITORY_ROOT, "packages/testkit/src/mutants/register-mut
 export const createMutantEnv = (mutant: Mutant): Environment => ({
   NODE_OPTIONS: `--import=${pathToFileURL(PRELOAD)}`,
   [MUTANT_VARIABLE]: JSON.stringify({ root: REPOSITORY_ROOT, mutant }),
+});
+
+/** A story whose teller makes these moves. */
+export const withMoves = (moves: Move[]): Story => ({
+  channel: "tasks",
+  tools: {},
+  actions: [],
+  actors: [{ do: "submit", id: "job100", moves }],
 });
 
 export const MUTANTS: {
@@ -128,5 +137,29 @@ export const MUTANTS: {
     replace: "...sumUsage(a, b), tokensOut: b.tokensOut,",
     rule: "accounts/usage-differs",
     story: { channel: "tasks", tools: { pay1: {} }, actions: [say(job(["pay1"]))] },
+  },
+  money: {
+    name: "a handler's undo is not sent",
+    file: `${STATE}/tasks/subagents/calls.ts`,
+    find: "sendUndo(app, calledTask);",
+    replace: "",
+    rule: "money/sum-differs",
+    story: withMoves([{ do: "saga", from: "a", to: "b", quirk: "fails" }]),
+  },
+  sends: {
+    name: "a step's sends are delivered in reverse",
+    file: `${STATE}/tasks/execution/commit-step.ts`,
+    find: "of messages.sends)",
+    replace: "of messages.sends.toReversed())",
+    rule: "sends/out-of-order",
+    story: withMoves([{ do: "notes", to: "a" }]),
+  },
+  timers: {
+    name: "a timer is not cleared",
+    file: `${WORKER}/steps/turn/turn.ts`,
+    find: 'this.outbox.changeTimer("turn.clearTimer", { name });',
+    replace: "",
+    rule: "timers/fires-unexpectedly",
+    story: withMoves([{ do: "timer", inMs: 0 }, { do: "timer" }]),
   },
 };

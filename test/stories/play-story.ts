@@ -1,5 +1,4 @@
-/** The course of each story: its actions, all open answers, one more message, and the deletion. */
-import { inspect } from "node:util";
+import type { ActorPlay } from "./actors/actor-play.ts";
 import { checkAccounts } from "./invariants/accounts.ts";
 import { checkBackgroundTasks } from "./invariants/background.ts";
 import { checkConsent } from "./invariants/consent.ts";
@@ -15,7 +14,8 @@ import { checkWork } from "./invariants/work.ts";
 import { answerDetachedQuestions } from "./people/answers.ts";
 import { People } from "./people/people.ts";
 import type { Play } from "./play.ts";
-import { Stuck } from "./trace.ts";
+import type { Action } from "./script/story.ts";
+import { findDisruption } from "./script/story.ts";
 
 const LAST_JOB = { id: "job999", rounds: [] };
 
@@ -24,17 +24,17 @@ export interface PlayHooks {
   /** Is called at the story's disruption, and resolves when that is over. */
   disrupt(play: Play): Promise<void>;
   /** Is called when the moment of an action has come, and may delay it. */
-  beforeAction?(play: Play): Promise<void>;
+  beforeAction?(play: Play, action: Action): Promise<void>;
 }
 
 /** Leaves the violations in the play's trace. */
 export async function playStory(play: Play, hooks: PlayHooks): Promise<void> {
-  const { story, trace } = play;
+  const { story } = play;
   const people = new People(play, () => hooks.disrupt(play));
-  try {
+  await play.catchFailure(async () => {
     for (const [n, action] of story.actions.entries()) {
       if (n > 0) await play.advance(action.at);
-      await hooks.beforeAction?.(play);
+      await hooks.beforeAction?.(play, action);
       await people.act(action);
     }
     if (story.actions.at(-1)?.do !== "delete") await playEnding(play, people);
@@ -42,16 +42,34 @@ export async function playStory(play: Play, hooks: PlayHooks): Promise<void> {
     await checkNothingWaits(play);
     checkUndo(play);
     checkOrders(play);
-  } catch (error) {
-    if (error instanceof Stuck) trace.fail(error.rule, error.message);
-    else trace.fail("progress/request-fails", inspect(error));
-  }
+  });
   await people.channel.disconnect?.();
   checkConsent(play);
   checkOnce(play);
   checkWork(play);
   checkTruth(play);
   checkPrivacy(play);
+}
+
+/** If the story has a disruption, the actors begin just before it, so that it hits their work too. */
+export async function playWithActors(
+  play: Play,
+  actors: ActorPlay,
+  hooks: PlayHooks,
+): Promise<void> {
+  const disruption = findDisruption(play.story);
+  let ending = disruption === undefined ? actors.playToEnd() : undefined;
+  await playStory(play, {
+    async beforeAction(_, action) {
+      if (action.do === disruption && ending === undefined) await actors.playUntilDisruption();
+      await hooks.beforeAction?.(play, action);
+    },
+    async disrupt() {
+      await hooks.disrupt(play);
+      ending ??= actors.playToEnd();
+    },
+  });
+  await ending;
 }
 
 async function playEnding(play: Play, people: People): Promise<void> {

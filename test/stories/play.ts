@@ -5,6 +5,7 @@
  * nothing at all happens for a long time.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import type { TriadClient } from "triad/client";
 import type { Message, Story } from "./script/story.ts";
 import { type Question, TaskList } from "./task-list.ts";
@@ -107,6 +108,16 @@ export class Play {
     });
     if (!gate.isHolding) this.quietMoments.push(trace.now);
     gate.allow(0);
+  }
+
+  /** Notes an error as a violation, so that the checks after it still run. */
+  async catchFailure(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (error instanceof Stuck) this.trace.fail(error.rule, error.message);
+      else this.trace.fail("progress/request-fails", inspect(error));
+    }
   }
 
   /** @param rule is broken if the condition never holds */

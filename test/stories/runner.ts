@@ -59,7 +59,8 @@ export class Runner implements AsyncDisposable {
   private startSite(story: Story): Promise<Site> {
     // At a deployment, short steps finish, others are handed over, and slow calls are cut.
     const drainFlags = ["--drain", "1s", "--hand-over", "200ms"];
-    return Site.open(story, (teamEnv) => {
+    // Later stories of this site may have actors.
+    return Site.open({ ...story, actors: [] }, (teamEnv) => {
       const env = { ...this.env, ...teamEnv };
       return needsCluster(story) ? startCluster(env) : startServer(env, { drainFlags });
     });

@@ -17,7 +17,7 @@ it("gives a seed the same story each time", () => {
 it("has each channel, place, disruption, kind of tool and edit among its samples", () => {
   const seen = listSampleSeeds().flatMap((seed) => listKinds(generateStory(seed)));
   const channels = ["tasks", "storedChat", "keptChat", "ownRoute", "completions", "responses"];
-  const others = ["workflow", "mcp", "browser", "guarded", "large"];
+  const others = ["workflow", "mcp", "browser", "guarded", "large", "actors"];
   const kinds = [...channels, ...Object.keys(AGENTS), ...DISRUPTIONS, ...EDITS, ...others];
   expect(new Set(seen)).toEqual(new Set(kinds));
 });

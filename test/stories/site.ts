@@ -1,15 +1,20 @@
 /** A deployment of the team, real or simulated, and the world around it. Each story gets a space there. */
 import { type NewKeyView, TriadClient } from "triad/client";
+import { ActorPlay } from "./actors/actor-play.ts";
+import type { ActorAction } from "./actors/script.ts";
 import { type Deployment, type Environment, OWNER_TOKEN } from "./deployments.ts";
+import { checkActorVersions } from "./invariants/actors.ts";
 import { checkVersions } from "./invariants/versions.ts";
 import { createCheckedFetch, unlessRefused } from "./people/requests.ts";
-import { PATIENCE_MS, Play } from "./play.ts";
-import { type PlayHooks, playStory } from "./play-story.ts";
+import { type Access, PATIENCE_MS, Play } from "./play.ts";
+import { type PlayHooks, playStory, playWithActors } from "./play-story.ts";
 import type { Disruption, Story } from "./script/story.ts";
 import { Trace } from "./trace.ts";
 import { WorldServer } from "./world/world-server.ts";
 
 const PATIENT = { unreachableMs: PATIENCE_MS, retryMs: PATIENCE_MS, tryMs: PATIENCE_MS };
+
+type KeyAccess = Access & Pick<NewKeyView, "key">;
 
 export class Site {
   readonly deployment: Deployment;
@@ -25,13 +30,14 @@ export class Site {
 
   /** @param deploy gets the variables that the team needs */
   static async open(
-    { isGuarded }: Story,
+    { isGuarded, actors }: Story,
     deploy: (env: Environment) => Promise<Deployment>,
   ): Promise<Site> {
     const worldServer = new WorldServer();
     const deployment = await deploy({
       WORLD_URL: await worldServer.start(),
       GUARDED: isGuarded ? "yes" : "",
+      ACTORS: actors ? "yes" : "",
     });
     const { urls } = deployment;
     const owner = await TriadClient.connect({ urls, token: OWNER_TOKEN, ...PATIENT });
@@ -54,20 +60,45 @@ export class Site {
     hooks: PlayHooks = { disrupt: () => Promise.resolve() },
     trace: Trace = new Trace(),
   ): Promise<Play> {
-    const { urls } = this.deployment;
     const { worlds } = this.worldServer;
+    const access = await this.connect(trace);
+    const play = new Play(story, access, trace);
+    await play.world.start();
+    worlds.set(access.space, play.world);
+    if (story.actors === undefined) await playStory(play, hooks);
+    else await this.playActors(play, story.actors, hooks);
+    if (story.hasCanary && (await this.isCanaryRunning())) checkVersions(play);
+    worlds.delete(access.space);
+    await play.world.stop();
+    await this.disconnect(access);
+    return play;
+  }
+
+  private async playActors(
+    play: Play,
+    actions: readonly ActorAction[],
+    hooks: PlayHooks,
+  ): Promise<void> {
+    const trace = play.trace.branch();
+    const access = await this.connect(trace);
+    const actors = new ActorPlay(actions, access, trace);
+    await playWithActors(play, actors, hooks);
+    if (play.story.hasCanary && (await this.isCanaryRunning()))
+      checkActorVersions(actors, actors.audit);
+    play.trace.append("== the actors' part", trace);
+    await this.disconnect(access);
+  }
+
+  private async connect(trace: Trace): Promise<KeyAccess> {
+    const { urls } = this.deployment;
     const { space, key, secret: token } = await this.createSpace();
     const fetch = createCheckedFetch(trace);
     const client = await TriadClient.connect({ urls, token, fetch, ...PATIENT });
-    const play = new Play(story, { space, urls, token, client }, trace);
-    await play.world.start();
-    worlds.set(space, play.world);
-    await playStory(play, hooks);
-    if (story.hasCanary && (await this.isCanaryRunning())) checkVersions(play);
-    worlds.delete(space);
-    await play.world.stop();
+    return { space, urls, token, client, key };
+  }
+
+  private async disconnect({ key }: KeyAccess): Promise<void> {
     await unlessRefused(this.owner.removeKey(key), "TRIAD_KEY_NOT_FOUND");
-    return play;
   }
 
   stop(): Promise<void> {

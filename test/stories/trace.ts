@@ -9,7 +9,10 @@ export type Invariant =
   | "progress"
   | "page"
   | "privacy"
-  | "accounts";
+  | "accounts"
+  | "money"
+  | "sends"
+  | "timers";
 export type Rule = `${Invariant}/${string}`;
 
 /** The number of a line of the trace. Rules compare moments, and never read a clock. */
@@ -33,6 +36,17 @@ export class Trace {
     if (this.violations.has(rule)) return;
     this.violations.set(rule, detail);
     this.note(`WRONG ${rule}: ${detail}`);
+  }
+
+  /** A trace for a part of the story that runs beside the others. `append` adds it to this one. */
+  branch(): Trace {
+    return new Trace();
+  }
+
+  append(title: string, { lines, violations }: Trace): void {
+    this.lines.push(title, ...lines);
+    for (const [rule, detail] of violations)
+      if (!this.violations.has(rule)) this.violations.set(rule, detail);
   }
 
   /** A short name for a task: T1, T2 and so on. */

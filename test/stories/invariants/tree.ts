@@ -1,8 +1,13 @@
 /** Accounts: after crashes, retries and undos, a run's tree agrees with the list of its tasks. */
 import { linkRows } from "@triad/protocol/internal";
+import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 
-export async function checkTrees({ tasks, client, trace }: Play): Promise<void> {
+/** @param isReplaced whether a retry has made another call in place of this completed one */
+export async function checkTrees(
+  { tasks, client, trace }: Play,
+  isReplaced: (called: TaskRow) => boolean = () => false,
+): Promise<void> {
   if (tasks.open.length > 0) return;
   for (const { task, calledBy, status } of tasks.rows) {
     if (calledBy !== undefined) continue;
@@ -26,6 +31,7 @@ export async function checkTrees({ tasks, client, trace }: Play): Promise<void> 
       (called) =>
         called.calledBy?.task === task &&
         called.status === "completed" &&
+        !isReplaced(called) &&
         !rows.some((row) => row.task === called.task),
     );
     if (missing !== undefined) trace.fail("accounts/tree-lacks-subagent", missing.task);

@@ -216,7 +216,11 @@ function findUnrecorded(
 }
 
 /** False if the question is over. */
-async function send(play: Play, question: Question, word: EffectResolution): Promise<boolean> {
+export async function send(
+  play: Play,
+  question: Question,
+  word: EffectResolution,
+): Promise<boolean> {
   const { row, n, member, questionId, answeredBy } = question;
   const by = answeredBy === "user" ? row.user! : "staff";
   play.trace.note(

@@ -1418,4 +1418,17 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "a timer that waits in the queue of a chat survives an edit": {
+    channel: "tasks",
+    tools: {},
+    actions: [],
+    actors: [
+      {
+        do: "say",
+        id: "job100",
+        moves: [{ do: "timer", inMs: 0 }, ...Array(9).fill({ do: "saga", from: "a", to: "a" })],
+      },
+      { do: "edit", id: "job101", moves: [], pauseMs: 700 },
+    ],
+  },
 };

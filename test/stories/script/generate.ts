@@ -3,6 +3,7 @@
  * meet often, and stories stay short. A change of this file changes the stories of all seeds.
  */
 import { SeededRandom } from "@triad/testkit";
+import { generateActorActions } from "../actors/script.ts";
 import { moveToChatAgent, moveToStep } from "./places.ts";
 import {
   type Action,
@@ -92,7 +93,8 @@ const CALL_DEPTH_MAX = 2;
 /** All names have three digits, so that none is the beginning of another. */
 const FIRST_NUMBER = 100;
 
-export const generateStory = (seed: number): Story => new Generator(seed).generate();
+export const generateStory = (seed: number): Story =>
+  tidy({ ...new Generator(seed).generate(), actors: generateActorActions(seed) });
 
 class Generator {
   private readonly random: SeededRandom;

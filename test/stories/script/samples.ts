@@ -11,6 +11,7 @@ export const listKinds = (story: Story): readonly string[] =>
     findDisruption(story),
     story.isGuarded && "guarded",
     story.hasLargeValues && "large",
+    story.actors && "actors",
     ...Object.values(story.tools).flatMap(({ kind, edit }) => [kind, edit]),
   ].filter((kind) => kind !== undefined);
 

@@ -1,4 +1,5 @@
 /** Makes a failing story smaller, for as long as it still fails. */
+import type { ActorAction } from "../actors/script.ts";
 import { type Action, type Job, listCalls, type Round, type Story, tidy } from "./story.ts";
 
 /**
@@ -27,6 +28,10 @@ function listSimpler(story: Story): Story[] {
   return [
     ...dropOption(story, ["channel", "tools", "actions"]),
     ...simplifyList(story.actions, simplifyAction).map((actions) => ({ ...story, actions })),
+    ...simplifyList(story.actors ?? [], simplifyActorAction).map((actors) => ({
+      ...story,
+      actors,
+    })),
     ...simplerTools.map((tools) => ({ ...story, tools })),
   ]
     .map(tidy)
@@ -40,6 +45,15 @@ function simplifyAction(action: Action): readonly Action[] {
     ...(at > 1 ? [{ ...action, at: at - 1 }] : []),
     ...("job" in action ? simplifyJob(action.job).map((job) => ({ ...action, job })) : []),
   ];
+}
+
+function simplifyActorAction(action: ActorAction): readonly ActorAction[] {
+  const simpler = dropOption(action, ["do", "id", "moves"]);
+  if (!("moves" in action)) return simpler;
+  const simplerMoves = simplifyList(action.moves, (move) =>
+    dropOption(move, ["do", "from", "to", "of"]),
+  );
+  return [...simpler, ...simplerMoves.map((moves) => ({ ...action, moves: [...moves] }))];
 }
 
 function simplifyJob(job: Job): readonly Job[] {

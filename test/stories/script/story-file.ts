@@ -1,6 +1,7 @@
 /** Reads the stories of a file. A typo must not play another story in silence. */
 import { messageOf } from "@triad/protocol";
 import { z } from "zod";
+import { actorActionSchema } from "../actors/script.ts";
 import {
   type ActionOptions,
   DISRUPTIONS,
@@ -118,6 +119,7 @@ const story = z.strictObject({
   hasLargeValues: flag,
   hasCanary: flag,
   repeats: oneOf("atOnce", "later"),
+  actors: z.array(actorActionSchema).optional(),
 } satisfies Shape<Story>);
 
 /** The simulated model would leave such a call out, and the story would test nothing. */

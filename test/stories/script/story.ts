@@ -3,6 +3,8 @@
  * at which moment. What is off is left out, so a story can be printed, shrunk and kept as JSON.
  */
 
+import type { ActorAction } from "../actors/script.ts";
+
 /** Each field may be missing. */
 type Options<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | undefined };
 
@@ -186,6 +188,8 @@ export interface Story
     hasCanary: true;
     /** The model repeats a call after any error: at once, or when the user writes again. */
     repeats: "atOnce" | "later";
+    /** What happens meanwhile in another tenant, which has actors and timers. */
+    actors: readonly ActorAction[];
   }> {
   readonly channel: ChannelName;
   readonly tools: Readonly<Record<string, Traits>>;

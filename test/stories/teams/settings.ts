@@ -3,6 +3,7 @@ import { TOKENS_PER_RESPONSE } from "../world/contract.ts";
 
 export const { WORLD_URL } = process.env;
 export const GUARDED = Boolean(process.env["GUARDED"]);
+export const HAS_ACTORS = Boolean(process.env["ACTORS"]);
 /** Counts the deployments, from 1. */
 export const VERSION = Number(process.env["VERSION"]);
 

@@ -3,11 +3,12 @@ import { randomUUID } from "node:crypto";
 import { TriadError } from "@triad/protocol";
 import { type AgentOptions, defineAgent, defineTeam, defineTool, type Turn } from "triad";
 import { z } from "zod";
+import { actorAgents } from "../actors/team.ts";
 import { AGENTS, FORBIDDEN, RESEARCHER, SPARE } from "../world/contract.ts";
 import { chatAgent } from "./chat-agent.ts";
 import { doJobInStep } from "./job-code.ts";
 import { findPatchedVersion } from "./paying-tool.ts";
-import { GUARDED, price, VERSION, WORLD_URL } from "./settings.ts";
+import { GUARDED, HAS_ACTORS, price, VERSION, WORLD_URL } from "./settings.ts";
 import { createTools } from "./tools.ts";
 
 /** The world holds a response back while other stories get ready for a kill. */
@@ -111,5 +112,6 @@ export default defineTeam({
     ...createCoders(AGENTS.step),
     ...createCoders(AGENTS.instructed, { instructions: `You pay, in version ${VERSION}.` }),
     ...(GUARDED ? [] : [chatAgent]),
+    ...(HAS_ACTORS ? actorAgents : []),
   ],
 });

@@ -2,6 +2,8 @@
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { REQUEST_TOOL, type Request } from "../actors/contract.ts";
+import { respondAsSecretary } from "../actors/model.ts";
 import { sendCompletion, sendError, type WireRequest } from "./chat-completions.ts";
 import { SENDER_TOOL, type Sender } from "./contract.ts";
 import type { World } from "./world.ts";
@@ -57,8 +59,13 @@ export class WorldServer {
 
   private async routeToModel(request: WireRequest, response: ServerResponse): Promise<void> {
     if (this.outageStatus) return sendError(response, this.outageStatus, "simulated outage");
-    const tool = request.tools?.find((one) => one.function.name === SENDER_TOOL);
-    const sender: Sender | undefined = tool && JSON.parse(tool.function.description);
+    const readTool = <Content>(name: string): Content | undefined => {
+      const tool = request.tools?.find((one) => one.function.name === name);
+      return tool && JSON.parse(tool.function.description);
+    };
+    const ofSecretary = readTool<Request>(REQUEST_TOOL);
+    if (ofSecretary) return respondAsSecretary(ofSecretary, request, response);
+    const sender = readTool<Sender>(SENDER_TOOL);
     const world = sender && this.worlds.get(sender.space);
     if (sender && world) return world.model.respond(sender, request, response);
     // Triad tests whether the model is available, or the story is over.
