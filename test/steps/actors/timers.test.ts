@@ -131,6 +131,18 @@ describe("a conversation's timer", () => {
     expect(await chat.reports()).toHaveLength(1);
   });
 
+  test("is not set if Stop ends its round, and the model learns that", async () => {
+    const calls = [call("remind", { startAt: "1h" }), call("confirm")].flatMap((one) => one.calls);
+    const { chat, listKeys } = openBank([secretary], { model: [{ calls }, "It is not set."] });
+    await chat.say("Remind me.");
+    await chat.cancel();
+    await chat.say("Is it set?");
+    expect(listKeys("timer")).toEqual([]);
+    expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toContain(
+      "change their timers: remind",
+    );
+  });
+
   test("is taken back with the work of its step", async () => {
     const clerk = defineAgent({
       name: "clerk",

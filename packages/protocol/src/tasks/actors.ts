@@ -7,6 +7,8 @@ import { ACTOR_KEY_LENGTH_MAX } from "../limits.ts";
 
 /** The fact that holds the state of an actor with handlers. */
 export const STATE_FACT = "triad:state";
+/** Begins the name of the fact in which a tool keeps its sends and timers until the commit. */
+export const OUTBOX_FACT = "triad:outbox:";
 /** Stands for the id of a tool call in the approval of a whole message. */
 export const MESSAGE_APPROVAL = "triad:message";
 /** The one handler of an agent with instructions. Its message and its answer are plain texts. */

@@ -8,6 +8,7 @@ import {
   durationMs,
   type FactsDelta,
   limits,
+  OUTBOX_FACT,
   type Send,
   type StepMessages,
   type TimerChange,
@@ -22,7 +23,6 @@ import { invalid, parseTime } from "../../tools/arguments.ts";
 
 /** Coordinators of an earlier level would drop the messages. */
 const LEVEL = 11;
-const OUTBOX_FACT = "triad:outbox:";
 const ID_LENGTH = 32;
 
 type Entry =

@@ -17,7 +17,7 @@ import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { CallSearch, type FoundCall, READS_MAX } from "../tasks/call-history/call-search.ts";
 import { appendChanges } from "./call-changes.ts";
-import { appendCalls, isReportedAsCall, reportsItsCalls } from "./call-notes.ts";
+import { appendCalls, appendUnsent, isReportedAsCall, reportsItsCalls } from "./call-notes.ts";
 import { type Comparison, compareCalls, toReportedState } from "./compare-calls.ts";
 import { readWatched, watchTasks, writeWatched } from "./watched-tasks.ts";
 
@@ -122,11 +122,11 @@ export function reportOpenStep(
   let conversation = before;
   for (const { member, agent } of step.members) {
     if (agent === null || !reportsItsCalls(app.tx, agent)) continue;
-    const calls = new CallSearch(app.tx)
-      .findInStep(taskAfterStep, step.n, member, isWaiting ? "active" : "stopped")
-      .filter(needsReport);
-    if (calls.length === 0) continue;
-    conversation = appendCalls(app, conversation, agent, calls, isWaiting);
+    const state = isWaiting ? "active" : "stopped";
+    const found = new CallSearch(app.tx).findInStep(taskAfterStep, step.n, member, state);
+    const calls = found.filter(needsReport);
+    if (calls.length > 0) conversation = appendCalls(app, conversation, agent, calls, isWaiting);
+    if (end === "stopped") conversation = appendUnsent(app, conversation, found);
     for (const call of calls) told[call.id] = toReportedState(call);
   }
 
