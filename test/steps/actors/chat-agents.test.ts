@@ -37,7 +37,7 @@ function nameMessages({ leader }: MemoryCluster, getId: (task: string) => string
   });
 }
 
-describe.each(["account_deposit", "calls", "sends"])("the tool %s", (tool) => {
+describe.each(["account_deposit", "calls"])("the tool %s", (tool) => {
   /** Returns the balance after each answer. @param answers the euros of each answer's calls */
   async function answer(
     answers: readonly (readonly number[])[],
@@ -82,4 +82,15 @@ describe.each(["account_deposit", "calls", "sends"])("the tool %s", (tool) => {
   test("acts once after a crash", async () => {
     expect(await answer([[5], [5]], true, true)).toEqual([5, 5]);
   });
+});
+
+test("a send is rejected, because Stop would drop it after its result is saved", async () => {
+  const { conversation } = openScene({
+    agents: [account],
+    model: [call("sends", { euros: 5 }), "Done."],
+    tools: () => TOOLS,
+  });
+  const { error } = await conversation.say("Pay.", { to: "assistant", body: {} });
+  expect(error?.message).toContain("call the handler instead");
+  expect(await conversation.actor(account, "ada").state()).toEqual({ balance: 0 });
 });

@@ -1,11 +1,15 @@
 /** Shows a task's input to people. */
-import { describeAddress } from "../tasks/actors.ts";
+
+import { type ActorMessage, describeAddress } from "../tasks/actors.ts";
+import { parsedJson } from "../text/json-beginning.ts";
 
 interface TaskInput {
   readonly input: string;
   readonly reportOf?: readonly string[] | undefined;
   readonly startedBy?: unknown;
-  readonly actor?: Readonly<Record<"name" | "key", string>> | undefined;
+  readonly actor?:
+    | { readonly name: string; readonly key: string; readonly handler?: string }
+    | undefined;
   readonly timer?: string | undefined;
 }
 
@@ -15,7 +19,15 @@ interface TaskInput {
  */
 export function labelInput({ input, reportOf, startedBy, actor, timer }: TaskInput): string {
   if (reportOf !== undefined) return `[report] ${input}`;
-  if (actor !== undefined) return `[${describeAddress(actor)}] ${input}`;
+  if (actor !== undefined)
+    return `[${describeAddress(actor)}] ${describeMessage(input, actor.handler)}`;
   if (timer !== undefined) return `[timer] ${input}`;
   return startedBy === undefined ? input : `[background] ${input}`;
+}
+
+/** A list cuts a long message, which then is no JSON and is shown as it is. */
+function describeMessage(text: string, handler: string | undefined): string {
+  const message: Partial<ActorMessage> = Object(parsedJson(text));
+  if (handler === undefined || message.handler !== handler) return text;
+  return `${handler} ${JSON.stringify(message.input) ?? ""}`.trimEnd();
 }

@@ -63,6 +63,12 @@ export class TurnOutbox {
   }
 
   send(send: Omit<Send, "id">): void {
+    // Stop would drop the message, although the application has saved the tool's result.
+    if (this.ports.dispatch.chat !== undefined)
+      throw invalid(
+        "send",
+        "a chat agent commits nothing until it ends, so call the handler instead",
+      );
     const origin = callMarks.getStore()?.call?.key;
     this.add("send", { send, ...(origin !== undefined && { origin }) });
   }
