@@ -194,6 +194,26 @@ describe("a caught error", () => {
     expect([bank.keys.length, bank.payments.length]).toEqual([3, 2]);
   });
 
+  test.each([
+    [[504, 409], "failed", [{ id: "receipt" }]],
+    [[504, 409, 504, 409], "waiting", []],
+  ] as const)(
+    "is never passed to an undo: after %j, the task is %s",
+    async (faults, end, undone) => {
+      const bank = await HttpBank.start();
+      bank.next.push(...faults);
+      const undos: unknown[] = [];
+      const model = (): typeof PAY => {
+        if (bank.keys.length > 0) throw new NonRetryableError("no answer");
+        return PAY;
+      };
+      const undo = (result: unknown): number => undos.push(result);
+      const { status } = await runTool(payOrSayWhy(bank), { undo, onDoubt: "sameKey" }, {}, model);
+      expect([status, undos, bank.payments.length]).toEqual([end, undone, 1]);
+      expect(bank.next).toEqual([]);
+    },
+  );
+
   async function payInLoop(turn: Turn, pay: (key: string) => unknown, options = {}): Promise<void> {
     const call = (): Promise<unknown> => turn.effect("pay", {}, pay, { retryForMs: 1, ...options });
     await call().catch(call);

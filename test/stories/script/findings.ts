@@ -1431,4 +1431,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "edit", id: "job101", moves: [], pauseMs: 700 },
     ],
   },
+  "an undo does not take a caught 409 for the result of its payment": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: { pay1: { isSlow: true, catchesErrors: true, undo: "works" } },
+    actions: [say(job(["pay1"])), { do: "delete", at: 4 }],
+  },
 };

@@ -88,6 +88,11 @@ export class RequestWatch {
     return watches.exit(code);
   }
 
+  /** The writes that the running try has begun so far. */
+  static listWrites(): readonly Exchange[] {
+    return watches.getStore()?.writes ?? [];
+  }
+
   /** The running call will run again, so it repeats the writes that lack its idempotency key. */
   static noteRepeatedWrites(): void {
     for (const write of watches.getStore()?.writes ?? []) {

@@ -25,10 +25,12 @@ import { CLOCK } from "../../clock.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import { hasUnmarkedUnknownOutcome } from "../../stored/unmarked-records.ts";
 import type { EffectCall, Invoke, QuestionCall } from "../call.ts";
-import { markKeyRead } from "../call-marks.ts";
+import { callMarks, createMarks, markKeyRead } from "../call-marks.ts";
 import { toStepFailure } from "../errors/step-failure.ts";
 import { wasMade } from "../errors/thrown-error.ts";
 import { createEffectKey, hashJson } from "../input/call-input.ts";
+import { lacksResponse } from "../observe/keyless-writes.ts";
+import { RequestWatch } from "../observe/request-watch.ts";
 import type { CallPolicy, CallWithPolicy } from "../policy.ts";
 import { hasUnknownTry, needsDecision } from "../stored.ts";
 
@@ -251,7 +253,7 @@ export class UndoWork {
     let original: { readonly result: unknown } | undefined = delivered;
     const undoOnce = async (key: string): Promise<null> => {
       // Without a result, the call is first repeated with its idempotency key to get one.
-      original ??= { result: await runTry(() => invoke(callKey)) };
+      original ??= { result: await runTry(() => repeatForResult(invoke, callKey)) };
       const { result } = original;
       if (hasUnknownTry(record) && ASKED in Object(result))
         throw new NonRetryableError(
@@ -301,6 +303,17 @@ export class UndoWork {
         (policy !== undefined && hasUnmarkedUnknownOutcome(policy, outcome.error)))
     );
   }
+}
+
+/**
+ * Repeats a call whose outcome is unknown. If its code only catches another error, such as a 409
+ * while the first request still runs, it returns nothing that its undo could use. So that try fails.
+ */
+async function repeatForResult(invoke: Invoke, key: string): Promise<unknown> {
+  const result = await invoke(key);
+  if (lacksResponse(RequestWatch.listWrites(), callMarks.getStore() ?? createMarks(), true))
+    throw new Error("its repeat has caught an error, and has got no result from the service");
+  return result;
 }
 
 interface UndoIdentity {
