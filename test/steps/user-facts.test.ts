@@ -5,7 +5,12 @@
 import { defineTeam } from "@triad/agent-worker";
 import type { Command } from "@triad/protocol";
 import { expect, test } from "vitest";
-import { defineAgent, type StepResult, type Turn } from "../../packages/agent-worker/src/index.ts";
+import {
+  defineAgent,
+  NonRetryableError,
+  type StepResult,
+  type Turn,
+} from "../../packages/agent-worker/src/index.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const FORGET_USER: Command = { type: "ForgetUser", space: "", user: "ada" };
@@ -90,3 +95,32 @@ test("a fact stays deleted if the task sets it again after its user was forgotte
   expect(cluster.facts("first", "ada")).toEqual({ "user:seat": "middle" });
   expect(await undone(cluster)).toEqual({});
 });
+
+test.each([
+  ["has set this time", "seat 2", ["seat 2", "bicycle"]],
+  ["has not set again", null, ["bicycle"]],
+])(
+  "after an undo and a retry, a step sees what an earlier one %s",
+  async (_name, second, seats) => {
+    const bookings = ["seat 1", second];
+    const desk = defineAgent({
+      name: "desk",
+      async step(turn) {
+        if (turn.step === 1) {
+          const seat = await turn.effect("book", {}, () => bookings.shift(), { undo: () => null });
+          return turn.handoff({ to: "desk", facts: seat ? { "user:seats": [seat] } : {} });
+        }
+        const booked = (turn.facts["user:seats"] ?? []) as readonly string[];
+        await turn.effect("look up", {}, () => "free", { readOnly: true });
+        if (bookings.length > 0) throw new NonRetryableError("no train");
+        return turn.finish({ facts: { "user:seats": [...booked, "bicycle"] } });
+      },
+    });
+    const cluster = new SmallCluster(defineTeam({ name: "t", memory: true, agents: [desk] }));
+    cluster.open("t", "Go.", { user: "ada" });
+    await cluster.settle("t");
+    cluster.apply({ type: "RetryTask", task: "t", request: "r", assign: [] });
+    await cluster.settle("t");
+    expect(cluster.facts("conversation-of-t", "ada")).toEqual({ "user:seats": seats });
+  },
+);

@@ -1437,4 +1437,14 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { isSlow: true, catchesErrors: true, undo: "works" } },
     actions: [say(job(["pay1"])), { do: "delete", at: 4 }],
   },
+  "a retried round does not see its user's undone facts": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { setsFacts: true, undo: "works", isPrivate: true } },
+    actions: [
+      say({ ...job(), rounds: [{ calls: ["pay1"] }, { calls: ["pay1"], fault: "fatal" }] }),
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
 };

@@ -100,24 +100,30 @@ export function findLastModelCall(
 }
 
 /**
- * Returns the number of the last event that the step will see in the run that begins now. Usually
- * the first run fixes that number. But a round of a tool loop is pinned only once its model has
- * answered, because a model that is asked anew must know what other tasks have done meanwhile, such
- * as a payment. In that case, this also moves the pin in the journal.
+ * Whether the run that begins now gets a new snapshot, although its step has run before. A round of
+ * a tool loop is pinned only once its model has answered, because a model that is asked anew must
+ * know what has happened meanwhile, such as another task's payment or an undo.
  */
-export function pinStart(
-  app: Application,
+export function renewsSnapshot(
+  tx: StateReader,
   task: TaskRecord,
-  { member, agent, sees, start }: Member,
-): number {
-  const newestSeq = app.tx.conversation(task.conversation)?.events ?? 0;
+  { member, agent, start }: Member,
+): boolean {
   if (start === 0 || agent === null || task.step === null || task.undoing !== undefined)
-    return sees ?? newestSeq;
-  if (isInGuardrailStep(task) || !isInRounds(app.tx, task, agent)) return sees ?? newestSeq;
-  const address = { task: task.id, step: task.step.n, member };
-  const call = findLastModelCall(app.tx, address);
-  const replaysAnswer = call?.outcome?.kind === "returned" && call.again !== true;
-  if (replaysAnswer) return sees ?? newestSeq;
+    return false;
+  if (isInGuardrailStep(task) || !isInRounds(tx, task, agent)) return false;
+  const call = findLastModelCall(tx, { task: task.id, step: task.step.n, member });
+  return call?.outcome?.kind !== "returned" || call.again === true;
+}
+
+/**
+ * Returns the number of the last event that the step will see in the run that begins now. If the
+ * step gets a new snapshot, this also moves the pin in the journal.
+ */
+export function pinStart(app: Application, task: TaskRecord, member: Member): number {
+  const newestSeq = app.tx.conversation(task.conversation)?.events ?? 0;
+  if (task.step === null || !renewsSnapshot(app.tx, task, member)) return member.sees ?? newestSeq;
+  const address = { task: task.id, step: task.step.n, member: member.member };
   const { redone: _, ...journal } = readJournal(app.tx, address);
   if (journal.sees !== undefined) putJournal(app, address, { ...journal, sees: newestSeq });
   return newestSeq;

@@ -4,7 +4,8 @@
  *
  * - U1: They never enter a conversation, which other people may share.
  * - U2: All runs of a step see them as they were at its first run, whatever other conversations set
- *   meanwhile. The task keeps a copy when they have changed.
+ *   meanwhile. The task keeps a copy when they have changed. Only an undo changes that copy, because
+ *   a retry must not see undone values.
  * - U3: A deleted fact stays deleted. No undo brings it back, and neither does a step that began
  *   before the deletion, because that step still sees the fact.
  * - U4: Once another user has answered a question of a task, that task changes no fact of its user.
@@ -18,7 +19,7 @@ import {
   limits,
   type TaskError,
 } from "@triad/protocol";
-import type { UserFactHistory } from "@triad/protocol/internal";
+import { getField, isSameJson, type UserFactHistory } from "@triad/protocol/internal";
 import {
   getCommandTime,
   isFactDeletedAfter,
@@ -31,11 +32,13 @@ import {
   readFact,
   storeFacts,
 } from "../../conversations/facts.ts";
+import { renewsSnapshot } from "../../conversations/pinned-view.ts";
 import { addValue } from "../../ledger/fact-values.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import type { ChangeTime, FactValue } from "../../records/fact-records.ts";
 import { keys } from "../../records/keys.ts";
-import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
+import type { ConversationRecord, Member, TaskRecord } from "../../records/records.ts";
+import type { FactNoteRecord } from "../../records/user-records.ts";
 import { sortedEntries, sortedKeys } from "../../sorted-fields.ts";
 import type { Application } from "../../store/application.ts";
 import { listCallChain } from "../../store/callers.ts";
@@ -57,16 +60,14 @@ import {
 } from "./user-memory.ts";
 
 /**
- * Takes a snapshot of the user's facts before a step first runs, unless the task's last one is
- * still current (U2).
+ * Takes a snapshot of the user's facts before a step first runs, or before a round asks its model
+ * anew after an undo, unless the task's last one is still current (U2).
  */
 export function pinUserFacts(app: Application, task: TaskRecord, worker: string): TaskRecord {
-  if (
-    task.user === undefined ||
-    task.undoing !== undefined ||
-    task.step?.members.every(({ start }) => start === 0) !== true
-  )
-    return task;
+  if (task.user === undefined || task.undoing !== undefined || task.step === null) return task;
+  const isUnpinned = (member: Member): boolean =>
+    member.start === 0 || (task.undoCount !== undefined && renewsSnapshot(app.tx, task, member));
+  if (!task.step.members.every(isUnpinned)) return task;
   const person = findTaskPerson(app.tx, task, findVersionByWorkerId(app.tx, worker));
   const user = person === undefined ? undefined : readUser(app.tx, person);
   if (person !== undefined && !isInGuardrailStep(task)) noteMemoryRead(app, task, user);
@@ -78,17 +79,56 @@ export function pinUserFacts(app: Application, task: TaskRecord, worker: string)
   return { ...task, known: { count, version } };
 }
 
+/**
+ * Updates the snapshot of a step that runs again after an undo, so that it has no undone value. The
+ * undo has removed all values of the task that it could, so earlier steps have set those that can
+ * be undone now. A fact that they have not set again is back at the value that the previous step saw.
+ */
+export function repinUserFacts(app: Application, task: TaskRecord, step: number): TaskRecord {
+  const { tx } = app;
+  const person = findTaskPerson(tx, task);
+  if (person === undefined) return task;
+  const stored = new Map(listStoredFacts(readUser(tx, person)));
+  const previous = readUserFactsAt(tx, task, step - 1) ?? {};
+  const note = findNote(tx, task, step);
+  const before = note?.seen ?? {};
+  const values = sortedKeys({ ...Object.fromEntries(stored), ...before }).map((name) => {
+    const { value = null, undo, task: setterId = "" } = stored.get(name) ?? {};
+    const setter = undo === undefined ? undefined : tx.task(setterId);
+    const isRedone = setter && listCallChain(tx, setter).some(({ id }) => id === task.id);
+    const isReverted = isSameJson(value, getField(previous, name));
+    return [name, isRedone || isReverted ? value : getField(before, name)] as const;
+  });
+  const seen = Object.fromEntries(values.filter(([, value]) => value !== null));
+  if (isSameJson(seen, before)) return task;
+  // A new note would also hide those of later steps, so the step's own note is replaced.
+  const { count = 0, version = 0 } = task.known ?? {};
+  const noteNumber = note?.step === step ? note.number : count + 1;
+  tx.put(keys.userFactNote(task.id, noteNumber), { step, seen });
+  return { ...task, known: { count: Math.max(count, noteNumber), version } };
+}
+
+function findNote(
+  tx: StateReader,
+  task: TaskRecord,
+  step: number,
+): (FactNoteRecord & { readonly number: number }) | undefined {
+  for (let number = task.known?.count ?? 0; number > 0; number--) {
+    const note = tx.get(keys.userFactNote(task.id, number))!;
+    if (note.seen !== undefined && note.step <= step) return { ...note, number };
+  }
+  return undefined;
+}
+
 /** What a step sees. Undefined if the task has no user, or its version has no memory. */
 export function readUserFactsAt(
   tx: StateReader,
   task: TaskRecord,
   step: number,
 ): FactsDelta | undefined {
-  for (let noteNumber = task.known?.count ?? 0; noteNumber > 0; noteNumber--) {
-    const note = tx.get(keys.userFactNote(task.id, noteNumber))!;
-    if (note.seen !== undefined && note.step <= step) return note.seen;
-  }
-  return findTaskPerson(tx, task) === undefined ? undefined : {};
+  return (
+    findNote(tx, task, step)?.seen ?? (findTaskPerson(tx, task) === undefined ? undefined : {})
+  );
 }
 
 /**
