@@ -1447,4 +1447,13 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry" },
     ],
   },
+  "a member that reuses a result does not overwrite another task's facts with it": {
+    channel: "tasks",
+    tools: {
+      pay1: { setsFacts: true },
+      pay2: { asks: "anybody", setsFacts: true, readOnly: true },
+      pay3: { setsFacts: true },
+    },
+    actions: [say(job(["pay1"], ["pay2"]), { ensemble: "majority" }), say(job(["pay3"]))],
+  },
 };

@@ -28,7 +28,13 @@ export async function reuseResult(
 
   const outcome = await loadOutcome(reply.outcome, (body) => log.loadBody(body));
   const { facts, files = [], isPrivate = false, modelOutput } = outcome;
-  const reusedChanges = facts && { facts, overwritten: [] };
+  // The values were computed from what the equal call has read, so those reads count here too.
+  const readFacts = outcome.readFacts?.filter(({ name }) => Object.hasOwn(facts ?? {}, name));
+  const reusedChanges = facts && {
+    facts,
+    overwritten: [],
+    ...(readFacts?.length && { readFacts }),
+  };
   Object.assign(callMarks.getStore() ?? {}, { reusedChanges, files, isPrivate });
   if (call.kind === "tool" && modelOutput !== undefined) call.modelOutput?.restore(modelOutput);
   return { value: textToValue(outcome.value) };
