@@ -206,7 +206,13 @@ function findUnrecorded(
   const isOfStep = (call: ToolCall): boolean =>
     call.task === row.task && call.step === step && call.agent === findJob(agent);
   const ofStep = unrecorded.find(({ tries }) => tries.some(({ call }) => isOfStep(call)));
-  if (ofStep !== undefined || !question?.includes("it may have happened")) return ofStep;
+  if (ofStep !== undefined) return ofStep;
+  // The equal writes of an ensemble's members are one payment, which any of them may have sent.
+  const isShared = play.isInEnsemble(row.task) && question?.includes("could not be undone");
+  const ofEnsemble = unanswered.find(
+    ({ task }) => isShared && play.tasks.findRoot(task) === play.tasks.findRoot(row.task),
+  );
+  if (ofEnsemble !== undefined || !question?.includes("it may have happened")) return ofEnsemble;
   // The call may have been stopped before its request. An earlier one has then paid its order.
   const orders = [...play.world.model.calls.values()].filter(isOfStep).map(({ order }) => order);
   return [...unanswered, ...unrecorded.filter(isOverdue)].find(

@@ -1456,4 +1456,18 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1"], ["pay2"]), { ensemble: "majority" }), say(job(["pay3"]))],
   },
+  "an operator undoes the keyless payment that two members share": {
+    channel: "tasks",
+    tools: { pay1: { ignoresKey: true, undo: "works", bank: "dropsTwice" } },
+    actions: [say(failing(job(["pay1"])), { ensemble: "majority" })],
+  },
+  "an operator undoes the edited payment that two members share": {
+    channel: "tasks",
+    place: "instructed",
+    tools: {
+      pay1: { kind: "workflow", undo: "works", edit: "otherInput" },
+      pay2: { kind: "workflow" },
+    },
+    actions: [say(job(["pay1", "pay2"]), { ensemble: "first" }), { do: "deploy", at: 3 }],
+  },
 };
