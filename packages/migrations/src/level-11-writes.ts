@@ -31,6 +31,8 @@ interface Effect {
   readonly isBlocked?: true;
   readonly isKeyFreed?: true;
   readonly isSuperseded?: true;
+  readonly call?: string;
+  readonly paid?: object;
 }
 
 interface Task {
@@ -49,7 +51,7 @@ interface Call extends Omit<Effect, "onDoubt" | "outcome" | "shares"> {
 
 const OLD_FIELDS: readonly string[] = [
   ...["sharesKey", "keyOrigins", "promisedKeys", "editedFrom", "keyHeir", "keyUse", "writes"],
-  ...["isSuperseded", "isKeyFreed", "undoneBy", "decidedOutcome", "isBlocked"],
+  ...["isSuperseded", "isKeyFreed", "undoneBy", "decidedOutcome", "isBlocked", "paid"],
 ];
 const PAGE_RECORDS = 1_024;
 /** Stands for a use whose task has been removed. */
@@ -95,6 +97,13 @@ const isSettledByOperator = ({ state, doubt, onDoubt, outcome }: Effect): boolea
   onDoubt !== "repeat" &&
   !/^(devalue \[)?\{"triad:asked":/.test(outcome?.value || (outcome?.body?.head ?? ""));
 
+/** Until level 2, a subagent's call stored what its caller was charged. Now the called task does. */
+function moveChargedUsage(state: State, { call, paid }: Effect): void {
+  const called = paid && (state.get(`task/${call}`) as Task | undefined);
+  if (called?.parent !== undefined)
+    state.put(`task/${call}`, { ...called, parent: { paid, ...called.parent } });
+}
+
 export function migrateWrites(state: State, deriveKey: DeriveKey): void {
   const callsByKey = new Map<string, Call[]>();
   /** The lookups of `once` that may have a result, by their outermost task and their digest. */
@@ -102,6 +111,7 @@ export function migrateWrites(state: State, deriveKey: DeriveKey): void {
   const cleaned = new Map<string, object>();
   for (const [recordKey, effect] of readEffects(state)) {
     const { kind, equality, outcome, key, round, isBlocked } = effect;
+    moveChargedUsage(state, effect);
     const oldFields = isSettledByOperator(effect) ? [...OLD_FIELDS, "doubt"] : OLD_FIELDS;
     const hasOldFields = oldFields.some((name) => name in effect);
     if (hasOldFields) {

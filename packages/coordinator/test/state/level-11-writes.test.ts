@@ -11,11 +11,12 @@ import {
   encodeLevelEntry,
 } from "@triad/protocol";
 import { expect, test } from "vitest";
+import { loadMigrations } from "../../src/log/load-migrations.ts";
 import { StateMachine } from "../../src/log/state-machine.ts";
 import { ownsUndo } from "../../src/rules/state/ledger/holders.ts";
 import { readKnownEffects } from "../../src/rules/state/store/journal.ts";
 import { Chats } from "./chat-state.ts";
-import { fenceOf, finished, pick, sha256 } from "./memory-state.ts";
+import { fenceOf, finished, openTask, pick, sha256 } from "./memory-state.ts";
 
 const TIMEOUT = { kind: "threw", error: { code: "TRIAD_STEP_FAILED", message: "late" } } as const;
 const UNKNOWN = { outcome: TIMEOUT, doubt: true, keyUse: "used" } as const;
@@ -180,4 +181,22 @@ test("a result that has kept its doubt at level 10 is not taken for a caught err
   history.commandsLeft = 0;
   history.pay("t1", 2, PAID, { onDoubt: "ask" });
   expect(history.letters).toBe("AB");
+});
+
+test("what a caller was charged at level 2 moves from its call to the called task", () => {
+  const state = new Chats(undefined, {}, 2);
+  state.run(openTask("t", { assign: [pick(state, "t", 1, "alice", "w1")] }));
+  const place = { task: "t", step: 1, member: 0, fence: fenceOf(state, "t"), n: 1 };
+  const intent = { name: "call", inputDigest: "x", onDoubt: "sameKey" } as const;
+  const call = { task: "called", conversation: "of-called", input: "Go.", to: "bob", facts: {} };
+  const assign = [pick(state, "called", 1, "bob", "w1")];
+  state.run({ type: "EffectIntended", ...place, ...intent, call, assign });
+  const usage = { tokensIn: 3, tokensOut: 2, costUsd: 1 };
+  state.run(finished(state, "called", { usage }));
+  expect(state.effect("t", 1, 0, 1)).toMatchObject({ paid: usage });
+
+  const { tx } = state;
+  loadMigrations().migrate(tx, 11, (...address) => JSON.stringify(address));
+  expect(tx.task("called")?.parent?.paid).toEqual(usage);
+  expect(tx.effect("t", 1, 0, 1)).not.toHaveProperty("paid");
 });

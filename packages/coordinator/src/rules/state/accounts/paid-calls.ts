@@ -5,8 +5,6 @@
  */
 import { type CallPaid, type CommandResult, modelName, modelOf } from "@triad/protocol";
 import { noteChatChange } from "../features/chats/chat-store.ts";
-import type { EffectRecord } from "../records/effect-records.ts";
-import type { TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
 import { putJournal, readJournal } from "../store/journal.ts";
 import { chargeTask, NO_USAGE, refundTask, sumUsage } from "../store/usage.ts";
@@ -79,10 +77,7 @@ export function chargeCallers(app: Application, id: string): void {
   )
     return;
   const { parent, usage } = called;
-  const paid = readChargedUsage(
-    called,
-    tx.effect(parent.task, parent.step, parent.member, parent.n),
-  );
+  const { paid = NO_USAGE } = parent;
   if (
     paid.tokensIn === usage.tokensIn &&
     paid.tokensOut === usage.tokensOut &&
@@ -92,12 +87,4 @@ export function chargeCallers(app: Application, id: string): void {
   app.putTask({ ...called, parent: { ...parent, paid: usage } });
   app.putTask(chargeTask(refundTask(caller, paid), usage));
   chargeCallers(app, caller.id);
-}
-
-/** The usage that the caller was already charged. Until level 2, the caller's effect stored it. */
-function readChargedUsage(
-  { id, parent }: TaskRecord,
-  effect: EffectRecord | undefined,
-): NonNullable<TaskRecord["usage"]> {
-  return parent?.paid ?? (effect?.call === id ? effect.paid : undefined) ?? NO_USAGE;
 }

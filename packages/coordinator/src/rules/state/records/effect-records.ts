@@ -93,8 +93,6 @@ export interface EffectRecord {
   readonly undone?: true;
   /** The model's id for the tool call that this effect runs, or asks about. */
   readonly toolCall?: string;
-  /** The usage of the called task that was already charged to the caller. Written until level 2. */
-  readonly paid?: Usage;
   /** When the step's code got the result of a call that it made itself, by the worker's clock. */
   readonly at?: number;
   /** From level 3 on, like the fields below. */
