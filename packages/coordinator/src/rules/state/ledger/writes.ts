@@ -12,7 +12,7 @@ import { addTry, WRITES_KEPT } from "@triad/protocol/internal";
 import { readLevel10Write } from "../../stored/old-records.ts";
 import type { EffectAddress, EffectRecord } from "../records/effect-records.ts";
 import {
-  getGivenKey,
+  getStoredKey,
   hasAsked,
   hasUnknownTry,
   keepUnknownTry,
@@ -47,7 +47,7 @@ export const isLookup = (effect: EffectRecord): boolean =>
   kindOf(effect) === "note" && effect.equality !== undefined;
 
 export const getKey = (app: Pick<Application, "sha256">, { place, effect }: Call): string =>
-  effect.write ?? getGivenKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
+  getStoredKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
 
 /** Undefined if the effect's write is not stored. */
 export function findWrite(
@@ -89,6 +89,9 @@ export function listSenders(tx: StateReader, call: PlacedEffect): readonly Place
   );
 }
 
+export const findNewestSender = (tx: StateReader, call: PlacedEffect): PlacedEffect =>
+  listSenders(tx, call).at(-1) ?? call;
+
 export const isRunOf = (run: Call, call: Call): boolean =>
   run.effect.toolCall !== undefined &&
   run.effect.toolCall === call.effect.toolCall &&
@@ -124,7 +127,7 @@ export function updateWrite(
 
 /** Returns the record of `call`, which sends the key of `earlier`, or else reuses its result. */
 export function addUse(app: Application, call: PlacedEffect, earlier: PlacedEffect): EffectRecord {
-  const { effect: newest } = listSenders(app.tx, earlier).at(-1) ?? earlier;
+  const { effect: newest } = findNewestSender(app.tx, earlier);
   const address = getAddress(call);
   const isReuse = isLookup(call.effect);
   const named = updateWrite(app, earlier, ({ state, uses }) => {

@@ -62,9 +62,12 @@ export const mayHaveHappened = (record: StoredEffect): boolean =>
   record.doubt === true ||
   (record.state !== "failed" && record.preventedBy === undefined && !hasAsked(record));
 
-/** `round` counts the repeats with a new key. The first of them replaces the given one. */
-export const getGivenKey = ({ key, round }: EffectRecord): string | undefined =>
-  round === 0 ? key : undefined;
+/**
+ * Undefined if the call's key is derived from its address. `round` counts the repeats with a new key,
+ * and the first of them replaces a given `key`.
+ */
+export const getStoredKey = ({ write, key, round }: EffectRecord): string | undefined =>
+  write ?? (round === 0 ? key : undefined);
 
 export const markUnknown = (record: EffectRecord): StoredEffect => ({ ...record, doubt: true });
 
@@ -145,7 +148,7 @@ export function toEntryFields(record: StoredEffect): Omit<JournalEntry, "outcome
   const { n, name, inputDigest, attempt, like, after, question, round, call } = record;
   const isAsked = question !== null && !isSleep(record);
   const stands = record.undone !== true;
-  const key = record.write ?? getGivenKey(record);
+  const key = getStoredKey(record);
   return {
     n,
     name,

@@ -10,7 +10,6 @@ import {
   findSuccessor,
   findWrite,
   getKey,
-  isClosed,
   isRunOf,
   listSenders,
   readWrite,
@@ -27,14 +26,14 @@ import {
 } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { haveTakenOtherPaths } from "../../store/task-patches.ts";
-import { isInUndo } from "../call-history/call-states.ts";
 import { listNames, readListOfChat } from "./call-index.ts";
 import {
   areSiblings,
   findOpenWrite,
+  getDigest,
+  isStillOpen,
   listOuterTools,
   maySendKey,
-  readState,
 } from "./open-writes.ts";
 
 export interface NewCall extends PlacedEffect {
@@ -66,7 +65,7 @@ export function chooseKey(
 
   // A key belongs to its arguments. If a person has set others, the call does not get it.
   const candidates = equalCalls.filter(
-    (other) => effect.edit === undefined || getDigest(other.effect) === getDigest(effect),
+    (other) => effect.edit === undefined || getDigest(other) === getDigest(call),
   );
   const open = findOpenWrite(tx, call, candidates);
   // All calls that have shared a closed write also share the one that replaces it.
@@ -82,8 +81,6 @@ export function chooseKey(
   if (earlierForm !== undefined) return useWrite(app, call, earlierForm);
   return own === undefined ? effect : { ...forgetTries(effect), round: effect.round + 1 };
 }
-
-const getDigest = ({ equality }: EffectRecord): string | undefined => equality?.digest;
 
 /** The record under which this same call has been tried before. */
 function findEarlierTry(
@@ -109,12 +106,7 @@ function findEarlierTry(
 function hasKeyFor(tx: StateReader, previous: EffectRecord, call: PlacedEffect): boolean {
   const [first] = findWrite(tx, previous)?.uses ?? [];
   if (first === undefined) return previous.preventedBy === undefined;
-  return getDigest(previous) === getDigest(call.effect) || isSameAddress(first, getAddress(call));
-}
-
-function isStillOpen(tx: StateReader, call: PlacedEffect): boolean {
-  const newest = listSenders(tx, call).at(-1) ?? call;
-  return !isClosed(tx, call.effect) && !isInUndo(readState(tx, newest));
+  return previous.equality?.digest === getDigest(call) || isSameAddress(first, getAddress(call));
 }
 
 function useWrite(app: Application, call: NewCall, earlier: PlacedEffect): EffectRecord {
@@ -136,7 +128,7 @@ function listEarlierForms(app: Application, call: PlacedEffect): readonly Placed
   const ofOtherCode = readListOfChat(tx, findRootTask(tx, call.task), name).filter(
     (other) => !areSiblings(other, call) && ranOtherCode(tx, other, call),
   );
-  if (ofOtherCode.some(({ effect }) => getDigest(effect) === getDigest(call.effect))) return [];
+  if (ofOtherCode.some((other) => getDigest(other) === getDigest(call))) return [];
 
   const findOuterKey = (write: PlacedEffect): string | undefined => {
     const [outer] = listOuterTools(tx, write);
@@ -149,7 +141,7 @@ function listEarlierForms(app: Application, call: PlacedEffect): readonly Placed
     maySendKey(tx, other) &&
     !listSenders(tx, other).some((use) => areSiblings(use, call));
   const edited = ofOtherCode.filter((other) => mayBeEdited(other.effect, call.effect));
-  const forms = Array.from(Map.groupBy(edited, ({ effect }) => getDigest(effect)).values()).flatMap(
+  const forms = Array.from(Map.groupBy(edited, getDigest).values()).flatMap(
     (calls) => calls.find(isInSameTool) ?? findOpenWrite(tx, call, calls) ?? [],
   );
   // A write that was edited twice has two earlier forms, but one key.

@@ -19,7 +19,7 @@ import {
   readWrite,
 } from "../../ledger/writes.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { getGivenKey, hasUnknownTry, mayHaveHappened } from "../../records/effects/stored.ts";
+import { getStoredKey, hasUnknownTry, mayHaveHappened } from "../../records/effects/stored.ts";
 import type { Application } from "../../store/application.ts";
 import { findRootTask } from "../../store/callers.ts";
 import { isDetached } from "../../store/detached-questions.ts";
@@ -40,7 +40,7 @@ import {
 } from "./call-index.ts";
 import { chooseKey, type NewCall } from "./choose-key.ts";
 import { isDuplicate, reuseWrite } from "./once-calls.ts";
-import { areSiblings, maySendKey, readState } from "./open-writes.ts";
+import { areSiblings, isRunning, maySendKey, readState } from "./open-writes.ts";
 import { findReusedResult } from "./reused-results.ts";
 
 const MAY_REPEAT_SEVERAL =
@@ -114,11 +114,9 @@ function beginCall(app: Application, call: NewCall): EffectRecord {
 }
 
 /** Also true shortly before the question opens: the call has thrown, or its run was interrupted. */
-function awaitsOperator(tx: StateReader, { task, place, effect }: PlacedEffect): boolean {
-  if (isDetached(tx, place, effect.n)) return true;
-  if (!lacksOutcome(effect) || task.phase === "ended") return false;
-  const isInterrupted = task.step?.members[place.member]?.fence !== effect.fence;
-  return effect.state === "asked" || effect.error !== undefined || isInterrupted;
+function awaitsOperator(tx: StateReader, call: PlacedEffect): boolean {
+  if (isDetached(tx, call.place, call.effect.n)) return true;
+  return lacksOutcome(call.effect) && call.task.phase !== "ended" && !isRunning(call);
 }
 
 function indexCall(app: Application, call: PlacedEffect): void {
@@ -157,7 +155,7 @@ export function describeCallToWorker(
     return effect.preventedBy === "once" ? { isDuplicate: true } : { isBlocked: true };
   if ((effect.equality ?? effect.key ?? effect.write) === undefined || isLookup(effect))
     return undefined;
-  const key = effect.write ?? getGivenKey(effect);
+  const key = getStoredKey(effect);
   const unknown = hasUnknownTry(effect) ? ({ isInDoubt: true } as const) : undefined;
   if (key === undefined) return unknown;
   return {

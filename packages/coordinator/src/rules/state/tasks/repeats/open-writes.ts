@@ -11,7 +11,7 @@
 import { effectKind, kindOf } from "@triad/protocol";
 import type { CallState } from "@triad/protocol/internal";
 import { isInRounds } from "../../conversations/pinned-view.ts";
-import { isClosed, listSenders, readWrite } from "../../ledger/writes.ts";
+import { findNewestSender, isClosed, listSenders, readWrite } from "../../ledger/writes.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
 import { hasAsked, hasResult } from "../../records/effects/stored.ts";
 import { findRootTask } from "../../store/callers.ts";
@@ -97,14 +97,23 @@ export function findOpenWrite(
 const isMadeAnew = (effect: EffectRecord): boolean =>
   effect.isKeyless === true && !hasResult(effect) && effect.equality?.rule !== "once";
 
-const getDigest = ({ effect }: PlacedEffect): string | undefined => effect.equality?.digest;
+export const getDigest = ({ effect }: PlacedEffect): string | undefined => effect.equality?.digest;
 
 /** False if the provider would replay a rejection or an undone result, or an operator decides. */
-export function maySendKey(tx: StateReader, call: PlacedEffect): boolean {
-  if (isClosed(tx, call.effect) || readWrite(tx, call.effect).state === "refused") return false;
-  const newest = listSenders(tx, call).at(-1) ?? call;
-  return newest.effect.state !== "asked" && !isInUndo(readState(tx, newest));
-}
+export const maySendKey = (tx: StateReader, call: PlacedEffect): boolean =>
+  readWrite(tx, call.effect).state !== "refused" &&
+  findNewestSender(tx, call).effect.state !== "asked" &&
+  isStillOpen(tx, call);
+
+/** False once the call's write is freed, or its undo is due. */
+export const isStillOpen = (tx: StateReader, call: PlacedEffect): boolean =>
+  !isClosed(tx, call.effect) && !isInUndo(readState(tx, findNewestSender(tx, call)));
+
+/** Whether a worker is making the call: it has not thrown, and its run was not interrupted. */
+export const isRunning = ({ task, place, effect }: PlacedEffect): boolean =>
+  effect.state === "intended" &&
+  effect.error === undefined &&
+  task.step?.members[place.member]?.fence === effect.fence;
 
 /** Whether the call has ended, and its caller has got no result of it. */
 export function lacksResult(tx: StateReader, use: PlacedEffect): boolean {

@@ -21,7 +21,7 @@ import { isSameEffect, type PlacedEffect } from "../../store/placed-effects.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { areAlternatives } from "./alternatives.ts";
 import type { Lookup } from "./once-calls.ts";
-import { hasSameRoot } from "./open-writes.ts";
+import { hasSameRoot, isRunning } from "./open-writes.ts";
 
 const checksKey = ({ effect }: PlacedEffect): boolean =>
   effect.onDoubt === "sameKey" && !effect.isKeyless;
@@ -29,13 +29,9 @@ const checksKey = ({ effect }: PlacedEffect): boolean =>
 /** Returns undefined if the call simply runs. The reply is empty if it must not run at all. */
 export function findReusedResult(tx: StateReader, call: PlacedEffect): Lookup | undefined {
   const senders = listSenders(tx, call);
-  const earlier = senders.slice(
-    0,
-    Math.max(
-      0,
-      senders.findIndex((use) => isSameEffect(use, call)),
-    ),
-  );
+  const position = senders.findIndex((use) => isSameEffect(use, call));
+  if (position < 1) return undefined;
+  const earlier = senders.slice(0, position);
   const isTool = kindOf(call.effect) === "tool";
   const finished = earlier.find(
     (use) =>
@@ -43,16 +39,12 @@ export function findReusedResult(tx: StateReader, call: PlacedEffect): Lookup | 
   );
   if (finished !== undefined) return readResult(finished, call.task);
 
-  const previous = earlier.at(-1);
-  if (previous === undefined) return undefined;
+  const previous = senders[position - 1]!;
   // A model may repeat its own call after an unknown outcome, unless the tool has `once`.
   const isOnce = call.effect.equality?.rule === "once" && hasSameRoot(tx, previous, call);
   if (!isOnce && !areAlternatives(tx, previous, call)) return undefined;
-  const { task, place, effect } = previous;
-  const isInRun =
-    task.step?.n === place.step && task.step.members[place.member]?.fence === effect.fence;
-  if (effect.state === "intended" && effect.error === undefined && isInRun)
-    return { isRunning: true };
+  if (isRunning(previous)) return { isRunning: true };
+  const { effect } = previous;
   const isUnsafe = !checksKey(previous) && effect.onDoubt !== "repeat";
   return isUnsafe && !hasResult(effect) && mayHaveHappened(effect) ? {} : undefined;
 }
