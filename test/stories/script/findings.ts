@@ -1470,4 +1470,9 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1", "pay2"]), { ensemble: "first" }), { do: "deploy", at: 3 }],
   },
+  "a conflict of facts does not let an equal `once` call of the round pay again": {
+    channel: "tasks",
+    tools: { pay1: { approval: "user", setsFacts: true }, pay2: { once: true, setsFacts: true } },
+    actions: [say(job(["pay1"])), say(job(["pay1", "pay2", "pay2"]))],
+  },
 };
