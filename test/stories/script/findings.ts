@@ -1475,4 +1475,15 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { approval: "user", setsFacts: true }, pay2: { once: true, setsFacts: true } },
     actions: [say(job(["pay1"])), say(job(["pay1", "pay2", "pay2"]))],
   },
+  "a page gets no replaced result for a call of its earlier message": {
+    channel: "storedChat",
+    tools: {
+      pay1: { asks: "staff" },
+      pay2: { setsFacts: true },
+      pay3: { asks: "inChat" },
+      pay4: { awaitsSignal: true },
+      pay5: { setsFacts: true },
+    },
+    actions: [say(job(["pay1"], ["pay2"])), say(job(["pay3", "pay4", "pay5"])), { do: "type" }],
+  },
 };

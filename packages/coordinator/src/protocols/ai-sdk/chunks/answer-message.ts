@@ -116,6 +116,8 @@ class MessageWriter {
   /** The calls that the UI already has, by call id and by approval id. */
   private readonly existingCalls = new Map<string | undefined, SentMessage["parts"][number]>();
   private readonly providerCalls = new Set<string>();
+  /** The calls that have ended in an earlier message of the task, which the UI no longer updates. */
+  private readonly earlierCalls = new Set<string>();
   /** Triad's id of a call → the model's id, where a route's UI uses the latter. */
   private readonly sharedIds = new Map<string, string>();
 
@@ -168,12 +170,15 @@ class MessageWriter {
     // gets only those that are still open (P2).
     for (const part of missingParts)
       if (mark === "" || !closedIds.has(part.id)) yield* this.write(part);
+      else if (part.type === "result") this.earlierCalls.add(part.id);
   }
 
   *write(part: UiPart): Generator<UIMessageChunk> {
     this.registerId(part);
     // Skips the streamed input of calls in a further message, where the calls have other ids.
     if (part.type === "data" && part.name === INPUT_DATA && this.message.mark !== "") return;
+    // A conflict of facts replaces a call's result. The UI would reject that in another message (P2).
+    if (part.type === "result" && this.earlierCalls.has(part.id)) return;
     if (part.type === "call" && part.needsApproval !== true && this.isInUiMessage(part)) return;
     const chunks = this.translate(this.layout.next(part));
     const answeredId = part.type === "answer" ? this.toUiId(part.id) : undefined;
