@@ -1486,4 +1486,12 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     },
     actions: [say(job(["pay1"], ["pay2"])), say(job(["pay3", "pay4", "pay5"])), { do: "type" }],
   },
+  "an undo does not repeat the keyless write that another member has sent": {
+    channel: "tasks",
+    tools: {
+      pay1: { kind: "workflow", ignoresKey: true },
+      pay2: { kind: "workflow", ignoresKey: true, undo: "drops" },
+    },
+    actions: [say(job(["pay1", "pay2"]), { ensemble: "first" }), { do: "cancel", at: 4 }],
+  },
 };

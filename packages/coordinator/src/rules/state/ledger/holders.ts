@@ -117,6 +117,13 @@ export function claimUndo(
 ): void {
   const write = findWrite(app.tx, effect);
   if (write === undefined || write.undoneIn !== undefined || !holdsWrite(app.tx, effect)) return;
+  const isOwn = (one: PlacedEffect): boolean =>
+    one.task.id === task.id && one.place.step === place.step;
+  // Whichever call has sent the write without its key, a repeat to get its result would write again.
+  const uses = listUses(app.tx, write);
+  if (uses.some((use) => use.effect.isKeyless))
+    for (const use of uses.filter((one) => isOwn(one) && !hasResult(one.effect)))
+      putEffect(app, { ...use, effect: { ...use.effect, isKeyless: true } });
   const holders = listHolders(app.tx, write);
   if (holders.length === 1) return;
 
@@ -132,8 +139,6 @@ export function claimUndo(
   }
 
   // An undo needs the result, so it is left to the first call that has it, if that is still to come.
-  const isOwn = (one: PlacedEffect): boolean =>
-    one.task.id === task.id && one.place.step === place.step;
   // A step that is open for its undo has already left the write to others.
   const hasClaimed = ({ task: other, place: { step } }: PlacedEffect): boolean =>
     other.undoing !== undefined && other.step?.n === step;
