@@ -1,4 +1,5 @@
 /** Triad does not repeat a write that lacks its idempotency key. The bank and the model are simulated. */
+import { setTimeout as pause } from "node:timers/promises";
 import { NonRetryableError, type ToolCallContext, type Turn } from "triad";
 import { describe, expect, test } from "vitest";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
@@ -225,9 +226,11 @@ describe("a caught error", () => {
   ] as const)("in a loop without an `id` asks: %j", async (verdict, keyCount, undone) => {
     const keys: string[] = [];
     const undos: unknown[] = [];
-    const pay = (key: string): string => {
-      if (keys.push(key) === 1) throw new DOMException("too slow", "TimeoutError");
-      return key === keys[0] ? "first" : "second";
+    const pay = async (key: string): Promise<string> => {
+      if (keys.push(key) > 1) return key === keys[0] ? "first" : "second";
+      // The first try outlasts `retryForMs`, so that Triad does not repeat it at once.
+      await pause(5);
+      throw new DOMException("too slow", "TimeoutError");
     };
     const cluster = new SmallCluster(
       teamOf(["job"], async (turn) => {
