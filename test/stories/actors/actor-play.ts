@@ -195,7 +195,14 @@ export class ActorPlay extends Play {
       const removing = client.chats.remove(CHAT, { user: USER });
       await unlessRefused(removing, "TRIAD_CHAT_NOT_FOUND", "TRIAD_CONVERSATION_BUSY");
       await tasks.refresh();
-      for (const id of new Set(tasks.rows.map((row) => row.conversation))) await this.remove(id);
+      for (const [id, [row]] of Map.groupBy(tasks.rows, (one) => one.conversation)) {
+        if (row?.actor === undefined) await this.remove(id);
+        else
+          await unlessRefused(
+            client.actors.delete(row.actor.name, row.actor.key),
+            "TRIAD_CONVERSATION_BUSY",
+          );
+      }
       return tasks.rows.length === 0;
     });
     await sleep(REPEAT_MS);

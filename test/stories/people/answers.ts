@@ -208,7 +208,7 @@ function findUnrecorded(
   const ofStep = unrecorded.find(({ tries }) => tries.some(({ call }) => isOfStep(call)));
   if (ofStep !== undefined) return ofStep;
   // The equal writes of an ensemble's members are one payment, which any of them may have sent.
-  const isShared = play.isInEnsemble(row.task) && question?.includes("could not be undone");
+  const isShared = play.isInEnsemble(row.task);
   const ofEnsemble = unanswered.find(
     ({ task }) => isShared && play.tasks.findRoot(task) === play.tasks.findRoot(row.task),
   );
