@@ -92,7 +92,10 @@ async function measureWithoutMessages(
     const { tasks } = await system.nextClient().tasks({ limit: 50 });
     return tasks.length < 50 && tasks.every(({ actor }) => actor?.key === "other");
   };
-  await eventually("the messages are removed", isRemoved, { withinMs: REMOVAL_MS_MAX, everyMs: 100 });
+  await eventually("the messages are removed", isRemoved, {
+    withinMs: REMOVAL_MS_MAX,
+    everyMs: 100,
+  });
   const after = await system.readStateBytes();
   await system.kill();
   return after - before;

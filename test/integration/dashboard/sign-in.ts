@@ -84,7 +84,14 @@ export function signInSuite(shared: () => SignInTests): void {
       await page.getByText("May secret-of-acme?").waitFor();
       expect(
         await page.getByRole("navigation", { name: "Views" }).getByRole("link").allTextContents(),
-      ).toEqual(["Overview", expect.stringMatching(/^Inbox/), "Tasks", "Actors", "Schedules", "Usage"]);
+      ).toEqual([
+        "Overview",
+        expect.stringMatching(/^Inbox/),
+        "Tasks",
+        "Actors",
+        "Schedules",
+        "Usage",
+      ]);
       expect(await page.getByRole("main").getByRole("button").count()).toBe(0);
       expect(await page.getByRole("main").getByRole("textbox").count()).toBe(0);
       expect(await violations(page)).toEqual([]);

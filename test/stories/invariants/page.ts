@@ -67,7 +67,8 @@ export function checkStoredChat(
   const stored = describeMessage(
     messages.map(omitBackgroundQuestions).find(({ id }) => id === streamed.id),
   );
-  const shown = describeMessage(answer);
+  // A stream ends with this notice if an undo then waits for an operator. It is never stored.
+  const shown = describeMessage(answer).replace(/A reviewer is being asked\.(?= \||$)/, "");
   if (stored !== shown && stored !== describeMessage(removeEarlierCalls(answer, messages)))
     trace.fail("page/differs-from-stored", `${shown}, but stored: ${stored}`);
 }

@@ -130,7 +130,7 @@ describe("the Idempotency-Key header", () => {
     const posts = Object.entries(paths).filter(([, { post: operation }]) =>
       JSON.stringify(operation ?? {}).includes("idempotencyKey"),
     );
-    expect(posts.length).toBe(5);
+    expect(posts.length).toBe(6);
     for (const [path, { post: operation }] of posts)
       expect([
         path,

@@ -1,10 +1,6 @@
 /** Shows one actor: its state, its queue and its timers. */
 import { labelInput, summarizeJson } from "@triad/protocol/internal";
-import {
-  type ActorView as Actor,
-  formatKeyInPath,
-  type TaskRow,
-} from "@triad/protocol/words";
+import { type ActorView as Actor, formatKeyInPath, type TaskRow } from "@triad/protocol/words";
 import { plural } from "../format.ts";
 import { Columns } from "../parts/charts/columns.tsx";
 import { ScrollBox } from "../parts/controls/scroll-box.tsx";
@@ -78,7 +74,9 @@ function Queue({ of: { running, queue, queued } }: { readonly of: Actor }) {
           <Message key={task.task} of={task} />
         ))}
       </ol>
-      {queued > queue.length && <p class="quiet">and {plural(queued - queue.length, "more message")}</p>}
+      {queued > queue.length && (
+        <p class="quiet">and {plural(queued - queue.length, "more message")}</p>
+      )}
     </section>
   );
 }

@@ -52,7 +52,13 @@ function Search({ name }: { readonly name: string }) {
   };
   return (
     <form class="field-line" onSubmit={submit}>
-      <input name="name" aria-label="Name" placeholder="Name" autocapitalize="off" defaultValue={name} />
+      <input
+        name="name"
+        aria-label="Name"
+        placeholder="Name"
+        autocapitalize="off"
+        defaultValue={name}
+      />
       <input name="key" aria-label="Key" placeholder="Key" autocapitalize="off" />
       <button type="submit">Find</button>
     </form>

@@ -135,9 +135,8 @@ function TaskLine({
       <div class="task-line-text">
         <p dir="auto">{summarizeJson(labelInput(task)) || "(empty)"}</p>
         <p class="quiet">
-          <Id id={task.task} what="task id" /> ·{" "}
-          {describeOrigin(task)}{" "}
-          <Ago at={task.openedAt} /> · {formatMetrics(task)}
+          <Id id={task.task} what="task id" /> · {describeOrigin(task)} <Ago at={task.openedAt} /> ·{" "}
+          {formatMetrics(task)}
           {task.user === undefined ? null : (
             <>
               {" · for "}
