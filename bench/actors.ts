@@ -9,7 +9,7 @@ Measures calls of an actor, beside those of a virtual object in Restate. A call 
 in the state, and returns the sum over HTTP. Both systems sync their records to disk. The calls go to
 one actor, one at a time, and to 32 actors at once. Both loads run again when that one actor has
 handled 5,000 messages, and when many idle actors exist. Each trial starts its system with empty
-data, and the systems take turns. Needs Linux. TMPDIR chooses the disk.
+data, and the systems take turns. Stored bytes are those of keys and values. Needs Linux. TMPDIR chooses the disk.
 
 Options
   --systems A,B     any of restate, start, dev, cluster (default: restate,start).

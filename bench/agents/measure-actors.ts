@@ -72,7 +72,7 @@ export async function measureActors(stage: Stage): Promise<Figures> {
 
   say("creating the idle actors");
   const messages = [...counts.values()].reduce((sum, count) => sum + count, 0);
-  if (triad) figures[STORED[0]] = (await triad.readStateBytes()) / messages;
+  if (triad) figures[STORED[0]] = (await triad.readRecordBytes()) / messages;
   await run(idleActors, AT_ONCE, (_, n) => `idle-${n}`);
   await measure(ACTOR_LOADS.beside, AT_ONCE, "many");
   return figures;
@@ -84,7 +84,7 @@ async function measureWithoutMessages(
   work: () => Promise<void>,
 ): Promise<number> {
   await system.start({ TRIAD_RETENTION: "1s", TRIAD_KEY_TTL: "1s" });
-  const before = await system.readStateBytes();
+  const before = await system.readRecordBytes();
   await work();
   // An idle cluster removes tasks only once a minute, but each further call takes some along.
   const isRemoved = async (): Promise<boolean> => {
@@ -96,7 +96,7 @@ async function measureWithoutMessages(
     withinMs: REMOVAL_MS_MAX,
     everyMs: 100,
   });
-  const after = await system.readStateBytes();
+  const after = await system.readRecordBytes();
   await system.kill();
   return after - before;
 }

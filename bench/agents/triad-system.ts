@@ -2,10 +2,12 @@
  * Triad in one process, or as the cluster of `triad up`, with default options. A customer submits a
  * task and follows its events.
  */
-import { join } from "node:path";
+import { globSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { TriadClient } from "@triad/client";
 import type { ClusterView } from "@triad/testkit";
+import { open } from "lmdb";
 import { askEvents, askJson, askText } from "./http.ts";
 import { type Answer, type Message, type Place, System } from "./system.ts";
 import { prepareTriad, type TriadFiles } from "./triad-files.ts";
@@ -89,6 +91,18 @@ export class TriadSystem extends System {
     const read = (name: string): number =>
       Number(new RegExp(`^${name} (.+)$`, "m").exec(metrics)?.[1]);
     return read("triad_state_bytes") - read("triad_state_free_bytes");
+  }
+
+  /** The keys and values of the first coordinator's state, without the unused parts of its pages. */
+  async readRecordBytes(): Promise<number> {
+    await pause(CHECKPOINT_WAIT_MS);
+    const [file = ""] = globSync("data/**/data.mdb", { cwd: this.place.folder });
+    const path = join(this.place.folder, dirname(file));
+    const state = open({ path, encoding: "binary", keyEncoding: "binary", readOnly: true });
+    let bytes = 0;
+    for (const { key, value } of state.getRange()) bytes += (key as Buffer).length + value.length;
+    await state.close();
+    return bytes;
   }
 
   /** The coordinators take turns. */

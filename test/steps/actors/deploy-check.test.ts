@@ -63,6 +63,11 @@ async function check(changed: TeamOptions["agents"][number]): Promise<readonly s
 const TIMER = "stops: timer in/an hour in cart ann";
 const ALL = ["stops: message", "stops: actor cart ann", TIMER];
 const withText = z.object({ items: z.string().default("") });
+const renamed = z.object({ count: z.number().default(0) }) as never;
+const converted = z.preprocess(
+  ({ items, ...rest }: { items?: number }) => ({ count: items, ...rest }),
+  renamed,
+) as never;
 const migrated = z.object({ items: z.coerce.string().default("") });
 
 test.each([
@@ -71,6 +76,8 @@ test.each([
   ["a timer's handler is renamed", defineCart({ expire: "empty" }), [TIMER]],
   ["the state no longer fits", defineCart({ state: withText }), ["stops: actor cart ann"]],
   ["the schema migrates the state", defineCart({ state: migrated }), []],
+  ["a field is renamed", defineCart({ state: renamed }), ["unknown: actor cart ann"]],
+  ["a field is renamed and converted", defineCart({ state: converted }), []],
   ["the actor is renamed", defineCart({ name: "basket" }), ALL],
   ["a plain agent takes its name", { ...defineClerk(() => null), name: "cart" }, ALL],
 ])("if %s", async (_what, changed, expected) => {

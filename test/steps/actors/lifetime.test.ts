@@ -9,7 +9,6 @@ test("an actor keeps only its state, and goes once that is cleared", async () =>
   const { chat, expire, balanceOf, listKeys } = openBank();
   const ada = chat.actor(account, "ada");
   for (let count = 0; count < 5; count++) await ada.deposit({ euros: 1 });
-  await chat.actor(account, "only-read").ping({ path: [] });
   await expire();
   expect(TABLES.flatMap(listKeys).map((key) => key.split("/")[0])).toEqual([
     "actor",

@@ -86,8 +86,13 @@ export async function checkBySchema(
   schema: AnswerSchema<unknown>,
 ): Promise<Checked> {
   const result = await schema["~standard"].validate(value);
-  if (result.issues === undefined) return { value: result.value };
-  const issues = result.issues.slice(0, PROBLEMS_MAX).map(({ path = [], message }) => ({
+  return result.issues === undefined ? { value: result.value } : describeIssues(result.issues);
+}
+
+type Issues = Awaited<ReturnType<AnswerSchema<unknown>["~standard"]["validate"]>>["issues"];
+
+export function describeIssues(all: NonNullable<Issues>): Extract<Checked, { problem: string }> {
+  const issues = all.slice(0, PROBLEMS_MAX).map(({ path = [], message }) => ({
     path: path.map((part) => String(typeof part === "object" ? part.key : part)),
     message,
   }));

@@ -46,6 +46,8 @@ export interface ActorTurn extends LoopTurn {
   readonly outbox: { undo: string | undefined; clearTimers(): void };
   /** `facts` are those of the actor's conversation. @throws unless the task is a message to an actor */
   openActor(): NonNullable<Dispatch["actor"]> & { readonly facts: Readonly<Record<string, Json>> };
+  /** From now on, an effect whose function changes this value fails the step. */
+  guardState(state: unknown): void;
   approveMessage(message: ActorMessage, approval: MessageApproval): Promise<void>;
 }
 

@@ -2,9 +2,11 @@
  * Checks the work that has not begun, for `triad deploy --check`: the new team must have an agent
  * for it, and that agent must accept its input, or an actor's stored state. No step runs.
  */
+
 import { findReceivers, MemoryLeader } from "@triad/coordinator/memory";
-import { messageOf, parseState, TriadError } from "@triad/protocol";
+import { type Json, messageOf, parseState, TriadError } from "@triad/protocol";
 import type { PendingRequest } from "@triad/protocol/internal";
+import { listIgnoredFields, toJson } from "../authoring/actors/actor-state.ts";
 import { parseInput } from "../authoring/input/parse-input.ts";
 import { manifestOf } from "../authoring/manifest.ts";
 import type { AnswerSchema } from "../authoring/turn.ts";
@@ -80,8 +82,18 @@ export class RequestCheck {
 function checkState(name: string, state: string, schema: AnswerSchema<unknown>): Promise<Forecast> {
   return runSchema(async () => {
     try {
-      await parseState(name, schema, JSON.parse(state));
-      return FITS;
+      const stored: Json = JSON.parse(state);
+      const parsed = toJson(await parseState(name, schema, stored));
+      const fields = (await listIgnoredFields(schema, stored, parsed)).map((path) =>
+        path.join("."),
+      );
+      if (fields.length === 0) return FITS;
+      return {
+        verdict: "unknown",
+        reason: `The new \`state\` schema ignores stored fields, so handlers no longer see them: ${fields.join(", ")}`,
+        remedy:
+          "If a field was renamed, convert it with `z.preprocess`. To erase one, keep it as optional, and `delete` it in a handler.",
+      };
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       return {

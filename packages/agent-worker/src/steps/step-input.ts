@@ -337,16 +337,13 @@ export class StepInput implements OpenInput {
   }
 
   private createError(problem: string): TriadError {
-    const { agent, inputFromStep } = this.parts.dispatch;
+    const { agent, actor, inputFromStep } = this.parts.dispatch;
+    const schema = actor ? `the handler of actor "${agent}"` : `the \`input\` of agent "${agent}"`;
     const what = inputFromStep === undefined ? "the input" : "the input of the hand-off";
-    return new TriadError(
-      "TRIAD_INPUT_INVALID",
-      `${what} does not fit the \`input\` of agent "${agent}": ${problem}`,
-      {
-        agent,
-        isNonRetryable: true,
-        ...(inputFromStep === undefined && { isCustomersFault: true }),
-      },
-    );
+    return new TriadError("TRIAD_INPUT_INVALID", `${what} does not fit ${schema}: ${problem}`, {
+      agent,
+      isNonRetryable: true,
+      ...(inputFromStep === undefined && { isCustomersFault: true }),
+    });
   }
 }

@@ -140,6 +140,8 @@ export async function parseState<State>(
     "state",
     ...path.map((part) => String(typeof part === "object" ? part.key : part)),
   ];
-  const problem = `the state of actor "${name}" does not fit its schema: ${field.join(".")}: ${message}`;
+  const isNew = Object.keys(Object(stored)).length === 0;
+  const hint = isNew ? ". A new actor has no state yet, so give each field a default" : "";
+  const problem = `the state of actor "${name}" does not fit its schema: ${field.join(".")}: ${message}${hint}`;
   throw new TriadError("TRIAD_STATE_INVALID", problem, { isNonRetryable: true });
 }

@@ -3,14 +3,16 @@
  * only if the next message will get the same value from it.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type Json, limits, parseState, TriadError } from "@triad/protocol";
+import { type Json, limits, parseState, STATE_FACT, TriadError, utf8Length } from "@triad/protocol";
 import { toPlainJson } from "../results/plain-json.ts";
 import type { AnswerSchema } from "../turn.ts";
+
+const STATE_BYTES_MAX = limits.FACTS_BYTES_MAX - STATE_FACT.length;
 
 export const toJson = (state: unknown): Json => toPlainJson(state, "state", limits.FACT_DEPTH_MAX);
 
 /**
- * Returns the state to store after a handler has changed it.
+ * Returns the state to store after a handler has run.
  * @param before the state that the handler has got
  * @throws TriadError TRIAD_STATE_INVALID
  */
@@ -26,15 +28,56 @@ export async function prepareState(
     throw new TriadError("TRIAD_STATE_INVALID", message, { isNonRetryable: true });
   }
 
-  // Fields that the schema does not know may be those of a newer version that was rolled back. They
-  // stay, unless the schema has migrated them and would do so again.
-  const unknownFields = Object.entries(stored ?? {}).filter(
-    ([field]) => !Object.hasOwn(Object(before), field) && !Object.hasOwn(Object(state), field),
+  const bytes = utf8Length(JSON.stringify(state));
+  if (bytes > STATE_BYTES_MAX) {
+    const message = `the state of actor "${name}" has ${bytes} bytes, and the limit is ${STATE_BYTES_MAX}; split it among several actors, or keep large data in your own store`;
+    throw new TriadError("TRIAD_STATE_INVALID", message, { isNonRetryable: true });
+  }
+
+  // Fields that the schema ignores may be those of a newer version that was rolled back, so they stay.
+  const ignored = await listIgnoredFields(schema, stored, before, 1);
+  if (ignored.length === 0) return state;
+  const kept = ignored.map(([field = ""]) => [field, Object(stored)[field]]);
+  const withIgnored = { ...Object.fromEntries(kept), ...Object(state) };
+  return (await parsesAs(schema, withIgnored, state)) ? withIgnored : state;
+}
+
+async function parsesAs(
+  schema: AnswerSchema<unknown>,
+  stored: Json,
+  state: Json,
+): Promise<boolean> {
+  const parsed = await schema["~standard"].validate(structuredClone(stored));
+  return parsed.issues === undefined && isDeepStrictEqual(toJson(parsed.value), state);
+}
+
+/**
+ * Returns the paths of the stored fields that the schema neither keeps nor converts.
+ * @param state what the schema makes of `stored`
+ */
+export async function listIgnoredFields(
+  schema: AnswerSchema<unknown>,
+  stored: Json,
+  state: Json,
+  depthMax: number = limits.FACT_DEPTH_MAX,
+): Promise<readonly (readonly string[])[]> {
+  const ignored: (readonly string[])[] = [];
+  for (const path of listMissingFields(stored, state, depthMax)) {
+    const without = structuredClone(stored);
+    const parent = path.slice(0, -1).reduce((value, field) => value[field], Object(without));
+    delete parent[path.at(-1) ?? ""];
+    if (await parsesAs(schema, without, state)) ignored.push(path);
+  }
+  return ignored;
+}
+
+/** The first item of a list stands for all, so that a long list is not parsed for each item. */
+function listMissingFields(stored: unknown, state: unknown, depth: number): readonly string[][] {
+  if (depth === 0 || Object(stored) !== stored || Object(state) !== state) return [];
+  const fields = Object.entries(Array.isArray(stored) ? stored.slice(0, 1) : Object(stored));
+  return fields.flatMap(([field, value]) =>
+    Object.hasOwn(Object(state), field)
+      ? listMissingFields(value, Object(state)[field], depth - 1).map((path) => [field, ...path])
+      : [[field]],
   );
-  if (unknownFields.length === 0) return state;
-  const withUnknown = { ...Object.fromEntries(unknownFields), ...Object(state) };
-  const parsed = await schema["~standard"].validate(structuredClone(withUnknown));
-  return parsed.issues === undefined && isDeepStrictEqual(toJson(parsed.value), state)
-    ? withUnknown
-    : state;
 }

@@ -14,6 +14,7 @@ import { isSchema, stringifyAnySchema } from "../answer-schema.ts";
 import { defineAgent } from "../define.ts";
 import type { ActorTurn } from "../loop-turn.ts";
 import { toPlainJson } from "../results/plain-json.ts";
+import { isResult } from "../results/step-result.ts";
 import type { AnswerSchema, StepResult, Tool, Turn } from "../turn.ts";
 import { prepareState, toJson } from "./actor-state.ts";
 import type { Actor, ActorOptions, AnyHandler } from "./actor-types.ts";
@@ -109,8 +110,9 @@ function findProblems({ state, handlers }: Definition): readonly string[] {
   return problems;
 }
 
+/** It is synchronous if the handler's schema is, so that a sender can check its message at once. */
 function createMessageSchema(handlers: Handlers): AnswerSchema<unknown> {
-  return createSchema(async (given) => {
+  return createSchema((given) => {
     const message: ActorMessage = Object(given);
     const handler = handlers.get(message.handler);
     if (handler === undefined) {
@@ -120,8 +122,17 @@ function createMessageSchema(handlers: Handlers): AnswerSchema<unknown> {
     const { inputSchema = NO_INPUT } = handler;
     // A caller may leave out an input whose fields are all optional.
     const { input = {} } = message;
-    const parsed = await inputSchema["~standard"].validate(input);
-    return parsed.issues === undefined ? { value: { ...message, input: parsed.value } } : parsed;
+    const wrap = (parsed: Awaited<typeof parsing>) =>
+      parsed.issues === undefined
+        ? { value: { ...message, input: parsed.value } }
+        : {
+            issues: parsed.issues.map(({ path = [], message: problem }) => ({
+              path: [message.handler, ...path],
+              message: problem,
+            })),
+          };
+    const parsing = inputSchema["~standard"].validate(input);
+    return parsing instanceof Promise ? parsing.then(wrap) : wrap(parsing);
   });
 }
 
@@ -143,6 +154,7 @@ async function handleMessage(
   const stored = facts[STATE_FACT] ?? {};
   const before = toJson(await parseState(name, schema, stored));
   const state = structuredClone(before);
+  turn.guardState(state);
   let isCleared = false;
   const clear = (): void => {
     turn.outbox.clearTimers();
@@ -153,6 +165,10 @@ async function handleMessage(
     ? handler.undo?.(input, { ...context, result: earlierResult })
     : handler.execute(input, context));
 
+  if (isResult(result)) {
+    const problem = `handler "${message.handler}" of actor "${name}" must return its result itself, without \`turn.finish\` or \`turn.handoff\``;
+    throw new TriadError("TRIAD_STEP_INVALID", problem, { isNonRetryable: true });
+  }
   const output: Json | undefined =
     result === undefined ? undefined : toPlainJson(result, "result", limits.JSON_DEPTH_MAX);
   if (turn.isCalled && handler.undo !== undefined)
@@ -162,8 +178,10 @@ async function handleMessage(
 
   if (isCleared) return finish(Object.fromEntries(Object.keys(facts).map((fact) => [fact, null])));
   const after = toJson(state);
-  if (isDeepStrictEqual(after, before)) return finish({});
-  return finish({ [STATE_FACT]: await prepareState(name, schema, { stored, before, after }) });
+  if (isDeepStrictEqual(after, stored)) return finish({});
+  // Defaults are stored too, so that a later version of the schema does not change them.
+  const next = await prepareState(name, schema, { stored, before, after });
+  return finish(isDeepStrictEqual(next, stored) ? {} : { [STATE_FACT]: next });
 }
 
 function createTools(

@@ -52,6 +52,8 @@ export interface ParentCall {
 }
 
 export class StepRunState {
+  /** How many results the step's code has got. */
+  deliveredResults = 0;
   readonly dispatch: Dispatch;
   readonly ports: JournalPorts;
   /** Marks the async context in which the code of a call runs (running-call.ts). */
@@ -122,6 +124,7 @@ export class StepRunState {
     this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
     this.activity = new StepActivity(() => this.queue.isDelivering);
     this.queue = new ResultQueue(records, (isNew) => {
+      this.deliveredResults++;
       this.activity.noteActivity();
       ports.onResult?.();
       ports.onProgress?.(isNew ? "new" : "recorded");

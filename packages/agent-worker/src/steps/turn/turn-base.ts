@@ -62,12 +62,15 @@ import { DerivedRandomness } from "./derived-randomness.ts";
 import { findMisspeltOptions } from "./misspelt-options.ts";
 import { freezeFacts } from "./plain-facts.ts";
 import { ReplayLog } from "./replay-log.ts";
+import type { StateGuard } from "./turn-actors.ts";
 import { getContextVector } from "./turn-context.ts";
 import type { TurnInTeam } from "./turn-dependencies.ts";
 
 const OUTAGE_WAIT_MS_DEFAULT = 3_600_000;
 
 export abstract class TurnBase {
+  /** Set in the step of an actor with handlers. */
+  protected stateGuard: StateGuard | undefined;
   readonly task: string;
   readonly step: number;
   readonly agent: string;
@@ -469,9 +472,10 @@ export abstract class TurnBase {
     run: (key: string) => T | Promise<T>,
     options: EffectOptions = {},
   ): Promise<T> {
-    return this.track(`the effect "${String(name)}"`, () =>
-      this.runEffect(name, input, run, options),
-    );
+    return this.track(`the effect "${String(name)}"`, () => {
+      const result = this.runEffect(name, input, run, options);
+      return this.stateGuard ? result.finally(() => this.stateGuard?.check()) : result;
+    });
   }
 
   private async runEffect<T>(
@@ -506,7 +510,7 @@ export abstract class TurnBase {
       else if (this.hasReadStepKey) RequestWatch.addKey(this.stepKey);
       const timed = { name, timeoutMs, listIdentities, signal: this.stepSignal };
       return this.callTimeouts.run({ kind: "effect", ...timed }, () =>
-        markIfReadOnly(readOnly, () => run(key)),
+        markIfReadOnly(readOnly, () => this.stateGuard?.watch(name, () => run(key)) ?? run(key)),
       );
     };
     return (await this.effects.run(nestedCall ?? call, runTimed)) as T;

@@ -81,8 +81,8 @@ export class TurnOutbox {
     nowMs: () => number,
   ): void {
     const everyMs = every === undefined ? undefined : durationMs(every);
-    if (every !== undefined && !everyMs) {
-      const message = `turn.setTimer: \`every\` must be a duration such as "30m" or "1 day", not ${JSON.stringify(every)}`;
+    if (every !== undefined && (everyMs ?? 0) < limits.TIMER_INTERVAL_MS_MIN) {
+      const message = `turn.setTimer: \`every\` must be a duration of at least a second, such as "30m" or "1 day", not ${JSON.stringify(every)}`;
       throw new TriadError("TRIAD_INPUT_INVALID", message);
     }
     const first = startAt ?? everyMs;

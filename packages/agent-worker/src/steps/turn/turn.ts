@@ -86,7 +86,13 @@ import { StepFiles } from "../step-files.ts";
 import { waitForStore } from "../store-wait.ts";
 import { needsToRemember } from "../user-recall.ts";
 import { createPageWriter } from "./page-writer.ts";
-import { approveMessage, writeMessage, writeTimerInput } from "./turn-actors.ts";
+import {
+  approveMessage,
+  checkMessage,
+  StateGuard,
+  writeMessage,
+  writeTimerInput,
+} from "./turn-actors.ts";
 import { type BackgroundPorts, cancelTask, startTask } from "./turn-background.ts";
 import { TurnBase } from "./turn-base.ts";
 import { makeFile } from "./turn-file.ts";
@@ -641,7 +647,11 @@ export class StepTurn extends TurnBase implements ActorTurn, MemoryTurn, Routing
     const { team } = this.dependencies;
     return createActorHandle(
       (handler, input) => this.callActor(name, key, handler, input),
-      (handler, input) => this.outbox.send(writeMessage(team, { name, key }, handler, input)),
+      (handler, input) => {
+        const message = writeMessage(team, { name, key }, handler, input);
+        checkMessage(team.get(name), message.input);
+        this.outbox.send(message);
+      },
     ) as never;
   }
 
@@ -674,6 +684,10 @@ export class StepTurn extends TurnBase implements ActorTurn, MemoryTurn, Routing
     if (actor === undefined) throw invalid(`actor "${this.agent}"`, "a message to it needs a key");
     const own = Object.entries(facts).filter(([name]) => !Object.hasOwn(userFacts, name));
     return { ...actor, facts: Object.fromEntries(own) };
+  }
+
+  guardState(state: unknown): void {
+    this.stateGuard = new StateGuard(state, () => this.effects.stepRun.deliveredResults);
   }
 
   approveMessage(message: ActorMessage, approval: MessageApproval): Promise<void> {

@@ -74,7 +74,7 @@ export class UnawaitedCalls {
   findError(): TriadError | undefined {
     for (const { label, segment, isAwaited, hasFailed } of this.calls) {
       if (isAwaited && (hasFailed || !segment.hasMadeResult)) continue;
-      const message = `the step has returned without awaiting ${label}; await every call, in a loop with \`for … of\` or \`Promise.all\`. For work in the background, use \`turn.start\``;
+      const message = `the step has returned without awaiting ${label}; await every call, in a loop with \`for … of\` or \`Promise.all\`. For work in the background, use \`turn.start\`, or an actor's \`send\``;
       return new TriadError("TRIAD_STEP_INVALID", message, { isNonRetryable: true });
     }
     return undefined;

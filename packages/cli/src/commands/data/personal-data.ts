@@ -317,7 +317,7 @@ export async function runDataDelete(flags: DataOwnerFlags): Promise<number> {
     );
   if (sharedActors.size > 0)
     note(
-      `spared these shared actors: ${sharedActors.describe()}. The user's messages and timers are deleted, but their state and history may still have data of the user`,
+      `spared these shared actors: ${sharedActors.describe()}. The user's messages to them are deleted, but their state, timers and history may still have data of the user`,
     );
   return EXIT.done;
 }

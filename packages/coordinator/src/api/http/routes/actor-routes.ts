@@ -171,7 +171,9 @@ function registerDelete(
         "Delete an actor with its state, timers and messages, all of which must have ended. A later message finds a new actor.",
       params: actorParamsSchema,
       querystring: z.strictObject({
-        user: user.describe("Delete only the messages and timers of this user. The state stays."),
+        user: user.describe(
+          "Delete only this user's messages, and the timers that have this `user`.",
+        ),
         space: spaceQuery,
       }),
       response: {

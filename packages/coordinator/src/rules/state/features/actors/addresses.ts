@@ -38,11 +38,16 @@ export function readActorState(tx: StateReader, actor: ConversationRecord | unde
   );
 }
 
-/** A message brings the id for a new conversation. This replaces it if the actor exists. */
+/**
+ * A message brings the id for a new conversation. This replaces it if the actor exists. A message
+ * without a user is for the user whose actor gets it.
+ */
 export function resolveAddress(tx: StateReader, order: OpenTask): OpenTask {
   const { task, to: name = "", actorKey: key } = order;
-  const actor = key === undefined ? undefined : findActor(tx, spaceOf(task), { name, key });
-  return actor === undefined ? order : { ...order, conversation: actor.id };
+  if (key === undefined) return order;
+  const actor = findActor(tx, spaceOf(task), { name, key });
+  const user = order.user ?? (tx.agent(name)?.manifest.ofUser ? key : undefined);
+  return { ...order, ...(actor && { conversation: actor.id }), ...(user && { user }) };
 }
 
 /** Gives a new conversation the address of its first message. The caller stores it. */
