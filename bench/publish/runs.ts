@@ -12,7 +12,7 @@ import type { Machine } from "../shared/machine.ts";
 
 export const DOCS: string = resolve(import.meta.dirname, "../../docs");
 
-export type AgentsRun = "answers" | "rounds" | "chat" | "waits" | "releases" | "effects";
+export type AgentsRun = "answers" | "rounds" | "chat" | "waits" | "releases" | "effects" | "actors";
 
 interface Results extends Record<AgentsRun, AgentsResults> {
   readonly path: PathResults;
@@ -44,6 +44,7 @@ export const RUNS: Readonly<Record<RunName, string>> = {
   chat: "agents chat --chats 16 --package NEW --systems ai-sdk,langgraph,start,start-object",
   waits: "agents waits --package NEW --previous OLD --systems ai-sdk,langgraph,start",
   effects: "effects --package NEW --previous OLD",
+  actors: "actors --package NEW",
   path: "path",
   start: "first-answer 7 OLD NEW",
 };

@@ -46,7 +46,8 @@ export function resolveAddress(tx: StateReader, order: OpenTask): OpenTask {
   const { task, to: name = "", actorKey: key } = order;
   if (key === undefined) return order;
   const actor = findActor(tx, spaceOf(task), { name, key });
-  const user = order.user ?? (tx.agent(name)?.manifest.ofUser ? key : undefined);
+  const isUser = tx.agent(name)?.manifest.ofUser && key.length <= limits.NAME_LENGTH_MAX;
+  const user = order.user ?? (isUser ? key : undefined);
   return { ...order, ...(actor && { conversation: actor.id }), ...(user && { user }) };
 }
 
