@@ -1,7 +1,9 @@
 /** The tables and charts of the page Performance, made from the stored results. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { filled } from "../../scripts/reference/markdown.ts";
+import { renderActorsTables } from "../agents/actors-report.ts";
 import { renderEffectsTable } from "../agents/effects-report.ts";
 import { formatCell, formatRatio, nameColumn } from "../agents/report.ts";
 import { SYSTEM_TITLES, type SystemName } from "../agents/trial.ts";
@@ -38,6 +40,7 @@ export function renderFiles(): ReadonlyMap<string, string> {
     effects: (["effects a second", "processor ms an effect"] as const)
       .map((figure) => renderEffectsTable(readResult("effects").series, figure))
       .join("\n\n"),
+    actors: renderActorsTables(readResult("actors").series),
     releases: renderReleases(),
     overload: renderLeaders(readResult("overload").overload),
     cells: renderLeaders([readResult("cells").cells]),
