@@ -24,6 +24,9 @@ const SHAPES = {
   cluster: { args: ["up", "--team"], coordinators: 3, workers: 2 },
 } as const;
 
+/** The previous release needs a second request for a result. */
+const WAITING_SUBMIT_LEVEL = 11;
+
 interface TaskEvent {
   readonly text?: string;
   readonly n?: number;
@@ -37,6 +40,7 @@ export class TriadSystem extends System {
   readonly #files: TriadFiles;
   readonly #clients: TriadClient[] = [];
   #sent = 0;
+  #level = 0;
 
   constructor(place: Place, shape: keyof typeof SHAPES) {
     super(place);
@@ -66,6 +70,7 @@ export class TriadSystem extends System {
         (await this.view()).workers.filter(({ state, agents }) => state === "up" && agents > 0)
           .length >= workers,
     );
+    this.#level = (await this.view()).level ?? 0;
     // A majority is enough for that, so the last coordinator may still be starting.
     for (let n = this.#clients.length; n < this.#shape.coordinators; n++)
       await this.ready(async () =>
@@ -131,13 +136,12 @@ export class TriadSystem extends System {
 
   async runEffects(count: number): Promise<number> {
     const tasks = `${this.url(this.#sent++ % this.#shape.coordinators)}/v1/tasks`;
-    const { task } = await askJson<{ readonly task: string }>(tasks, {
-      to: "chain",
-      input: String(count),
-    });
-    return Number(
-      (await askJson<{ readonly output?: string }>(`${tasks}/${task}?wait=60s`)).output,
-    );
+    const request = { to: "chain", input: String(count) };
+    type Reply = { readonly task: string; readonly output?: string };
+    if (this.#level >= WAITING_SUBMIT_LEVEL)
+      return Number((await askJson<Reply>(`${tasks}?wait=60s`, request)).output);
+    const { task } = await askJson<Reply>(tasks, request);
+    return Number((await askJson<Reply>(`${tasks}/${task}?wait=60s`)).output);
   }
 
   override async callActor(key: string): Promise<number> {

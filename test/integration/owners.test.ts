@@ -240,6 +240,15 @@ describe("a person", () => {
     );
   });
 
+  it("sees no more in the response to a submit", async () => {
+    const body = { input: `Keep ${SECRET}` };
+    const waited = await ada.send("POST", "/v1/tasks?wait=60s", body);
+    expect(waited.json).toMatchObject({ status: "completed", output: `Kept ${SECRET}` });
+    const lines = await ada.send("POST", "/v1/tasks", body, { accept: "application/jsonl" });
+    expect(lines.headers.get("content-type")).toBe("application/jsonl");
+    expect(waited.text + lines.text).not.toContain("only for the team");
+  });
+
   it("does not enter a shared conversation through their own task in it", async () => {
     await staff.run({ input: `Note ${SECRET}`, user: "staff", conversation: "thread" });
     const { task } = (await staff.run({ input: "Keep this", user: "dan", conversation: "thread" }))

@@ -200,6 +200,43 @@ describe("requests and tasks", () => {
     ]);
   });
 
+  it("get their result in the response to their submit, at every coordinator", async () => {
+    const body = { input: '{"waitMs":1}', requires: { waiting: 1 } };
+    const leaders = [];
+    for (const url of cluster.info.http) {
+      const { status, json } = await cluster.askAt(url, "POST", "/v1/tasks?wait=20s", {
+        body,
+        tryMs: 25_000,
+      });
+      const { task, conversation, output } = await cluster.outcome((json as TaskView).task);
+      expect([status, json]).toEqual([200, { task, conversation, status: "completed", output }]);
+
+      // The client library asks for lines. The second one comes if the task ends soon.
+      const response = await fetch(`${url}/v1/tasks`, {
+        method: "POST",
+        headers: { "content-type": "application/json", accept: "application/jsonl" },
+        body: JSON.stringify(body),
+      });
+      const [accepted, ...views] = (await response.text())
+        .trim()
+        .split("\n")
+        .map((line) => JSON.parse(line));
+      expect([response.headers.get("content-type"), accepted.status]).toEqual([
+        "application/jsonl",
+        "accepted",
+      ]);
+      expect([[], [await cluster.outcome(accepted.task)]]).toContainEqual(views);
+      leaders.push(response.headers.has("triad-leader"));
+    }
+    expect(leaders).toContain(true);
+    expect(leaders).toContain(false);
+
+    const slow = { ...body, input: '{"waitMs":2000}' };
+    const early = await cluster.ask("POST", "/v1/tasks?wait=1ms", { body: slow });
+    expect([early.status, early.json]).toMatchObject([202, { status: "accepted" }]);
+    await cluster.outcome((early.json as TaskView).task);
+  });
+
   it("of one conversation run one after the other, in the order in which they were accepted", async () => {
     using ledger = new Ledger();
     const conversation = `queue-${randomUUID()}`;

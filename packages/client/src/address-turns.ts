@@ -1,9 +1,12 @@
 /**
- * Round-robin load balancing over the coordinators' addresses. Chats are spread over all of them,
- * because serving a chat costs a coordinator more than committing it. After a failure, an address
- * is avoided until a probe of `/readyz` succeeds. Probes run in the background, so no request waits
- * for one.
+ * Round-robin load balancing over the coordinators' addresses. Serving a chat costs a coordinator
+ * more than committing it, and the leader has the most other work. So chats are spread over the
+ * followers, and the leader gets them only if no follower is ready.
+ *
+ * After a failure, an address is avoided until a probe of `/readyz` succeeds. Probes run in the
+ * background, so no request waits for one.
  */
+import { LEADER_HEADER } from "@triad/protocol/words";
 import type { Transport } from "./transport.ts";
 
 const PROBE_INTERVAL_MS = 2_000;
@@ -20,6 +23,8 @@ export class AddressTurns {
   readonly #transport: Pick<Transport, "addresses" | "fetch">;
   /** The failed addresses, each with the earliest time of its next probe. */
   readonly #unhealthy = new Map<string, number>();
+  /** The address that has last answered as the leader. */
+  #leader: string | undefined;
   #nextIndex = 0;
   #lastResponseAtMs: number = Number.NEGATIVE_INFINITY;
 
@@ -30,7 +35,7 @@ export class AddressTurns {
   /** The index of the address that gets the next chat. */
   takeTurn(): number {
     this.#probeUnhealthy();
-    const at = this.findReady(this.#nextIndex);
+    const at = this.findFollower(this.#nextIndex);
     this.#nextIndex = at + 1;
     return at;
   }
@@ -44,13 +49,21 @@ export class AddressTurns {
     return order.find((at) => !this.#unhealthy.has(addresses[at] ?? "")) ?? from % addresses.length;
   }
 
+  /** Like `findReady`, but skips the leader if another address is ready. */
+  findFollower(from: number): number {
+    const at = this.findReady(from);
+    return this.#transport.addresses[at] === this.#leader ? this.findReady(at + 1) : at;
+  }
+
   noteFailure(address: string): void {
     if (this.#transport.addresses.length > 1) {
       this.#unhealthy.set(address, performance.now() + PROBE_INTERVAL_MS);
     }
   }
 
-  noteAnswer(address: string): void {
+  noteAnswer(address: string, { headers }: Response): void {
+    if (headers.has(LEADER_HEADER)) this.#leader = address;
+    else if (this.#leader === address) this.#leader = undefined;
     this.#unhealthy.delete(address);
     this.#lastResponseAtMs = performance.now();
   }
@@ -78,7 +91,7 @@ export class AddressTurns {
     await response.body?.cancel();
     // A proxy may keep this route to itself, and answer 404.
     if (response.status < 500) {
-      this.noteAnswer(address);
+      this.noteAnswer(address, response);
     } else {
       this.noteFailure(address);
     }

@@ -30,6 +30,9 @@ export interface WaitOptions {
   readonly timeoutMs?: number;
 }
 
+/** Returns the ended task, if the response to its `submit` has it. */
+export type EarlyResult = (signal: AbortSignal) => Promise<TaskView | undefined>;
+
 /**
  * A task that `client.submit` has started.
  * @example
@@ -41,10 +44,17 @@ export class Task {
   /** Pass it to `submit` to continue the conversation. */
   readonly conversation: string;
   readonly #requests: RequestSender;
+  readonly #readEarlyResult: EarlyResult | undefined;
 
   /** @hidden The client makes it. */
-  constructor(requests: RequestSender, id: string, conversation: string) {
+  constructor(
+    requests: RequestSender,
+    id: string,
+    conversation: string,
+    earlyResult?: EarlyResult,
+  ) {
     this.#requests = requests;
+    this.#readEarlyResult = earlyResult;
     this.id = id;
     this.conversation = conversation;
   }
@@ -100,6 +110,9 @@ export class Task {
       options.timeoutMs === undefined ? undefined : AbortSignal.timeout(options.timeoutMs),
     ].filter((s) => s !== undefined);
     const signal = AbortSignal.any(bounds);
+    signal.throwIfAborted();
+    const early = await this.#readEarlyResult?.(signal);
+    if (early !== undefined) return early;
     for (;;) {
       const view = await this.#requests.json<TaskView>(
         "GET",

@@ -30,7 +30,7 @@ afterEach(() => void vi.useRealTimers());
 
 describe.each(Object.entries(SENDERS))("%s", (_name, createSender) => {
   function setUp() {
-    const world = { frozen: "", overloads: 0, hosts: "", tries: [] as string[][] };
+    const world = { frozen: "", leader: "", overloads: 0, hosts: "", tries: [] as string[][] };
     const send = createSender(async (url, { signal, headers }) => {
       const { host, pathname } = new URL(url);
       if (!pathname.endsWith("chat")) {
@@ -45,7 +45,12 @@ describe.each(Object.entries(SENDERS))("%s", (_name, createSender) => {
         const refusal = { "triad-error-code": "TRIAD_OVERLOADED", "retry-after": "1" };
         return new Response("Too busy.", { status: 429, headers: refusal });
       }
-      return new Response("data: [DONE]\n\n", { headers: { "content-type": "text/event-stream" } });
+      return new Response("data: [DONE]\n\n", {
+        headers: {
+          "content-type": "text/event-stream",
+          ...(host === world.leader && { "triad-leader": "true" }),
+        },
+      });
     });
     const say = async (): Promise<boolean> =>
       (await Promise.all([send(), vi.advanceTimersByTimeAsync(60_000)]))[0];
@@ -58,6 +63,14 @@ describe.each(Object.entries(SENDERS))("%s", (_name, createSender) => {
     };
     return { world, say, listHosts };
   }
+
+  it("leaves the leader out", async () => {
+    const { world, listHosts } = setUp();
+    world.leader = "b";
+    expect(await listHosts(7)).toBe("abcacac");
+    world.leader = "a";
+    expect(await listHosts(5)).toBe("abcbc");
+  });
 
   it("takes turns, and skips a frozen coordinator until it is ready", async () => {
     const { world, listHosts } = setUp();

@@ -60,6 +60,7 @@ export interface ClusterView {
   /** Id of the leader, or null if none is known. */
   readonly leader: string | null;
   readonly term: number;
+  readonly level?: number;
   readonly coordinators: readonly {
     readonly id: string;
     readonly pid: number;

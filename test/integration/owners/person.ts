@@ -37,7 +37,7 @@ export class Person {
       status,
       headers,
       text,
-      json: headers.get("content-type")?.includes("json") === true ? JSON.parse(text) : undefined,
+      json: /json\b/.test(headers.get("content-type") ?? "") ? JSON.parse(text) : undefined,
     };
   }
 

@@ -85,7 +85,7 @@ export class ChatForwarder {
           }),
         );
         if (!FAILOVER_STATUSES.has(response.status)) {
-          this.#balancer.noteAnswer(address);
+          this.#balancer.noteAnswer(address, response);
           return response;
         }
         // More tries without a backoff would add to the load of a busy cluster.

@@ -269,6 +269,12 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     throw new Error("the fake has no task records");
   }
 
+  readonly leads = false;
+
+  result(): never {
+    throw new Error("the fake has no task records");
+  }
+
   recordWhenEnded(): never {
     throw new Error("the fake has no task records");
   }

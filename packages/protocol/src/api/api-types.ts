@@ -1637,6 +1637,18 @@ export interface TaskListView {
   readonly examined?: number;
 }
 
+export interface TaskResult {
+  readonly task: string;
+  readonly conversation: string;
+  readonly status: TaskStatus;
+  readonly output?: string;
+  /** The files that its agents have made for the answer. */
+  readonly outputFiles?: readonly FileView[];
+  readonly error?: TaskError;
+  /** A guardrail refused the message (`input`) or the answer (`output`). The task is completed, and its output is the guardrail's text. */
+  readonly refusal?: "input" | "output";
+}
+
 export interface TaskRow {
   readonly task: string;
   readonly status: TaskStatus;

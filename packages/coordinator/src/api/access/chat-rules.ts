@@ -94,13 +94,20 @@ const VISIBLE_FIELDS: ReadonlySet<string> = new Set<keyof TaskView>([
   ] as const),
 ]);
 
+type TaskError = NonNullable<TaskView["error"]>;
+
+/** An end user sees no details of an error. */
+export function redactError({ user }: Caller, error: TaskError): TaskError {
+  return user === undefined ? error : { code: error.code, message: error.message };
+}
+
 /** An end user sees their message, its answer and its questions, but no steps, facts or costs. */
-export function redactTaskView({ user }: Caller, task: TaskView): TaskView {
-  if (user === undefined) return task;
+export function redactTaskView(caller: Caller, task: TaskView): TaskView {
+  if (caller.user === undefined) return task;
   const visibleFields = Object.fromEntries(
     Object.entries(task).filter(([name]) => VISIBLE_FIELDS.has(name)),
   );
-  const error = task.error && { error: { code: task.error.code, message: task.error.message } };
+  const error = task.error && { error: redactError(caller, task.error) };
   const outage = task.outage && { outage: hideServices(task.outage) };
   const waitingFor = task.waitingFor?.filter(({ answeredBy }) => answeredBy !== "staff");
   return {

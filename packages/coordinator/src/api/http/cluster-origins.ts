@@ -13,7 +13,7 @@ import { ADVICE } from "./origin-check.ts";
 import { quoted } from "./problems.ts";
 
 const LOOPBACK_NAMES = ["127.0.0.1", "localhost", "[::1]"] as const;
-const EXPOSED = "retry-after, mcp-session-id, www-authenticate, triad-error-code";
+const EXPOSED = "retry-after, mcp-session-id, www-authenticate, triad-error-code, triad-leader";
 /** How long a browser may cache the answer to a preflight request, in seconds. */
 const PREFLIGHT_SECONDS = 600;
 

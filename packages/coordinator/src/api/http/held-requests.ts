@@ -50,13 +50,19 @@ export class HeldRequests {
 
   /** Throws TRIAD_OVERLOADED if too many requests are open. */
   hold(response: ServerResponse): HeldRequest {
+    const held = this.tryHold(response);
+    if (held !== undefined) return held;
+    throw new TriadError(
+      "TRIAD_OVERLOADED",
+      "Too many requests are open at this coordinator. Repeat this one later.",
+    );
+  }
+
+  /** Returns nothing if too many requests are open. */
+  tryHold(response: ServerResponse): HeldRequest | undefined {
     const { space = "", check } = this.#senders.get(response) ?? {};
     const releaseSlot = this.#slots.take(space);
-    if (releaseSlot === undefined)
-      throw new TriadError(
-        "TRIAD_OVERLOADED",
-        "Too many requests are open at this coordinator. Repeat this one later.",
-      );
+    if (releaseSlot === undefined) return undefined;
     const controller = new AbortController();
     const abort = (): void => controller.abort();
     // "close" is also emitted after a normal end, but release() has removed the listener by then.

@@ -462,6 +462,18 @@ export const taskView = z
   })
   .meta({ id: "Task" });
 
+export const taskResult = taskView
+  .pick({
+    task: true,
+    conversation: true,
+    status: true,
+    output: true,
+    outputFiles: true,
+    error: true,
+    refusal: true,
+  })
+  .meta({ id: "TaskResult" });
+
 export const scheduleView = z
   .object({
     id: z.string(),
