@@ -1,10 +1,12 @@
 /**
  * Compares the processor time of a fan-out, a loop and an undo of called agents with that of ten
- * times as many calls: `scripts/triad bench many-calls [--calls 100] [--repeats 3]`. Runs on one
- * coordinator and one worker. Checks no limits.
+ * times as many calls, and the same for a step that asks a question after each ten effects:
+ * `scripts/triad bench many-calls [--calls 100] [--repeats 3] [--parts fan-out,loop,questions,undo]`.
+ * Runs on one coordinator and one worker. Checks no limits.
  */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import type { TaskView } from "@triad/protocol";
 import { TestCluster } from "@triad/testkit";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
@@ -14,12 +16,14 @@ import { medianAndRange } from "./shared/statistics.ts";
 exitWithHelpIfAsked(import.meta.filename);
 cleanUpAtExit();
 const { values } = parseArgs({
-  options: { calls: { type: "string", default: "100" }, repeats: { type: "string", default: "3" } },
+  options: {
+    calls: { type: "string", default: "100" },
+    repeats: { type: "string", default: "3" },
+    parts: { type: "string", default: "fan-out,loop,questions,undo" },
+  },
 });
 const FEW = Number(values.calls);
 const MANY = 10 * FEW;
-const WITHIN_MS = 600_000;
-const ENDINGS = { "fan-out": "All are booked.", loop: "All are booked.", undo: "The trip is off." };
 
 await using cluster = await TestCluster.start({
   team: join(import.meta.dirname, "teams", "many-calls.ts"),
@@ -29,23 +33,36 @@ await using cluster = await TestCluster.start({
 const pids = cluster.processes();
 const readCpuMs = (): number => pids.reduce((sum, pid) => sum + cpuUs(pid) / 1_000, 0);
 
-async function measureCpuMs(to: string, calls: number, ending: string): Promise<number> {
+async function answerUntilEnd(task: string): Promise<TaskView> {
+  for (;;) {
+    const path = `/v1/tasks/${task}`;
+    const { json } = await cluster.ask("GET", `${path}?wait=5s&until=question`);
+    const view = json as TaskView;
+    if (view.endedAt !== undefined) return view;
+    for (const { n, questionId } of view.waitingFor ?? [])
+      await cluster.ask("POST", `${path}/effects/${n}`, { body: { answer: "yes", questionId } });
+  }
+}
+
+async function measureCpuMs(to: string, calls: number): Promise<number> {
   process.stderr.write(`${to} of ${calls} calls\n`);
   const before = readCpuMs();
   const { task } = await cluster.submit({ to, input: `${calls}` });
-  const { output, error } = await cluster.outcome(task, WITHIN_MS);
+  const { output, error } = await answerUntilEnd(task);
   const result = error?.message ?? output ?? "";
-  if (!result.includes(ending)) throw new Error(`${to} has ended with: ${result}`);
+  if (!result.includes(to === "undo" ? "The trip is off." : "All are booked."))
+    throw new Error(`${to} has ended with: ${result}`);
   return readCpuMs() - before;
 }
 
-await measureCpuMs("undo", MANY, ENDINGS.undo); // warms up
-for (const [to, ending] of Object.entries(ENDINGS)) {
+const parts = values.parts.split(",");
+await measureCpuMs(parts.at(-1) ?? "", MANY); // warms up
+for (const to of parts) {
   const fewMs: number[] = [];
   const manyMs: number[] = [];
   for (let repeat = 0; repeat < Number(values.repeats); repeat++) {
-    fewMs.push(await measureCpuMs(to, FEW, ending));
-    manyMs.push(await measureCpuMs(to, MANY, ending));
+    fewMs.push(await measureCpuMs(to, FEW));
+    manyMs.push(await measureCpuMs(to, MANY));
   }
   const ratios = manyMs.map((ms, repeat) => ms / (fewMs[repeat] ?? Number.NaN));
   console.log(

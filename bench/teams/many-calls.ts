@@ -41,6 +41,16 @@ export default defineTeam({
       },
     }),
     defineAgent({
+      name: "questions",
+      async step(turn) {
+        for (const { input } of listCalls(turn)) {
+          for (let n = 0; n < 10; n++) await turn.effect("book", [input, n], () => "booked");
+          await turn.ask(`Is row ${input} right?`);
+        }
+        return turn.finish({ output: "All are booked." });
+      },
+    }),
+    defineAgent({
       name: "undo",
       retry: { attempts: 1 },
       async step(turn) {

@@ -277,4 +277,32 @@ describe("a large step", () => {
     await cluster.settle(task);
     expect([cluster.task(task).status, starts]).toEqual(["completed", 1]);
   });
+
+  test.each([true, false])(
+    "gets the same answers and messages, kept in memory: %s",
+    async (isKept) => {
+      let starts = 0;
+      const step = async (turn: Turn) => {
+        starts++;
+        const heard: unknown[] = [];
+        for (let n = 1; n <= 300; n++) {
+          await turn.effect("save", n, () => n);
+          if (n % 100 === 0)
+            heard.push(await turn.ask(`${n}?`, { inChat: true }), turn.transcript.length);
+        }
+        return turn.finish({ output: heard.join(" ") });
+      };
+      const cluster = new SmallCluster(teamOf(["indexer"], step), undefined, {
+        isStillKept: () => isKept,
+      });
+      const task = cluster.say("c", "Index.");
+      for (const answer of ["a", "b", "c"]) {
+        await cluster.rest();
+        cluster.atMs += 1_000;
+        cluster.say("c", answer);
+      }
+      await cluster.settle(task);
+      expect([cluster.task(task).output, starts]).toEqual(["a 3 b 5 c 7", isKept ? 1 : 4]);
+    },
+  );
 });

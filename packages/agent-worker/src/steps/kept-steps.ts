@@ -1,5 +1,5 @@
 /**
- * Keeps suspended steps in a thread's memory while they wait for the agents that they have called.
+ * Keeps suspended steps in a thread's memory while they wait for subagents, people or times.
  * A step that is found here resumes without a replay. A kept step holds no slot and has no timeout
  * running, and losing it costs only the time of a replay.
  */

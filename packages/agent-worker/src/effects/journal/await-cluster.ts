@@ -1,6 +1,6 @@
 /**
  * Waits for a question, a sleep or a subagent. The cluster records their outcomes, so the step is
- * suspended once it has nothing else to do, and its replay gets the outcome.
+ * suspended once it has nothing else to do. Its replay gets the outcome, or its code that was kept in memory.
  */
 
 import { CLOCK } from "../../clock.ts";
@@ -36,10 +36,11 @@ export async function awaitCluster(
 
   const isQuestion = !isSubagent && call.kind !== "sleep";
   if (isQuestion || "signal" in call) activity.ignoreBackoffs();
-  if (isQuestion) return waits.awaitQuestion(ref.n);
+  if (pending.question !== undefined || ("stop" in call && call.stop))
+    return waits.awaitDecision(ref.n);
   const answer = await (isSubagent
     ? waits.awaitAnswer(ref.n)
-    : waits.awaitSleep(ref.n, awaitEndOfSleep(call, record?.until)));
+    : waits.awaitRecord(ref.n, awaitEndOfSleep(call, record?.until)));
   if (answer !== undefined) return results.replay(answer, answer.outcome, pending);
 
   // The worker's own timer has ended the sleep.

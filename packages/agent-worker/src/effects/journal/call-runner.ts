@@ -430,7 +430,7 @@ class CallRunner {
   private finish(ending: CallEnding): unknown {
     const { stepRun, pending } = this;
     if (!("outcome" in ending))
-      return ending.is === "asked" ? stepRun.waits.awaitQuestion(this.n) : never();
+      return ending.is === "asked" ? stepRun.waits.awaitDecision(this.n) : never();
 
     const result = this.results.record(this.n, ending, pending, this.listKeyNotes(ending.outcome));
     // The tool's call will never return now, and the run can't end while other calls wait for it.

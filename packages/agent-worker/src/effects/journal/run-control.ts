@@ -10,7 +10,11 @@ import { toStepFailure } from "../errors/step-failure.ts";
 import type { FailedAttempt } from "../retry/attempt-end.ts";
 import type { StepRunState } from "./step-run.ts";
 
-/** A step with this many effects stays in memory during a sleep. A loop would otherwise replay them all each time. */
+/**
+ * A step with this many effects stays in memory while it waits. A loop would otherwise replay them
+ * all each time. The approval of an actor's message comes before any, so its handler always gets the
+ * current state.
+ */
 const LONG_STEP_EFFECTS = 64;
 
 /** The step's code has thrown. Waits for pending calls and starts no new ones. */

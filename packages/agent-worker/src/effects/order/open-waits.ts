@@ -1,7 +1,7 @@
 /**
  * Tracks what a step's code awaits from the cluster: subagents, questions and sleeps. When the code
  * has nothing else to do, the step is suspended. If its thread keeps the suspended code in memory,
- * the results of subagents and sleeps are delivered here, without a replay.
+ * their results are delivered here, without a replay.
  */
 import type { Dispatch, JournalEntry } from "@triad/protocol";
 import { never } from "./phase.ts";
@@ -11,7 +11,7 @@ export class OpenWaits {
   /** The open calls of subagents, by the numbers of their records. */
   private readonly calls = new Map<number, (answer: JournalEntry) => void>();
   /**
-   * The open questions and sleeps, by their numbers. Only a sleep or a wait for a signal has a
+   * The open questions and sleeps, by their numbers. A question whose answer needs a replay has no
    * resolver.
    */
   private readonly questions = new Map<number, ((end?: JournalEntry) => void) | undefined>();
@@ -52,31 +52,29 @@ export class OpenWaits {
     return [...this.questions.keys()];
   }
 
-  /** A person's answer comes only with a replay, because it also changes what the step sees. */
-  awaitQuestion(n: number): Promise<never> {
+  /** Waits for an operator's decision about a call. Only a replay can carry it out. */
+  awaitDecision(n: number): Promise<never> {
     this.questions.set(n, undefined);
     void this.suspendWhenIdle("question");
     return never();
   }
 
   /**
-   * Returns the cluster's record, or undefined if `timer` has ended the sleep in a running step.
+   * Waits for an answer, a signal or the end of a sleep. Returns the cluster's record, or undefined
+   * if `timer` has ended a sleep in a running step.
    */
-  awaitSleep(n: number, timer: Promise<unknown>): Promise<JournalEntry | undefined> {
-    void timer.then(() => (this.isSuspended ? this.overdue.push(n) : this.endSleep(n)));
+  awaitRecord(n: number, timer: Promise<unknown>): Promise<JournalEntry | undefined> {
+    void timer.then(() => (this.isSuspended ? this.overdue.push(n) : this.endWait(n)));
     void this.suspendWhenIdle("question");
     return new Promise((resolve) => this.questions.set(n, resolve));
   }
 
-  private endSleep(n: number, record?: JournalEntry): void {
+  private endWait(n: number, record?: JournalEntry): void {
     this.questions.get(n)?.(record);
     this.questions.delete(n);
   }
 
-  /**
-   * Whether all new results can be delivered without a replay: they are those of subagents and
-   * sleeps.
-   */
+  /** Whether all new results can be delivered without a replay. */
   canDeliver({ effects = [], openEffects = [] }: Dispatch): boolean {
     const known = new Set([...effects, ...openEffects].map(({ n }) => n));
     const isAwaited = (n: number): boolean =>
@@ -94,10 +92,11 @@ export class OpenWaits {
     for (const answer of answers) {
       this.calls.get(answer.n)?.(answer);
       this.calls.delete(answer.n);
-      this.endSleep(answer.n, answer);
+      this.endWait(answer.n, answer);
     }
-    for (const n of this.overdue.splice(0)) this.endSleep(n);
+    for (const n of this.overdue.splice(0)) this.endWait(n);
     if (this.questions.size > 0) void this.suspendWhenIdle("question");
+    else this.activity.ignoreBackoffs(false);
     if (this.hasCalls) void this.suspendWhenIdle("subagent");
   }
 

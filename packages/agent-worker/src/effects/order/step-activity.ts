@@ -97,9 +97,9 @@ export class StepActivity {
     });
   }
 
-  /** From now on, the step can be idle during a backoff. */
-  ignoreBackoffs(): void {
-    this.ignoresBackoffs = true;
+  /** Sets whether the step can be idle during a backoff. */
+  ignoreBackoffs(isIgnored = true): void {
+    this.ignoresBackoffs = isIgnored;
     this.wakeIfNotBusy();
   }
 

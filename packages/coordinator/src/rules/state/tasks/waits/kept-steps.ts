@@ -1,5 +1,5 @@
 /**
- * A step that waits for subagents is usually replayed from its beginning to get their answers. With
+ * A step that waits is usually replayed from its beginning to get the answer. With
  * a thousand calls, that is slow. So a worker may keep the suspended step in memory, and then needs
  * only the new results. This records which worker has it. It is only a cache: a worker that has
  * lost the step asks for all results, and replays it.
