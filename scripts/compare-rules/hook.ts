@@ -1,14 +1,13 @@
 /**
- * main.ts loads this into each process. It wraps `applyEntry` and `rehearse`, and appends one line
+ * main.ts loads this into each process. It wraps `applyEntry` and `planCommand`, and appends one line
  * to the report for each call: "=", or what differs.
  */
 import { openSync, writeSync } from "node:fs";
 import { createRequire, registerHooks } from "node:module";
 import { isDeepStrictEqual } from "node:util";
 import type { ApplyResult } from "../../packages/coordinator/src/rules/state/apply.ts";
-import type { DryRunResult, Rules } from "../../packages/coordinator/src/rules/state/rules.ts";
+import type { Rules } from "../../packages/coordinator/src/rules/state/rules.ts";
 import type { StateSource } from "../../packages/coordinator/src/rules/state/store/state-reader.ts";
-import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 
 const options = new URL(import.meta.url).searchParams;
 const report = openSync(options.get("report") ?? "", "a");
@@ -36,10 +35,6 @@ function compare(what: string, ours: ApplyResult, theirs: ApplyResult): void {
   writeSync(report, part === undefined ? "=\n" : `The ${part} of ${what} differ.\n`);
 }
 
-function toApplyResult({ result, events, after }: DryRunResult): ApplyResult {
-  return { writes: (after as Transaction).writes(), results: [result], events };
-}
-
 export function compareEntries(applyEntry: Rules["applyEntry"]): Rules["applyEntry"] {
   const other = loadOtherRules();
   return (state, commands, ...rest) => {
@@ -51,21 +46,26 @@ export function compareEntries(applyEntry: Rules["applyEntry"]): Rules["applyEnt
   };
 }
 
-export function compareDryRuns(rehearse: Rules["rehearse"]): Rules["rehearse"] {
+export function comparePlans(planCommand: Rules["planCommand"]): Rules["planCommand"] {
   const other = loadOtherRules();
-  return (state, command, ...rest) => {
+  return (state, command, at, sha256, route) => {
     const source = cacheReads(state);
-    const dryRun = rehearse(source, command, ...rest);
-    const theirs = other.rehearse(source, command, ...rest);
-    compare(`a dry run of ${command.type}`, toApplyResult(dryRun), toApplyResult(theirs));
-    return dryRun;
+    let logged = command;
+    const planned = planCommand(source, command, at, sha256, (...waiting) => {
+      const assign = route(...waiting);
+      logged = { ...command, assign } as typeof command;
+      return assign;
+    });
+    const theirs = other.applyEntry(source, [logged], at, sha256);
+    compare(`the plan of ${command.type}`, { ...planned, results: [planned.result] }, theirs);
+    return planned;
   };
 }
 
 const STATE = new URL("../../packages/coordinator/src/rules/state/", import.meta.url).href;
 const ADDED_LINES: ReadonlyMap<string, string> = new Map([
   [`${STATE}apply.ts`, "applyEntry = hook.compareEntries(applyEntry);"],
-  [`${STATE}rules.ts`, "rules.rehearse = hook.compareDryRuns(rules.rehearse);"],
+  [`${STATE}rules.ts`, "rules.planCommand = hook.comparePlans(rules.planCommand);"],
 ]);
 
 registerHooks({

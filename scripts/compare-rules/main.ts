@@ -35,7 +35,7 @@ try {
   const lines = readFileSync(report, "utf8").split("\n").filter(Boolean);
   const differences = lines.filter((line) => line !== "=");
   for (const difference of new Set(differences)) console.log(difference);
-  console.log(`${lines.length} entries and dry runs were compared. ${differences.length} differ.`);
+  console.log(`${lines.length} entries and plans were compared. ${differences.length} differ.`);
 
   const hasPassed = run.status === 0 && lines.length > 0 && differences.length === 0;
   process.exitCode = hasPassed ? 0 : 1;

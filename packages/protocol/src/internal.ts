@@ -31,6 +31,13 @@ export {
   type StartBackground,
 } from "./commands/effect-commands.ts";
 export type { FreeKey } from "./commands/free-key.ts";
+export {
+  carriesResult,
+  JOINED_RESULT_LEVEL,
+  joinResult,
+  replyToResult,
+  splitResult,
+} from "./commands/joined-result.ts";
 export { PACK_BYTES_MAX } from "./commands/large-values.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export {

@@ -3,13 +3,22 @@
  * message: no other error, no field of a wrong type, no polluted prototype, and no more memory than
  * the frame justifies. SEED=7 tries other frames.
  */
+
+import { deepStrictEqual } from "node:assert";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TriadError } from "../src/errors.ts";
 import { ENTRY_BYTES_MAX } from "../src/limits.ts";
-import { decodeCommands, decodeMessage, encodeCommands, encodeMessage } from "../src/wire/codec.ts";
+import { decodeMessage, encodeMessage } from "../src/wire/codec.ts";
+import {
+  decodeCommands,
+  encodeCommands,
+  encodeLoggedCommand,
+  joinLoggedCommands,
+  prepareForLog,
+} from "../src/wire/log-entries.ts";
 import { command, message } from "./arbitraries.ts";
 import { damaged, liars, randomBytes, randomFrom } from "./fuzz-frames.ts";
 import { isPlain, shapeOf } from "./shape.ts";
@@ -65,7 +74,20 @@ function survives(
   return true;
 }
 
-const messageIn = (bytes: Uint8Array): unknown => decodeMessage(bytes).message;
+/** The leader checks a proposed command, and then applies exactly what its followers decode. */
+function passLeader(proposed: unknown): unknown {
+  const prepared = prepareForLog(proposed);
+  const entry = joinLoggedCommands(1, [encodeLoggedCommand(prepared, 11)], 11);
+  deepStrictEqual(decodeCommands(entry, ENTRY_BYTES_MAX).commands, [prepared]);
+  return prepared;
+}
+
+function messageIn(bytes: Uint8Array): unknown {
+  const { message } = decodeMessage(bytes);
+  return message.kind === "propose"
+    ? { ...message, commands: message.commands.map(passLeader) }
+    : message;
+}
 const commandIn = (bytes: Uint8Array): unknown =>
   decodeCommands(bytes, ENTRY_BYTES_MAX).commands[0] ?? { type: "Tick" };
 
@@ -95,12 +117,31 @@ describe(`decoding hostile frames (seed ${seed})`, () => {
   it(`gives a typed error or a valid command for ${DAMAGED_ENTRIES} damaged log entries`, () => {
     const random = randomFrom(seed + 2);
     for (let i = 0; i < DAMAGED_ENTRIES; i++) {
-      survives(
-        damaged(entries[random() % entries.length]!, entries[random() % entries.length]!, random),
-        commandIn,
-        `damaged entry ${i}`,
+      const bytes = damaged(
+        entries[random() % entries.length]!,
+        entries[random() % entries.length]!,
+        random,
       );
+      // The form 3 says that the leader has checked the entry. Only checksums protect that.
+      if (bytes[1] !== 3) survives(bytes, commandIn, `damaged entry ${i}`);
     }
+  });
+
+  it(`gives a typed error or a command that followers can read for ${DAMAGED_ENTRIES} damaged proposals`, () => {
+    const random = randomFrom(seed + 3);
+    const proposals = commands.map((one) =>
+      encodeMessage({ kind: "propose", from: "w1", commands: [one] }),
+    );
+    const draw = (): Uint8Array => proposals[random() % proposals.length]!;
+    let accepted = 0;
+    for (let i = 0; i < DAMAGED_ENTRIES; i++) {
+      const read = (bytes: Uint8Array): unknown => {
+        const message = messageIn(bytes) as { readonly commands?: readonly unknown[] };
+        return message.commands?.[0] ?? message;
+      };
+      if (survives(damaged(draw(), draw(), random), read, `damaged proposal ${i}`)) accepted++;
+    }
+    expect(accepted).toBeGreaterThan(DAMAGED_ENTRIES / 1000);
   });
 
   it("gives a typed error or a valid message for frames that claim a wrong length", () => {

@@ -4,7 +4,7 @@
  * bytes.
  */
 import fc from "fast-check";
-import { Packr } from "msgpackr";
+import { Packr, unpack } from "msgpackr";
 import { describe, expect, it } from "vitest";
 import type { Command, CommandType } from "../src/commands/commands.ts";
 import { TriadError } from "../src/errors.ts";
@@ -18,15 +18,20 @@ import {
 } from "../src/limits.ts";
 import { ROUTING_DIM } from "../src/team/triple.ts";
 import {
-  checkCommand,
-  decodeCommands,
   decodeDispatchBody,
   decodeMessage,
   ENVELOPE_VERSION,
-  encodeCommands,
   encodeDispatchBody,
   encodeMessage,
 } from "../src/wire/codec.ts";
+import {
+  checkCommand,
+  decodeCommands,
+  encodeCommands,
+  encodeLoggedCommand,
+  joinLoggedCommands,
+  prepareForLog,
+} from "../src/wire/log-entries.ts";
 import type { Heartbeat, MessageKind } from "../src/wire/messages.ts";
 import {
   command,
@@ -82,7 +87,12 @@ describe("messages", () => {
     (kind) => {
       fc.assert(
         fc.property(messageByKind[kind], (sent) => {
-          expect(decodeMessage(encodeMessage(sent))).toEqual({ id: "", message: sent });
+          const { id, message } = decodeMessage(encodeMessage(sent));
+          // The leader's queue checks proposed commands.
+          const commands = message.kind === "propose" && {
+            commands: message.commands.map(checkCommand),
+          };
+          expect({ id, message: { ...message, ...commands } }).toEqual({ id: "", message: sent });
         }),
       );
     },
@@ -177,12 +187,67 @@ describe("commands", () => {
               at,
               commands,
             });
+            for (const level of [10, 11]) {
+              const parts = commands.map((one) => encodeLoggedCommand(prepareForLog(one), level));
+              const entry = joinLoggedCommands(at, parts, level);
+              expect(decodeCommands(entry, ENTRY_BYTES_MAX * 4)).toEqual({ at, commands });
+            }
           },
         ),
         { numRuns: 50 },
       );
     },
   );
+
+  it("are logged in the form of 1.1.0 until level 11, and calls then without field names", () => {
+    const address = { task: "t", step: 1, member: 0, fence: 256, n: 2 };
+    const intent = {
+      ...address,
+      name: "pay",
+      inputDigest: "d",
+      onDoubt: "ask",
+      undo: true,
+    } as const;
+    const done = { ...address, outcome: { kind: "returned", value: "7" }, seq: 3 } as const;
+    const commands: Command[] = [
+      { type: "EffectIntended", ...intent },
+      { type: "EffectDone", ...done },
+    ];
+    const read = (level: number): unknown =>
+      unpack(
+        joinLoggedCommands(
+          5,
+          commands.map((one) => encodeLoggedCommand(one, level)),
+          level,
+        ),
+      );
+    expect(read(10)).toEqual([1, 5, commands]);
+    expect(read(11)).toEqual([
+      3,
+      5,
+      [
+        [
+          0,
+          "t",
+          1,
+          0,
+          256,
+          2,
+          "pay",
+          null,
+          "d",
+          "ask",
+          null,
+          null,
+          null,
+          null,
+          null,
+          { undo: true },
+        ],
+        [1, "t", 1, 0, 256, 2, done.outcome, null, 3, null],
+      ],
+    ]);
+  });
 
   it("are refused above the limits of a log entry", () => {
     const many = encodeCommands(

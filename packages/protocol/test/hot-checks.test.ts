@@ -6,12 +6,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { z } from "zod";
 import { commandSchema } from "../src/commands/commands.ts";
-import {
-  isDispatchBody,
-  isFinishedStep,
-  isHotMessage,
-  isPlainCommand,
-} from "../src/wire/hot-checks.ts";
+import { isDispatchBody, isHotMessage, isPlainCommand } from "../src/wire/hot-checks.ts";
 import { dispatchBodySchema, messageSchema } from "../src/wire/messages.ts";
 import { commandByType, dispatchBody, dispatchItem, result } from "./arbitraries.ts";
 
@@ -134,9 +129,10 @@ describe("the hand-written checks", () => {
   it("accept no finished step that the schema refuses", () =>
     holds(commandByType.StepFinished, isPlainCommand, commandSchema));
   it("accept no effect that the schema refuses", () => {
-    expect([INTENDED, DONE].map(isPlainCommand)).toEqual([true, true]);
+    const JOINED = { ...INTENDED, done: [1, "7", 0.5, 3, 1_000, "api.example.com"] };
+    expect([INTENDED, JOINED, DONE].map(isPlainCommand)).toEqual([true, true, true]);
     for (const effects of [
-      fc.constantFrom<unknown>(INTENDED, DONE),
+      fc.constantFrom<unknown>(INTENDED, JOINED, DONE),
       commandByType.EffectIntended,
       commandByType.EffectDone,
     ])
@@ -215,9 +211,9 @@ describe("the hand-written checks", () => {
       next: { kind: "handoff", to: "ping" },
       assign: [pick],
     };
-    expect(isFinishedStep(step)).toBe(true);
-    expect(isFinishedStep({ ...step, round: "{}", goesOn: "round", files: [] })).toBe(true);
-    expect(isFinishedStep({ ...step, files: [{}] })).toBe(false);
+    expect(isPlainCommand(step)).toBe(true);
+    expect(isPlainCommand({ ...step, round: "{}", goesOn: "round", files: [] })).toBe(true);
+    expect(isPlainCommand({ ...step, files: [{}] })).toBe(false);
     expect(Object.getPrototypeOf(step.evidence.vector)).toBe(Uint8Array.prototype);
     expect([...step.evidence.vector]).toEqual([...vector]);
     const quality = {

@@ -22,6 +22,7 @@ import { rules as newestRules, type Rules } from "../rules/state/rules.ts";
 import type { Sha256 } from "../rules/state/store/application.ts";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
 import { Transaction } from "../rules/state/store/transaction.ts";
+import { getFrozenRules } from "./frozen-rules.ts";
 import { loadMigrations } from "./load-migrations.ts";
 
 /**
@@ -30,7 +31,7 @@ import { loadMigrations } from "./load-migrations.ts";
  */
 const ENTRY_DECODE_BYTES_MAX: number = 2 * limits.FRAME_BYTES_MAX;
 
-export interface AppliedEntry extends ApplyResult {
+export interface AppliedEntry extends Omit<ApplyResult, "results"> {
   readonly commands: readonly Command[];
   /** The leader's clock in milliseconds since the epoch, or 0 if the entry has none. */
   readonly at: number;
@@ -61,12 +62,11 @@ export class StateMachine {
   /**
    * Computes the writes of an entry. The caller must add them to the state before the next entry.
    * Throws TRIAD_FRAME_INVALID if the entry can't be decoded.
-   * @param decoded the content of `data`, if the caller has it already
    */
-  apply(data: Uint8Array, decoded?: ReturnType<typeof decodeCommands>): AppliedEntry {
+  apply(data: Uint8Array): AppliedEntry {
     const raised = levelOfEntry(data);
     if (raised !== undefined) return this.raiseLevel(raised);
-    const { at, commands } = decoded ?? decodeCommands(data, ENTRY_DECODE_BYTES_MAX);
+    const { at, commands } = decodeCommands(data, ENTRY_DECODE_BYTES_MAX);
     return {
       ...this.rules.applyEntry(this.state, commands, at, this.sha256),
       commands,
@@ -88,29 +88,14 @@ export class StateMachine {
       tx.put(keys.level, { level: next });
       this.current = { level, rules };
     }
-    return { writes: tx.writes(), results: [], events: [], commands: [], at: 0, weight: 1 };
+    return { writes: tx.writes(), events: [], commands: [], at: 0, weight: 1 };
   }
 }
 
 /** Throws TRIAD_LEVEL_UNSUPPORTED if the level belongs to a newer version. */
 export function getRules(level: number): Rules {
   if (level === FEATURE_LEVEL) return newestRules;
-  if (level < FEATURE_LEVEL) return loadAtFirstUse(level);
+  if (level < FEATURE_LEVEL) return getFrozenRules(level);
   const message = `The cluster is at feature level ${level}, and this version of Triad supports levels up to ${FEATURE_LEVEL}. Use a newer version.`;
   throw new TriadError("TRIAD_LEVEL_UNSUPPORTED", message, { level, supported: FEATURE_LEVEL });
-}
-
-/** A new log begins at level 0 too, but never needs its rules. */
-function loadAtFirstUse(level: number): Rules {
-  let rules: Rules | undefined;
-  const load = (): Rules => {
-    rules ??= loadMigrations().loadFrozenRules(level) as Rules;
-    return rules;
-  };
-  return {
-    applyEntry: (...entry) => load().applyEntry(...entry),
-    rehearse: (...command) => load().rehearse(...command),
-    // The first entry of a log is empty. No level takes a checkpoint of that.
-    isCheckpointDue: (since) => since.commands > 0 && load().isCheckpointDue(since),
-  };
 }

@@ -93,6 +93,10 @@ export class RawNode {
     return this.#raft.lead;
   }
 
+  get lastIndex(): number {
+    return this.#raft.log.lastIndex();
+  }
+
   /** The highest index known to be committed. */
   get committedIndex(): number {
     return this.#raft.log.committed;

@@ -7,7 +7,7 @@ import { LeaderClient } from "../../src/api/requests/leader-client.ts";
 import { messageHandlers } from "../../src/api/requests/message-handlers.ts";
 import { ProposalQueue } from "../../src/leader/commit/proposal-queue.ts";
 import type { ForwardOutcome } from "../../src/ports.ts";
-import { openTask } from "../state/memory-state.ts";
+import { MemoryState, openTask } from "../state/memory-state.ts";
 
 const APPLIED: CommandResult = { outcome: "ok" };
 const RESULTS: ForwardOutcome = { kind: "results", results: [APPLIED] };
@@ -151,11 +151,22 @@ it("a leader that is lost or stops after it has appended a command does not say 
   for (const reason of ["lost", "stopped"] as const) {
     const queue = new ProposalQueue({
       clock: new NodeClock(),
-      load: { add: () => undefined, clear: () => undefined },
+      load: { add: () => undefined, remove: () => undefined, clear: () => undefined },
+      state: new MemoryState(),
+      dropped: () => undefined,
+      lastIndex: () => 0,
+      appliedIndex: () => 0,
       leads: () => true,
       timeBeforeTeam: () => undefined,
       heldLogTime: () => undefined,
-      plan: (command: Command) => ({ kind: "append", command, picks: [] }),
+      plan: (command: Command) => ({
+        kind: "append",
+        command,
+        picks: [],
+        result: APPLIED,
+        events: [],
+        writes: new Map(),
+      }),
       append: () => ({ ok: true, index: 1, term: 1 }),
     } as never);
     const replica = {
@@ -202,6 +213,8 @@ it("a leader that is 5 s behind refuses new tasks, and takes other commands", as
   const queue = new ProposalQueue({
     clock,
     leads: () => true,
+    lastIndex: () => 0,
+    appliedIndex: () => 0,
     timeBeforeTeam: () => undefined,
   } as never);
   const outcomeOf = (command: Parameters<typeof queue.propose>[0]): Promise<unknown> =>

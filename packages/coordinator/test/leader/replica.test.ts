@@ -120,7 +120,6 @@ describe("the leader", () => {
       assign: [],
     });
     one.clock.turn();
-    one.isBehind = true;
     expect((await propose(one, forget))[0]?.outcome).toBe("ok");
   });
 

@@ -4,8 +4,6 @@
  */
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { applyCommand } from "../../src/rules/state/apply.ts";
-import { Transaction } from "../../src/rules/state/store/transaction.ts";
 import {
   fenceOf,
   finished,
@@ -16,7 +14,6 @@ import {
   ready,
   registerTeam,
   registerWorker,
-  sha256,
 } from "./memory-state.ts";
 
 describe("a step", () => {
@@ -67,7 +64,7 @@ describe("a step", () => {
     const stale = pick(state, "t", 1, "alice", "w1");
     state.one(registerWorker("w1", "b1-again"), 1_500);
     const { events } = state.apply([openTask("t", { assign: [stale] })], 2_000);
-    expect(events.some((event) => event.kind === "waiting")).toBe(true);
+    expect(events.some((event) => event.kind === "routed")).toBe(false);
     expect(state.tx.task("t")?.step?.members[0]?.state).toBe("waiting");
   });
 });
@@ -365,22 +362,6 @@ describe("retention, and unusual teams", () => {
       [...state.records.keys()].filter((key) => key.includes("t1") || key.includes("/c")),
     ).toEqual([]);
     expect(state.tx.task("t2")?.phase).toBe("open");
-  });
-
-  it("removes a conversation when an entry is applied, and not while a command is planned", () => {
-    const state = ready();
-    state.one({ type: "SetConfig", retentionMs: 1_000, keyTtlMs: 500 }, 2_000);
-    state.one(
-      openTask("t", { conversation: "c", key: "k", assign: [pick(state, "t", 1, "alice", "w1")] }),
-      2_000,
-    );
-    state.one(finished(state, "t"), 2_000);
-    const planned = new Transaction(state);
-    const again = openTask("again", { conversation: "c" });
-    expect(applyCommand(planned, again, 9_000, sha256, true).result.outcome).toBe("ok");
-    expect([...planned.writes().keys()].filter((key) => key.startsWith("event/"))).toEqual([]);
-    state.one({ type: "Tick" }, 9_000);
-    expect([...state.records.keys()].filter((key) => key.startsWith("event/"))).toEqual([]);
   });
 
   it("removes a task from the list of its conversation, and keeps the others", () => {

@@ -5,9 +5,7 @@
 import { type Assignment, type Command, checkCommand } from "@triad/protocol";
 import { SeededRandom } from "@triad/testkit";
 import { expect, it } from "vitest";
-import { applyCommand } from "../../src/rules/state/apply.ts";
 import type { ConversationRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
-import { isAnythingDue } from "../../src/rules/state/retention/retention.ts";
 import { withActors } from "./actor-state.ts";
 import {
   finished,
@@ -16,7 +14,6 @@ import {
   pick,
   registerTeam,
   registerWorker,
-  sha256,
 } from "./memory-state.ts";
 
 const HISTORIES = 40;
@@ -181,15 +178,11 @@ it("applies each command in the same way everywhere, and can delete all that it 
     let at = 1_000;
     const apply = (command: Command): void => {
       const where = `seed ${seed}: ${JSON.stringify(command)}`;
-      // An entry first does what is due, which a dry run leaves out.
-      const isDue = isAnythingDue(state, at);
-      const dryRun = applyCommand(state.tx, command, at, sha256, true);
       const result = state.one(command, at);
       reloaded.one(command, at);
       for (const [key, record] of reloaded.records)
         reloaded.records.set(key, reverseFields(record));
       expect(reloaded.stateHash, where).toBe(state.stateHash);
-      if (!isDue) expect(dryRun.result, where).toEqual(result);
       const key = `${command.type} ${result.outcome}`;
       outcomes.set(key, (outcomes.get(key) ?? 0) + 1);
     };

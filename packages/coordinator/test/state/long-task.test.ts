@@ -101,7 +101,7 @@ describe("a task of 10,000 rounds that only reads", () => {
     if (how === "has completed") before.one(finished(before, "t"));
     const changed = new Set<string>();
     for (const arbitrary of Object.values<fc.Arbitrary<Command>>(commandByType)) {
-      for (const drawn of fc.sample(arbitrary, { seed: 57, numRuns: 3 })) {
+      for (const drawn of fc.sample(arbitrary, { seed: 57, numRuns: 8 })) {
         const aimed = {
           ...drawn,
           ...Object.fromEntries(Object.entries(names).filter(([name]) => name in drawn)),

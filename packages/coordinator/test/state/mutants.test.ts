@@ -24,11 +24,10 @@ const MUTANTS: readonly Mutant[] = [
     replace: "",
   },
   {
-    name: "reply built from the proposal",
+    name: "command planned without the entries in flight",
     file: `${ENGINE}/commit/proposal-queue.ts`,
-    find: "if (pending.term === term && result !== undefined) item.resolve({ ...result, index });",
-    replace:
-      'if (pending.term === term && result !== undefined) item.resolve({ outcome: "ok", task: "task" in item.command ? item.command.task : "", index });',
+    find: "new PlannedEntry(this.pending.at(-1)?.entry.state ?? this.ports.state, at)",
+    replace: "new PlannedEntry(this.ports.state, at)",
   },
   {
     name: "assignments of an old token kept",

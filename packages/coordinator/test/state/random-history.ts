@@ -15,7 +15,6 @@ import type {
 import fc from "fast-check";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import { readShare } from "../../src/rules/state/accounts/shares.ts";
-import { applyCommand } from "../../src/rules/state/apply.ts";
 import { readFacts } from "../../src/rules/state/conversations/facts.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import type {
@@ -24,7 +23,7 @@ import type {
   PartialRecord,
   TaskRecord,
 } from "../../src/rules/state/records/records.ts";
-import type { StateEvent } from "../../src/rules/state/store/application.ts";
+import { rules } from "../../src/rules/state/rules.ts";
 import { verifyChain } from "../../src/rules/transcript/transcript.ts";
 import {
   MemoryState,
@@ -112,7 +111,7 @@ function checkChunks(state: MemoryState): void {
 const CHOICE = JSON.stringify({ answer: "v1", why: "shortest" });
 
 /** A command that a real cluster might log in this state, valid or not. */
-function commandOf(state: MemoryState, { kind, a, b, c }: Move): Command {
+export function commandOf(state: MemoryState, { kind, a, b, c }: Move): Command {
   const task = at(TASKS, a);
   const worker = at(WORKERS, b);
   const record = state.tx.task(task);
@@ -300,9 +299,6 @@ function ownerBefore(state: MemoryState, command: Command): boolean | undefined 
   return member?.state === "assigned" && member.fence === command.fence;
 }
 
-const isRouting = ({ kind }: StateEvent): boolean =>
-  kind === "waiting" || kind === "routed" || kind === "voided" || kind === "taskEnded";
-
 export function play(moves: readonly Move[]): {
   readonly log: readonly Command[];
   readonly state: MemoryState;
@@ -315,11 +311,16 @@ export function play(moves: readonly Move[]): {
     const command = commandOf(state, next);
     log.push(command);
     const owner = ownerBefore(state, command);
-    const ahead = applyCommand(state.tx, command, 1_000 + i, sha256, true);
+    // The leader gets its picks from the router, and a follower from the command.
+    const picks = ("assign" in command && command.assign) || [];
+    const unrouted =
+      "assign" in command && command.type !== "Assign" ? { ...command, assign: [] } : command;
+    const planned = rules.planCommand(state, unrouted, 1_000 + i, sha256, () => picks);
     const { results, writes, events } = state.apply([command], 1_000 + i);
-    // As far as answers and routing read it, the leader's rehearsal must match what apply does.
-    assert.deepEqual(ahead.result, results[0]);
-    assert.deepEqual(ahead.events.filter(isRouting), events.filter(isRouting));
+    assert.deepEqual(
+      [planned.result, planned.events, [...planned.writes]],
+      [results[0], events, [...writes]],
+    );
     index.note(writes);
     // Only the holder of the step's fence may change it, and a repeated command changes nothing.
     if (owner !== undefined)

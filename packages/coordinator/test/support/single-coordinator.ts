@@ -116,8 +116,6 @@ export class SingleCoordinator {
   readonly ended: string[] = [];
   connected = true;
   hearsQuorum = true;
-  /** If true, the followers have committed the appended entries, but the leader's disk lags. */
-  isBehind = false;
   /** What the nats-server says of a silent worker. */
   areWorkersConnected = false;
   /** If true, the log refuses the next entry. */
@@ -168,8 +166,8 @@ export class SingleCoordinator {
       queueWaitMs,
     });
     this.replica.attach({
-      get committedIndex() {
-        return owner.isBehind ? owner.lastIndex : 0;
+      get lastIndex() {
+        return owner.lastIndex;
       },
       hasHeardQuorum: () => this.hearsQuorum,
       propose: (data) => {
@@ -201,9 +199,7 @@ export class SingleCoordinator {
   release(): void {
     this.clock.turn();
     for (let next = this.waiting.shift(); next !== undefined; next = this.waiting.shift()) {
-      const entry: Entry = { ...next, type: "EntryNormal" };
-      this.log.push(entry);
-      this.replica.onCommitted([entry]);
+      this.commit({ ...next, type: "EntryNormal" });
       this.clock.turn();
     }
   }
@@ -211,7 +207,7 @@ export class SingleCoordinator {
   /** Commits only the first appended entry. Entries that result from it are appended. */
   releaseOne(): void {
     const next = this.waiting.shift();
-    if (next !== undefined) this.replica.onCommitted([{ ...next, type: "EntryNormal" }]);
+    if (next !== undefined) this.commit({ ...next, type: "EntryNormal" });
     this.clock.turn();
   }
 
@@ -224,9 +220,12 @@ export class SingleCoordinator {
   overwrite(): void {
     const lost = this.waiting.splice(0);
     for (const { index } of lost)
-      this.replica.onCommitted([
-        { index, term: this.term, type: "EntryNormal", data: new Uint8Array(0) },
-      ]);
+      this.commit({ index, term: this.term, type: "EntryNormal", data: new Uint8Array(0) });
+  }
+
+  private commit(entry: Entry): void {
+    this.log.push(entry);
+    this.replica.onCommitted([entry]);
   }
 }
 

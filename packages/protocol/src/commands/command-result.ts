@@ -44,6 +44,8 @@ export const resultSchema = z.object({
    * For EffectIntended with `more`: the call must not be made, because a person decides about it.
    */
   isAsked: optional(z.literal(true)),
+  /** For EffectIntended with `done`: that result is recorded, although the outcome is not `ok`. */
+  isDoneRecorded: optional(z.literal(true)),
   /** The command names a text by its digest, and the state lacks that text (shared-texts.ts). */
   lacksTexts: optional(z.literal(true)),
   /** Index of the log entry on which the result is based. */

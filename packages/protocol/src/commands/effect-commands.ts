@@ -80,9 +80,21 @@ const callOrder = z.object({
  */
 export interface CallOrder extends Shape<typeof callOrder> {}
 
+/** The fields of a plain EffectDone: `n`, the returned value, `serviceMs`, `seq`, `at` and `reached`. */
+const joinedResultSchema = z.tuple([
+  effectNumber,
+  inlineText,
+  z.number().min(0).max(1e12),
+  seqSchema,
+  whole,
+  serviceSchema.nullable(),
+]);
+
 export const effectIntended = z.object({
   type: z.literal("EffectIntended"),
   ...runningStep,
+  /** The result of an earlier call, which is applied first. From feature level 11. */
+  done: optional(joinedResultSchema),
   /** The effect's number within its step, from 1. */
   n: effectNumber,
   name: effectName,

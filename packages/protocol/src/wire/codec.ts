@@ -5,16 +5,14 @@
  * that a false length costs nothing.
  */
 import { Packr } from "msgpackr";
-import { type Command, commandSchema } from "../commands/commands.ts";
 import { TriadError } from "../errors.ts";
 import {
   DISPATCH_BODY_BYTES_MAX,
-  ENTRY_COMMANDS_MAX,
   FRAME_BYTES_MAX,
   FRAME_CONTAINERS_MAX,
   FRAME_DEPTH_MAX,
 } from "../limits.ts";
-import { isDispatchBody, isHotMessage, isPlainCommand } from "./hot-checks.ts";
+import { isDispatchBody, isHotMessage } from "./hot-checks.ts";
 import { type DispatchBody, dispatchBodySchema, type Message, messageSchema } from "./messages.ts";
 import { scanMsgpack } from "./msgpack-scan.ts";
 
@@ -33,14 +31,14 @@ export interface Envelope extends EnvelopeHeader {
   readonly message: Message;
 }
 
-const packr = new Packr({
+export const packr: Packr = new Packr({
   useRecords: false,
   mapsAsObjects: true,
   variableMapSize: true,
   int64AsType: "number",
 });
 
-const invalid = (reason: string, details?: unknown): TriadError =>
+export const invalid = (reason: string, details?: unknown): TriadError =>
   new TriadError("TRIAD_FRAME_INVALID", `frame refused: ${reason}`, details);
 
 /** msgpackr keeps the strings of the last message until it decodes another one. */
@@ -88,7 +86,7 @@ export function frameFor(connection: object, message: Message): Uint8Array {
 /** Broadcasts. They are safe to pass unencoded: most have no listener, and none reaches the log. */
 const BROADCASTS: ReadonlySet<Message["kind"]> = new Set(["live", "decisions", "commit"]);
 
-function unpackChecked(bytes: Uint8Array, bytesMax: number): unknown {
+export function unpackChecked(bytes: Uint8Array, bytesMax: number): unknown {
   if (bytes.length > bytesMax)
     throw invalid(`${bytes.length} bytes; at most ${bytesMax} are allowed`);
   const verdict = scanMsgpack(bytes, FRAME_DEPTH_MAX, FRAME_CONTAINERS_MAX);
@@ -111,8 +109,8 @@ function checkedMessage(body: unknown): Message {
 }
 
 /**
- * Decodes a frame and checks every field. Throws TRIAD_FRAME_INVALID. Byte fields are views into
- * `bytes`.
+ * Decodes a frame and checks every field, but not those of proposed commands (log-entries.ts). Throws
+ * TRIAD_FRAME_INVALID. Byte fields are views into `bytes`.
  */
 export function decodeMessage(bytes: Uint8Array): Envelope {
   if (bytes instanceof Unencoded) return { id: "", message: bytes.message };
@@ -156,58 +154,7 @@ export function decodeDispatchBody(bytes: Uint8Array): DispatchBody {
   return parsed.data;
 }
 
-/**
- * Encodes a batch of commands as a log entry, with the log time that the leader assigned. Throws
- * for a time that no coordinator could read back.
- */
-export function encodeCommands(at: number, commands: readonly Command[]): Uint8Array {
-  if (!isLogTime(at)) throw invalid("bad log time");
-  // A copy, because the log keeps its newest entries. The packer's result is a view of a buffer
-  // that also holds all other messages.
-  return new Uint8Array(packr.pack([ENVELOPE_VERSION, at, commands]));
-}
-
-/** Some entries of level 2 have this number instead of the envelope's version. */
-const ROUTINE = 2;
-
-const isLogTime = (at: unknown): at is number =>
-  typeof at === "number" && Number.isSafeInteger(at) && at >= 0;
-
-/**
- * Decodes the batch of a log entry. `bytesMax` is the entry's own limit. Throws
- * TRIAD_FRAME_INVALID.
- */
-export function decodeCommands(
-  bytes: Uint8Array,
-  bytesMax: number,
-): { readonly at: number; readonly commands: readonly Command[] } {
-  const parts = unpackChecked(bytes, bytesMax);
-  if (
-    !Array.isArray(parts) ||
-    parts.length !== 3 ||
-    (parts[0] !== ENVELOPE_VERSION && parts[0] !== ROUTINE)
-  )
-    throw invalid("not a batch of commands");
-  const [, at, list] = parts as unknown[];
-  if (!isLogTime(at)) throw invalid("bad log time");
-  if (!Array.isArray(list) || list.length > ENTRY_COMMANDS_MAX) throw invalid("bad batch");
-  return { at, commands: list.map(checkCommand) };
-}
-
-/**
- * Checks a command from another process. Throws TRIAD_FRAME_INVALID. Commands are also checked
- * before they enter the log: an unreadable entry would end every coordinator, and again at each
- * start.
- */
-export function checkCommand(value: unknown): Command {
-  if (isPlainCommand(value)) return value;
-  const parsed = commandSchema.safeParse(value);
-  if (!parsed.success)
-    throw invalid("unknown or invalid command", firstIssues(parsed.error.issues));
-  return parsed.data;
-}
-
-function firstIssues(
+export function firstIssues(
   issues: readonly { readonly path: readonly PropertyKey[]; readonly message: string }[],
 ): readonly string[] {
   return issues.slice(0, 8).map((issue) => `${issue.path.map(String).join(".")}: ${issue.message}`);

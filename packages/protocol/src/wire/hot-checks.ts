@@ -26,7 +26,7 @@ import { isId, isToken } from "../tasks/ids.ts";
 import { CONTEXT_DIM } from "../team/triple.ts";
 import { isFactName } from "../text/json.ts";
 import type { DispatchBody, DispatchItem, Message } from "./messages.ts";
-import { isFactsDelta } from "./schema-parts.ts";
+import { hasType, isFactsDelta } from "./schema-parts.ts";
 
 type UnknownRecord = { [name: string]: unknown };
 type Checks = readonly (readonly [string, (field: unknown) => boolean])[];
@@ -126,7 +126,7 @@ function isRouting(value: unknown): boolean {
 }
 
 /** The router's choice (`pick`) for a single step. Those for an ensemble have more fields. */
-function isPick(value: unknown): boolean {
+export function isPick(value: unknown): boolean {
   if (!isObject(value) || !hasFieldCount(value, 8)) return false;
   return (
     isJournalAddress(value) &&
@@ -228,7 +228,21 @@ const isInputText = (value: unknown): boolean =>
   isWhole(value.at) &&
   (isTextDigest(value.digest) || isText(value.text, limits.INPUT_SHOWN_BYTES_MAX));
 
+function isJoinedResult(value: unknown): boolean {
+  if (!Array.isArray(value) || value.length !== 6) return false;
+  const [n, returned, serviceMs, seq, at, reached] = value;
+  return (
+    isEffectNumber(n) &&
+    isInline(returned) &&
+    isWithin(serviceMs, 1e12) &&
+    isSeq(seq) &&
+    isWhole(at) &&
+    (reached === null || isText(reached, limits.SERVICE_LENGTH_MAX))
+  );
+}
+
 const INTENDED_OPTIONAL: Checks = [
+  ["done", isJoinedResult],
   ["inputTexts", (texts) => isListOf(texts, SHARED_TEXTS_MAX, isInputText)],
   ["equality", isEquality],
   ["kind", (kind) => KINDS.has(kind)],
@@ -303,9 +317,6 @@ export function isPlainCommand(value: unknown): value is Command {
     ? isIntendedCall(value)
     : value.type === "EffectDone" && isReturnedCall(value);
 }
-
-export const isFinishedStep = (value: unknown): value is Command =>
-  isPlainCommand(value) && value.type === "StepFinished";
 
 const RESULT_OPTIONAL: Checks = [
   ["task", (task) => isText(task, limits.FULL_ID_LENGTH_MAX)],
@@ -406,7 +417,7 @@ export function isDispatchBody(value: unknown): value is DispatchBody {
 }
 
 /**
- * Whether the message is a proposal of plain commands, an answer in which all succeeded, or a
+ * Whether the message is a proposal, an answer in which all succeeded, or a
  * dispatch.
  */
 export function isHotMessage(value: unknown): value is Message {
@@ -419,9 +430,7 @@ export function isHotMessage(value: unknown): value is Message {
     case "propose":
       if (!hasFieldCount(value, 3) && !(hasFieldCount(value, 4) && isWhole(value.batch)))
         return false;
-      return (
-        isName(value.from) && isListOf(value.commands, limits.ENTRY_COMMANDS_MAX, isPlainCommand, 1)
-      );
+      return isName(value.from) && isListOf(value.commands, limits.ENTRY_COMMANDS_MAX, hasType, 1);
     case "dispatch":
       if (!hasFieldCount(value, 4) || !isWhole(value.term) || !isName(value.leader)) return false;
       return isListOf(value.items, limits.ASSIGNMENTS_MAX, isDispatchItem, 1);

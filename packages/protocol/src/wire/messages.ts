@@ -9,7 +9,7 @@
 import { z } from "zod";
 import { calledUsageSchema, chatDispatchSchema, keptSpansSchema } from "../commands/chat-agents.ts";
 import { resultSchema } from "../commands/command-result.ts";
-import { commandSchema } from "../commands/commands.ts";
+import type { Command } from "../commands/commands.ts";
 import {
   filePart,
   fileSchema,
@@ -47,6 +47,7 @@ import {
   bytesMax,
   factsDeltaSchema,
   finite,
+  hasType,
   id,
   list,
   optional,
@@ -70,7 +71,7 @@ const refused = z.object({
 const propose = z.object({
   kind: z.literal("propose"),
   from: token,
-  commands: list(commandSchema, limits.ENTRY_COMMANDS_MAX, 1),
+  commands: list(z.custom<Command>(hasType), limits.ENTRY_COMMANDS_MAX, 1),
   /**
    * The same number in each retry, so that the leader can match a retry with the batch that it
    * still holds.

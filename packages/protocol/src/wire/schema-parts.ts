@@ -69,3 +69,7 @@ export function isFactsDelta(value: unknown): value is FactsDelta {
   const names = Object.keys(value);
   return names.length <= FACT_NAMES_MAX && names.every((name) => isFactName(name)) && isJson(value);
 }
+
+/** All that a message needs of a command. The leader's queue checks the rest. */
+export const hasType = (value: unknown): boolean =>
+  typeof (value as { readonly type?: unknown } | null | undefined)?.type === "string";

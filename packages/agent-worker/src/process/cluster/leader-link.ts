@@ -23,7 +23,7 @@ import {
   pause,
   untilAnswered,
 } from "@triad/protocol";
-import { IDS } from "@triad/protocol/internal";
+import { carriesResult, IDS } from "@triad/protocol/internal";
 import type { Logger } from "pino";
 import type { Clock, Proposer } from "../../ports.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
@@ -145,7 +145,7 @@ export class LeaderLink implements Proposer {
   }
 
   private trackUnacknowledged({ command, answer }: PendingCommand): void {
-    if (command.type !== "EffectDone" && command.type !== "ToolEnded") return;
+    if (!carriesResult(command)) return;
     const answers = this.unanswered.get(command.fence) ?? new Set();
     this.unanswered.set(command.fence, answers.add(answer));
     void answer.then(() => {

@@ -69,6 +69,7 @@ export function trackCall({ runningCalls }: HeldStep, command: EffectIntended | 
     runningCalls.delete(command.n);
     return;
   }
+  if (command.done !== undefined) runningCalls.delete(command.done[0]);
   const { endedBy, work } = effectKind(command);
   const onlyWaits = work === "model" || command.kind === "listing";
   if (endedBy === "worker") runningCalls.set(command.n, { name: command.name, onlyWaits });

@@ -75,7 +75,7 @@ export class ValueProposer {
     });
     const nowMs = clock.wallMs();
     const planned = command.type === "AddSchedule" ? addFirstSlot(command, nowMs) : command;
-    const { result } = rules.rehearse(state, planned, nowMs, sha256);
+    const { result } = rules.planCommand(state, planned, nowMs, sha256, () => []);
     if (result.outcome !== "ok") return { ...result, index: replica.appliedIndex }; // Follows V1.
     await storeChunks(chunks);
     return propose(command);

@@ -3,10 +3,11 @@
  * deterministic, so whatever depends on clocks, load or chance is decided here and written into the
  * command.
  *
- * The planner first applies the command to a copy of the state, as a dry run. If that
- * shows a rejection or a duplicate, the sender usually gets its answer without a log entry. If it
- * opens a step, the router makes a pick: an agent and a worker for it. So one entry can both finish
- * step 1 of a task and assign step 2. A step needs a pick for each member (participating agent).
+ * The planner applies the command, and keeps its writes apart from the state. If that shows a
+ * rejection or a duplicate, the sender usually gets its answer without a log entry. If it opens a
+ * step, the rules ask the router for a pick: an agent and a worker for it. So one entry can both
+ * finish step 1 of a task and assign step 2. A step needs a pick for each member (participating
+ * agent).
  *
  * This runs synchronously. Nothing may await between reading the state and appending.
  */
@@ -16,16 +17,18 @@ import {
   type CommandResult,
   getPool,
   limits,
+  prepareForLog,
+  preparePicksForLog,
 } from "@triad/protocol";
 import { DISK_FULL_MESSAGE } from "../../disk-full.ts";
 import type { Sha256 } from "../../ports.ts";
 import { waitsForBudget } from "../../rules/state/accounts/spaces.ts";
+import type { Route } from "../../rules/state/apply.ts";
 import { getAsker } from "../../rules/state/learning/candidates.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
-import { type DryRunResult, rules as newestRules, type Rules } from "../../rules/state/rules.ts";
+import { rules as newestRules, type PlannedCommand, type Rules } from "../../rules/state/rules.ts";
 import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { Transaction } from "../../rules/state/store/transaction.ts";
 import {
   getRetryPolicy,
   listCountedAttempts,
@@ -39,10 +42,23 @@ import { attachChatAnswer } from "../questions/chat-answer.ts";
 import type { Router } from "../router/router.ts";
 import { readRetryAfterMs } from "./retry-after.ts";
 
-export type Plan =
-  /** Answered from the applied state, because the command would change nothing. */
-  | { readonly kind: "answer"; readonly result: CommandResult }
-  | { readonly kind: "append"; readonly command: Command; readonly picks: readonly Assignment[] };
+/** A command as it enters the log, with its picks and times, and what applying it gives. */
+export interface AppendPlan extends PlannedCommand {
+  readonly kind: "append";
+  readonly command: Command;
+  readonly picks: readonly Assignment[];
+}
+
+/** `answer`: the command needs no entry, because it would change nothing. */
+export type Plan = AppendPlan | { readonly kind: "answer"; readonly result: CommandResult };
+
+/** Where a command will stand in the log. */
+export interface LogPosition {
+  /** The state after all commands before it, committed or not. */
+  readonly state: StateReader;
+  /** The log time of its entry. */
+  readonly at: number;
+}
 
 /**
  * These rejections must go through the log. A deposed leader that does not know it yet could
@@ -67,7 +83,7 @@ const PICK_BYTES = 1_280;
 
 /** Picks for waiting tasks, and the ids of those tasks. */
 export interface WaitingPlan {
-  readonly plan: Plan | undefined;
+  readonly command: Command | undefined;
   readonly placed: readonly string[];
   /** Tasks that have left the queue without a pick, such as those whose retry is not due. */
   readonly asleep: readonly string[];
@@ -88,8 +104,6 @@ export class Planner {
   /** The rules of the cluster's feature level. */
   private readonly rules: () => Rules;
   private readonly isDiskFull: () => boolean;
-  /** Whether the leader has yet to apply an entry that is committed. */
-  private readonly isBehind: () => boolean;
 
   constructor(
     state: StateReader,
@@ -98,7 +112,6 @@ export class Planner {
     rng: () => number,
     rules: () => Rules = () => newestRules,
     isDiskFull: () => boolean = () => false,
-    isBehind: () => boolean = () => false,
   ) {
     this.state = state;
     this.router = router;
@@ -106,19 +119,36 @@ export class Planner {
     this.rng = rng;
     this.rules = rules;
     this.isDiskFull = isDiskFull;
-    this.isBehind = isBehind;
   }
 
-  plan(proposed: Command, nowMs: number): Plan {
-    const command = attachChatAnswer(this.state, this.resolveTimes(proposed, nowMs));
-    const { result, events, tx } = this.dryRun(command, nowMs);
-    if (result.outcome !== "ok") return planWithoutChange(tx, command, result, this.isBehind());
+  /**
+   * @param position absent where there is no log, as in the test kit
+   * @throws TriadError TRIAD_FRAME_INVALID if what the leader adds can't enter the log
+   */
+  plan(proposed: Command, nowMs: number, position?: LogPosition): Plan {
+    const { state = this.state, at = nowMs } = position ?? {};
+    const completed = attachChatAnswer(state, this.resolveTimes(state, proposed, nowMs));
+    const command = position && completed !== proposed ? prepareForLog(completed) : completed;
+    let picks: readonly Assignment[] = [];
+    let refusal: CommandResult | undefined;
+    const route: Route = (tx, waiting, result) => {
+      if (result.outcome !== "ok") return picks;
+      refusal = this.checkAdmission(tx, command, result, nowMs);
+      if (refusal === undefined) picks = this.routeSteps(tx, command, waiting);
+      if (position && command.type !== "Assign") picks = preparePicksForLog(picks);
+      return picks;
+    };
+    const { result, events, writes } = this.rules().planCommand(
+      state,
+      command,
+      at,
+      this.sha256,
+      route,
+    );
 
-    const refusal = this.checkAdmission(tx, command, result, nowMs);
     if (refusal !== undefined) return { kind: "answer", result: refusal };
-
-    const picks = this.routeSteps(tx, command, events);
-    return { kind: "append", command: attachPicks(command, picks), picks };
+    if (!needsEntry(state, command, result)) return { kind: "answer", result };
+    return { kind: "append", command: attachPicks(command, picks), picks, result, events, writes };
   }
 
   /**
@@ -141,27 +171,8 @@ export class Planner {
       this.router.running(this.state, picks),
     );
 
-    if (picks.length === 0) return { placed, asleep, plan: undefined };
-    const command: Command = { type: "Assign", assign: picks };
-    return { placed, asleep, plan: { kind: "append", command, picks } };
-  }
-
-  private dryRun(
-    command: Command,
-    nowMs: number,
-  ): Omit<DryRunResult, "after"> & { tx: StateReader } {
-    const unrouted = attachPicks(command, []);
-    const { result, events, after } = this.rules().rehearse(
-      this.state,
-      unrouted,
-      nowMs,
-      this.sha256,
-    );
-
-    // During an upgrade, an earlier release's rules apply. Their transaction class lacks the
-    // current read methods, so it is wrapped.
-    const tx = after instanceof Transaction ? after : new Transaction(after);
-    return { result, events, tx };
+    const command = picks.length === 0 ? undefined : ({ type: "Assign", assign: picks } as const);
+    return { placed, asleep, command };
   }
 
   /** Rejects a new task for which the cluster has no disk, no agent or no time. */
@@ -188,17 +199,15 @@ export class Planner {
   private routeSteps(
     tx: StateReader,
     command: Command,
-    events: DryRunResult["events"],
+    waiting: Iterable<string>,
   ): readonly Assignment[] {
-    if (!("assign" in command)) return [];
     // planWaiting made these picks. They count as load from here on.
     if (command.type === "Assign") return command.assign;
 
     const picks: Assignment[] = [];
     const { at } = tx.meta();
-    for (const event of events) {
-      if (event.kind !== "waiting") continue;
-      const task = tx.task(event.task);
+    for (const id of waiting) {
+      const task = tx.task(id);
       if (task !== undefined) picks.push(...this.router.pickAssignments(tx, task, at, picks));
     }
 
@@ -310,9 +319,9 @@ export class Planner {
   }
 
   /** Replaces durations with absolute times from the leader's clock. */
-  private resolveTimes(command: Command, nowMs: number): Command {
+  private resolveTimes(tx: StateReader, command: Command, nowMs: number): Command {
     if (command.type === "StepFailed")
-      return { ...command, retryAt: this.computeRetryAt(command, nowMs) };
+      return { ...command, retryAt: this.computeRetryAt(tx, command, nowMs) };
     if (command.type === "AddSchedule") return addFirstSlot(command, nowMs);
     if (command.type === "StartBackground" && command.startInMs !== undefined) {
       const { startInMs, ...rest } = command;
@@ -339,8 +348,11 @@ export class Planner {
    * The leader's clock plus backoffMs, doubled for each earlier attempt that counts, at most 30 s.
    * Or the delay that the endpoint asked for if longer. Adds up to 25 % jitter.
    */
-  private computeRetryAt(command: Extract<Command, { type: "StepFailed" }>, nowMs: number): number {
-    const tx = this.state;
+  private computeRetryAt(
+    tx: StateReader,
+    command: Extract<Command, { type: "StepFailed" }>,
+    nowMs: number,
+  ): number {
     const member = tx.task(command.task)?.step?.members[command.member];
     const countedAttempts = member === undefined ? [] : listCountedAttempts(tx, command, member);
     const backoffMs =
@@ -353,24 +365,12 @@ export class Planner {
   }
 }
 
-/**
- * Plans a command that would change nothing: a rejection, a duplicate or a stale result.
- * @param isBehind if so, the sender may have seen a newer state at a follower, such as the end of the
- * task that is the reason for the rejection
- */
-function planWithoutChange(
-  tx: StateReader,
-  command: Command,
-  result: CommandResult,
-  isBehind: boolean,
-): Plan {
-  const needsLogEntry =
-    result.outcome === "refused"
-      ? isBehind || NEEDS_LOG.has(result.code ?? "")
-      : hasFenceFromLaterEntry(tx, command);
-  if (needsLogEntry) return { kind: "append", command: attachPicks(command, []), picks: [] };
-
-  return { kind: "answer", result };
+/** A rejection, a duplicate or a stale result changes nothing, so it seldom needs an entry. */
+function needsEntry(state: StateReader, command: Command, result: CommandResult): boolean {
+  if (result.outcome === "ok" || result.isDoneRecorded) return true;
+  return result.outcome === "refused"
+    ? NEEDS_LOG.has(result.code ?? "")
+    : hasFenceFromLaterEntry(state, command);
 }
 
 function listDueMembers({ step }: TaskRecord, at: number): readonly Member[] {
@@ -423,7 +423,7 @@ function isBatchFull({ picks, bytes }: PickBatch): boolean {
 }
 
 function attachPicks(command: Command, picks: readonly Assignment[]): Command {
-  return "assign" in command && command.type !== "Assign" ? { ...command, assign: picks } : command;
+  return "assign" in command ? { ...command, assign: picks } : command;
 }
 
 /**
@@ -431,8 +431,7 @@ function attachPicks(command: Command, picks: readonly Assignment[]): Command {
  * a deposed leader that does not know it yet sees one, and it can't tell whether the fence is
  * valid.
  */
-function hasFenceFromLaterEntry(tx: StateReader, command: Command): boolean {
-  // Command number `seq` issues the fences from seq * FENCE_STRIDE on. This copy of the state
-  // already counts the command itself.
-  return "fence" in command && command.fence >= tx.meta().seq * limits.FENCE_STRIDE;
+function hasFenceFromLaterEntry(state: StateReader, command: Command): boolean {
+  // Command number `seq` issues the fences from seq * FENCE_STRIDE on.
+  return "fence" in command && command.fence >= (state.meta().seq + 1) * limits.FENCE_STRIDE;
 }

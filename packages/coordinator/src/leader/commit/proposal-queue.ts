@@ -1,14 +1,14 @@
 /**
  * Batches commands into Raft entries (group commit). It collects the commands of one iteration of
- * the event loop, plans them in order, and appends them in as few entries as possible. Planning
- * rejects a command or adds its picks: the agents and workers for the steps that it opens. The
- * result of an appended command comes from applying its entry, never from the plan.
+ * the event loop, checks and plans them in order, and appends them in as few entries as possible.
+ * Planning applies a command on top of all earlier ones, so the leader applies nothing a second time:
+ * when an entry is committed, it stores the writes that it has.
  *
  * - Q1: If an entry was overwritten or its leader stepped down, its commands are rejected as
  *   `lost`. Their outcome is unknown; only a retry with the same ids is safe.
  * - Q2: No promise stays open. Each one is settled by apply, by loss of leadership, or by stop.
  * - Q3: Nothing is appended that can't be decoded again. Once committed, it would crash every
- *   coordinator, again at each start.
+ *   coordinator, again at each start. This queue is the only place that checks a command.
  * - Q4: One iteration plans a limited number of commands for a limited time, and a limited number
  *   is in flight. So a burst can't keep the leader from its heartbeats. On a slow processor the
  *   entries get smaller, and so each is applied in a short time too.
@@ -17,22 +17,30 @@
  *   rejected.
  * - Q6: If the log rejects a call's result, the end of its step is rejected too. A finished step
  *   would not accept the result when the worker sends it again.
+ * - Q7: A command is planned on exactly the state on which followers will apply it. So nothing is
+ *   planned while the log ends in an entry that this queue has not made, and the writes of a
+ *   command that does not enter the log are dropped before the next one is planned.
+ * - Q8: Nobody learns of uncommitted writes. An answer without an entry waits for the entries that
+ *   it was planned on, and is lost with them.
  */
 import {
-  type Assignment,
   type Command,
   type CommandResult,
-  checkCommand,
-  encodeCommands,
-  isPlainCommand,
+  encodeLoggedCommand,
+  joinLoggedCommands,
   limits,
+  prepareForLog,
   TriadError,
 } from "@triad/protocol";
-import { NEW_TASK_WAIT_MS_MAX } from "@triad/protocol/internal";
+import { carriesResult, NEW_TASK_WAIT_MS_MAX } from "@triad/protocol/internal";
 import { PROPOSAL_BYTES_MAX, type ProposeOutcome } from "../../log/driver/raft-driver.ts";
+import type { AppliedEntry } from "../../log/state-machine.ts";
 import type { Clock } from "../../ports.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import type { Writes } from "../../rules/state/store/transaction.ts";
 import type { Load } from "../live/load.ts";
-import type { Plan } from "./planner.ts";
+import { ENTRY_HEAD_BYTES, PlannedEntry } from "./planned-entry.ts";
+import type { AppendPlan, LogPosition, Plan } from "./planner.ts";
 
 export type ProposalFailure = "notLeader" | "lost" | "busy" | "stopped";
 
@@ -51,28 +59,17 @@ interface Proposal {
   readonly reject: (error: ProposalError) => void;
 }
 
-interface PlannedProposal extends Proposal {
-  /** The command as it enters the log, with its picks and times. */
-  readonly planned: Command;
-  readonly picks: readonly Assignment[];
-  /**
-   * Encoding and decoding would give the same value, so the leader need not decode it. Other
-   * commands may have undefined fields or lone surrogates.
-   */
-  readonly isPlain: boolean;
-}
-
-interface PendingEntry {
-  readonly term: number;
-  /** The log time. */
-  readonly at: number;
-  readonly items: readonly PlannedProposal[];
-}
+type Entry = PlannedEntry<Proposal>;
 
 export interface ProposalQueuePorts {
   readonly clock: Clock;
   readonly load: Load;
-  readonly plan: (command: Command, nowMs: number) => Plan;
+  /** The state after the committed entries. */
+  readonly state: StateReader;
+  readonly plan: (command: Command, nowMs: number, position: LogPosition) => Plan;
+  /** Later plans have seen these writes, but they will not be stored. */
+  readonly dropped: (writes: Writes) => void;
+  readonly lastIndex: () => number;
   readonly append: (data: Uint8Array) => ProposeOutcome;
   /** Whether this coordinator leads and has applied an entry of its own term. */
   readonly leads: () => boolean;
@@ -113,10 +110,12 @@ export class ProposalQueue {
   private readonly newTasks: QueuedProposal[] = [];
   /** A sliding-window maximum of the recent batches' waiting times. The first is the longest. */
   private waits: readonly { readonly waitedMs: number; readonly atMs: number }[] = [];
-  /**
-   * The entries that are appended but not applied, by log index. `inFlight` counts their commands.
-   */
-  private readonly pending = new Map<number, PendingEntry>();
+  /** The entries that are appended but not applied, in order. `inFlight` counts their commands. */
+  private readonly pending: {
+    readonly index: number;
+    readonly term: number;
+    readonly entry: Entry;
+  }[] = [];
   private inFlight = 0;
   /** When a new task last found none waiting before it. */
   private burstSinceMs = 0;
@@ -192,7 +191,7 @@ export class ProposalQueue {
     if (
       this.scheduled ||
       this.runningWork.length + this.getAdmittedTasks().length === 0 ||
-      this.inFlight >= IN_FLIGHT_MAX
+      !this.mayPlan
     )
       return;
     this.scheduled = true;
@@ -202,101 +201,113 @@ export class ProposalQueue {
     });
   }
 
+  private get mayPlan(): boolean {
+    const last = this.pending.at(-1);
+    const knowsLog = this.ports.lastIndex() === (last?.index ?? this.ports.appliedIndex()); // Q7
+    return knowsLog && this.inFlight < IN_FLIGHT_MAX && last?.entry.changesSetup !== true;
+  }
+
   private planAndAppendBatch(): void {
     if (!this.ports.leads()) {
       for (const item of this.takeAll()) item.reject(new ProposalError("notLeader"));
       return;
     }
+    if (!this.mayPlan) return;
 
     const nowMs = this.ports.clock.wallMs();
-    const planned: PlannedProposal[] = [];
-    for (const item of this.takeBatch()) {
-      const proposal = this.planOrAnswer(item, nowMs);
-      if (proposal !== undefined) planned.push(proposal);
+    // Log time stands still until a longer retention of this leader is applied, or the old
+    // retention would remove records first.
+    const at = this.ports.timeBeforeTeam() ?? this.ports.heldLogTime() ?? nowMs;
+    let entry = this.openEntry(at);
+    for (const proposal of this.takeBatch()) {
+      const planned = this.plan(proposal.command, nowMs, entry);
+      if ("outcome" in planned) {
+        entry.addAnswer(proposal, planned);
+        continue;
+      }
+      const isFull = entry.size > 0 && entry.bytes + planned.bytes.length > limits.ENTRY_BYTES_MAX;
+      if (isFull) {
+        const failure = this.append(entry);
+        entry = this.openEntry(at);
+        if (failure !== undefined) {
+          this.rejectProposals([proposal], failure);
+          break;
+        }
+      }
+      entry.add(proposal, planned.plan, planned.bytes);
+      // Counted now, so that the next command of this batch sees the load.
+      this.ports.load.add(planned.plan.picks);
+      if (entry.changesSetup) break;
     }
-
-    // Settings get the first entry for themselves, because log time may advance from the next entry
-    // on.
-    if (planned[0]?.planned.type === "SetConfig") this.append(planned.splice(0, 1), nowMs);
-    this.append(planned, nowMs);
+    this.append(entry);
     this.schedule();
   }
 
-  /** Returns nothing if the sender has got its answer without an entry. */
-  private planOrAnswer(
-    { command, resolve, reject }: Proposal,
-    nowMs: number,
-  ): PlannedProposal | undefined {
-    const plan = this.ports.plan(command, nowMs);
-    if (plan.kind === "answer") {
-      resolve({ ...plan.result, index: this.ports.appliedIndex() });
-      return undefined;
-    }
-
-    const isPlain = isPlainCommand(plan.command as unknown);
-    const schemaError = isPlain ? undefined : findSchemaError(plan.command);
-    if (schemaError !== undefined) {
-      const index = this.ports.appliedIndex();
-      resolve({ outcome: "refused", code: "TRIAD_BAD_REQUEST", ...schemaError, index });
-      return undefined;
-    }
-
-    // Counted now, so that the next command of this batch sees the load.
-    this.ports.load.add(plan.picks);
-    return { command, resolve, reject, planned: plan.command, picks: plan.picks, isPlain };
+  private openEntry(at: number): Entry {
+    return new PlannedEntry(this.pending.at(-1)?.entry.state ?? this.ports.state, at);
   }
 
-  /**
-   * Appends one entry, or splits the items in halves if it would be too large. Stops at the first
-   * entry that the log rejects, and returns the reason.
-   */
-  private append(items: readonly PlannedProposal[], nowMs: number): ProposalFailure | undefined {
-    if (items.length === 0) return undefined;
-    const at = this.logTime(nowMs);
-    const commands = items.map((item) => item.planned);
-    const data = encodeCommands(at, commands);
-
-    const needsSplit = data.length > limits.ENTRY_BYTES_MAX && items.length > 1;
-    if (needsSplit) {
-      const half = items.length >> 1;
-      const failure = this.append(items.slice(0, half), nowMs);
-      if (failure === undefined) return this.append(items.slice(half), nowMs);
-      this.rejectPlanned(items.slice(half), failure);
-      return failure;
+  /** Returns the sender's answer if the command needs no entry. */
+  private plan(
+    command: Command,
+    nowMs: number,
+    entry: Entry,
+  ): CommandResult | { readonly plan: AppendPlan; readonly bytes: Uint8Array } {
+    let plan: Plan;
+    try {
+      plan = this.ports.plan(prepareForLog(command), nowMs, entry); // Q3
+    } catch (error) {
+      if (!(error instanceof TriadError) || error.code !== "TRIAD_FRAME_INVALID") throw error;
+      const message = `the command ${command.type.slice(0, limits.NAME_LENGTH_MAX)} is invalid`;
+      return { outcome: "refused", code: "TRIAD_BAD_REQUEST", message, details: error.details };
     }
+    if (plan.kind === "answer") return plan.result;
 
-    if (data.length > PROPOSAL_BYTES_MAX) {
-      const message = `the command needs ${data.length} bytes in the log; at most ${PROPOSAL_BYTES_MAX} are allowed`;
-      for (const item of items) {
-        this.ports.load.remove(item.picks);
-        item.resolve({
-          outcome: "refused",
-          code: "TRIAD_FRAME_TOO_LARGE",
-          message,
-          index: this.ports.appliedIndex(),
-        });
-      }
+    const bytes = encodeLoggedCommand(plan.command, entry.level);
+    if (ENTRY_HEAD_BYTES + bytes.length <= PROPOSAL_BYTES_MAX) return { plan, bytes };
+    const message = `the command needs ${ENTRY_HEAD_BYTES + bytes.length} bytes in the log; at most ${PROPOSAL_BYTES_MAX} are allowed`;
+    return { outcome: "refused", code: "TRIAD_FRAME_TOO_LARGE", message };
+  }
+
+  /** Returns the reason if the log rejects the entry. */
+  private append(entry: Entry): ProposalFailure | undefined {
+    if (entry.size === 0) {
+      const last = this.pending.at(-1)?.entry;
+      if (last === undefined) this.answer(entry, this.ports.appliedIndex());
+      else last.replies.push(...entry.replies); // Q8
       return undefined;
     }
 
-    const outcome = this.ports.append(data);
-    if (outcome.ok) {
-      this.pending.set(outcome.index, { term: outcome.term, at, items });
-      this.inFlight += items.length;
-      return undefined;
+    const outcome = this.ports.append(joinLoggedCommands(entry.at, entry.takeParts(), entry.level));
+    if (!outcome.ok) {
+      this.drop(entry, outcome.reason);
+      return outcome.reason;
     }
+    this.pending.push({ index: outcome.index, term: outcome.term, entry });
+    this.inFlight += entry.size;
+    return undefined;
+  }
 
-    this.rejectPlanned(items, outcome.reason);
-    return outcome.reason;
+  private answer({ replies, picks }: Entry, index: number): void {
+    this.ports.load.remove(picks);
+    for (const { sender, result } of replies) sender.resolve({ ...result, index });
+  }
+
+  private drop({ replies, picks, state }: Entry, reason: ProposalFailure): void {
+    this.ports.load.remove(picks);
+    this.ports.dropped(state.writes());
+    this.rejectProposals(
+      replies.map(({ sender }) => sender),
+      reason,
+    );
   }
 
   /** Also rejects the queued ends of their steps (Q6). */
-  private rejectPlanned(items: readonly PlannedProposal[], reason: ProposalFailure): void {
+  private rejectProposals(proposals: readonly Proposal[], reason: ProposalFailure): void {
     const fences = new Set<number>();
-    for (const { command, picks, reject } of items) {
-      this.ports.load.remove(picks);
+    for (const { command, reject } of proposals) {
       reject(new ProposalError(reason));
-      if (command.type === "EffectDone" || command.type === "ToolEnded") fences.add(command.fence);
+      if (carriesResult(command)) fences.add(command.fence);
     }
 
     for (const queued of this.runningWork.splice(0)) {
@@ -307,53 +318,32 @@ export class ProposalQueue {
     }
   }
 
-  /**
-   * An entry's timestamp. It stands still until a longer retention of this leader is in the log, or
-   * the old retention would remove records first.
-   */
-  private logTime(nowMs: number): number {
-    const beforeTeam = this.ports.timeBeforeTeam();
-    if (beforeTeam !== undefined) return beforeTeam;
-    const at = this.ports.heldLogTime();
-    if (at === undefined) return nowMs;
-    const isConfigured = [...this.pending.values()].some(({ items }) =>
-      items.some(({ planned }) => planned.type === "SetConfig"),
-    );
-    return isConfigured ? nowMs : at;
+  /** What applying a committed entry gives, if this queue has made it. */
+  findPlanned(index: number, term: number): AppliedEntry | undefined {
+    const [first] = this.pending;
+    return first?.index === index && first.term === term ? first.entry.toApplied() : undefined;
   }
 
   /**
-   * The content of an entry of plain commands that was proposed here, so that it need not be
-   * decoded.
+   * Call this after each committed entry, when the state has its writes. Answers its commands, or
+   * rejects them if another entry took its place.
    */
-  findProposedContent({
-    index,
-    term,
-  }: {
-    readonly index: number;
-    readonly term: number;
-  }): { at: number; commands: Command[] } | undefined {
-    const pending = this.pending.get(index);
-    if (pending?.term !== term || pending.items.some(({ isPlain }) => !isPlain)) return undefined;
-    return { at: pending.at, commands: pending.items.map(({ planned }) => planned) };
-  }
-
-  /**
-   * The entry at this index was applied. Answers its commands, or rejects them if another entry
-   * took its place.
-   */
-  applied(index: number, term: number, results: readonly CommandResult[]): void {
-    const pending = this.pending.get(index);
-    if (pending === undefined) return;
-    this.pending.delete(index);
-    this.inFlight -= pending.items.length;
-    this.schedule();
-    for (const [i, item] of pending.items.entries()) {
-      this.ports.load.remove(item.picks);
-      const result = results[i];
-      if (pending.term === term && result !== undefined) item.resolve({ ...result, index });
-      else item.reject(new ProposalError("lost"));
+  applied(index: number, term: number): void {
+    const [first] = this.pending;
+    if (first?.index === index && first.term === term) {
+      this.pending.shift();
+      this.pending[0]?.entry.state.rebase(this.ports.state);
+      this.inFlight -= first.entry.size;
+      this.answer(first.entry, index);
+    } else {
+      this.dropPending();
     }
+    this.schedule();
+  }
+
+  private dropPending(): void {
+    for (const { entry } of this.pending.splice(0)) this.drop(entry, "lost");
+    this.inFlight = 0;
   }
 
   /**
@@ -362,29 +352,9 @@ export class ProposalQueue {
    */
   abandon(reason: "lost" | "stopped"): void {
     if (reason === "stopped") this.stopped = true;
-    const pending = [...this.pending.values()];
-    this.pending.clear();
-    this.inFlight = 0;
-    for (const { items } of pending)
-      for (const item of items) item.reject(new ProposalError("lost"));
+    this.dropPending();
     for (const item of this.takeAll())
       item.reject(new ProposalError(reason === "lost" ? "notLeader" : reason));
     this.ports.load.clear();
-  }
-}
-
-/**
- * Checks Q3. Commands from the bus were decoded before, but not those made from an HTTP request or
- * extended here.
- */
-function findSchemaError(
-  command: Command,
-): { readonly message: string; readonly details?: unknown } | undefined {
-  try {
-    checkCommand(command);
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof TriadError)) throw error;
-    return { message: `the command ${command.type} is invalid`, details: error.details };
   }
 }

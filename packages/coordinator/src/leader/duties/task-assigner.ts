@@ -86,14 +86,14 @@ export class TaskAssigner {
     if (!leads() || this.isAssigning) return;
     this.isRefused = false;
     const nowMs = clock.wallMs();
-    const { plan, placed, asleep } = planWaiting(waiting, nowMs);
+    const { command, placed, asleep } = planWaiting(waiting, nowMs);
     for (const task of asleep) this.setRetryTimers(task, nowMs);
-    if (plan?.kind !== "append") {
+    if (command === undefined) {
       if (waiting.hasUntried) this.schedule();
       return;
     }
     this.isAssigning = true;
-    propose(plan.command)
+    propose(command)
       .then((result) => {
         if (result.outcome === "refused") throw new Error(result.message ?? "refused");
         this.schedule();

@@ -6,6 +6,7 @@
 import type { Command, CommandResult } from "@triad/protocol";
 import { CACHE_SWEEP_MS, ExpiringMap } from "@triad/protocol/internal";
 import { refuseCommand } from "../../rules/state/store/application.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** Enough for some 30,000 ids. */
 const BYTES_MAX: number = 1024 * 1024;
@@ -18,9 +19,18 @@ export class RemovedTasks {
     this.ids.set(id, true, id.length);
   }
 
-  /** Returns a rejection if the command would open one of these tasks again. */
-  check(command: Command): CommandResult | undefined {
-    if (command.type !== "OpenTask" || this.ids.get(command.task) === undefined) return undefined;
+  /**
+   * Returns a rejection if the command has opened one of these tasks again, or one whose removal is
+   * not committed yet.
+   */
+  check(
+    command: Command,
+    result: CommandResult,
+    committed: StateReader,
+  ): CommandResult | undefined {
+    const isOpened = command.type === "OpenTask" && result.outcome === "ok";
+    if (!isOpened || !(this.ids.get(command.task) || committed.task(command.task)))
+      return undefined;
     return refuseCommand("TRIAD_TASK_NOT_FOUND", `task ${command.task} has been deleted`);
   }
 }

@@ -5,17 +5,17 @@
  * packages/migrations.
  */
 import type { Command, CommandResult } from "@triad/protocol";
-import { type ApplyResult, applyCommand, applyEntry } from "./apply.ts";
+import { type ApplyResult, applyCommand, applyEntry, type Route } from "./apply.ts";
 import type { Sha256, StateEvent } from "./store/application.ts";
 import { isCheckpointDue, type SinceCheckpoint } from "./store/checkpoint.ts";
 import type { StateSource } from "./store/state-reader.ts";
-import { Transaction } from "./store/transaction.ts";
+import { Transaction, type Writes } from "./store/transaction.ts";
 
-/** The result of a command's dry run, and the state after it. */
-export interface DryRunResult {
+/** A command that the leader has applied, and may now append to the log. */
+export interface PlannedCommand {
   readonly result: CommandResult;
   readonly events: readonly StateEvent[];
-  readonly after: StateSource;
+  readonly writes: Writes;
 }
 
 export interface Rules {
@@ -25,26 +25,23 @@ export interface Rules {
     at: number,
     sha256: Sha256,
   ) => ApplyResult;
-  /**
-   * A dry run on a copy of the state, by which the leader sees a command's result before it appends
-   * it. Skips everything that neither its answer nor its routing reads. The name can't change,
-   * because the frozen rules of each release implement it.
-   */
-  readonly rehearse: (
+  /** Gives the same as `applyEntry` would for the command with the picks of `route`. */
+  readonly planCommand: (
     state: StateSource,
     command: Command,
     at: number,
     sha256: Sha256,
-  ) => DryRunResult;
+    route: Route,
+  ) => PlannedCommand;
   readonly isCheckpointDue: (since: SinceCheckpoint) => boolean;
 }
 
 export const rules: Rules = {
   applyEntry,
-  rehearse(state, command, at, sha256) {
+  planCommand(state, command, at, sha256, route) {
     const tx = new Transaction(state);
-    // `true` is `isDryRun`, which skips the work that routing does not need.
-    return { ...applyCommand(tx, command, at, sha256, true), after: tx };
+    const { result, events } = applyCommand(tx, command, at, sha256, route);
+    return { result, events, writes: tx.writes() };
   },
   isCheckpointDue,
 };

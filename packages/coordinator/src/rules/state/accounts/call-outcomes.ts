@@ -31,7 +31,6 @@ export function noteCallOutcome(
   effect: EffectRecord,
   command: EffectDone,
 ): void {
-  if (app.isDryRun) return;
   const { task, outcome, serviceMs = 0, failedModels = [], invalidCalls = [] } = command;
   // Views show the calls of guardrails with those of the first step.
   const step = command.step === CHECK_STEP ? 1 : command.step;

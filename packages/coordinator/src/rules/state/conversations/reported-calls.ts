@@ -7,8 +7,7 @@
  * the conversation last heard of. Before a step starts, one new note reports the differences.
  * Stored events never change, so the provider's prompt cache stays valid.
  *
- * A task is settled once it has ended and all its calls are reported. The leader's dry run of a
- * command (`isDryRun`) skips all this.
+ * A task is settled once it has ended and all its calls are reported.
  */
 
 import type { WatchedTask } from "../records/effect-records.ts";
@@ -33,7 +32,6 @@ export function reportCallChanges(
   before: ConversationRecord,
   current: TaskRecord,
 ): ConversationRecord {
-  if (app.isDryRun) return before;
   const watched = readWatched(app.tx, before.id);
   if (watched.length === 0) return before;
   const { compared, skipped, isCutShort } = compareWatchedTasks(app.tx, watched, current);
@@ -106,7 +104,7 @@ export function reportOpenStep(
   end: "waits" | "committed" | "stopped",
 ): ConversationRecord {
   const { step } = task;
-  if (app.isDryRun || step === null) return before;
+  if (step === null) return before;
   const isCommitted = end === "committed";
   const isWaiting = end === "waits";
   // The calls of a step that is not committed may still change.

@@ -4,7 +4,7 @@
  * serve for display, because they begin with a guess and forget old results.
  */
 
-import type { Requirements } from "@triad/protocol";
+import type { Assignment, Requirements } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { SkillCounts, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -13,16 +13,12 @@ import { listRequiredSkills } from "./candidates.ts";
 const RECEIVERS_MAX = 32;
 
 /**
- * @param to undefined if the router must choose, and finds no free slot now. Such a hand-off is not
- *   counted.
+ * Call this once the router has chosen. If it had to choose the agent and found no free slot, the
+ * hand-off is not counted.
  */
-export function countHandOff(
-  app: Application,
-  task: TaskRecord,
-  from: string | null,
-  to: string | undefined,
-): void {
-  if (to !== undefined && !task.isStaffTry) countReceiver(app, from, "handedTo", to);
+export function countHandOffs(app: Application, picks: readonly Assignment[]): void {
+  for (const { task, from, to = picks.find((pick) => pick.task === task)?.agent } of app.handOffs)
+    if (to !== undefined) countReceiver(app, from, "handedTo", to);
 }
 
 /** Call this when a task gets its first agent. It counts only if another agent has called it. */
@@ -33,12 +29,12 @@ export function countCall(app: Application, { parent, isStaffTry }: TaskRecord, 
 }
 
 function countReceiver(
-  { tx, isDryRun }: Application,
+  { tx }: Application,
   from: string | null,
   field: "handedTo" | "called",
   to: string,
 ): void {
-  const agent = isDryRun || from === null ? undefined : tx.agent(from);
+  const agent = from === null ? undefined : tx.agent(from);
   if (agent === undefined) return;
   const receivers = agent[field] ?? [];
   const count = receivers.find(([name]) => name === to)?.[1] ?? 0;

@@ -46,7 +46,6 @@ export type StateEvent =
       readonly worker: string;
       readonly fence: Fence;
     }
-  | { readonly kind: "waiting"; readonly task: string }
   /** The task, or a task that it has called, starts or stops waiting for a service. */
   | { readonly kind: "outage"; readonly task: string }
   /** The task, or a task that it has called, starts or stops waiting for a signal. */
@@ -125,11 +124,14 @@ export class Application {
   readonly seq: number;
   readonly sha256: Sha256;
   readonly events: StateEvent[] = [];
-  /**
-   * True during the leader's dry run of the command, on a copy of the state that it discards. A dry
-   * run skips all work that neither the command's reply nor its routing depends on.
-   */
-  readonly isDryRun: boolean;
+  /** The tasks with a step that waits for a worker. After the command, the router may assign it. */
+  readonly waiting: Set<string> = new Set();
+  /** After the router's choice, these are counted. `to` is undefined if the router decides. */
+  readonly handOffs: {
+    readonly task: string;
+    readonly from: string;
+    readonly to?: string | undefined;
+  }[] = [];
   /**
    * Ended tasks and finished steps. After the command, their callers are told, and calls that
    * nobody waits for any more are cancelled.
@@ -158,8 +160,7 @@ export class Application {
   /** The fences that this command has issued. Each command has a range of FENCE_STRIDE. */
   private issuedFenceCount = 0;
 
-  constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, isDryRun = false) {
-    this.isDryRun = isDryRun;
+  constructor(tx: Transaction, at: number, seq: number, sha256: Sha256) {
     this.tx = tx;
     this.at = at;
     this.seq = seq;
@@ -185,6 +186,12 @@ export class Application {
       this.mayRest.push(task.id);
   }
 
+  /** Stores a task whose step may wait for a worker now. */
+  offerTask(task: TaskRecord): void {
+    this.putTask(task);
+    if (task.step?.members.some(({ state }) => state === "waiting")) this.waiting.add(task.id);
+  }
+
   putConversation(conversation: ConversationRecord): void {
     this.tx.put(keys.conversation(conversation.id), conversation);
   }
@@ -205,7 +212,7 @@ export class Application {
     conversation: Chain,
     event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at">,
   ): Chain {
-    if (this.isDryRun || hasHandlers(conversation)) return conversation;
+    if (hasHandlers(conversation)) return conversation;
     const appended = appendEvent(
       { root: conversation.root, seq: conversation.events },
       { ...event, at: this.at },
@@ -221,7 +228,7 @@ export class Application {
     task: TaskRecord,
     event: Partial<TaskEventRecord> & Pick<TaskEventRecord, "event">,
   ): TaskRecord {
-    if (this.isDryRun || task.scores !== undefined) return task;
+    if (task.scores !== undefined) return task;
     const n = task.events + 1;
     const record: TaskEventRecord = {
       step: 0,

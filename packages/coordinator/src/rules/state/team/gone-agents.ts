@@ -87,7 +87,7 @@ function failIfGone(app: Application, id: string, removedAgents: readonly string
         : undefined;
   const conversation = error === undefined ? undefined : tx.conversation(task.conversation);
   if (error === undefined || conversation === undefined) return false;
-  if (task.undoing === undefined) endTask(app, task, conversation, "failed", { error, picks: [] });
+  if (task.undoing === undefined) endTask(app, task, conversation, "failed", { error });
   else askToUndo(app, task, error);
   return true;
 }

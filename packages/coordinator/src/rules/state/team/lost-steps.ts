@@ -43,7 +43,7 @@ function releaseTask(app: Application, id: string): number {
     const member = task?.step?.members[k];
     if (task === undefined || member === undefined || !hasLostWorker(app.tx, member)) continue;
     const counted = countDeath(app.tx, task, member);
-    loseAssignment(app, replaceMember(task, counted), counted, false, []);
+    loseAssignment(app, replaceMember(task, counted), counted, false);
     records += RECORDS_OF_RELEASE;
   }
   return records;

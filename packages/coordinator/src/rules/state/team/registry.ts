@@ -72,9 +72,6 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   const manifest = knownManifest ?? sentManifest;
   if (manifest === undefined)
     return refuseCommand("TRIAD_TEAM_INCOMPLETE", "the cluster has not received the whole team");
-  // The leader's dry run stops here. Installing thousands of agents on its copy as well would be
-  // too expensive, and apply decides anyway.
-  if (command.manifest === undefined && app.isDryRun) return ok;
   if (manifest.agents.length > limits.AGENTS_MAX)
     return refuseCommand("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
   if (sentManifest !== undefined && hashManifest(sentManifest, app.sha256) !== digest)

@@ -4,7 +4,6 @@
  * the sender afterwards cancels them.
  */
 import {
-  type Assignment,
   idIn,
   labelsOf,
   limits,
@@ -47,13 +46,8 @@ export function createOrder(
   };
 }
 
-function toOrder(
-  app: Application,
-  sender: TaskRecord,
-  { id, to, key, input }: Send,
-  picks: readonly Assignment[],
-): OpenTask {
-  const fields = { to, actorKey: key, input, assign: picks, ...labelsOf(sender) };
+function toOrder(app: Application, sender: TaskRecord, { id, to, key, input }: Send): OpenTask {
+  const fields = { to, actorKey: key, input, assign: [], ...labelsOf(sender) };
   return resolveAddress(app.tx, createOrder(app, spaceOf(sender.id), `send ${id}`, fields));
 }
 
@@ -75,7 +69,7 @@ export function checkMessages(
   messages: StepMessages,
 ): TaskError | undefined {
   const [refusal] = messages.sends.flatMap(
-    (send) => checkAddress(app.tx, toOrder(app, task, send, [])) ?? [],
+    (send) => checkAddress(app.tx, toOrder(app, task, send)) ?? [],
   );
   if (refusal !== undefined) return { code: refusal.code ?? "", message: refusal.message ?? "" };
   return checkSender(app.tx, task) ?? checkTimers(app.tx, task, messages);
@@ -85,10 +79,9 @@ export function deliver(
   app: Application,
   sender: TaskRecord,
   send: Send,
-  picks: readonly Assignment[],
   mark: BackgroundRecord = { kind: "sent", by: sender.id },
 ): void {
-  const order = toOrder(app, sender, send, picks);
+  const order = toOrder(app, sender, send);
   if (app.tx.task(order.task) !== undefined) return;
   copyRuntimeContext(app, sender, order.task);
   addTask(app, order, { background: mark });
@@ -114,5 +107,5 @@ export function sendUndo(app: Application, called: TaskRecord): void {
   if (input === undefined) return;
   app.putTask({ ...called, parent: { ...parent, isUndone: true } });
   const send = { id: `undo ${called.id}`, to: actor.name, key: actor.key, input };
-  deliver(app, called, send, [], { kind: "sent", by: parent.task, undoes: called.id });
+  deliver(app, called, send, { kind: "sent", by: parent.task, undoes: called.id });
 }

@@ -59,7 +59,7 @@ function cancelForTask(app: Application, root: TaskRecord, task: TaskRecord): vo
 
 function cancelForAgent(app: Application, task: TaskRecord): void {
   if (!isCancellable(task)) return;
-  const ending = { error: CANCELLED.byAgent, picks: [] };
+  const ending = { error: CANCELLED.byAgent };
   endTask(app, task, getConversation(app, task), "cancelled", ending);
 }
 
@@ -136,13 +136,13 @@ function resume(
   const task: TaskRecord = { ...fields, background: resumed };
   if (context !== undefined) app.tx.put(keys.runtimeContext(task.id), { sealed: context });
   removeCancelMark(app.tx, task.id);
-  if (task.failedStep !== undefined) reopenTask(app, task, []);
+  if (task.failedStep !== undefined) reopenTask(app, task);
   else requeue(app, task);
 }
 
 /** Opens a task again that was cancelled before it began. */
 function requeue(app: Application, ended: TaskRecord): void {
   const task = app.announce({ ...markTaskOpen(app, ended), phase: "queued" }, { event: "retried" });
-  if (task.startAt === undefined) startOrEnqueue(app, task, getConversation(app, task), []);
+  if (task.startAt === undefined) startOrEnqueue(app, task, getConversation(app, task));
   else app.putTask({ ...task, status: "queued" });
 }

@@ -9,14 +9,7 @@
  *   So if a background task gets a report itself, its answer is passed on.
  */
 
-import {
-  type Assignment,
-  type Heard,
-  limits,
-  nameIn,
-  type OpenTask,
-  withoutHead,
-} from "@triad/protocol";
+import { type Heard, limits, nameIn, type OpenTask, withoutHead } from "@triad/protocol";
 import { isQueuedReport } from "../../conversations/conversation-order.ts";
 import { putInput } from "../../conversations/input-store.ts";
 import { truncateText } from "../../conversations/notes.ts";
@@ -48,12 +41,7 @@ const QUOTE_LENGTH_MAX = 16_000;
 const REQUEST_LENGTH_MAX = 200;
 
 /** @param context the encrypted `runtimeContext` that the ended task had */
-export function reportEnd(
-  app: Application,
-  id: string,
-  context: string | undefined,
-  picks: readonly Assignment[],
-): void {
+export function reportEnd(app: Application, id: string, context: string | undefined): void {
   const { tx } = app;
   const task = tx.task(id);
   if (task?.phase !== "ended" || isCancelledSilently(task)) return;
@@ -76,7 +64,7 @@ export function reportEnd(
     facts: {},
     ...(task.outputFiles && { files: task.outputFiles }),
     ...(replyTo !== undefined && { replyTo }),
-    assign: picks,
+    assign: [],
   };
   if (checkRemoval(tx, order) !== undefined) return;
 

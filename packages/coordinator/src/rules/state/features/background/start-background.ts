@@ -53,7 +53,7 @@ export function startBackground(
     observations: [],
     ...(command.startAt !== undefined && { startAt: command.startAt }),
     ...(files && { files }),
-    assign: command.assign,
+    assign: [],
   };
   const refusal =
     checkStart(tx, owner, request, record) ??

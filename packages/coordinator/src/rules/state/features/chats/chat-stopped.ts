@@ -22,10 +22,10 @@ export function applyChatStopped(app: Application, command: ChatStopped): Comman
       stoppedRun: { ...stoppedRun, ...(cutOff !== undefined && { cutOff }) },
     });
   } else if (findStepToUndo(app.tx, { ...task, step: undoing.step }) === undefined) {
-    continueUndo(app, task, []);
+    continueUndo(app, task);
   } else {
     app.putTask({ ...withoutReplay(task), step: startAt(step, 0) });
-    app.emit({ kind: "waiting", task: task.id });
+    app.waiting.add(task.id);
   }
   return { ...ok, task: task.id };
 }

@@ -44,5 +44,5 @@ function delayStep(app: Application, task: TaskRecord, retryAt: number): void {
     member.state === "waiting" && member.because === "lost" ? { ...member, retryAt } : member,
   );
   app.putTask({ ...task, step: { ...task.step, members } });
-  app.emit({ kind: "waiting", task: task.id });
+  app.waiting.add(task.id);
 }

@@ -51,7 +51,7 @@ export function applyShape(
 ): ConversationRecord {
   const { tx } = app;
   const { shape, ...message } = readChatMessage(tx, task);
-  if (shape === undefined || app.isDryRun) return before;
+  if (shape === undefined) return before;
   tx.put(keys.chatMessage(task), {
     ...message,
     shape: { upTo: shape.upTo, hidden: [], appended: [], tasks: [] },

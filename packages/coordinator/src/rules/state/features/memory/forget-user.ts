@@ -26,7 +26,7 @@ export function forgetUser(app: Application, { space, user }: ForgetUser): Comma
   // The memory may be empty only because the step that has set a fact still waits.
   const isNoted = noteMemoryDeleted(app, person);
   if (readUser(tx, person) === undefined) return isNoted ? ok : { outcome: "duplicate" };
-  if (app.isDryRun || forgetBatch(app, person, { records: FIRST_BATCH_RECORDS })) return ok;
+  if (forgetBatch(app, person, { records: FIRST_BATCH_RECORDS })) return ok;
   tx.put(keys.forgetUser(person), { at: app.at });
   tx.put(keys.meta, markRemovalPending(tx.meta(), "deleted"));
   return ok;

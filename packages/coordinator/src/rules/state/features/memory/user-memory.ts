@@ -262,7 +262,7 @@ export function removeUserValues(
   task: TaskRecord,
   isRemoved?: (value: UserValue) => boolean,
 ): void {
-  if (app.isDryRun || task.user === undefined) return;
+  if (task.user === undefined) return;
   // The key is built directly, because the version that runs the task now may have no memory.
   const person = toPersonKey(spaceOf(task.id), task.user);
   const updates = removeValues(app.tx, listStoredFacts(readUser(app.tx, person)), isRemoved);
@@ -278,7 +278,6 @@ export function removeUserValues(
  */
 export function rememberExchange(app: Application, task: TaskRecord, agent: string): void {
   if (
-    app.isDryRun ||
     task.status !== "completed" ||
     task.isStaffTry ||
     task.isTemporary ||

@@ -58,7 +58,6 @@ const isSameSubject = (a: ScoreSubject, b: ScoreSubject): boolean =>
 
 /** Stores the outcome, and updates all statistics that count it (N2). */
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
-  if (app.isDryRun) return;
   // The tasks of subagents, those that compute scores, and an operator's trial runs don't count.
   const isUserRequest =
     (task.parent ?? task.scores ?? task.background) === undefined && !task.isStaffTry;

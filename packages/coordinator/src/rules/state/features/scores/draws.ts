@@ -60,7 +60,7 @@ export function chooseVariant(
   pick: Assignment,
 ): string | undefined {
   const { tx } = app;
-  const declared = app.isDryRun || task.isStaffTry ? undefined : readDeclaredVariants(tx, pick);
+  const declared = task.isStaffTry ? undefined : readDeclaredVariants(tx, pick);
   if (declared === undefined) return undefined;
   const { agent } = pick;
   const root = findRootTask(tx, task);
@@ -153,7 +153,7 @@ export function chargeVariant(
   { usage, serviceMs }: StepFinished,
 ): void {
   const { tx } = app;
-  if (variant === undefined || agent === null || app.isDryRun) return;
+  if (variant === undefined || agent === null) return;
   const draw = tx.outcome(findRootTask(tx, task).id)?.draws.find((one) => one.agent === agent);
   const record = readVariants(tx, agent);
   const before = record.arms.find((arm) => matchesArm(draw, arm));

@@ -141,7 +141,7 @@ function recordScore(
 
 /** Call this when an ended task is reopened. Removes its scores, and keeps its ratings. */
 export function removeScores(app: Application, task: TaskRecord): void {
-  const outcome = app.isDryRun ? undefined : app.tx.outcome(task.id);
+  const outcome = app.tx.outcome(task.id);
   if (outcome === undefined) return;
   removeScorings(app, outcome.scores);
   putOutcome(app, task, { ...outcome, scores: [] });

@@ -123,7 +123,7 @@ export function beginEffect(
     // The undo of a subagent's work names the task that did the work.
     const calledTaskId = subagentCall.undoes ?? subagentCall.task;
     const reply = markIntended(app, owner, { ...record, call: calledTaskId });
-    openCall(app, task, command, command.n, subagentCall, command.assign ?? []);
+    openCall(app, task, command, command.n, subagentCall);
     return reply;
   }
   const reply = markIntended(

@@ -309,11 +309,10 @@ function callSubagentAgain(
     outcome: null,
   };
   const result = markIntended(app, owner, record);
-  const picks = command.assign ?? [];
-  const reusesTask = continueCall(app, task, command, record, order, picks);
+  const reusesTask = continueCall(app, task, command, record, order);
   if (reusesTask) return result;
   writeEffect(app, command, { ...record, state: "intended", call: order.task });
-  openCall(app, task, command, command.n, order, picks);
+  openCall(app, task, command, command.n, order);
   return result;
 }
 

@@ -11,13 +11,7 @@
  *   count.
  */
 
-import {
-  type Assignment,
-  aggregationOf,
-  type NextMove,
-  type TaskError,
-  type Verdict,
-} from "@triad/protocol";
+import { aggregationOf, type NextMove, type TaskError, type Verdict } from "@triad/protocol";
 import {
   aggregate,
   type MemberVote,
@@ -47,7 +41,6 @@ export function settleVote(
   task: TaskWithStep,
   strategy: Ensemble,
   answers: readonly MemberOutput[],
-  picks: readonly Assignment[],
   isAtDeadline: boolean,
 ): VoteState {
   const { step } = task;
@@ -88,7 +81,7 @@ export function settleVote(
     factSources.map(({ agent, partial }) => ({ agent, facts: partial.facts })),
   );
   const missing = vote.missing.flatMap((rank) => ranked[rank]?.member ?? []).sort((a, b) => a - b);
-  commitVote(app, task, { winner, agreeing, answers, vote, facts, missing }, picks, isAtDeadline, {
+  commitVote(app, task, { winner, agreeing, answers, vote, facts, missing }, isAtDeadline, {
     aggregate: kind,
     ...(isVote && { votes: vote.votes, of: step.members.length, majority: vote.majority }),
     ...(contradictions.length === 0 ? {} : { contradictions }),
@@ -132,7 +125,6 @@ function commitVote(
   app: Application,
   task: TaskWithStep,
   result: VoteResult,
-  picks: readonly Assignment[],
   isAtDeadline: boolean,
   verdict: Verdict,
 ): void {
@@ -145,7 +137,6 @@ function commitVote(
   const othersUsage = learnFromOtherMembers(app, task, answers, winner);
   abortOtherMembers(app, task.step, winner.member.member);
   const commitOptions = {
-    picks,
     members,
     others: othersUsage,
     verdict,

@@ -11,13 +11,12 @@
  *   routed, retried and continued like any other.
  */
 
-import { type Assignment, CHECK_STEP, type Joiner, type Verdict } from "@triad/protocol";
+import { CHECK_STEP, type Joiner, type Verdict } from "@triad/protocol";
 import { joinFacts } from "../../../aggregation/join-facts.ts";
 import type { OpenStep, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { toEventText } from "../../store/bodies.ts";
 import { removePartials } from "../../store/step-outputs.ts";
-import { assignPicks } from "../execution/assignment.ts";
 import { commitStep } from "../execution/commit-step.ts";
 import { endTask, freeConversation } from "../lifecycle/task-lifecycle.ts";
 import { settleVote } from "./ensemble-vote.ts";
@@ -48,12 +47,7 @@ export function isEnsembleStep({ strategy, step, undoing }: TaskRecord): boolean
  * Otherwise it stores the task, except at a deadline, where the caller ends it.
  * @param isAtDeadline decide with the results at hand
  */
-export function settleEnsemble(
-  app: Application,
-  task: TaskRecord,
-  picks: readonly Assignment[],
-  isAtDeadline: boolean,
-): boolean {
+export function settleEnsemble(app: Application, task: TaskRecord, isAtDeadline: boolean): boolean {
   const { step, strategy } = task;
   if (step === null || strategy.kind !== "ensemble")
     throw new Error(`task ${task.id} has no open ensemble step`);
@@ -67,16 +61,16 @@ export function settleEnsemble(
   const { by: joiner } = strategy;
   const outcome =
     joiner === undefined
-      ? settleVote(app, open, strategy, answers, picks, isAtDeadline)
-      : settleJoin(app, open, joiner, answers, picks, isAtDeadline);
+      ? settleVote(app, open, strategy, answers, isAtDeadline)
+      : settleJoin(app, open, joiner, answers, isAtDeadline);
   if (outcome === "decided") return true;
   // At a deadline without a quorum, the caller ends the task as expired.
   if (isAtDeadline) return false;
   if (outcome === "impossible") {
-    failEnsemble(app, task, step, picks);
+    failEnsemble(app, task, step);
     return true;
   }
-  app.putTask(assignPicks(app, task, picks));
+  app.offerTask(task);
   // The other members may all wait for people.
   freeConversation(app, task);
   return false;
@@ -91,7 +85,6 @@ function settleJoin(
   task: TaskWithStep,
   joiner: Joiner,
   answers: readonly MemberOutput[],
-  picks: readonly Assignment[],
   isAtDeadline: boolean,
 ): VoteState {
   const { step, strategy } = task;
@@ -136,18 +129,13 @@ function settleJoin(
     last.member,
     { ...last.partial, facts, files },
     { kind: "handoff", ...joiner },
-    { picks, missing: [], members, others: othersUsage, verdict, joins: true },
+    { missing: [], members, others: othersUsage, verdict, joins: true },
   );
   removePartials(app, task.id);
   return "decided";
 }
 
-function failEnsemble(
-  app: Application,
-  task: TaskRecord,
-  step: OpenStep,
-  picks: readonly Assignment[],
-): void {
+function failEnsemble(app: Application, task: TaskRecord, step: OpenStep): void {
   const conversation = app.tx.conversation(task.conversation);
   if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
   const failed = step.members.find((member) => member.error !== null);
@@ -155,5 +143,5 @@ function failEnsemble(
     code: "TRIAD_STEP_FAILED",
     message: "the members of the ensemble could not decide",
   };
-  endTask(app, task, conversation, "failed", { error, picks, failedStep: step });
+  endTask(app, task, conversation, "failed", { error, failedStep: step });
 }

@@ -3,8 +3,8 @@
  * token), which the worker sends with its reports. So a worker that has lost its step can no longer
  * change it. Fences are created only here.
  *
- * The leader chooses beforehand, and writes picks into the command: an agent and a worker for each
- * member of a step. A step has one member, or one for each agent of an ensemble. Each assignment
+ * The leader's router chooses, and its picks are logged with the command: an agent and a worker for
+ * each member of a step. A step has one member, or one for each agent of an ensemble. Each assignment
  * begins a new run of the member's code, and the field `start` counts these runs.
  */
 
@@ -14,7 +14,7 @@ import { pinStart } from "../../conversations/pinned-view.ts";
 import { reportCallChanges } from "../../conversations/reported-calls.ts";
 import { pinUserFacts } from "../../features/memory/user-facts.ts";
 import { chooseVariant } from "../../features/scores/draws.ts";
-import { countCall } from "../../learning/work-counts.ts";
+import { countCall, countHandOffs } from "../../learning/work-counts.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import type { WorkerRecord } from "../../records/worker-records.ts";
 import type { Application } from "../../store/application.ts";
@@ -52,16 +52,21 @@ function isWorkerCurrent(worker: WorkerRecord | undefined, token: number): boole
   return worker !== undefined && worker.state === "up" && worker.token === token;
 }
 
+/** The last stage of a command: assigns the steps that it has left waiting. */
+export function assignWaitingSteps(app: Application, picks: readonly Assignment[]): void {
+  countHandOffs(app, picks);
+  for (const id of new Set(picks.map((pick) => pick.task))) {
+    const task = app.waiting.has(id) ? app.tx.task(id) : undefined;
+    if (task?.phase === "open") app.putTask(assignPicks(app, task, picks));
+  }
+}
+
 /**
  * Assigns the leader's picks to the waiting members of the task's open step. A pick that no longer
  * fits is skipped: one for another step, a worker whose token is void, or an agent other than the
  * one the member is reserved for. The member keeps waiting, and the leader assigns it again.
  */
-export function assignPicks(
-  app: Application,
-  task: TaskRecord,
-  picks: readonly Assignment[],
-): TaskRecord {
+function assignPicks(app: Application, task: TaskRecord, picks: readonly Assignment[]): TaskRecord {
   let current = task;
   for (const pick of picks) {
     if (pick.task !== task.id || current.step === null || pick.step !== current.step.n) continue;
@@ -87,8 +92,6 @@ export function assignPicks(
     const chosen = member.alternatives === undefined ? member : clearAlternatives(member, pick);
     current = assignMember(app, pinUserFacts(app, current, pick.worker), chosen, pick);
   }
-  if (current.step?.members.some((member) => member.state === "waiting"))
-    app.emit({ kind: "waiting", task: current.id });
   return current;
 }
 

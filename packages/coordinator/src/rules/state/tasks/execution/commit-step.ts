@@ -34,7 +34,6 @@ import { buildNegotiationTerms, learnCommitted } from "../../learning/learning.t
 import { hasHandlers } from "../../records/actor-records.ts";
 import { isReport } from "../../records/background-records.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
-import { keys } from "../../records/keys.ts";
 import type {
   ConversationRecord,
   Member,
@@ -115,7 +114,6 @@ export function commitStep(
   if ("error" in factsResult) {
     endTask(app, task, storedConversation, "failed", {
       error: factsResult.error,
-      picks: options.picks,
     });
     return;
   }
@@ -161,7 +159,7 @@ export function commitStep(
   // 6. Go on with the next round, hand off, or finish.
   if (goesOn !== undefined) {
     const nextRound = { ...createStep(record.n + 1, null, agent, 1), ...getJob(task.step) };
-    openNextRound(app, committed, conversation, nextRound, options.picks);
+    openNextRound(app, committed, conversation, nextRound);
   } else if (next.kind === "handoff") handOff(app, committed, conversation, author, next, options);
   else if (next.kind === "finish")
     finishTask(app, committed, conversation, partial, options, agent);
@@ -170,14 +168,14 @@ export function commitStep(
 /** Returns the conversation, whose queue may have grown by a message to the step's own actor. */
 function commitMessages(
   app: Application,
-  { task, options }: FinishedStep,
+  { task }: FinishedStep,
   conversation: ConversationRecord,
   messages: StepMessages,
 ): ConversationRecord {
   const effects = app.tx.effects(task.id, task.step.n, 0);
   changeTimers(app, task, messages, createUndoMarker(app.tx, task, [effects]));
   app.putConversation(conversation);
-  for (const send of messages.sends) deliver(app, task, send, options.picks);
+  for (const send of messages.sends) deliver(app, task, send);
   return getConversation(app, task);
 }
 
@@ -267,9 +265,7 @@ function appendStepEvents(
     goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
 
   const sharesTexts =
-    !app.isDryRun &&
-    task.strategy.kind === "single" &&
-    app.tx.agent(by)?.manifest.instructed !== undefined;
+    task.strategy.kind === "single" && app.tx.agent(by)?.manifest.instructed !== undefined;
   if (sharesTexts) {
     // The step's recorded calls have the same texts as this event. They refer to it, to save space.
     const sharedEvent = app.tx.event(
@@ -295,7 +291,7 @@ function updateStatistics(app: Application, finished: FinishedStep, measure: Tim
   const { task, member, agent, version, partial } = finished;
   const { goesOn, refusal } = finished.options;
   const hasAgentFinished = goesOn === undefined && refusal !== "input";
-  if (!app.isDryRun && hasAgentFinished)
+  if (hasAgentFinished)
     learnCommitted(app, task, agent, member.requires, measure, partial.quality, version, [
       task.id,
       task.step.n,
@@ -383,14 +379,12 @@ function storeStep(
   text: string,
 ): void {
   const { tx } = app;
-  // A dry run has no event for the output.
-  if (app.isDryRun) tx.put(keys.step(task.id, record.n), record);
-  else addStep(tx, task.id, conversation.id, { seq: conversation.events, text }, record);
+  addStep(tx, task.id, conversation.id, { seq: conversation.events, text }, record);
   // A task that is retried after an undo may still have an old record of the next step.
   clearStep(app, task, record.n + 1);
   indexCalledFacts(tx, task, record.n);
   settleUndoable(tx, task, record.n);
-  if (!app.isDryRun) storeStepVersions(tx, task, record);
+  storeStepVersions(tx, task, record);
   for (const body of listStepBodies(record)) app.retain(body);
 }
 

@@ -6,7 +6,6 @@
  */
 
 import {
-  type Assign,
   type CommandResult,
   limits,
   type StepFinished,
@@ -41,20 +40,10 @@ import {
   openUndoStep,
 } from "../undo/undo-passes.ts";
 import { parkStep } from "../waits/park-step.ts";
-import { abortOtherMembers, assignPicks, replaceMember } from "./assignment.ts";
+import { abortOtherMembers, replaceMember } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { recordRejectedCalls } from "./rejected-calls.ts";
 import { findOwnedStep, isOwned, type OwnedStep } from "./step-owner.ts";
-
-/** Assigns waiting steps to workers. Skips steps that no longer wait. */
-export function applyAssign(app: Application, command: Assign): CommandResult {
-  const tasks = new Set(command.assign.map((pick) => pick.task));
-  for (const id of tasks) {
-    const task = app.tx.task(id);
-    if (task?.phase === "open") app.putTask(assignPicks(app, task, command.assign));
-  }
-  return ok;
-}
 
 export function applyStepFinished(app: Application, command: StepFinished): CommandResult {
   const stepOrReply = findOwnedStep(app, command);
@@ -68,7 +57,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     const needsPerson =
       isInFirstPass(task) && (command.hasUndoQuestions || hasSkippedSubagent(app.tx, task));
     const next = needsPerson ? deferStepUndo(app, task) : undefined;
-    if (next === undefined) continueUndo(app, task, command.assign);
+    if (next === undefined) continueUndo(app, task);
     else openUndoStep(app, task, next);
     return { ...ok, task: task.id };
   }
@@ -94,7 +83,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   const { facts, readFacts = [], rejectedCalls } = command;
   if (rejectedCalls !== undefined && hasNewConflict(app, stepOrReply, command)) {
     // The round's next run gets the newer facts, and tells its model which calls conflict with them.
-    parkStep(app, task, member, { assign: command.assign });
+    parkStep(app, task, member, {});
     return { ...ok, task: task.id };
   }
   recordRejectedCalls(app, stepOrReply, rejectedCalls ?? []);
@@ -124,7 +113,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   });
   addUsageOfStep(app, member, command);
   chargeVariant(app, task, member, command);
-  if (command.unrecordedTools !== undefined && !app.isDryRun)
+  if (command.unrecordedTools !== undefined)
     for (const calls of command.unrecordedTools) countToolCalls(app, task.id, member, calls);
 
   const { round, goesOn, refusal, messages, summarizedTo } = command;
@@ -134,7 +123,6 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     if (refusal !== undefined) removePartials(app, task.id);
     const verdict = joinResult === undefined ? {} : { verdict: joinResult.verdict };
     const commitOptions = {
-      picks: command.assign,
       missing: [],
       members: null,
       others: NO_USAGE,
@@ -153,7 +141,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   // The answer of an ensemble's member is kept until the ensemble can decide.
   app.tx.put(keys.partial(task.id, task.step.n, member.member), partial);
   app.retain(partial.output);
-  settleEnsemble(app, replaceMember(task, { ...member, state: "finished" }), command.assign, false);
+  settleEnsemble(app, replaceMember(task, { ...member, state: "finished" }), false);
   recordVersionSuccess(app, task, member, command);
   return { ...ok, task: task.id };
 }

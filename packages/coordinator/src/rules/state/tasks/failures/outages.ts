@@ -8,19 +8,13 @@
  * its code gets the failure.
  */
 
-import {
-  type EffectDone,
-  type EndedWait,
-  limits,
-  type Outage,
-  type StepWaits,
-} from "@triad/protocol";
+import { type EffectDone, type EndedWait, limits, type Outage } from "@triad/protocol";
 import { isKeyService, STRIKES_TO_BLAME } from "@triad/protocol/internal";
 import { keys } from "../../records/keys.ts";
 import type { OutageWait } from "../../records/outage-records.ts";
 import type { Member, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
-import { assignPicks, clearOutage, replaceMember } from "../execution/assignment.ts";
+import { clearOutage, replaceMember } from "../execution/assignment.ts";
 import type { OwnedStep } from "../execution/step-owner.ts";
 import { failOverAtOnce, findReplacement, rotateUnavailableAgents } from "./failover.ts";
 
@@ -39,7 +33,6 @@ export function waitForService(
   app: Application,
   { task, member }: OwnedStep,
   outage: Outage,
-  picks: StepWaits["assign"],
 ): void {
   const { kind, reason, waitMs, retryAfterMs = 0, brokenModel, suspicions, needsOperator } = outage;
   for (const service of outage.reached ?? []) rememberService(app, service);
@@ -63,7 +56,7 @@ export function waitForService(
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
   const failedOverTask = kind === "model" ? failOverAtOnce(app, task, member, outage) : undefined;
   if (failedOverTask !== undefined) {
-    app.putTask(assignPicks(app, failedOverTask, picks));
+    app.offerTask(failedOverTask);
     return;
   }
 
@@ -103,7 +96,7 @@ export function waitForService(
       rotatedTask = rotateUnavailableAgents(app, task, { ...next, outage: combinedWait });
     }
   }
-  app.putTask(assignPicks(app, rotatedTask ?? replaceMember(task, next), picks));
+  app.offerTask(rotatedTask ?? replaceMember(task, next));
   if (member.outage === undefined || next.outage === undefined) announceOutage(app, task);
 }
 

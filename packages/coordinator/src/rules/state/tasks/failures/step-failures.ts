@@ -33,13 +33,7 @@ import { selectWorkers } from "../../store/worker-selection.ts";
 import { recordRegression } from "../../team/regressions.ts";
 import { excuseTrialFailure, isRejected, recordVersionFailure } from "../../team/version-trial.ts";
 import { isEnsembleStep, settleEnsemble } from "../ensembles/ensemble.ts";
-import {
-  assignPicks,
-  clearOutage,
-  hasLostWorker,
-  releaseLost,
-  replaceMember,
-} from "../execution/assignment.ts";
+import { clearOutage, hasLostWorker, releaseLost, replaceMember } from "../execution/assignment.ts";
 import { findOwnedStep, isOwned } from "../execution/step-owner.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 import { markRunsBeforeFailures } from "../undo/runs-before-failure.ts";
@@ -93,7 +87,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
     );
   const rerouted = isStranded ? routeAgain(app, task, member) : undefined;
   if (rerouted !== undefined) {
-    app.putTask(assignPicks(app, rerouted, command.assign));
+    app.offerTask(rerouted);
     return { ...ok, task: task.id };
   }
 
@@ -116,7 +110,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
       because: "retry",
       error: command.error,
     };
-    app.putTask(assignPicks(app, replaceMember(task, waiting), command.assign));
+    app.offerTask(replaceMember(task, waiting));
     return { ...ok, task: task.id };
   }
 
@@ -127,7 +121,6 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
     task,
     { ...member, state: "failed", fence: member.fence, error: command.error },
     command.error,
-    command.assign,
     command.usesCustomersKey,
   );
   return { ...ok, task: task.id };
@@ -184,7 +177,6 @@ function failMember(
   task: TaskRecord,
   failed: Member,
   error: TaskError,
-  picks: StepFailed["assign"],
   usesCustomersKey = false,
 ): void {
   if (task.undoing !== undefined) {
@@ -192,12 +184,12 @@ function failMember(
     return;
   }
   if (isEnsembleStep(task)) {
-    settleEnsemble(app, replaceMember(task, failed), picks, false);
+    settleEnsemble(app, replaceMember(task, failed), false);
     return;
   }
   const failedOverTask = failOverTask(app, task, failed, error, usesCustomersKey);
   if (failedOverTask !== undefined) {
-    app.putTask(assignPicks(app, failedOverTask, picks));
+    app.offerTask(failedOverTask);
     return;
   }
   const conversation = app.tx.conversation(task.conversation);
@@ -208,7 +200,6 @@ function failMember(
   const lacksKey = error.code === "TRIAD_CONTEXT_KEY";
   endTask(app, task, conversation, "failed", {
     error,
-    picks,
     ...(failedStep === null ? {} : { failedStep }),
     ...(lacksKey && { keepsWork: true }),
   });
@@ -227,9 +218,9 @@ export function applyStepLost(app: Application, command: StepLost): CommandResul
       workerToken: 0,
       because: "lost",
     };
-    app.putTask(assignPicks(app, replaceMember(owner.task, waiting), command.assign));
+    app.offerTask(replaceMember(owner.task, waiting));
   } else {
-    loseAssignment(app, owner.task, owner.member, command.alone, command.assign);
+    loseAssignment(app, owner.task, owner.member, command.alone);
   }
   return { ...ok, task: owner.task.id };
 }
@@ -243,7 +234,6 @@ export function loseAssignment(
   task: TaskRecord,
   member: Member,
   needsOwnThread: boolean,
-  picks: StepLost["assign"],
 ): void {
   // A step also starts anew without a crash, for example to ask a person first.
   if (hasLostWorker(app.tx, member)) recordCrash(app, task, member, "worker");
@@ -255,11 +245,10 @@ export function loseAssignment(
       task,
       { ...member, state: "failed", error: released.unstable },
       released.unstable,
-      picks,
     );
     return;
   }
-  app.putTask(assignPicks(app, replaceMember(task, released.member), picks));
+  app.offerTask(replaceMember(task, released.member));
 }
 
 function recordCrash(

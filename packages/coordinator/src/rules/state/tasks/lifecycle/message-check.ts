@@ -66,19 +66,14 @@ export function finishCheck(
     refuseMessage(app, chargedTask, member, command);
     return;
   }
-  admitMessage(
-    app,
-    task,
-    {
-      ...(addAnswerFiles(chargedTask, command.files) ?? chargedTask),
-      check: {
-        ...task.check,
-        state: "passed",
-        ...(member.agent === null ? {} : { passedFor: member.agent }),
-      },
+  admitMessage(app, task, {
+    ...(addAnswerFiles(chargedTask, command.files) ?? chargedTask),
+    check: {
+      ...task.check,
+      state: "passed",
+      ...(member.agent === null ? {} : { passedFor: member.agent }),
     },
-    command.assign,
-  );
+  });
 }
 
 function storeVerdicts(app: Application, task: TaskRecord, command: StepFinished): void {
@@ -177,15 +172,10 @@ function dropRefusedMessages(input: InputRecord, refusedIndexes: readonly number
  * Queues a message that has passed. If it interrupts, the earlier tasks are cancelled before it is
  * marked as passed, so that no later task starts in between.
  */
-function admitMessage(
-  app: Application,
-  before: TaskRecord,
-  admitted: TaskRecord,
-  picks: StepFinished["assign"],
-): void {
+function admitMessage(app: Application, before: TaskRecord, admitted: TaskRecord): void {
   if (before.check?.interrupts === true) interruptEarlierTasks(app, before);
   app.putTask({ ...admitted, phase: "queued", status: "queued" });
-  startIfFree(app, getConversation(app, before), picks);
+  startIfFree(app, getConversation(app, before));
 }
 
 /**
@@ -242,5 +232,5 @@ function refuseMessage(
     firstAgent: agent,
     refusal: "input",
   };
-  endTask(app, refused, getConversation(app, task), "completed", { output, picks: command.assign });
+  endTask(app, refused, getConversation(app, task), "completed", { output });
 }

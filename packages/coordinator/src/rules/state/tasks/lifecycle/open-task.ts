@@ -145,7 +145,7 @@ export function addTask(
     ...(task.isStaffTry && { isStaffTry: task.isStaffTry }),
   };
   const announced = app.announce(task, { event: "accepted" });
-  if (task.startAt === undefined) startOrEnqueue(app, announced, conversation, command.assign);
+  if (task.startAt === undefined) startOrEnqueue(app, announced, conversation);
   else {
     app.putTask({ ...announced, status: "queued" });
     app.putConversation(conversation);
@@ -179,7 +179,6 @@ export function interruptEarlierTasks(
     )
       endTask(app, before, getConversation(app, before), "cancelled", {
         error,
-        picks: [],
         isWorkerSilent,
       });
   }
@@ -200,7 +199,7 @@ function cancelEditedTasks(app: Application, { sender, isWorkerSilent }: OpenTas
     const conversation = getConversation(app, task);
     if (conversation.chat === undefined) conversationsWithoutChat.add(conversation.id);
     if (task.phase !== "ended" && task.undoing === undefined)
-      endTask(app, task, conversation, "cancelled", { error: EDITED, picks: [], isWorkerSilent });
+      endTask(app, task, conversation, "cancelled", { error: EDITED, isWorkerSilent });
   }
   for (const conversation of conversationsWithoutChat)
     forgetExchanges(app, conversation, ({ task }) => ids.includes(task));
@@ -214,7 +213,6 @@ function endRouterQuestions(app: Application, command: OpenTask): void {
   for (const task of listIgnoredQuestions(app.tx, command))
     endTask(app, task, getConversation(app, task), "cancelled", {
       error,
-      picks: [],
       keepsWork: true,
     });
 }

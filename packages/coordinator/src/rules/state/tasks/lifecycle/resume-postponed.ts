@@ -42,5 +42,5 @@ function resumeEnding(
     ...(error === null ? {} : { error }),
     ...(step === null ? {} : { failedStep: step }),
   };
-  endTask(app, task, conversation, status, { ...ending, isUndone: true, picks: [] });
+  endTask(app, task, conversation, status, { ...ending, isUndone: true });
 }

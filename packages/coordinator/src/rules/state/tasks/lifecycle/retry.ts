@@ -3,13 +3,7 @@
  * not repeated.
  */
 
-import {
-  type Assignment,
-  type CommandResult,
-  limits,
-  type RetryTask,
-  type TaskStatus,
-} from "@triad/protocol";
+import { type CommandResult, limits, type RetryTask, type TaskStatus } from "@triad/protocol";
 import { checkOverload } from "../../accounts/shares.ts";
 import { checkSpaceLimits } from "../../accounts/spaces.ts";
 import { announceToOtherBranches } from "../../conversations/watched-tasks.ts";
@@ -80,7 +74,7 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   return {
     ...ok,
     task: task.id,
-    status: reopenTask(app, { ...task, resolutions }, command.assign),
+    status: reopenTask(app, { ...task, resolutions }),
   };
 }
 
@@ -110,11 +104,7 @@ export function previewRetry(tx: StateReader, task: TaskRecord): TaskRecord | un
 }
 
 /** Opens an ended task again, at the step in which it ended. Returns its status. */
-export function reopenTask(
-  app: Application,
-  task: TaskRecord,
-  picks: readonly Assignment[],
-): TaskStatus {
+export function reopenTask(app: Application, task: TaskRecord): TaskStatus {
   const { failedStep } = task;
   if (failedStep === undefined) throw new Error(`task ${task.id} has no step to go on with`);
   removeCancelMark(app.tx, task.id);
@@ -126,11 +116,7 @@ export function reopenTask(
   };
   // The task's end has added the failed step's usage. The step's next end adds it again.
   const refundedTask = refundTask(open, sumStepUsage(app.tx, task.id, failedStep) ?? NO_USAGE);
-  return resumeTask(
-    app,
-    app.announce(refundedTask, { event: "retried", step: open.steps + 1 }),
-    picks,
-  );
+  return resumeTask(app, app.announce(refundedTask, { event: "retried", step: open.steps + 1 }));
 }
 
 /**

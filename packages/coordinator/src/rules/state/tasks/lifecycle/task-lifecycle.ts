@@ -11,7 +11,6 @@
  */
 
 import {
-  type Assignment,
   type Body,
   CHECK_STEP,
   type CommandResult,
@@ -48,7 +47,7 @@ import { isHeldByGuardrail, isInGuardrailStep, isUnchecked } from "../../store/g
 import { readRuntimeContext, removeContext } from "../../store/runtime-context.ts";
 import { removePartials } from "../../store/step-outputs.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../../store/usage.ts";
-import { abortOtherMembers, assignPicks, NO_MEMBER } from "../execution/assignment.ts";
+import { abortOtherMembers, NO_MEMBER } from "../execution/assignment.ts";
 import { countMembers } from "../execution/members.ts";
 import { applyStepUndone, beginUndo, chooseRetryStep } from "../undo/undo.ts";
 import { revertCopiedFacts } from "../undo/undone-work.ts";
@@ -65,40 +64,34 @@ export function startOrEnqueue(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
-  picks: readonly Assignment[],
 ): void {
   const isFirst = conversation.queue.length === 0 && conversation.backlog === undefined;
   if (isFirst && !isUnchecked(task) && isFree(app.tx, conversation)) {
-    startTask(app, task, conversation, picks);
+    startTask(app, task, conversation);
     return;
   }
   if (conversation.actor !== undefined) {
-    startIfFree(app, appendToBacklog(app, conversation, task), picks);
+    startIfFree(app, appendToBacklog(app, conversation, task));
     return;
   }
   const queued = { ...conversation, queue: [...conversation.queue, task.id] };
   app.putTask({ ...task, status: "queued" });
   // A message that steers or interrupts the running task is checked at once, not in its turn.
   if (isUnchecked(task) && (task.steers ?? task.check?.interrupts) === true)
-    beginCheck(app, task, queued, picks);
-  else startIfFree(app, queued, picks);
+    beginCheck(app, task, queued);
+  else startIfFree(app, queued);
 }
 
 /** Opens the check of a task's message (message-check.ts). The task stays in the queue. */
-function beginCheck(
-  app: Application,
-  task: TaskRecord,
-  conversation: ConversationRecord,
-  picks: readonly Assignment[],
-): void {
+function beginCheck(app: Application, task: TaskRecord, conversation: ConversationRecord): void {
   const error = checkServable(app, task);
   if (error !== undefined) {
-    endTask(app, task, conversation, "failed", { error, picks });
+    endTask(app, task, conversation, "failed", { error });
     return;
   }
   app.putConversation(conversation);
   const step = createFirstStep(app.tx, task, conversation, CHECK_STEP, 1);
-  app.putTask(assignPicks(app, { ...task, phase: "open", status: "running", step }, picks));
+  app.offerTask({ ...task, phase: "open", status: "running", step });
 }
 
 /** The team may have changed while the task was queued. */
@@ -109,7 +102,7 @@ function checkServable(app: Application, task: TaskRecord): TaskError | undefine
 }
 
 /** Starts a task whose start time has come. */
-export function startDue(app: Application, { task: id, assign: picks }: StartTask): CommandResult {
+export function startDue(app: Application, { task: id }: StartTask): CommandResult {
   const task = app.tx.task(id);
   if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
   if (task.phase === "ended") return { outcome: "ended", task: id, status: task.status };
@@ -119,8 +112,8 @@ export function startDue(app: Application, { task: id, assign: picks }: StartTas
   const conversation = getConversation(app, task);
   // A message for an actor that the team no longer has only needs to fail (`takeFromBacklog`).
   const isOrphaned = conversation.actor !== undefined && app.tx.agent(task.to ?? "") === undefined;
-  if (isOrphaned && isFree(app.tx, conversation)) startTask(app, due, conversation, picks);
-  else startOrEnqueue(app, due, conversation, picks);
+  if (isOrphaned && isFree(app.tx, conversation)) startTask(app, due, conversation);
+  else startOrEnqueue(app, due, conversation);
   return { ...ok, task: id };
 }
 
@@ -144,16 +137,11 @@ function occupyConversation(
  * Starts the task when its turn has come: adds its request to the transcript and opens its first
  * step.
  */
-export function startTask(
-  app: Application,
-  task: TaskRecord,
-  before: ConversationRecord,
-  picks: readonly Assignment[],
-): void {
+export function startTask(app: Application, task: TaskRecord, before: ConversationRecord): void {
   const input = app.tx.input(task.id);
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
   if (task.background !== undefined && !releaseTimer(app, task)) {
-    endTask(app, task, before, "cancelled", { error: TIMER_CHANGED, picks });
+    endTask(app, task, before, "cancelled", { error: TIMER_CHANGED });
     return;
   }
   let conversation = occupyConversation(app, before, task.id);
@@ -161,7 +149,7 @@ export function startTask(
   const copiedEvents = input.fromStep && readSeenEvents(app.tx, task.id, input.fromStep);
   // The original may have been removed while this task's message was checked.
   if (copiedEvents !== undefined && "code" in copiedEvents) {
-    endTask(app, task, before, "failed", { error: copiedEvents, picks });
+    endTask(app, task, before, "failed", { error: copiedEvents });
     return;
   }
 
@@ -193,11 +181,11 @@ export function startTask(
   };
   const error = "error" in factsResult ? factsResult.error : checkServable(app, task);
   if (error !== undefined) {
-    endTask(app, started, conversation, "failed", { error, picks });
+    endTask(app, started, conversation, "failed", { error });
     return;
   }
   app.putConversation(conversation);
-  app.putTask(assignPicks(app, started, picks));
+  app.offerTask(started);
 }
 
 export interface EndOptions {
@@ -215,7 +203,6 @@ export interface EndOptions {
   readonly isUndone?: true;
   /** The step that was open when the undo began. A retry may go on from an earlier one. */
   readonly stoppedStep?: OpenStep | null;
-  readonly picks: readonly Assignment[];
 }
 
 /**
@@ -319,16 +306,11 @@ function createEndedRecord(
 }
 
 /** Call this when the open step has been undone. Opens the next step to undo, or ends the task. */
-export function continueUndo(
-  app: Application,
-  before: TaskRecord,
-  picks: readonly Assignment[],
-): void {
+export function continueUndo(app: Application, before: TaskRecord): void {
   applyStepUndone(app, before, (task, { status, error, step, from: earliestUndoneStep = step }) => {
     const retryStep =
       earliestUndoneStep === null ? null : chooseRetryStep(app, task, earliestUndoneStep);
     const ending = {
-      picks,
       isUndone: true as const,
       stoppedStep: step,
       ...(error === null ? {} : { error }),
@@ -369,7 +351,7 @@ function leaveConversation(
     releaseTimer(app, task);
     // The transcript contains nothing of this task. It is scored if its check has run.
     if (task.check?.sees !== undefined) app.ended.push({ task: task.id, sees: task.check.sees });
-    startIfFree(app, { ...before, queue }, ending.picks);
+    startIfFree(app, { ...before, queue });
     return;
   }
   const text = describeEnd(task, ending.error);
@@ -386,7 +368,7 @@ function leaveConversation(
   if (!hasHandlers(conversation)) app.ended.push({ task: task.id, sees: conversation.events });
   // Another task may have started while this one waited for a person.
   if (conversation.busy !== task.id) app.putConversation(conversation);
-  else startNext(app, { ...conversation, busy: null }, ending.picks);
+  else startNext(app, { ...conversation, busy: null });
 }
 
 function describeEnd({ refusal, status }: TaskRecord, error: TaskError | undefined): string {
@@ -410,7 +392,7 @@ export function freeConversation(app: Application, task: TaskRecord): void {
   const conversation = getConversation(app, task);
   const hasQueue = conversation.queue.length > 0 || conversation.backlog !== undefined;
   if (!hasQueue) return;
-  if (isFree(app.tx, conversation)) startNext(app, conversation, []);
+  if (isFree(app.tx, conversation)) startNext(app, conversation);
   else if (conversation.actor !== undefined && waitsForOutsideEvent(app.tx, task, false))
     freeCallers(app, conversation);
 }
@@ -431,12 +413,8 @@ function freeCallers(app: Application, actor: ConversationRecord): void {
 }
 
 /** Starts the first queued task, unless another one runs. Stores the conversation in both cases. */
-export function startIfFree(
-  app: Application,
-  conversation: ConversationRecord,
-  picks: readonly Assignment[],
-): void {
-  if (isFree(app.tx, conversation)) startNext(app, conversation, picks);
+export function startIfFree(app: Application, conversation: ConversationRecord): void {
+  if (isFree(app.tx, conversation)) startNext(app, conversation);
   else app.putConversation(conversation);
 }
 
@@ -453,28 +431,22 @@ function findNextTask({ tx }: Application, { queue }: ConversationRecord): TaskR
 }
 
 /** Starts the first queued task or its check, if any. Stores the conversation in both cases. */
-function startNext(
-  app: Application,
-  before: ConversationRecord,
-  picks: readonly Assignment[],
-): void {
+function startNext(app: Application, before: ConversationRecord): void {
   const needsMessage = before.backlog !== undefined && findNextTask(app, before) === undefined;
   const conversation = needsMessage ? takeFromBacklog(app, before) : before;
   const next = findNextTask(app, conversation);
   const queue = conversation.queue.filter((id) => id !== next?.id);
   const isBeingChecked = next !== undefined && isUnchecked(next) && next.step !== null;
   if (next === undefined || isBeingChecked) app.putConversation(conversation);
-  else if (isUnchecked(next)) beginCheck(app, next, conversation, picks);
-  else if (next.step === null) startTask(app, next, { ...conversation, queue }, picks);
+  else if (isUnchecked(next)) beginCheck(app, next, conversation);
+  else if (next.step === null) startTask(app, next, { ...conversation, queue });
   else {
     // It had begun earlier, and was queued again when its wait ended (`resumeTask`).
     app.putConversation(occupyConversation(app, { ...conversation, queue }, next.id));
-    app.putTask(
-      assignPicks(app, { ...next, phase: "open", status: getOpenStatus(app.tx, next) }, picks),
-    );
+    app.offerTask({ ...next, phase: "open", status: getOpenStatus(app.tx, next) });
     // An undo does not wait for its turn, so the task may be waiting for a person again.
     if (queue.length > 0 || conversation.backlog !== undefined)
-      startIfFree(app, getConversation(app, next), picks);
+      startIfFree(app, getConversation(app, next));
   }
 }
 
@@ -482,11 +454,7 @@ function startNext(
  * Continues a task whose step may go on: now, or before all queued tasks once the running one has
  * ended. Stores the task and returns its status.
  */
-export function resumeTask(
-  app: Application,
-  before: TaskRecord,
-  picks: readonly Assignment[],
-): TaskStatus {
+export function resumeTask(app: Application, before: TaskRecord): TaskStatus {
   const task: TaskRecord = { ...before, status: getOpenStatus(app.tx, before) };
   const conversation = getConversation(app, task);
   if (isHeldByGuardrail(task)) {
@@ -500,7 +468,7 @@ export function resumeTask(
     if (!isFree(app.tx, conversation)) return enqueueFirst(app, task, conversation);
     app.putConversation(occupyConversation(app, conversation, task.id));
   }
-  app.putTask(assignPicks(app, task, picks));
+  app.offerTask(task);
   return task.status;
 }
 

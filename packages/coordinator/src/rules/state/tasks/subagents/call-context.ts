@@ -74,7 +74,6 @@ export function shareCallerContext(
     ? []
     : view.answered.flatMap((seq) => tx.event(view.conversation.id, seq) ?? []);
   const inherit = (empty: ConversationRecord): ConversationRecord => {
-    if (app.isDryRun) return empty;
     let conversation = recallEvents(
       app,
       inheritHistory(app, empty, caller, view, onlyFiles),

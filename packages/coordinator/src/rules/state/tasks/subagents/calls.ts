@@ -15,7 +15,6 @@
  */
 
 import {
-  type Assignment,
   type CallOrder,
   type EffectOutcome,
   labelsOf,
@@ -58,7 +57,6 @@ export function openCall(
   address: JournalAddress,
   n: number,
   order: CallOrder,
-  picks: readonly Assignment[],
 ): void {
   if (order.undoes !== undefined) {
     undoCall(app, address, n, order.undoes);
@@ -95,7 +93,7 @@ export function openCall(
       requestDigest: "",
       strategy: { kind: "single" },
       maxTransitions: limits.MAX_TRANSITIONS_DEFAULT,
-      assign: picks,
+      assign: [],
       observations,
       ...(to === undefined ? {} : { to }),
       ...(actorKey === undefined ? {} : { actorKey }),
@@ -185,7 +183,6 @@ export function continueCall(
   address: JournalAddress,
   effect: EffectRecord,
   order: CallOrder,
-  picks: readonly Assignment[],
 ): boolean {
   const calledTask = app.tx.task(effect.call ?? "");
   if (calledTask === undefined || calledTask.parent?.isUndone) return false;
@@ -200,7 +197,7 @@ export function continueCall(
       // Its answer must go to this effect. `parent.n` may still name the effect that undid it.
       const parent =
         calledTask.parent === undefined ? {} : { parent: { ...calledTask.parent, n: effect.n } };
-      reopenTask(app, { ...calledTask, ...parent, deadlineAt }, picks);
+      reopenTask(app, { ...calledTask, ...parent, deadlineAt });
     } else if (calledTask.status !== "failed") return false;
   }
   const current = app.tx.task(calledTask.id);
@@ -220,7 +217,7 @@ function countOpenCall(app: Application, address: JournalAddress): void {
  * Called after each command. Passes the outcome of an ended task to its caller, and cancels the
  * calls that a finished step did not wait for.
  */
-export function settleCalls(app: Application, picks: readonly Assignment[]): void {
+export function settleCalls(app: Application): void {
   // `app.over` has the steps that this command has ended, and the tasks (entries without `step`).
   // It may grow during the loop.
   for (let i = 0; i < app.over.length; i++) {
@@ -228,18 +225,12 @@ export function settleCalls(app: Application, picks: readonly Assignment[]): voi
     const task = app.tx.task(id);
     if (task === undefined) continue;
     cancelCalls(app, task, step ?? task.steps + 1);
-    if (step === undefined && task.parent !== undefined)
-      answerCaller(app, task, task.parent, picks);
+    if (step === undefined && task.parent !== undefined) answerCaller(app, task, task.parent);
   }
   app.over.length = 0;
 }
 
-function answerCaller(
-  app: Application,
-  calledTask: TaskRecord,
-  parent: ParentRecord,
-  picks: readonly Assignment[],
-): void {
+function answerCaller(app: Application, calledTask: TaskRecord, parent: ParentRecord): void {
   chargeCallers(app, calledTask.id);
   const caller = app.tx.task(parent.task);
   const effect = app.tx.effect(parent.task, parent.step, parent.member, parent.n);
@@ -255,7 +246,7 @@ function answerCaller(
   // If an earlier answer has scheduled the caller's replay, only the last answer brings that replay
   // forward.
   const isReplayScheduled = member?.state === "waiting" && member.awaits === true;
-  if (!isReplayScheduled || openCalls === 0) resumeStep(app, parent, picks);
+  if (!isReplayScheduled || openCalls === 0) resumeStep(app, parent);
 }
 
 /**

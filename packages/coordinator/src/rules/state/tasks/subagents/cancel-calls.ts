@@ -50,7 +50,7 @@ function cancelCall(app: Application, id: string): void {
   const caller = app.tx.task(task);
   const keepsWork = caller !== undefined && keepsCalledWork(caller, step);
   const error = called.background === undefined ? ERROR : CANCELLED.withOwner;
-  const ending = { error, picks: [], ...(keepsWork && { keepsWork }) };
+  const ending = { error, ...(keepsWork && { keepsWork }) };
   endTask(app, called, conversation, "cancelled", ending);
 }
 

@@ -58,7 +58,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     .map(({ name, n }) => `"${name}" (effect ${n})`);
   // The step was opened only to let the application save its answer, and a person can't do that.
   if (task.replaysAfterStop && calls.length === 0) {
-    continueUndo(app, task, []);
+    continueUndo(app, task);
     return;
   }
 

@@ -53,7 +53,7 @@ export function findNextUndo(
 export function openUndoStep(app: Application, task: TaskRecord, next: NextUndo): void {
   app.putTask({ ...task, ...next, status: "running" });
   claimUndos(app, task, next.step.n);
-  app.emit({ kind: "waiting", task: task.id });
+  app.waiting.add(task.id);
   app.undoing.push(task.id);
 }
 

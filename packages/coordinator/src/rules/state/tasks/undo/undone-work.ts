@@ -101,7 +101,6 @@ export function removeUndoneValues(
   app: Application,
   conversation: ConversationRecord,
 ): ConversationRecord {
-  if (app.isDryRun) return conversation;
   const updates = removeValues(app.tx, readStoredFacts(app.tx, conversation));
   const { task = "", step = 0 } = updates.find(({ replaced }) => replaced)?.replaced ?? {};
   // If there is no room for the earlier values any more, the facts are deleted.

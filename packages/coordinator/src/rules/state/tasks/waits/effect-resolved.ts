@@ -109,9 +109,8 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
 
   // 3. Resume. If the person was asked to undo the whole step, the task's undo goes on instead.
   const isStepUndoneByHand = effect.undoes === "step" && verdict.kind === "done";
-  if (isStepUndoneByHand)
-    continueUndo(app, { ...task, status: "running", resolutions }, command.assign);
-  else resumeStep(app, address, command.assign, verdict.kind === "repeat");
+  if (isStepUndoneByHand) continueUndo(app, { ...task, status: "running", resolutions });
+  else resumeStep(app, address, verdict.kind === "repeat");
   return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };
 }
 

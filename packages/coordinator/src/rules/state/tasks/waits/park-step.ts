@@ -7,17 +7,10 @@
  * has, because it may need only the first answer. If a worker keeps the step in memory
  * (kept-steps.ts), it needs no replay, and resumes at each answer.
  *
- * A member is one agent's part in the step. Picks are the agents and workers that the leader has
- * chosen for steps that start now.
+ * A member is one agent's part in the step.
  */
 
-import {
-  type Assignment,
-  type CommandResult,
-  isSleep,
-  type StartTask,
-  type StepWaits,
-} from "@triad/protocol";
+import { type CommandResult, isSleep, type StartTask, type StepWaits } from "@triad/protocol";
 import type { Fence } from "@triad/protocol/internal";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import type { EffectRecord } from "../../records/effect-records.ts";
@@ -53,7 +46,7 @@ export function applyStepWaits(app: Application, command: StepWaits): CommandRes
   const owner = findOwnedStep(app, command);
   if (!isOwned(owner)) return owner;
   if (command.outage === undefined) parkStep(app, owner.task, owner.member, command);
-  else waitForService(app, owner, command.outage, command.assign);
+  else waitForService(app, owner, command.outage);
   return { ...ok, task: owner.task.id };
 }
 
@@ -66,7 +59,7 @@ export function parkStep(
   app: Application,
   task: OwnedStep["task"],
   member: Member,
-  wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept" | "wakeInMs" | "hasCaughtUp">>,
+  wait: Partial<Pick<StepWaits, "asks" | "isKept" | "wakeInMs" | "hasCaughtUp">>,
 ): void {
   const address = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(clearWaits(member));
@@ -98,7 +91,7 @@ export function parkStep(
   // A result, or the decision to repeat a call, may have arrived while the step still ran.
   const isApprovedForRepeat = (n: number): boolean =>
     app.tx.effect(task.id, address.step, address.member, n)?.state === "released";
-  resumeStep(app, address, wait.assign ?? [], wait.asks?.some(isApprovedForRepeat));
+  resumeStep(app, address, wait.asks?.some(isApprovedForRepeat));
 }
 
 /** Whether the member is suspended, and the backoff of one of its calls has ended. */
@@ -110,8 +103,7 @@ export function endBackoffs(app: Application, command: StartTask): CommandResult
   const step = app.tx.task(command.task)?.step;
   const due = step?.members.filter((member) => isBackoffOver(member, app.at)) ?? [];
   if (step == null || due.length === 0) return undefined;
-  for (const { member } of due)
-    resumeStep(app, { task: command.task, step: step.n, member }, command.assign, true);
+  for (const { member } of due) resumeStep(app, { task: command.task, step: step.n, member }, true);
   return { ...ok, task: command.task };
 }
 
@@ -163,7 +155,6 @@ function keepReachedQuestions(
 export function resumeStep(
   app: Application,
   { task: id, step, member: memberIndex }: JournalAddress,
-  picks: readonly Assignment[],
   mustRepeatCall = false,
 ): void {
   const task = app.tx.task(id);
@@ -180,8 +171,7 @@ export function resumeStep(
   const address = { task: id, step, member: memberIndex };
   const newResults = readUndeliveredResults(app.tx, address, member);
   if (isKept(member)) {
-    if (newResults.length > 0 || mustRepeatCall)
-      resumeTask(app, replaceMember(task, readyMember), picks);
+    if (newResults.length > 0 || mustRepeatCall) resumeTask(app, replaceMember(task, readyMember));
     return;
   }
   const awaitsSubagents = hasOpenCalls(app.tx, address);
@@ -197,5 +187,5 @@ export function resumeStep(
   const next: Member = resumesAtOnce
     ? readyMember
     : { ...readyMember, awaits: true, retryAt: replayAt };
-  resumeTask(app, replaceMember(task, next), picks);
+  resumeTask(app, replaceMember(task, next));
 }

@@ -32,7 +32,7 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
   if (listUnexpiredSignals(app, id).some(({ digest }) => digest === command.digest))
     return { outcome: "duplicate" };
   const refusal = checkTenant(tx, id, command) ?? checkSignalLimits(app, id, command);
-  if (refusal !== undefined || app.isDryRun) return refusal ?? ok;
+  if (refusal !== undefined) return refusal;
   const signal = keepSignal(app, id, command);
   // A signal must not overtake an earlier one with the same name that is still pending.
   const isBehind =
@@ -65,7 +65,7 @@ function checkTenant(
 /** Resumes the next batch of a pending signal's waiters. Called for each tick. */
 export function continuePendingSignal(app: Application): void {
   const { tx } = app;
-  if (tx.meta().hasPendingSignals !== true || app.isDryRun) return;
+  if (tx.meta().hasPendingSignals !== true) return;
   const [signal] = [...tx.first(keys.allPendingSignals, 1).values()];
   if (signal === undefined) {
     const { hasPendingSignals: _, ...meta } = tx.meta();
@@ -98,5 +98,5 @@ function resumeWaiter(app: Application, waiter: SignalWaiterRecord, signal: Sign
   app.tx.remove(keys.signalWaiter(signal.id, waiter));
   if (effect === undefined) return;
   receiveSignal(app, waiter, effect, signal);
-  resumeStep(app, waiter, []);
+  resumeStep(app, waiter);
 }
