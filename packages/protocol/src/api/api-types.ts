@@ -161,7 +161,7 @@ export interface AgentView {
   }[];
   /** How often it has handed off to each agent, for the 32 latest receivers. */
   readonly handedTo?: Readonly<Record<string, number>>;
-  /** The same for its calls of agents. */
+  /** The same for its calls of agents, also in the background. */
   readonly called?: Readonly<Record<string, number>>;
   /** What was counted for each skill, and under `*` for all its work. `triple.capabilities` has the router's estimates, which begin with a guess. */
   readonly measured?: Readonly<Record<string, MeasuredView>>;
@@ -913,6 +913,8 @@ export interface OpenStepView {
   readonly attempt?: number;
   /** ISO 8601, by the leader's clock. */
   readonly startedAt?: string;
+  /** Why the agent has the step, like `routing` of a committed step. */
+  readonly decision?: RoutingDecision;
   readonly effects: readonly EffectView[];
   /** If there are more effects: the `after` of the next page. */
   readonly next?: number;

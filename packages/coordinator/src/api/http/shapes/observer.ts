@@ -13,6 +13,7 @@ import {
   goesOnView,
   joinedView,
   requirements,
+  routingDecision,
   stepView,
   taskError,
   taskSummarySchema,
@@ -261,6 +262,9 @@ export const openStepView = z
     worker: optional(z.string().nullable()).describe("null if no worker has had it yet."),
     attempt: optional(whole),
     startedAt: optional(time),
+    decision: optional(routingDecision).describe(
+      "Why the agent has the step, like `routing` of a committed step.",
+    ),
     effects: z.array(effectView),
     next: optional(whole).describe("If there are more effects: the `after` of the next page."),
     failedAttempts: z.array(attemptView),

@@ -207,7 +207,9 @@ export const agentView = z
     handedTo: optional(z.record(z.string(), whole)).describe(
       "How often it has handed off to each agent, for the 32 latest receivers.",
     ),
-    called: optional(z.record(z.string(), whole)).describe("The same for its calls of agents."),
+    called: optional(z.record(z.string(), whole)).describe(
+      "The same for its calls of agents, also in the background.",
+    ),
     measured: optional(z.record(z.string(), measuredView)).describe(
       "What was counted for each skill, and under `*` for all its work. `triple.capabilities` has the router's estimates, which begin with a guess.",
     ),

@@ -7,6 +7,7 @@ import type {
   CrashRecord,
   EffectRecord,
   FailureRecord,
+  TryRecord,
 } from "../../../rules/state/records/effect-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { beginning } from "../tasks/task-row.ts";
@@ -75,6 +76,31 @@ export function markKeptCalls(nodes: readonly TreeNode[]): readonly TreeNode[] {
       : node;
   });
 }
+
+/**
+ * A call that has failed during an outage is made again by a later run of the same attempt. No
+ * failed attempt stands for such a try, so this moves it to the call's own retries.
+ */
+export function moveOutageTries(
+  effect: EffectRecord,
+  failures: readonly FailureRecord[],
+): EffectRecord {
+  const { earlierTries = [], tries = [], ...rest } = effect;
+  const moved = earlierTries.filter(
+    (one) => one.state === "failed" && !failures.some(({ endedAt }) => isInBackoff(endedAt, one)),
+  );
+  if (moved.length === 0) return effect;
+  const others = earlierTries.filter((one) => !moved.includes(one));
+  return {
+    ...rest,
+    tries: [...moved, ...tries],
+    ...(others.length > 0 && { earlierTries: others }),
+  };
+}
+
+/** Whether the time lies between the end of a try and its retry. */
+export const isInBackoff = (at: number, { endedAt, retryAt }: TryRecord): boolean =>
+  endedAt <= at && at <= retryAt;
 
 /** Whether this call's error has ended the attempt. */
 export const hasEndedAttempt = (

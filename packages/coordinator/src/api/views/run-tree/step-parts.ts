@@ -10,6 +10,7 @@ import type { TaskEventRecord } from "../../../rules/state/records/task-event-re
 import { readTaskEvent } from "../../../rules/state/records/task-events.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import type { Pace } from "../pace.ts";
+import { findOpenStep } from "../tasks/open-step-view.ts";
 import { joinNotes, type StepAddress, type TreeNode } from "./nodes.ts";
 
 /** One agent's part in one step. */
@@ -110,7 +111,7 @@ export function* iterateParts(
   }
   if (task.status === "completed") return;
   const n = task.steps + 1;
-  const open = [task.undoing?.step, task.step, task.failedStep].find((step) => step?.n === n);
+  const open = findOpenStep(task);
   for (const [member, memberStarts] of Map.groupBy(starts.get(n) ?? [], (start) => start.member)) {
     const record = open?.members[member];
     yield {

@@ -4,10 +4,15 @@ import { iso } from "../../../iso-time.ts";
 import { restoreQuestion } from "../../../leader/questions/whole-question.ts";
 import type { HistoryReader } from "../../../ports.ts";
 import type { EffectRecord } from "../../../rules/state/records/effect-records.ts";
-import type { Member, TaskRecord } from "../../../rules/state/records/records.ts";
+import type { Member, OpenStep, TaskRecord } from "../../../rules/state/records/records.ts";
 import { withWholeTexts } from "../whole-texts.ts";
 import { type ReadBody, type StepQuery, stepWork } from "./step-work.ts";
 import { goesOnView, inputOf, listWaitingViews } from "./task-summary.ts";
+
+/** The record of the step after the committed ones. An undo opens earlier steps too. */
+export const findOpenStep = (task: TaskRecord): OpenStep | undefined =>
+  [task.undoing?.step, task.step, task.failedStep].find((step) => step?.n === task.steps + 1) ??
+  undefined;
 
 /** Undefined if the task has no such step, or the step is committed. */
 export async function openStepView(
@@ -25,8 +30,7 @@ export async function openStepView(
     task.error?.code === "TRIAD_NO_MAJORITY"
   )
     return undefined;
-  const step = task.step ?? task.failedStep ?? null;
-  const members = step?.members ?? [];
+  const members = findOpenStep(task)?.members ?? [];
   const latest = members.reduce<Member | undefined>(
     (last, one) => (one.assignedAt > (last?.assignedAt ?? 0) ? one : last),
     undefined,
@@ -54,6 +58,7 @@ export async function openStepView(
     worker: (latest?.worker || failure?.worker) ?? null,
     attempt: latest?.attempt ?? failure?.attempt ?? 1,
     ...(latest === undefined ? {} : { startedAt: iso(latest.assignedAt) }),
+    ...(latest?.routing && { decision: latest.routing }),
     ...work,
     ...(waitingFor.length === 0 ? {} : { waitingFor }),
     ...goesOnView(history, task),

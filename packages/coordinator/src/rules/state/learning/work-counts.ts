@@ -21,11 +21,20 @@ export function countHandOffs(app: Application, picks: readonly Assignment[]): v
     if (to !== undefined) countReceiver(app, from, "handedTo", to);
 }
 
-/** Call this when a task gets its first agent. It counts only if another agent has called it. */
-export function countCall(app: Application, { parent, isStaffTry }: TaskRecord, to: string): void {
-  if (parent === undefined || isStaffTry) return;
-  const caller = app.tx.task(parent.task)?.step?.members[parent.member];
-  countReceiver(app, caller?.agent ?? null, "called", to);
+/**
+ * Call this when a task gets its first agent. It counts only if another agent has called it, or has
+ * started it in the background.
+ */
+export function countCall(app: Application, task: TaskRecord, to: string): void {
+  if (!task.isStaffTry) countReceiver(app, findCallerAgent(app, task) ?? null, "called", to);
+}
+
+function findCallerAgent(
+  { tx }: Application,
+  { parent, background }: TaskRecord,
+): string | null | undefined {
+  if (parent !== undefined) return tx.task(parent.task)?.step?.members[parent.member]?.agent;
+  return background?.kind === "started" ? background.callerAgent : undefined;
 }
 
 function countReceiver(

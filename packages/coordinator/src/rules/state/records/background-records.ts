@@ -16,6 +16,8 @@ export interface StartRecord extends BackgroundFields {
   readonly kind: "started";
   /** The task whose step has started it. That may be a subagent's task. */
   readonly caller: string;
+  /** The agent of that step. From level 11 on. */
+  readonly callerAgent?: string;
   /** The outermost task of `caller`, with its conversation and the step that was open. */
   readonly owner: string;
   readonly conversation: string;

@@ -213,7 +213,7 @@ export interface DetachedRecord {
   readonly subagents: readonly string[];
 }
 
-interface TryRecord {
+export interface TryRecord {
   readonly startedAt: number;
   readonly endedAt: number;
   readonly error: string;

@@ -100,6 +100,7 @@ function createStartRecord(
   return {
     kind: "started",
     caller: caller.id,
+    ...(member.agent !== null && { callerAgent: member.agent }),
     owner: owner.id,
     conversation: owner.conversation,
     step: subagent?.parent?.step ?? caller.step.n,
