@@ -1,12 +1,19 @@
 /** What the dashboard and the terminal say about runs that wait, were retried, failed or stopped. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Browser } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { startTriad, type Triad } from "triad";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { runTriad } from "../../packages/cli/test/run-triad.ts";
 import { START_MS } from "./support/orders-cluster.ts";
-import { LOOKS, openPage, overflow, startBrowser, violations } from "./support/page-browser.ts";
+import {
+  keepScreenshot,
+  LOOKS,
+  openPage,
+  overflow,
+  startBrowser,
+  violations,
+} from "./support/page-browser.ts";
 
 const folder = mkdtempSync(join(import.meta.dirname, "teams/.dev-"));
 let triad: Triad;
@@ -20,6 +27,20 @@ async function deploy(isEdited: boolean): Promise<void> {
 }
 
 const open = (path: string) => openPage(browser, `${triad.url}/#/${path}`);
+
+/** Checks the page in each look. The last one is narrow, and stays. */
+async function checkLooks(page: Page, name: string): Promise<void> {
+  for (const look of LOOKS) {
+    await page.setViewportSize(look);
+    await page.emulateMedia({ colorScheme: look.scheme });
+    await keepScreenshot(page, name, look);
+    expect(await violations(page, look)).toEqual([]);
+    expect(await overflow(page)).toBeLessThanOrEqual(0);
+  }
+}
+
+const expectFocusIn = (page: Page, selector: string): Promise<void> =>
+  page.locator(`${selector}:focus-within`).waitFor();
 
 beforeAll(async () => {
   [browser] = await Promise.all([startBrowser(), deploy(false)]);
@@ -116,12 +137,8 @@ it("draws cost and tasks by agent", async () => {
   expect(await findSum("Tasks per day", "archivist")).toBe("archivist1");
   expect(await findSum("Tasks per day", "mailer")).toBe("mailer2");
   expect(await findSum("Cost per day", "archivist")).toMatch(/\$0\.01$/);
-  for (const look of LOOKS) {
-    await page.setViewportSize(look);
-    await page.emulateMedia({ colorScheme: look.scheme });
-    expect(await violations(page, look)).toEqual([]);
-    expect(await overflow(page)).toBeLessThanOrEqual(0);
-  }
+  await page.getByRole("heading", { name: "Cost per day (UTC)" }).waitFor();
+  await checkLooks(page, "usage");
 });
 
 it("draws usage by the hour, with each model's latency, and by the day for a coordinator of 1.0", async () => {
@@ -180,12 +197,7 @@ it("lists schedules with their last and their next run", async () => {
   await page.route("**/v1/schedules", (route) => route.fulfill({ json: { schedules } }));
   await page.reload();
   await listed.getByText(lastError.message).waitFor();
-  for (const look of LOOKS) {
-    await page.setViewportSize(look);
-    await page.emulateMedia({ colorScheme: look.scheme });
-    expect(await violations(page, look)).toEqual([]);
-    expect(await overflow(page)).toBeLessThanOrEqual(0);
-  }
+  await checkLooks(page, "schedules");
   await listed.getByRole("link", { name: /ago|just now/ }).click();
   await page.getByRole("heading", { level: 1, name: "never" }).waitFor();
   expect(one.mistakes).toEqual([]);
@@ -208,10 +220,86 @@ it("takes the answer about a payment whose task was cancelled", async () => {
   expect(one.mistakes).toEqual([]);
 });
 
+it("keeps the focus in a panel that covers the page, and asks before it cancels", async () => {
+  const task = await triad.submit({ to: "payer", input: "Pay claim 8" });
+  await using one = await open(`conversations/${task.conversation}`);
+  const { page } = one;
+  await page.getByRole("button", { name: "yes" }).waitFor();
+  await checkLooks(page, "cancel-button");
+  await page.getByRole("treeitem").filter({ hasText: "payer" }).click();
+  await page.getByRole("heading", { name: "Why this agent" }).waitFor();
+  await expectFocusIn(page, ".step-panel");
+  expect(await page.getByRole("button", { name: "Cancel" }).count()).toBe(0);
+  await page.keyboard.press("Tab");
+  await expectFocusIn(page, ".step-panel .panel-head");
+  await page.keyboard.press("Escape");
+  await expectFocusIn(page, ".run-tree");
+
+  await page.locator(".view-head").getByRole("button", { name: "Cancel" }).press("Enter");
+  await page.getByRole("dialog").getByText("Pay claim 8").waitFor();
+  await checkLooks(page, "cancel-dialog");
+  expect(await task.view()).toMatchObject({ status: "waiting" });
+  await page.getByRole("button", { name: "Cancel the task" }).press("Enter");
+  await page.locator(".question").getByText("The task was cancelled.").waitFor();
+  await page.keyboard.press("Escape");
+  await page.locator("dialog").waitFor({ state: "detached" });
+  await expectFocusIn(page, ".badges");
+  await keepScreenshot(page, "cancelled", LOOKS[2]!);
+  expect(one.mistakes).toEqual([]);
+});
+
+it("shows the scores of all candidates for a step that has failed", async () => {
+  const task = await triad.submit({ input: "never", requires: { mail: 1 } });
+  await task.ended();
+  await using one = await open(`conversations/${task.conversation}`);
+  const { page } = one;
+  await page.getByRole("treeitem").filter({ hasText: "router:" }).click();
+  const scores = page.getByLabel("Candidates, scrolls");
+  await expect.poll(() => scores.getByRole("link").count()).toBe(2);
+  expect(await scores.evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
+  await scores.scrollIntoViewIfNeeded();
+  await checkLooks(page, "scores");
+});
+
+it("counts a background task as a call, and shows its status after a retry", async () => {
+  const task = await triad.submit({ to: "clerk", input: "Write to Ada" });
+  await using one = await open(`conversations/${task.conversation}`);
+  const { page } = one;
+  const findLink = (status: string) =>
+    page.getByRole("treeitem", { name: `started mailer ${status}` });
+  await findLink("failed").waitFor();
+  const [link] = (await triad.client.tree(task.id)).rows.flatMap(({ links }) => links ?? []);
+  await triad.client.retry(link!.task);
+  await findLink("completed").waitFor();
+  await page.goto(`${triad.url}/#/agents`);
+  await page.getByText("The same as a table").click();
+  await page.getByRole("row", { name: "clerk mailer 1 call" }).waitFor();
+  await checkLooks(page, "background-call");
+});
+
+it("keeps the focus nearby after Retry, and after the last answer in the inbox", async () => {
+  const task = await triad.submit({ to: "mailer", input: "once retried" });
+  await using one = await open(`conversations/${task.conversation}`);
+  const { page } = one;
+  const retry = page.getByRole("button", { name: "Retry", exact: true });
+  await retry.waitFor();
+  await checkLooks(page, "retry-button");
+  await retry.press("Enter");
+  await page.locator(".view-head").getByText("completed").waitFor();
+  await expectFocusIn(page, ".badges");
+
+  await triad.submit({ to: "payer", input: "Pay claim 9" });
+  await page.goto(`${triad.url}/#/inbox`);
+  await page.getByRole("button", { name: "yes" }).press("Enter");
+  await page.getByText("No open questions").waitFor();
+  await expectFocusIn(page, ".inbox");
+});
+
 it("shows what an edit has changed in a prompt and in a typed input", async () => {
   await triad.submit({ to: "writer", input: "Accept claim 7" });
   await triad.submit({ to: "accountant", input: { claim: 7, amount: 40 } });
-  await expect.poll(() => triad.client.cluster()).toMatchObject({ awaitingSignals: 2 });
+  for (const input of ["A-1", "A-2", "A-3"]) await triad.submit({ to: "refunder", input });
+  await expect.poll(() => triad.client.cluster()).toMatchObject({ awaitingSignals: 5 });
   await triad[Symbol.asyncDispose]();
   await deploy(true);
   await triad.client.signal("delivered", true);
@@ -225,4 +313,29 @@ it("shows what an edit has changed in a prompt and in a typed input", async () =
   await diff.waitFor();
   expect(await diff.locator("del, ins").allInnerTexts()).toEqual(["200", "80"]);
   expect(await violations(one.page)).toEqual([]);
+});
+
+// The deployment of the test above has renamed the payment.
+it("shows which payments repeat before it answers `redo` for all stops", async () => {
+  const countStops = async (): Promise<number> =>
+    (await triad.client.questions({ agent: "refunder" })).total;
+  await triad.client.signal("confirmed", true);
+  await expect.poll(countStops).toBe(3);
+  await using one = await open("inbox?agent=refunder");
+  const { page } = one;
+  await page.getByText("Answer all 3 equal stops").click();
+  await page.getByRole("button", { name: "redo for all" }).click();
+  const calls = page.getByRole("dialog").getByRole("listitem").filter({ hasText: "A-2" });
+  expect(await calls.locator("dt, dd").allInnerTexts()).toEqual([
+    "Already made",
+    'refund {"claim":"A-2"}',
+    "Would be made",
+    'transfer {"claim":"A-2"}',
+  ]);
+  await checkLooks(page, "redo");
+  expect(await countStops()).toBe(3);
+  await page.getByRole("button", { name: "Answer “redo” for 3 tasks" }).click();
+  await page.getByText("3 stops answered.").waitFor();
+  expect(await countStops()).toBe(0);
+  expect(one.mistakes).toEqual([]);
 });

@@ -180,25 +180,26 @@ describe("a conversation", () => {
     await page.getByRole("heading", { name: "Step 1" }).waitFor();
   });
 
-  it("cancels no other task if a new one moves it below the mouse", async () => {
+  it("retries no other task if a new one moves it below the mouse", async () => {
     await using h = played();
-    const tasks = [timelineOf(1)];
+    const failed = (n: number): TaskTimelineView => ({ ...timelineOf(n), status: "failed" });
+    const tasks = [failed(1), failed(2)];
     h.api.timeline = async (conversation) => ({ conversation, tasks, tasksLeftOut: 0 });
     await using one = await open(h, "#/conversations/c-1");
     const { page } = one;
-    const cancel = page.getByRole("group", { name: "Cancel the task" }).getByRole("button");
-    await cancel.click({ trial: true });
+    const retry = page.locator(".task-line").getByRole("button", { name: "Retry" });
+    await retry.click({ trial: true });
     // The newest task comes first.
-    tasks.push(timelineOf(2));
+    tasks.push(failed(3));
     h.observer.tell({
       event: "tasks",
-      data: { tasks: [{ ...rowOf(2), conversation: "c-1" }], more: false },
+      data: { tasks: [{ ...rowOf(3), conversation: "c-1" }], more: false },
     });
-    await page.getByText("number 2", { exact: true }).waitFor();
+    await page.getByText("number 3", { exact: true }).waitFor();
     await page.mouse.down();
     await page.mouse.up();
     await page.getByText("this click did not count").waitFor();
-    expect(h.api.calls.filter(({ method }) => method === "cancel")).toEqual([]);
+    expect(h.api.calls.filter(({ method }) => method === "retry")).toEqual([]);
     expect(one.mistakes).toEqual([]);
   });
 });

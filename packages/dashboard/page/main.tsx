@@ -3,6 +3,7 @@ import "./styles/page.css";
 import { render } from "preact";
 import { App } from "./app.tsx";
 import { requireSignIn } from "./cluster.ts";
+import { keepFocus } from "./keep-focus.ts";
 import { followCluster } from "./live.ts";
 import { followQuestions } from "./open-questions.ts";
 import { sendNotices } from "./parts/frame/notices.tsx";
@@ -15,6 +16,7 @@ await completeSignIn().catch((error: unknown) =>
 );
 container.textContent = "";
 render(<App />, container);
+keepFocus(container);
 followQuestions();
 sendNotices();
 void followCluster();

@@ -3,7 +3,7 @@
 import { answererWords, summarizeJson } from "@triad/protocol/internal";
 import { textOf, type WaitingView } from "@triad/protocol/words";
 import { clockTime } from "./format.ts";
-import type { ShownStep } from "./step-times.ts";
+import { isCancelled, type ShownStep } from "./step-times.ts";
 
 /** Undefined while the question can still be answered, or if the step has no record of it. */
 export function questionEnd(
@@ -17,10 +17,14 @@ export function questionEnd(
     ? answererWords(effect) === undefined && effect.state !== "done"
     : question === undefined && effect.state === "waiting";
   if (isUndecided) return undefined;
-  if (effect.state === "waiting")
-    return step.outcome === "open" ? undefined : "The task went on or ended without an answer.";
-  const { endedAt, output } = effect;
+  const { state, endedAt, output } = effect;
   const answeredBy = answererWords(effect);
+  // The end of a task leaves its questions as `running`.
+  if (state === "waiting" || (state === "running" && answeredBy === undefined)) {
+    if (isCancelled(step)) return "The task was cancelled.";
+    if (step.outcome !== "open") return "The task went on or ended without an answer.";
+    if (state === "waiting") return undefined;
+  }
   const at = endedAt === undefined ? "" : ` at ${clockTime(Date.parse(endedAt))}`;
   const isLate =
     answeredBy === undefined &&

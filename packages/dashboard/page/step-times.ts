@@ -12,6 +12,10 @@ export type ShownStep = StepDetailView | OpenStepView;
 
 export const isCommitted = (step: ShownStep): step is StepDetailView => "routing" in step;
 
+/** The step's task was cancelled during the step. It may still be undoing its work. */
+export const isCancelled = (step: ShownStep): boolean =>
+  !isCommitted(step) && (step.undoing === "cancelled" || step.error?.code === "TRIAD_CANCELLED");
+
 /** An outside call, a question or a failed attempt. */
 export type StepAction = {
   readonly key: string;

@@ -33,6 +33,8 @@ it.each([
   [stepWith({ state: "waiting" }), undefined],
   [stepWith({ n: 3 }), undefined],
   [stepWith({ state: "waiting" }, "failed"), "The task went on or ended without an answer."],
+  [stepWith({ state: "running" }, "failed"), "The task went on or ended without an answer."],
+  [{ ...stepWith({ state: "running" }), undoing: "cancelled" as const }, "The task was cancelled."],
   [stepWith({ answeredBy: "Ben", output: "yes", endedAt }), `Ben answered this at ${clock}: yes`],
   [stepWith({ output: true }), "Answered: true"],
   [stepWith({ state: "again", answeredBy: "Ben" }), "Ben decided this."],

@@ -86,6 +86,7 @@ export { isCostUnknown, sumUsage } from "./display/figures.ts";
 export { formatPath, listFields, parseObject, summarizeJson } from "./display/json-fields.ts";
 export {
   type DiffLine,
+  describeRedo,
   describeStopQuestion,
   diffStop,
   NO_RECORDED_DIFFERENCE,

@@ -91,6 +91,7 @@ const assistant = defineChatAgent({
 export function createTeam(isEdited: boolean) {
   return defineTeam({
     name: "claims",
+    skills: ["mail"],
     model: createModel("large"),
     price: { inputUsdPerMillion: 2, outputUsdPerMillion: 8 },
     agents: [
@@ -131,9 +132,10 @@ export function createTeam(isEdited: boolean) {
       defineAgent({ name: "archivist", instructions: "Find the policy.", tools: { findPolicy } }),
       defineAgent({
         name: "mailer",
+        capabilities: { mail: 0.9 },
         retry: { attempts: 3 },
         step(turn) {
-          if (turn.attempt < 3 || turn.input === "never")
+          if (turn.attempt < (turn.input === "once retried" ? 4 : 3) || turn.input === "never")
             throw new Error("The mail server is down");
           return turn.finish({ output: "Sent." });
         },
@@ -160,6 +162,22 @@ export function createTeam(isEdited: boolean) {
           await turn.effect("book", { amount }, () => "booked");
           await turn.waitFor("delivered");
           return turn.finish({ output: "Booked." });
+        },
+      }),
+      defineAgent({
+        name: "refunder",
+        async step(turn) {
+          await turn.effect(isEdited ? "transfer" : "refund", { claim: turn.input }, () => "paid");
+          await turn.waitFor("confirmed");
+          return turn.finish({ output: "Refunded." });
+        },
+      }),
+      defineAgent({
+        name: "clerk",
+        capabilities: { mail: 0.2 },
+        async step(turn) {
+          await turn.start("mailer", { input: "once retried" });
+          return turn.finish({ output: "The letter is on its way." });
         },
       }),
       assistant,

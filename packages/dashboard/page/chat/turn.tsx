@@ -21,7 +21,8 @@ import { useChanges } from "../parts/hooks/use-changes.ts";
 import { idempotencyKey, useSending } from "../parts/hooks/use-sending.ts";
 import { Questions, toQuestionProps } from "../parts/questions/questions.tsx";
 import { GoesOn } from "../parts/tasks/goes-on.tsx";
-import { Asked, Change } from "../parts/tasks/task-lines.tsx";
+import { TaskActions } from "../parts/tasks/task-actions.tsx";
+import { Asked } from "../parts/tasks/task-lines.tsx";
 import { Round } from "../parts/tasks/transcript.tsx";
 import { Id } from "../parts/values/copy-id.tsx";
 import { Files } from "../parts/values/files.tsx";
@@ -179,8 +180,7 @@ function TaskFooter({ view, path }: { readonly view: TaskView; readonly path: st
             See what it did
           </a>
         )}
-        {status === "failed" ? <Change name="Retry" method="POST" path={`${path}/retry`} /> : null}
-        {isEnd(status) ? null : <Change name="Cancel" method="DELETE" path={path} />}
+        <TaskActions of={{ input: "", ...view }} />
       </div>
     </>
   );

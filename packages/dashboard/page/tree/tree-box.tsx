@@ -116,6 +116,11 @@ export function TreeBox(props: TreeBoxProps) {
       element.scrollTop += top - element.clientHeight / 3;
     setScrolled(element.scrollTop);
   }, [cursor, cursorIndex < 0]);
+  // When the panel of the selected line closes, the focus returns to the tree.
+  useLayoutEffect(
+    () => (selected === undefined ? undefined : () => box.current?.focus({ preventScroll: true })),
+    [selected === undefined],
+  );
 
   const onKeyDown = (event: KeyboardEvent): void => {
     const action =

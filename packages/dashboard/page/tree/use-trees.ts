@@ -1,6 +1,6 @@
 /** A hook that reads the run trees of several tasks, and polls those that have not ended. */
 import { expandTries } from "@triad/protocol/internal";
-import type { RunTree, TaskLink, TreeRow } from "@triad/protocol/words";
+import type { RunTree, TreeRow } from "@triad/protocol/words";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { Reread } from "../reread.ts";
@@ -17,13 +17,14 @@ export interface Trees {
   readonly again: () => void;
 }
 
-const OPEN_STATUSES: readonly TaskLink["status"][] = ["queued", "running", "waiting"];
-
-/** A tree also changes with the statuses of the tasks that it links to. */
+/**
+ * A tree also changes with the statuses of the tasks that it links to. Only `completed` is final,
+ * because a task that has ended otherwise may be retried.
+ */
 const isOpen = (tree: RunTree): boolean =>
   tree.rows.some(
     ({ endMs, links }) =>
-      endMs === undefined || links?.some(({ status }) => OPEN_STATUSES.includes(status)),
+      endMs === undefined || links?.some(({ status }) => status !== "completed"),
   );
 const isRunning = (tree: RunTree): boolean => tree.rows.some(({ state }) => state === "running");
 

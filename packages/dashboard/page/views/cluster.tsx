@@ -245,7 +245,7 @@ function WorkerCard({
           title={`Drain worker ${worker.id}`}
           means="It gets no new steps, and stops when its running steps have ended."
           path={`/v1/workers/${encodeURIComponent(worker.id)}/drain`}
-          body={{}}
+          request={{ method: "POST", body: {} }}
           isOffered={worker.state === "up"}
         />
       </div>

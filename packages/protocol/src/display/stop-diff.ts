@@ -172,5 +172,13 @@ export function describeStopQuestion(question: string): StopDescription {
   return { reason: lead.slice(0, at), advice: lead.slice(at + 1).split(/(?<=\.) (?="\w+" )/) };
 }
 
+/** The two calls at the end of a stop's question, with labels that say what "redo" does. */
+export function describeRedo(question: string): readonly [label: string, call: string][] {
+  const [, recorded] = /\n\nRecorded \(effect \d+\): (.*)/.exec(question) ?? [];
+  const [, current] = /\n\nNow: (.*)/.exec(question) ?? [];
+  const calls = Object.entries({ "Already made": recorded, "Would be made": current });
+  return calls.filter((call): call is [string, string] => call[1] !== undefined);
+}
+
 /** For a stop whose diff is empty. */
 export const NO_RECORDED_DIFFERENCE = "The stored part of the recorded input equals the new input.";

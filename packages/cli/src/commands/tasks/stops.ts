@@ -6,6 +6,7 @@
 import type { TriadClient } from "@triad/client";
 import {
   type DiffLine,
+  describeRedo,
   describeStopQuestion,
   diffStop,
   NO_RECORDED_DIFFERENCE,
@@ -105,8 +106,11 @@ async function confirmRedo(stops: readonly OpenQuestion[], { yes }: StopFlags): 
     const { agent, question = "" } = equal[0]!.waiting;
     note(`${group}  ${plural(equal.length, "task")} of ${agent}`);
     for (const line of describeStopQuestion(question).reason.split(/\n+/)) note(`  ${line}`);
-    for (const { task, waiting } of equal.slice(0, REDOS_SHOWN))
-      note([`  ${task}`, ...describeRedo(waiting.question ?? "")].join("\n    "));
+    for (const { task, waiting } of equal.slice(0, REDOS_SHOWN)) {
+      note(`  ${task}`);
+      for (const [label, call] of describeRedo(waiting.question ?? ""))
+        note(`    ${label}: ${clip(call, CALL_COLUMNS)}`);
+    }
     if (equal.length > REDOS_SHOWN)
       note(`  and ${plural(equal.length - REDOS_SHOWN, "more task")}`);
   }
@@ -115,16 +119,6 @@ async function confirmRedo(stops: readonly OpenQuestion[], { yes }: StopFlags): 
   const question = `Run the new code of ${count} although the recorded calls have happened, and are not undone?`;
   if (yes !== true && !(await confirmInTerminal(question)))
     throw new TriadError("TRIAD_USAGE", "nothing was answered");
-}
-
-/** Reads the two calls from the end of a stop's question. */
-function describeRedo(question: string): readonly string[] {
-  const [, recorded] = /\n\nRecorded \(effect \d+\): (.*)/.exec(question) ?? [];
-  const [, current] = /\n\nNow: (.*)/.exec(question) ?? [];
-  return [
-    ...(recorded === undefined ? [] : [`Already made: ${clip(recorded, CALL_COLUMNS)}`]),
-    ...(current === undefined ? [] : [`Would be made: ${clip(current, CALL_COLUMNS)}`]),
-  ];
 }
 
 export async function runStopsAnswer(

@@ -19,7 +19,7 @@ const formatDay = (at: number): string =>
 const formatHour = (at: number): string => new Date(at).toISOString().slice(11, 16);
 
 const BAR_NAMES: Readonly<Record<Period, (start: number) => string>> = {
-  hour: (start) => `${formatDay(start)}, ${formatHour(start)} UTC`,
+  hour: (start) => `${formatDay(start)}, ${formatHour(start)}`,
   day: formatDay,
   week: (start) => `week from ${formatDay(start)}`,
 };
@@ -56,7 +56,7 @@ function Chart({ name, measure, series, colors, note }: ChartProps) {
   return (
     <figure class="card usage-chart" aria-label={title}>
       <figcaption>
-        <h2>{title}</h2>
+        <h2>{title} (UTC)</h2>
         <span class="quiet">
           {hoveredBar ? BAR_NAMES[period](hoveredBar.start) : "in all"}: {format(sum(legendSums))}
         </span>

@@ -2,7 +2,9 @@
  * A button with which an operator changes the cluster. It first opens a dialog that says what will
  * happen, and asks for a confirmation.
  */
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import type { Ask } from "../../cluster.ts";
 import { useMay } from "../../reader.ts";
 import { useSending } from "../hooks/use-sending.ts";
 import { Dialog } from "./dialog.tsx";
@@ -13,14 +15,16 @@ export interface OperationProps {
   readonly name: string;
   /** Names what is changed. */
   readonly title: string;
-  readonly means: string;
+  readonly means: ComponentChildren;
   readonly path: string;
-  readonly body: object;
+  readonly request: Ask;
+  /** Default: `operate`. */
+  readonly permission?: Parameters<typeof useMay>[0];
   /** False if there is nothing to do. An open dialog stays. */
   readonly isOffered: boolean;
 }
 
-function Confirmation({ title, means, path, body }: OperationProps) {
+function Confirmation({ title, means, path, request }: OperationProps) {
   const { sent, send } = useSending();
   const isSent = sent.state === "sending" || sent.state === "stored";
   return (
@@ -30,7 +34,7 @@ function Confirmation({ title, means, path, body }: OperationProps) {
         type="button"
         class="primary"
         aria-disabled={isSent}
-        onClick={isSent ? undefined : () => send(title, path, { method: "POST", body })}
+        onClick={isSent ? undefined : () => send(title, path, request)}
       >
         {title}
       </button>
@@ -44,7 +48,7 @@ export function Operation(props: OperationProps) {
   const [isOpen, setIsOpen] = useState(false);
   return (
     <>
-      {useMay("operate") && props.isOffered ? (
+      {useMay(props.permission ?? "operate") && props.isOffered ? (
         <button type="button" onClick={() => setIsOpen(true)}>
           {props.name} …
         </button>

@@ -20,9 +20,10 @@ export function SidePanel({ title, links, onClose, children }: SidePanelProps) {
     return () => removeEventListener("keydown", close);
   }, [onClose]);
   const panel = useRef<HTMLElement>(null);
-  // Focus the panel if it was opened by a link. The tree keeps the focus for its arrow keys.
+  // The tree keeps the focus for its arrow keys, unless a narrow window hides it behind the panel.
   useEffect(() => {
-    if (!document.activeElement?.closest(".run-tree"))
+    const tree = document.activeElement?.closest(".run-tree");
+    if (!tree?.checkVisibility({ visibilityProperty: true }))
       panel.current?.focus({ preventScroll: true });
   }, []);
   return (

@@ -109,7 +109,7 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
             Remove{" "}
             {plural(
               unlistedKeys.length,
-              isPart ? "answered or less urgent question" : "answered question",
+              isPart ? "closed or less urgent question" : "closed question",
             )}
           </button>
         </p>

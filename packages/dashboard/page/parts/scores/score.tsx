@@ -112,9 +112,6 @@ function Candidates({ label, chosen, candidates }: CandidatesProps) {
             <th scope="col" class="num">
               Score
             </th>
-            <th scope="col" class="parts-col">
-              <span class="only-read">Parts as a bar</span>
-            </th>
             {PARTS.map(({ key, name, means }) => (
               <th key={key} scope="col" class="num" title={means}>
                 <span class={`swatch part-${key}`} aria-hidden="true" />
@@ -129,11 +126,9 @@ function Candidates({ label, chosen, candidates }: CandidatesProps) {
               <th scope="row">
                 <AgentLink name={candidate.agent} />
                 {candidate.agent === chosen ? <span class="only-read"> (chosen)</span> : null}
+                <StackedBar candidate={candidate} least={least} most={most} />
               </th>
               <td class="num">{number(candidate.score)}</td>
-              <td class="parts-col">
-                <StackedBar candidate={candidate} least={least} most={most} />
-              </td>
               {PARTS.map(({ key }) => (
                 <td key={key} class="num">
                   {number(candidate.parts[key])}

@@ -89,7 +89,7 @@ function Row({
       title={`${name} the variant ${variant.name}`}
       means={means}
       path={`/v1/agents/${encodeURIComponent(agent)}/variants`}
-      body={{ variant: variant.name, runs }}
+      request={{ method: "POST", body: { variant: variant.name, runs } }}
       isOffered={variant.name !== AS_WRITTEN && runs === isStopped}
     />
   );

@@ -78,7 +78,7 @@ function Row({ one }: { readonly one: VersionView }) {
           title={`Give all tasks to version ${one.version.slice(0, 12)}`}
           means="New tasks go to this version from now on. The workers of other versions keep running."
           path={`/v1/versions/${encodeURIComponent(one.version)}/share`}
-          body={{ share: 1 }}
+          request={{ method: "POST", body: { share: 1 } }}
           isOffered={one.share < 1 && one.workers.length > 0}
         />
       </td>

@@ -6,7 +6,13 @@ import { isCostUnknown } from "@triad/protocol/internal";
 import { type StepDetailView, sumUsage, type Usage, verdictWords } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { bytes, costWords, duration, number, percent, plural, whole } from "../../format.ts";
-import { isCommitted, type ShownStep, type StepTimes, timesOf } from "../../step-times.ts";
+import {
+  isCancelled,
+  isCommitted,
+  type ShownStep,
+  type StepTimes,
+  timesOf,
+} from "../../step-times.ts";
 import { AgentLink } from "../agents/agent-link.tsx";
 import { Columns } from "../charts/columns.tsx";
 import { ScrollBox } from "../controls/scroll-box.tsx";
@@ -207,6 +213,7 @@ function CommittedDetails({ step }: { readonly step: StepDetailView }) {
 function StateBadge({ step }: { readonly step: ShownStep }) {
   if (step.outcome === "finish") return <Badge tone="ok">finished</Badge>;
   if (step.outcome === "continue") return <Badge tone="run">went on</Badge>;
+  if (isCancelled(step)) return <Badge tone="off">cancelled</Badge>;
   if (step.outcome === "failed") return <Badge tone="bad">failed</Badge>;
   if (step.outcome !== "open") return <Badge tone="run">handed off</Badge>;
   if (isWaiting(step)) return <Badge tone="warn">waits for a person</Badge>;
@@ -313,7 +320,14 @@ function StepDetails({ step }: { readonly step: ShownStep }) {
         <h3>What it did</h3>
         <StepActions times={times} />
       </section>
-      {isCommitted(step) ? <CommittedDetails step={step} /> : null}
+      {isCommitted(step) ? (
+        <CommittedDetails step={step} />
+      ) : step.agent === null || step.decision === undefined ? null : (
+        <section>
+          <h3>Why this agent</h3>
+          <Scores chosen={step.agent} decision={step.decision} />
+        </section>
+      )}
     </>
   );
 }

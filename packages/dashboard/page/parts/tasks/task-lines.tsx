@@ -8,58 +8,19 @@ import {
   type AskedView,
   answerWords,
   describeFailedCall,
-  END_STATUSES,
   refusalWords,
   type TaskTimelineView,
 } from "@triad/protocol/words";
 import { costWords, duration, plural, shortId, whole } from "../../format.ts";
 import { summarizeQuestion } from "../../question-text.ts";
-import { useMay } from "../../reader.ts";
 import { hrefs } from "../../route.ts";
-import { Aimed } from "../controls/aimed.tsx";
-import { Progress } from "../controls/progress.tsx";
-import { Failed } from "../controls/states.tsx";
-import { idempotencyKey, useSending } from "../hooks/use-sending.ts";
 import { TaskScores } from "../scores/task-scores.tsx";
 import { Ago } from "../values/ago.tsx";
 import { Id } from "../values/copy-id.tsx";
 import { Files } from "../values/files.tsx";
 import { getFailedCallClass, TaskStatus } from "../values/status.tsx";
 import { GoesOn } from "./goes-on.tsx";
-
-const ENDED: ReadonlySet<string> = new Set(END_STATUSES);
-
-/** A button that changes a task with one request. */
-export function Change({
-  name,
-  method,
-  path,
-}: {
-  readonly name: string;
-  readonly method: "POST" | "DELETE";
-  readonly path: string;
-}) {
-  const { sent, send, miss } = useSending();
-  const maySubmit = useMay("submit");
-  const change = (): void =>
-    send(
-      name,
-      path,
-      method === "POST" ? { method, body: { idempotencyKey: idempotencyKey() } } : { method },
-    );
-  if (!maySubmit) return null;
-  return (
-    <div class="decision">
-      <Aimed label={`${name} the task`} isOn={sent.state !== "sending"} onMissed={miss}>
-        <button type="button" onClick={change}>
-          {name}
-        </button>
-      </Aimed>
-      <Progress sent={sent} done="Done" />
-      {sent.state === "refused" ? <Failed error={sent.error} /> : null}
-    </div>
-  );
-}
+import { TaskActions } from "./task-actions.tsx";
 
 /** A question that an agent has asked a person, with its answer if there is one. */
 export function Asked({
@@ -121,13 +82,14 @@ function describeOrigin({ timer, reportOf, startedBy, actor }: TaskTimelineView)
 function TaskLine({
   conversation,
   task,
+  hasActions,
 }: {
   readonly conversation: string;
   readonly task: TaskTimelineView;
+  readonly hasActions: boolean;
 }) {
   const { status, error, calledBy, refusal, steeredBy } = task;
   const asked = task.asked?.filter((one) => !one.isFromSubagent) ?? [];
-  const path = `/v1/tasks/${encodeURIComponent(task.task)}`;
   const failedStep = stepCount(task) + 1;
   return (
     <li class="task-line">
@@ -186,15 +148,9 @@ function TaskLine({
           </p>
         )}
         {status === "failed" ? (
-          <div class="field-line">
-            <a href={hrefs.conversation(conversation, task.task, failedStep)}>See what it did</a>
-            {task.isForChatAgent ? null : (
-              <Change name="Retry" method="POST" path={`${path}/retry`} />
-            )}
-          </div>
-        ) : ENDED.has(status) ? null : (
-          <Change name="Cancel" method="DELETE" path={path} />
-        )}
+          <a href={hrefs.conversation(conversation, task.task, failedStep)}>See what it did</a>
+        ) : null}
+        {hasActions ? <TaskActions of={task} /> : null}
       </div>
     </li>
   );
@@ -204,14 +160,22 @@ function TaskLine({
 export function TaskLines({
   conversation,
   tasks,
+  leadingTask,
 }: {
   readonly conversation: string;
   readonly tasks: readonly TaskTimelineView[];
+  /** The head of the view has its buttons. */
+  readonly leadingTask: TaskTimelineView | undefined;
 }) {
   return (
     <ul class="task-lines">
       {tasks.toReversed().map((task) => (
-        <TaskLine key={task.task} conversation={conversation} task={task} />
+        <TaskLine
+          key={task.task}
+          conversation={conversation}
+          task={task}
+          hasActions={task !== leadingTask}
+        />
       ))}
     </ul>
   );
