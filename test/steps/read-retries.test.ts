@@ -15,6 +15,9 @@ const createError = (fields: object): Error => Object.assign(new Error("it is do
 const BUSY = createError({ status: 503 });
 const STARTING = createError({ code: "57P03" });
 
+const createPrismaError = (message: string, cause: object): Error =>
+  createError({ code: "P2010", meta: { driverAdapterError: new Error(message, { cause }) } });
+
 const wrapTool = (turn: Turn, call: Call, options: object) =>
   turn.tools({
     find: defineTool({
@@ -89,6 +92,16 @@ test.each<[Error, number]>([
   [createError({ code: "ENOENT", syscall: "connect" }), 6],
   [new Error("LOADING Redis is loading the dataset in memory"), 6],
   [new (class TimeoutError extends Error {})(), 6],
+  [createError({ original: STARTING }), 6],
+  [createError({ parent: createError({ code: "ECONNRESET" }) }), 6],
+  [createPrismaError("DatabaseNotReachable", {}), 6],
+  [createPrismaError("the database system is starting up", { originalCode: "57P03" }), 6],
+  [new Error("select 1 - Connection terminated unexpectedly"), 6],
+  [new Error("ROLLBACK - Client has encountered a connection error and is not queryable"), 6],
+  [new Error("Failed query", { cause: new Error("timeout exceeded when trying to connect") }), 6],
+  [new Error("Command timed out"), 6],
+  [createPrismaError("TableDoesNotExist", { originalCode: "42P01" }), 1],
+  [createError({ response: { data: { code: "40001" } } }), 1],
   [createError({ code: "40001", status: 400 }), 1],
   [createError({ code: "ENOENT", syscall: "open" }), 1],
   [createError({ code: "ENOTFOUND" }), 1],
