@@ -30,7 +30,7 @@ function helpOf(text: string): ReadonlyMap<string, string> {
 
 it("no metric of a worker has a name that a coordinator uses for something else", async () => {
   const coordinator = createMetrics();
-  const worker = new PrometheusMetrics(readings, ["rooms"]);
+  const worker = new PrometheusMetrics(readings, [{ name: "rooms" }]);
   try {
     worker.stepEnded("rooms", "finished", 0.2);
     worker.fencedWrites(3);

@@ -59,6 +59,8 @@ it("gives Prometheus the calls of each tool and model", async () => {
   expect(metrics).toContain('triad_tool_calls_total{tool="findOrder",outcome="failed"} 3');
   expect(metrics).toContain('triad_tool_seconds_count{tool="findOrder"} 3');
   expect(metrics).toMatch(/triad_model_calls_total\{model=".*revoked",outcome="failed"\} 3/);
+  // The series that began at 0 is the one that counts.
+  expect(metrics.match(/^triad_model_calls_total.*revoked",outcome="failed"/gm)).toHaveLength(1);
 });
 
 it("logs the error with its cause and its line, and without the input", async () => {

@@ -415,10 +415,7 @@ function createMetrics(
     busyRatio: () => threads.busyRatio,
     lagSeconds: () => lag.recentMs() / 1000,
   };
-  return new PrometheusMetrics(
-    readings,
-    manifest.agents.map(({ name }) => name),
-  );
+  return new PrometheusMetrics(readings, manifest.agents);
 }
 
 function createPool(

@@ -118,6 +118,7 @@ describe("a trace", () => {
       { "gen_ai.provider.name": "anthropic" },
     ],
     ["google.generative-ai:gemini-3", "gemini-3", { "gen_ai.provider.name": "gcp.gemini" }],
+    ["mistral.chat:small", "small", { "gen_ai.provider.name": "mistral" }],
     ["groq.chat:llama", "llama", { "gen_ai.provider.name": "groq" }],
   ])("names the model and its provider as the conventions do: %s", async (declared, name, more) => {
     const [, agent, , chat] = await traceOf(declared);
@@ -187,7 +188,13 @@ describe("a trace", () => {
         calls: [{ id: "c", name: "pay", input: { order: 7 } }],
         answeredBy: "gpt-5-2025-08-07",
       };
-      const tokens = { tokensIn: 100, tokensOut: 20, tokensInCached: 80, tokensReasoning: 12 };
+      const tokens = {
+        tokensIn: 100,
+        tokensOut: 20,
+        tokensInCached: 80,
+        tokensInCacheWrite: 15,
+        tokensReasoning: 12,
+      };
       const effects = [
         [
           "generate",
@@ -240,6 +247,7 @@ describe("a trace", () => {
         "gen_ai.response.finish_reasons": ["tool_call"],
         "user.id": "ada",
         "gen_ai.usage.cache_read.input_tokens": 80,
+        "gen_ai.usage.cache_write.input_tokens": 15,
         "gen_ai.usage.reasoning.output_tokens": 12,
       });
       expect(JSON.stringify(spans)).not.toMatch(/order|paid|brief/i);

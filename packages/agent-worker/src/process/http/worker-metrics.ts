@@ -4,7 +4,9 @@
  *
  * M1: A name that coordinators also use means the same there.
  */
-import { limits } from "@triad/protocol";
+import { parse } from "node:path";
+import { type AgentManifest, limits, withoutServer } from "@triad/protocol";
+import { PICKED_MODEL } from "@triad/protocol/internal";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { ModelCall, ToolMeasurement, WorkerMetrics } from "../../ports.ts";
 
@@ -19,6 +21,8 @@ export interface Readings {
   lagSeconds(): number;
   busyRatio(): number;
 }
+
+type DeclaredAgent = Pick<AgentManifest, "name" | "toolNames" | "models">;
 
 export class PrometheusMetrics implements WorkerMetrics {
   readonly registry: Registry = new Registry();
@@ -96,8 +100,9 @@ export class PrometheusMetrics implements WorkerMetrics {
    * @param agents in the order of the team. The first ones have their own series, as in the
    *   coordinators' metrics.
    */
-  constructor(readings: Readings, agents: readonly string[]) {
-    this.agentLabels = new Set(agents.slice(0, limits.AGENT_LABELS_MAX));
+  constructor(readings: Readings, agents: readonly DeclaredAgent[]) {
+    this.agentLabels = new Set(agents.slice(0, limits.AGENT_LABELS_MAX).map(({ name }) => name));
+    for (const agent of agents) this.startAtZero(agent);
     const registerGauge = (name: string, help: string, value: () => number): void => {
       const gauge: Gauge = new Gauge({
         name,
@@ -177,6 +182,20 @@ export class PrometheusMetrics implements WorkerMetrics {
     this.modelSeconds.observe({ model, outcome: call.ok ? "ok" : "failed" }, call.seconds);
   }
 
+  /** `increase()` misses what a series has counted before its first scrape. */
+  private startAtZero({ toolNames = [], models = [] }: DeclaredAgent): void {
+    for (const { name } of toolNames)
+      countOutcome(this.toolCalls, { tool: chooseLabel(this.toolLabels, name) });
+    for (const { label } of models) {
+      if (label === PICKED_MODEL) continue;
+      const model = chooseLabel(this.modelLabels, toLoadedLabel(label));
+      countOutcome(this.modelCalls, { model });
+      for (const direction of ["in", "out"]) this.modelTokens.inc({ model, direction }, 0);
+      this.modelCost.inc({ model }, 0);
+      this.reducedRequests.inc({ model }, 0);
+    }
+  }
+
   private counter(name: string, help: string, labelNames: string[] = []): Counter {
     return new Counter({ name, help, labelNames, registers: [this.registry] });
   }
@@ -200,10 +219,19 @@ function chooseLabel(known: Set<string>, name: string): string {
   return known.has(name) ? name : "other";
 }
 
+/** The `label` that a declared model has once it is loaded (create-model.ts). */
+function toLoadedLabel(declared: string): string {
+  const [, kind, name = ""] = /^(openai-compatible|local|replay):(.*)/s.exec(declared) ?? [];
+  if (kind === undefined) return declared;
+  if (kind === "replay") return kind;
+  return `${kind}:${kind === "local" ? parse(name).name : withoutServer(name)}`;
+}
+
 /**
- * Both series exist from the first call on, so that Prometheus sees the first failure as a rise.
+ * Creates both series, so that Prometheus sees the first failure as a rise. Without `ok`, it counts
+ * nothing.
  */
-function countOutcome(counter: Counter, labels: Record<string, string>, ok: boolean): void {
-  counter.inc({ ...labels, outcome: "ok" }, ok ? 1 : 0);
-  counter.inc({ ...labels, outcome: "failed" }, ok ? 0 : 1);
+function countOutcome(counter: Counter, labels: Record<string, string>, ok?: boolean): void {
+  counter.inc({ ...labels, outcome: "ok" }, ok === true ? 1 : 0);
+  counter.inc({ ...labels, outcome: "failed" }, ok === false ? 1 : 0);
 }

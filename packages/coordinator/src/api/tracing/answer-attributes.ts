@@ -23,7 +23,7 @@ export function answerAttributes(record: Json | undefined): Attributes {
     "gen_ai.response.finish_reasons": [FINISH_REASONS[finishReason]],
     "gen_ai.response.model": modelId,
     "gen_ai.usage.cache_read.input_tokens": usage.tokensInCached,
-    "gen_ai.usage.cache_creation.input_tokens": usage.tokensInCacheWrite,
+    "gen_ai.usage.cache_write.input_tokens": usage.tokensInCacheWrite,
     "gen_ai.usage.reasoning.output_tokens": usage.tokensReasoning,
   });
   return Object.fromEntries(attributes.filter(([, value]) => value !== undefined)) as Attributes;

@@ -19,7 +19,6 @@ const PROVIDERS: readonly (readonly [string, string])[] = [
   ["google.vertex", "gcp.vertex_ai"],
   ["vertex", "gcp.vertex_ai"],
   ["google", "gcp.gemini"],
-  ["mistral", "mistral_ai"],
   ["moonshot", "moonshot_ai"],
   ["xai", "x_ai"],
 ];
