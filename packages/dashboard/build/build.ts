@@ -3,8 +3,8 @@
  * that refers to them, a compressed copy of each, and the experiments' results for the published
  * package. scripts/bootstrap runs it when a source is newer than the stamp.
  *
- * B1: the stamp is written after the new files are complete, and a coordinator reads the folder
- * only once. So a build does not disturb a running coordinator.
+ * B1: the folder is replaced and the stamp is written after the new files are complete. So a
+ * running coordinator never serves half a file.
  * B2: all addresses are relative, so that a proxy can serve the page below a path.
  */
 import { createHash } from "node:crypto";

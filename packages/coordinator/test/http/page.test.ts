@@ -5,7 +5,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { brotliCompressSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { originsOf } from "../../src/api/http/cluster-origins.ts";
 import type { DashboardOptions } from "../../src/api/http/routes/dashboard-routes.ts";
@@ -20,6 +20,7 @@ beforeAll(() => {
   writeFileSync(join(folder, "index.html"), "<!doctype html><title>page</title>");
   writeFileSync(join(folder, "app-1.js"), "export {};");
   writeFileSync(join(folder, "app-1.js.gz"), gzipSync("export {};"));
+  writeFileSync(join(folder, "app-1.js.br"), brotliCompressSync("export {};"));
   writeFileSync(join(folder, "secret.txt"), "not a file of a page");
   mkdirSync(join(folder, "experiments"));
   writeFileSync(join(folder, "experiments", "index.json"), "[]");
@@ -28,7 +29,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the page", () => {
-  it("has a policy that forbids loading from elsewhere, and an ETag", async () => {
+  it("has a policy that forbids loading from elsewhere, and is never stale after an upgrade", async () => {
     await using h = harness({ page });
     const answer = await h.server.inject("/");
     expect([
@@ -41,9 +42,19 @@ describe("the page", () => {
     expect(policy).toContain("script-src 'self'");
     expect(policy).not.toMatch(/unsafe|\*/);
     expect(policy).toContain(`connect-src 'self' ${OTHER}`);
+    expect([answer.headers["etag"], answer.headers["last-modified"]]).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it("answers with 304 for an experiment's file that has not changed", async () => {
+    await using h = harness({ page });
+    const url = "/experiments/index.json";
+    const { headers } = await h.server.inject(url);
     const again = await h.server.inject({
-      url: "/",
-      headers: { "if-none-match": String(answer.headers["etag"]) },
+      url,
+      headers: { "if-none-match": String(headers["etag"]) },
     });
     expect([again.statusCode, again.body]).toEqual([304, ""]);
   });
@@ -65,6 +76,14 @@ describe("the page", () => {
       "gzip",
       gzipSync("export {};"),
     ]);
+    const ofBrowser = await h.server.inject({
+      url: "/assets/app-1.js",
+      headers: { "accept-encoding": "gzip, deflate, br, zstd" },
+    });
+    expect(ofBrowser.headers).toMatchObject({
+      "content-encoding": "br",
+      "content-type": "application/javascript; charset=utf-8",
+    });
     const refused = await h.server.inject({
       url: "/assets/app-1.js",
       headers: { "accept-encoding": "gzip;q=0" },
@@ -85,10 +104,7 @@ describe("the page", () => {
     }
     expect((await h.server.inject("/experiments/index.json")).body).toBe("[]");
     expectError(await h.server.inject("/experiments/..%2findex.html"), "TRIAD_ROUTE_NOT_FOUND");
-    // One huge picture does not affect the others.
-    writeFileSync(join(folder, "experiments", "huge.svg"), Buffer.alloc(9 * 1024 * 1024));
-    expectError(await h.server.inject("/experiments/huge.svg"), "TRIAD_ROUTE_NOT_FOUND");
-    expect((await h.server.inject("/experiments/index.json")).body).toBe("[]");
+    expectError(await h.server.inject("/experiments/none.svg"), "TRIAD_ROUTE_NOT_FOUND");
   });
 
   it("needs no token, but its API requests do", async () => {

@@ -8,7 +8,7 @@
 import { TriadError } from "@triad/protocol";
 import type { FastifyInstance, FastifyReply } from "fastify";
 import { errorAnswers, textAnswer } from "../error-schema.ts";
-import { StaticFiles } from "../static-files.ts";
+import { sendFile } from "../static-files.ts";
 
 export interface DashboardOptions {
   /** The folder of the built page. */
@@ -26,7 +26,7 @@ const SECURITY_HEADERS = {
 } as const;
 /** The names of assets contain a hash of their content. */
 const CACHE_IMMUTABLE = "public, max-age=31536000, immutable";
-/** Cached, but checked each time. An unchanged file is answered with 304. */
+/** Cached, but checked each time. */
 const CACHE_REVALIDATE = "no-cache";
 
 /** @param signIn origins that the page asks for a token when somebody signs in */
@@ -53,6 +53,7 @@ export function contentSecurityPolicy(
     .join("; ");
 }
 
+const ASSET_FILES = /^[\w-]+\.(?:js|css)$/;
 /** Only the index and the pictures of experiments are served. The raw data may be large. */
 const EXPERIMENT_FILES = /^(?:index\.json|[\w.-]+\.svg)$/;
 /** An opened picture may load and run nothing. */
@@ -63,7 +64,8 @@ export function registerDashboardRoutes(
   options: DashboardOptions | undefined,
   signIn: { readonly origins: readonly string[] } | undefined,
 ): void {
-  const page = options === undefined ? undefined : StaticFiles.read(options.folder);
+  const page = options && { root: options.folder, isBuilt: true };
+  const experiments = options && { root: options.experimentsFolder, isBuilt: false };
 
   server.get("/", {
     config: { open: true },
@@ -79,23 +81,18 @@ export function registerDashboardRoutes(
       },
     },
     handler: async (request, reply) => {
-      if (page === undefined || !page.has("index.html")) {
-        throw new TriadError(
-          "TRIAD_NOT_AVAILABLE",
-          "The dashboard is not built in this checkout; run scripts/bootstrap.",
-          {
-            route: "GET /",
-          },
-        );
-      }
       const policy = contentSecurityPolicy(options?.origins ?? [], signIn?.origins);
       reply.headers({
         ...SECURITY_HEADERS,
         "content-security-policy": policy,
         "cache-control": CACHE_REVALIDATE,
       });
-      page.send("index.html", request, reply);
-      return reply;
+      if (page && (await sendFile(page, "index.html", request, reply))) return reply;
+      throw new TriadError(
+        "TRIAD_NOT_AVAILABLE",
+        "The dashboard is not built in this checkout; run scripts/bootstrap.",
+        { route: "GET /" },
+      );
     },
   });
 
@@ -106,13 +103,13 @@ export function registerDashboardRoutes(
       reply.headers({ ...SECURITY_HEADERS, "cache-control": CACHE_IMMUTABLE });
       // After an upgrade, a page opened before may ask another coordinator for a file that no
       // longer exists.
-      if (page?.send(request.params.name, request, reply) !== true)
+      const { name } = request.params;
+      if (!(page && ASSET_FILES.test(name) && (await sendFile(page, name, request, reply))))
         throw fileNotFound(reply, request.url);
       return reply;
     },
   });
 
-  // Read for each request, because an experiment may have ended since.
   server.get<{ Params: { name: string } }>("/experiments/:name", {
     config: { open: true },
     schema: { hide: true },
@@ -123,11 +120,9 @@ export function registerDashboardRoutes(
         "cache-control": CACHE_REVALIDATE,
       });
       const { name } = request.params;
-      const results =
-        options !== undefined && EXPERIMENT_FILES.test(name)
-          ? StaticFiles.readOne(options.experimentsFolder, name)
-          : undefined;
-      if (results?.send(name, request, reply) !== true) throw fileNotFound(reply, request.url);
+      const isServed = experiments !== undefined && EXPERIMENT_FILES.test(name);
+      if (!(isServed && (await sendFile(experiments, name, request, reply))))
+        throw fileNotFound(reply, request.url);
       return reply;
     },
   });
