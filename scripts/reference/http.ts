@@ -56,7 +56,12 @@ export async function openApiOf(): Promise<OpenApi> {
     log[level] = () => undefined;
   log["child"] = () => log;
   // The document depends only on the routes, so the server needs no working parts.
-  const server = createHttpServer({ guard: {}, reads: {}, metrics, log } as unknown as HttpServerOptions);
+  const server = createHttpServer({
+    guard: {},
+    reads: {},
+    metrics,
+    log,
+  } as unknown as HttpServerOptions);
   try {
     return (await server.inject("/openapi.json")).json();
   } finally {
