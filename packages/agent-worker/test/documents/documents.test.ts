@@ -8,7 +8,7 @@ import { documentText } from "../../src/documents/document-text.ts";
 import { layOut } from "../../src/documents/pdf/layout.ts";
 import { decodeFont } from "../../src/documents/pdf/symbols.ts";
 import { toText } from "../../src/shell/to-text.ts";
-import { docx, paragraph, zip } from "../support/documents.ts";
+import { docx, links, mainPart, paragraph, zip } from "../support/documents.ts";
 
 const load = (name: string): Buffer =>
   readFileSync(new URL(`../fixtures/documents/${name}`, import.meta.url));
@@ -102,6 +102,7 @@ test("Word's lists count by level, and begin anew where they say so", async () =
       `<w:p><w:pPr><w:numPr><w:ilvl w:val="${depth}"/><w:numId w:val="${id}"/></w:numPr></w:pPr></w:p>`,
   );
   const document = zip({
+    ...mainPart("word/document.xml"),
     "word/document.xml": `<w:document>${items.join("")}</w:document>`,
     "word/numbering.xml": `<w:numbering>
       <w:abstractNum w:abstractNumId="0">${level(0, "upperRoman", "%1.")}${level(1, "lowerLetter", "%1(%2)")}</w:abstractNum>
@@ -116,6 +117,7 @@ test("Word's lists count by level, and begin anew where they say so", async () =
 test("a workbook may have prefixes, cells without references, and dates from 1904", async () => {
   const namespace = 'xmlns:x="http://schemas.openxmlformats.org/spreadsheetml/2006/main"';
   const workbook = zip({
+    ...mainPart("xl/workbook.xml"),
     "xl/workbook.xml": `<x:workbook ${namespace}><x:workbookPr date1904="1"/><x:sheet name="A" r:id="a"/></x:workbook>`,
     "xl/_rels/workbook.xml.rels":
       '<Relationships><Relationship Id="a" Target="/xl/a.xml"/></Relationships>',
@@ -123,6 +125,40 @@ test("a workbook may have prefixes, cells without references, and dates from 190
     "xl/a.xml": `<x:worksheet ${namespace}><x:row><x:c/><x:c s="1"><x:v>44620</x:v></x:c></x:row></x:worksheet>`,
   });
   expect(await documentText("office", workbook)).toBe("# Sheet A\n,2026-03-01\n");
+});
+
+test.each([
+  [
+    "Excel",
+    '<workbook><sheet name="Stock" r:id="r0"/></workbook>',
+    "worksheet",
+    "<worksheet><row><c><v>4711</v></c></row></worksheet>",
+    "# Sheet Stock\n4711\n",
+  ],
+  [
+    "Word",
+    `<w:document>${paragraph("Offer")}</w:document>`,
+    "footer",
+    `<w:ftr>${paragraph("Draft")}</w:ftr>`,
+    "Offer\n\n# Footer\nDraft\n",
+  ],
+  [
+    "PowerPoint",
+    '<p:presentation><p:sldId r:id="r0"/></p:presentation>',
+    "slide",
+    "<p:sld><a:p><a:t>Plan</a:t></a:p></p:sld>",
+    "# Slide 1\nPlan\n",
+  ],
+])("the parts of %s are found by their relationships", async (_name, main, type, other, text) => {
+  for (const folder of ["", "any/folder/"]) {
+    const document = zip({
+      ...mainPart(`/${folder}main.xml`),
+      [`${folder}main.xml`]: main,
+      [`${folder}_rels/main.xml.rels`]: links(["other.xml"], type),
+      [`${folder}other.xml`]: other,
+    });
+    expect(await documentText("office", document)).toBe(text);
+  }
 });
 
 test.each([
@@ -141,9 +177,10 @@ test.each([
 ])("a first page's header that a section with %j inherits reads %s", async (setting, shown) => {
   const first = '<w:sectPr><w:headerReference w:type="first" r:id="a"/></w:sectPr>';
   const document = zip({
+    ...mainPart("word/document.xml"),
     "word/document.xml": `<w:document><w:p><w:pPr>${first}</w:pPr></w:p><w:sectPr>${setting}</w:sectPr></w:document>`,
     "word/_rels/document.xml.rels":
-      '<Relationships><Relationship Id="a" Target="header1.xml"/></Relationships>',
+      '<Relationships><Relationship Id="a" Type="/header" Target="header1.xml"/></Relationships>',
     "word/header1.xml": `<w:hdr>${paragraph("Draft")}</w:hdr>`,
   });
   expect(await documentText("office", document)).toContain(`# Header\n${shown}`);

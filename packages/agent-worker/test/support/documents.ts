@@ -14,18 +14,27 @@ export function claiming(archive: Buffer, bytes: number): Buffer {
 }
 
 export const paragraph = (text: string): string => `<w:p><w:r><w:t>${text}</w:t></w:r></w:p>`;
-export const docx = (body: string): Buffer =>
-  zip({ "word/document.xml": `<w:document><w:body>${body}</w:body></w:document>` });
-
-const links = (targets: readonly string[], type: string): string => {
+export const links = (targets: readonly string[], type: string): string => {
   const about = `Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/${type}"`;
   return `<Relationships>${targets.map((target, i) => `<Relationship Id="r${i}" ${about} Target="${target}"/>`).join("")}</Relationships>`;
 };
+
+/** The relationships of an archive, which lead to its main part. */
+export const mainPart = (path: string): Readonly<Record<string, string>> => ({
+  "_rels/.rels": links([path], "officeDocument"),
+});
+
+export const docx = (body: string): Buffer =>
+  zip({
+    ...mainPart("word/document.xml"),
+    "word/document.xml": `<w:document><w:body>${body}</w:body></w:document>`,
+  });
 
 /** The parts are numbered against the order of the slides. */
 export function pptx(slides: readonly string[]): Buffer {
   const paths = slides.map((_, i) => `slides/slide${slides.length - i}.xml`);
   return zip({
+    ...mainPart("ppt/presentation.xml"),
     "ppt/presentation.xml": `<p:presentation>${slides.map((_, i) => `<p:sldId r:id="r${i}"/>`).join("")}</p:presentation>`,
     "ppt/_rels/presentation.xml.rels": links(paths, "slide"),
     ...Object.fromEntries(
@@ -63,6 +72,7 @@ export function xlsx(
   const styles =
     '<Relationship Id="s" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/styles" Target="styles.xml"/>';
   return zip({
+    ...mainPart("xl/workbook.xml"),
     "xl/workbook.xml": `<workbook><sheets>${all.map(({ name }, i) => `<sheet name="${name}" sheetId="${i + 1}" r:id="r${i}"/>`).join("")}</sheets></workbook>`,
     "xl/_rels/workbook.xml.rels": links(
       all.map(({ path }) => path),

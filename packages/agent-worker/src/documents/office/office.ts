@@ -11,12 +11,20 @@ import { readSlides } from "./powerpoint.ts";
 import { readWord } from "./word.ts";
 import { xmlParts } from "./zip-parts.ts";
 
+/** The readers of Microsoft's formats, by the root element of the main part. */
+const READERS = new Map<string, (main: Part, form: CellForm) => readonly Section[]>([
+  ["workbook", readWorkbook],
+  ["p:presentation", readSlides],
+  ["w:document", readWord],
+]);
+
 export async function readOffice(bytes: Uint8Array, form: CellForm): Promise<readonly Section[]> {
   const parts = await xmlParts(bytes);
-  if (parts.has("xl/workbook.xml")) return readWorkbook(new Part(parts, "xl/workbook.xml"), form);
-  if (parts.has("ppt/presentation.xml")) return readSlides(new Part(parts, "ppt/presentation.xml"));
-  const main = [...parts.keys()].find((path) => /^word\/document\d*\.xml$/.test(path));
-  if (main !== undefined) return readWord(parts, main);
+  // The main part may have any path. The archive's own relationships, `_rels/.rels`, lead to it.
+  const main = new Part(parts, "").followType("officeDocument");
+  const [root] = main.read({ skipped: new Set(READERS.keys()) }).children;
+  const read = READERS.get(root?.name ?? "");
+  if (read !== undefined) return read(main, form);
   if (parts.get("META-INF/manifest.xml")?.includes("encryption-data") === true)
     throw new Unreadable("it has a password");
   if (parts.has("content.xml")) return readOpenDocument(parts, form);

@@ -13,7 +13,10 @@ export class Part {
     const { dir, base } = posix.parse(path);
     this.parts = parts;
     this.path = path;
-    this.links = readXml(parts.get(`${dir}/_rels/${base}.rels`)).index("Relationship", "Id");
+    this.links = readXml(parts.get(posix.join(dir, "_rels", `${base}.rels`))).index(
+      "Relationship",
+      "Id",
+    );
   }
 
   get exists(): boolean {
@@ -36,8 +39,20 @@ export class Part {
 
   /** @param type the last word of the link's type. Without a link, the part has that name */
   followType(type: string): Part {
-    const link = [...this.links.values()].find((one) => one.get("Type")?.endsWith(`/${type}`));
-    return this.resolve(link?.get("Target") ?? `${type}.xml`);
+    return this.resolve(this.listTargets(type)[0] ?? `${type}.xml`);
+  }
+
+  /** The parts of all links of a type, in the order of their paths. */
+  followAll(type: string): readonly Part[] {
+    return this.listTargets(type)
+      .sort()
+      .map((target) => this.resolve(target));
+  }
+
+  private listTargets(type: string): string[] {
+    return [...this.links.values()]
+      .filter((link) => link.get("Type")?.endsWith(`/${type}`))
+      .flatMap((link) => link.get("Target") ?? []);
   }
 
   private resolve(target: string): Part {

@@ -10,7 +10,7 @@ import { decodeSymbols, joinRuns, markBox, markLink, markMissing, markRun } from
 import type { Section } from "../section.ts";
 import { writeRow } from "./cells.ts";
 import { renderDrawing } from "./drawing.ts";
-import { Part, type Parts } from "./part.ts";
+import type { Part } from "./part.ts";
 import { isOn, readValue, WordStyles } from "./word-styles.ts";
 import type { XmlElement } from "./xml.ts";
 
@@ -31,18 +31,15 @@ const TEXTLESS_ELEMENT =
 /** Fields that Word computes when it shows them, and whose result it does not save. */
 const COMPUTED_FIELD = /^\s*(?:EQ|SYMBOL|MACROBUTTON|AUTONUM\w*|LISTNUM|DISPLAYBARCODE)\b/i;
 
-export function readWord(parts: Parts, main: string): readonly Section[] {
-  const document = new Part(parts, main);
+export function readWord(document: Part): readonly Section[] {
   const reader = new WordReader(new WordStyles(document));
   const sections = [{ text: reader.read(document) }];
   const hiddenPaths = findHiddenHeadersAndFooters(document, reader.pageSetups);
-  const readPart = (path: string): string =>
-    markRun(reader.read(new Part(parts, path)), { isHidden: hiddenPaths.has(path) });
+  const readPart = (part: Part): string =>
+    markRun(reader.read(part), { isHidden: hiddenPaths.has(part.path) });
   for (const title of ["Header", "Footer", "Footnotes", "Endnotes", "Comments"]) {
-    const paths = [...parts.keys()].filter((path) =>
-      new RegExp(`^word/${title}\\d*\\.xml$`, "i").test(path),
-    );
-    const texts = new Set(paths.flatMap((path) => readPart(path) || []));
+    const parts = document.followAll(title.toLowerCase());
+    const texts = new Set(parts.flatMap((part) => readPart(part) || []));
     if (texts.size > 0) sections.push({ text: [`# ${title}`, ...texts].join("\n") });
   }
   return sections;
