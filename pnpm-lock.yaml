@@ -150,6 +150,9 @@ catalogs:
     heic-decode:
       specifier: 2.1.0
       version: 2.1.0
+    iconv-lite:
+      specifier: 0.7.4
+      version: 0.7.4
     image-meta:
       specifier: 0.3.1
       version: 0.3.1
@@ -356,6 +359,9 @@ importers:
       get-tsconfig:
         specifier: 4.14.3
         version: 4.14.3
+      iconv-lite:
+        specifier: 0.7.4
+        version: 0.7.4
       image-meta:
         specifier: 0.3.1
         version: 0.3.1
@@ -495,6 +501,9 @@ importers:
       get-tsconfig:
         specifier: 'catalog:'
         version: 4.14.3
+      iconv-lite:
+        specifier: 'catalog:'
+        version: 0.7.4
       image-meta:
         specifier: 'catalog:'
         version: 0.3.1
@@ -3131,8 +3140,8 @@ packages:
     resolution: {integrity: sha512-yAXyNsx9X87q1Namyg9a9LYZNUMd6M9wFD5irvg3Too5ISu8s9Is0RUcp862tYBiHme4Pga6hcpkI9AFUxIGyg==}
     engines: {node: '>= 6'}
 
-  iconv-lite@0.7.3:
-    resolution: {integrity: sha512-IKXpvIzjnC9XTAUbVBcMfGS0EPaIXtW6v+zr+RRp+hqULEpo0owZax6wyRwPOJbWbzjYspQwusTsfVr0ifh4uQ==}
+  iconv-lite@0.7.4:
+    resolution: {integrity: sha512-JIWRI772uq3lLY2dGXobofJrNapseScFiTWtnDpC4PP+QnoFjP6AFx0xgTofV5NWnK8U3ZxapTj7HV6jOumurA==}
     engines: {node: '>=0.10.0'}
 
   ieee754@1.2.1:
@@ -5684,7 +5693,7 @@ snapshots:
       content-type: 2.1.0
       debug: 4.4.3
       http-errors: 2.0.1
-      iconv-lite: 0.7.3
+      iconv-lite: 0.7.4
       on-finished: 2.4.2
       qs: 6.17.2
       raw-body: 3.0.2
@@ -6201,7 +6210,7 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  iconv-lite@0.7.3:
+  iconv-lite@0.7.4:
     dependencies:
       safer-buffer: 2.1.2
 
@@ -6758,7 +6767,7 @@ snapshots:
     dependencies:
       bytes: 3.1.2
       http-errors: 2.0.1
-      iconv-lite: 0.7.3
+      iconv-lite: 0.7.4
       unpipe: 1.0.0
 
   rc@1.2.8:

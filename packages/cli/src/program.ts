@@ -568,10 +568,11 @@ function addWorkCommands(program: Command, done: Done): void {
       )
       .argument(
         "<file>",
-        "tasks as JSON Lines, a JSON array, a table with a column `input`, or a .txt file; - reads stdin",
+        "tasks as JSON Lines, a JSON array, a table or a workbook with a column `input`, or a .txt file; - reads stdin",
       ),
   )
     .option("--concurrency <n>", "number of lines that run at the same time (default: 32)")
+    .option("--encoding <name>", "encoding of the file, such as windows-1252 (default: detected)")
     .option(
       "--out <file>",
       "file for the results, one per line, or a table if it ends in .csv; lines with a result there are not run again (default: stdout)",

@@ -56,10 +56,19 @@ it.each([
   expect(load(content).env).toEqual({ A: "1", B: "two words" });
 });
 
-it("says what it can't read, without the values", () => {
+it("names an encoding that it has guessed", () => {
+  const guess = /\.env is not Unicode, and was read as Windows-125\d$/;
   expect(load(Buffer.from("A=1\nB=caf\xe9\n", "latin1"))).toEqual({
+    env: { A: "1", B: "café" },
+    said: expect.stringMatching(guess),
+  });
+  expect(loadNamedEnvFiles([file], {})).toEqual([expect.stringMatching(guess)]);
+});
+
+it("says what it can't read, without the values", () => {
+  expect(load(Buffer.alloc(100))).toEqual({
     env: {},
-    said: expect.stringMatching(/not read: .*line 2: is not UTF-8/),
+    said: expect.stringMatching(/not read: no text encoding was detected/),
   });
   expect(load("set A=secret\nB=2\n")).toEqual({
     env: { B: "2" },

@@ -5,11 +5,11 @@
  * worker.
  */
 
+import { isAscii } from "node:buffer";
 import { PICTURE_TYPES } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
 import { CONVERSION, type Conversion, type Converted, MIB } from "./conversion.ts";
-import { detectTextEncoding, isUndecided } from "./text-encoding.ts";
-import { pageOf, type TextPage } from "./text-page.ts";
+import { alignOffset, findPageEncoding, pageOf, type TextPage } from "./text-page.ts";
 
 export interface FilePart {
   readonly bytes: Uint8Array;
@@ -99,12 +99,14 @@ export async function pageAt(
   bytesMax: number,
 ): Promise<TextPage> {
   const { head, total, encoding } = reading;
-  const start = encoding.startsWith("utf-16") ? from - (from % 2) : from;
+  const start = alignOffset(from, encoding);
   if (start + bytesMax < head.length || head.length === total)
     return pageOf(head.subarray(start), encoding, start, bytesMax);
   const { bytes } = await source.part(id, start);
-  const pageEncoding = isUndecided(head, encoding) ? await detectTextEncoding(bytes) : undefined;
-  return pageOf(bytes, pageEncoding ?? encoding, start, bytesMax);
+  // A beginning that has only ASCII says nothing about the encoding of the rest.
+  const later = encoding === "utf-8" && isAscii(head) ? findPageEncoding(bytes) : undefined;
+  const page = pageOf(bytes, later?.encoding ?? encoding, start, bytesMax);
+  return later?.note === undefined ? page : { ...page, note: later.note };
 }
 
 function countBytes(reading: Reading): number {
@@ -129,16 +131,12 @@ async function read(source: FileSource, id: string): Promise<Reading> {
       "it has a password, or the format of Office before 2007. The user can save it as .docx, .xlsx or .pptx, without a password",
     );
   // The stored type of a text in another encoding than UTF-8 can be anything.
-  const isPlain = type === "text/plain";
-  const encoding = (await detectTextEncoding(head)) ?? (isPlain ? "utf-8" : undefined);
-  if (encoding === undefined)
+  const found = findPageEncoding(head);
+  if (found === undefined)
     return unreadable(
-      `it is ${type === "application/octet-stream" ? "binary data of an unknown kind" : `of the type ${type}`}, and only texts, documents and pictures are shown to you`,
+      `no text encoding was detected in it${type === "application/octet-stream" ? "" : ` (its type is ${type})`}, and only texts, documents and pictures are shown to you`,
     );
-  const guess = encoding.startsWith("utf-")
-    ? {}
-    : { note: `The file does not name its encoding. It was read as ${encoding}.` };
-  return { kind: "text", head, total, encoding, isPlain, ...guess };
+  return { kind: "text", head, total, isPlain: type === "text/plain", ...found };
 }
 
 async function readPicture(

@@ -58,9 +58,10 @@ export async function readPage(file: FileView, from: number, files: ReadableFile
   if (reading.kind === "none" && (await files.reading(file.id, false)).kind === "none")
     throw new Error(`${file.name} can't be read, because ${reading.why}.`);
   if (reading.kind !== "text") return { ...file };
-  const { total, note } = reading;
+  const { total } = reading;
   if (from >= total) throw new Error(`The text of ${file.name} ends at ${total}.`);
-  const { text, next } = await files.page(file.id, reading, from, getPageBytes(files));
+  const page = await files.page(file.id, reading, from, getPageBytes(files));
+  const { text, next, note = reading.note } = page;
   return {
     from,
     ...(next === undefined ? {} : { next }),

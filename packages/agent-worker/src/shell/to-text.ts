@@ -4,7 +4,7 @@ import type { CommandOutput } from "../authoring/workspace-types.ts";
 import { joinSections, readSections, whyUnreadable } from "../documents/document-text.ts";
 import type { Section } from "../documents/section.ts";
 import { Unreadable } from "../documents/unreadable.ts";
-import { detectTextEncoding } from "../files/text-encoding.ts";
+import { decodeText } from "../files/decode-text.ts";
 import { type Correction, fail, resolvePath } from "./tool-run.ts";
 
 /** Programs read the text, so the notes about it go to standard error. */
@@ -28,13 +28,14 @@ function listNotes(sections: readonly Section[]): string {
 export async function toText(bytes: Uint8Array, name: string | undefined): Promise<Output> {
   const start = Buffer.from(bytes.subarray(0, 4)).toString("latin1");
   if (start !== "%PDF" && start !== "PK\x03\x04") {
-    const encoding = await detectTextEncoding(bytes);
-    if (encoding === undefined)
+    const decoded = decodeText(bytes);
+    if (decoded === undefined)
       throw new Unreadable("it is no text, no PDF and no document of Office since 2007");
-    const stderr = encoding.startsWith("utf-")
-      ? ""
-      : `to-text: the encoding is a guess: ${encoding}\n`;
-    return { stdout: new TextDecoder(encoding).decode(bytes), stderr };
+    const { text, encoding, isGuess } = decoded;
+    return {
+      stdout: text,
+      stderr: isGuess ? `to-text: the encoding is a guess: ${encoding}\n` : "",
+    };
   }
   const sections = await readSections(start === "%PDF" ? "pdf" : "office", bytes, "plain");
   const filled = sections.filter(({ text }) => text.trim() !== "");

@@ -18,8 +18,7 @@ import type { CommandRun, Workspace } from "../authoring/workspace-types.ts";
 import type { EffectCall } from "../effects/call.ts";
 import type { StepJournal } from "../effects/journal/ports.ts";
 import { journalOfRunningCall } from "../effects/running-call.ts";
-import { detectTextEncoding } from "../files/text-encoding.ts";
-import { pageOf } from "../files/text-page.ts";
+import { findPageEncoding, pageOf } from "../files/text-page.ts";
 import { getPageBytes, readPage } from "../models/file-reader.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { sandboxShell } from "./sandbox-shell.ts";
@@ -120,12 +119,14 @@ export class StepWorkspace implements Workspace {
         ? { from: 0, end: 0, text: "" }
         : readPage({ id, name: path, type, bytes }, from, readable);
     }
-    const encoding = await detectTextEncoding(content);
-    if (encoding === undefined)
+    const found = findPageEncoding(content);
+    if (found === undefined)
       throw new Error(`${path} is no text. To see it, copy it out of its folder.`);
+    const { encoding, ...note } = found;
     return {
       from,
       end: content.length,
+      ...note,
       ...pageOf(content.subarray(from), encoding, from, getPageBytes(readable)),
     };
   }

@@ -11,8 +11,9 @@ import {
   TriadError,
 } from "@triad/protocol/words";
 import { filterOf, type ListFlags } from "../commands/tasks/list.ts";
-import { utf8Of } from "../run/text-bytes.ts";
+import { readTextFile } from "../run/text-file.ts";
 import { parseIntegerInRange, parsePath } from "../settings/values.ts";
+import { note, shown } from "../terminal/output.ts";
 
 export interface ReplayFlags extends Omit<ListFlags, "status" | "limit"> {
   readonly last?: string;
@@ -99,7 +100,9 @@ function parseFact(assignment: string): readonly [string, Json] {
 function readContext(file: string): Readonly<Record<string, Json>> {
   let context: Json | undefined;
   try {
-    context = parsedJson(new TextDecoder().decode(utf8Of(file, readFileSync(file))));
+    const { text, guess } = readTextFile(file, readFileSync(file));
+    if (guess !== undefined) note(shown(guess));
+    context = parsedJson(text);
   } catch (error) {
     throw usage(`--runtime-context can't be read: ${messageOf(error)}`);
   }

@@ -11,7 +11,7 @@
 import { createHash } from "node:crypto";
 import type { SubmitRequest } from "@triad/client";
 import { longNumberIn, longNumberProblem, TriadError, toInputText } from "@triad/protocol/words";
-import { convertToJsonLines } from "./batch-forms.ts";
+import { convertToJsonLines, type ReadOptions } from "./batch-forms.ts";
 import { sortedJson } from "./sorted-json.ts";
 
 /** V8 and a small machine can hold this much. Larger files must be split. */
@@ -66,6 +66,8 @@ export interface Batch {
   readonly sameId?: string;
   /** Warnings about rows that are probably not tasks. */
   readonly warnings: readonly string[];
+  /** Warnings about how the whole file was read, such as a guessed encoding. */
+  readonly notes: readonly string[];
   /** `hash` and `writtenHash` of a file that had only these lines. */
   hashesOf(lines: readonly BatchLine[]): Pick<Batch, "hash" | "writtenHash">;
   /** A digest that identifies one task, independent of its formatting like `hash`. */
@@ -83,8 +85,10 @@ export function readBatch(
   file: Uint8Array,
   check: BodyCheck,
   fields: readonly string[] = ["input"],
+  options: ReadOptions = {},
 ): Batch {
-  const { bytes, unit, delimiter, warnings = [] } = convertToJsonLines(name, file, fields);
+  const converted = convertToJsonLines(name, file, fields, options);
+  const { bytes, unit, delimiter, warnings = [], notes = [] } = converted;
   const lines: BatchLine[] = [];
   const problems: string[] = [];
   const hash = createHash("sha256");
@@ -138,6 +142,7 @@ export function readBatch(
     fileHash: createHash("sha256").update(file).digest("hex"),
     lines,
     warnings,
+    notes,
     ...(delimiter === undefined ? {} : { delimiter }),
     ...(sameId === undefined ? {} : { sameId }),
     task: (line) => {

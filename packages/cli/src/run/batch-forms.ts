@@ -1,7 +1,7 @@
 /**
  * Converts the supported input formats to JSON Lines, so that the rest of the code handles only one
- * format. Supported are JSON Lines, a JSON array, a table (table.ts), and a .txt file with one
- * input per line.
+ * format. Supported are JSON Lines, a JSON array, a table (table.ts), a workbook
+ * (workbook.ts), and a .txt file with one input per line.
  *
  * - W1: A task keeps its line number. The tasks of a JSON array are numbered in order instead,
  *   because one line may hold all of them.
@@ -10,21 +10,31 @@
  */
 import { longNumberIn, longNumberProblem, TriadError } from "@triad/protocol/words";
 import { describeOddRow } from "./odd-rows.ts";
-import { findHeader, readTable, type TableRow } from "./table.ts";
-import { utf8Of } from "./text-bytes.ts";
+import { findHeader, noHeaderError, readTable, type TableRow } from "./table.ts";
+import { readTextFile } from "./text-file.ts";
+import { readWorkbook, type Sheet } from "./workbook.ts";
 
 export interface JsonLines {
   readonly bytes: Uint8Array;
   /** W1: what the numbers count. */
-  readonly unit: "line" | "task";
+  readonly unit: "line" | "row" | "task";
   /** The separator between cells, if the file is a table. */
   readonly delimiter?: string;
   /** Warnings about rows that are probably not tasks. */
   readonly warnings?: readonly string[];
+  /** Warnings about how the whole file was read. */
+  readonly notes?: readonly string[];
+}
+
+export interface ReadOptions {
+  /** The value of `--encoding`. */
+  readonly encoding?: string | undefined;
+  /** The sheets of the file, if it is a workbook. */
+  readonly sheets?: readonly Sheet[] | undefined;
 }
 
 const FORMATS =
-  "JSON Lines, a JSON array, a table with a column `input` (CSV, TSV), or a .txt file with one input per line";
+  "JSON Lines, a JSON array, a table with a column `input` (CSV, TSV, .xlsx), or a .txt file with one input per line";
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /**
@@ -35,14 +45,27 @@ export function convertToJsonLines(
   name: string,
   file: Uint8Array,
   fields: readonly string[],
+  { encoding, sheets }: ReadOptions,
 ): JsonLines {
-  const bytes = utf8Of(name, file);
+  if (sheets !== undefined) {
+    const { rows, notes } = readWorkbook(name, sheets, fields);
+    return { bytes: asLines(rows), unit: "row", warnings: listWarnings(rows), notes };
+  }
+  const { text, guess } = readTextFile(name, file, encoding);
+  const notes = guess === undefined ? [] : [`${guess}; if that is wrong, pass --encoding`];
+  return { ...convertText(name, text, fields), notes };
+}
+
+const listWarnings = (rows: readonly TableRow[]): readonly string[] =>
+  rows.flatMap(({ warning = [] }) => warning);
+
+function convertText(name: string, text: string, fields: readonly string[]): JsonLines {
+  const bytes = Buffer.from(text);
   const start = bytes.findIndex((byte) => byte > 0x20);
   if (start < 0) return { bytes, unit: "line" };
   const first = String.fromCharCode(bytes[start] ?? 0);
   if (first === "{" && !isPrettyPrinted(bytes, start) && !isWrapped(bytes, start))
     return { bytes, unit: "line" };
-  const text = decoder.decode(bytes);
   if (first === "{" || (first === "[" && !beginsWithTag(name, text)))
     return { bytes: asLines(parseJsonTasks(name, text, first)), unit: "task" };
   const header = findHeader(text, /\.txt$/i.test(name));
@@ -50,7 +73,7 @@ export function convertToJsonLines(
     const rows = readTable(name, text, header, fields);
     return {
       bytes: asLines(rows),
-      warnings: rows.flatMap(({ warning = [] }) => warning),
+      warnings: listWarnings(rows),
       unit: "line",
       delimiter: header.delimiter,
     };
@@ -60,17 +83,11 @@ export function convertToJsonLines(
   if (/\.txt$/i.test(name) && !text.includes("\t")) {
     const rows = parseTextInputs(text);
     const warnings = rows.flatMap(
-      ({ line, task }) => describeOddRow({ line, cells: [String(task["input"])] }) ?? [],
+      ({ line, task }) => describeOddRow(`line ${line}`, [String(task["input"])]) ?? [],
     );
     return { bytes: asLines(rows), unit: "line", warnings };
   }
-  if (/\.(csv|tsv|tab)$/i.test(name) || text.includes("\t")) {
-    const row = JSON.stringify(text.trimStart().split("\n", 1)[0]?.trim().slice(0, 100));
-    throw new TriadError(
-      "TRIAD_USAGE",
-      `${name} has no column \`input\`: rename the column with the texts to \`input\`, or name a column \`input.NAME\` for each field of a typed input; the first row is ${row}`,
-    );
-  }
+  if (/\.(csv|tsv|tab)$/i.test(name) || text.includes("\t")) throw noHeaderError(name, text);
   throw new TriadError(
     "TRIAD_USAGE",
     `${name} has none of the formats that triad run reads: ${FORMATS}`,

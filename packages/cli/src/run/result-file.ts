@@ -33,7 +33,6 @@ import {
   recordFileOf,
   removeRecord,
 } from "./run-record.ts";
-import { utf16Of } from "./text-bytes.ts";
 
 export interface Results {
   /** The run's identity, for idempotency keys. */
@@ -221,7 +220,7 @@ function lockRun(out: string): Disposable {
 function firstBytes(file: string): Uint8Array {
   const handle = openSync(file, "r");
   try {
-    const bytes = new Uint8Array(2);
+    const bytes = new Uint8Array(4);
     return bytes.subarray(0, readSync(handle, bytes));
   } finally {
     closeSync(handle);
@@ -251,7 +250,8 @@ function checkFileAndGetSize(out: string): number {
   const stats = statSync(out, { throwIfNoEntry: false });
   if (stats === undefined) return 0;
   if (!stats.isFile()) throw new TriadError("TRIAD_USAGE", `--out ${out} is not a file`);
-  if (utf16Of(firstBytes(out)) !== undefined)
+  // Results are appended as UTF-8. In UTF-16, their first character has a null byte.
+  if (firstBytes(out).includes(0))
     throw new TriadError(
       "TRIAD_USAGE",
       `--out ${out} is UTF-16: save it again as UTF-8, then run the same command again`,

@@ -11,7 +11,7 @@
 import { INPUT_COLUMN_PREFIX } from "@triad/protocol/internal";
 import { longNumberIn, TriadError } from "@triad/protocol/words";
 import { CsvError, parse } from "csv-parse/sync";
-import { describeOddRow } from "./odd-rows.ts";
+import { areUnitsOf, describeOddRow, findTotalLabel } from "./odd-rows.ts";
 
 /** A title or empty rows may stand above the header. */
 const HEADER_LINES_MAX = 20;
@@ -20,6 +20,7 @@ const DELIMITERS = ["\t", ";", ",", "|"] as const;
 const NO_DELIMITER = "\u001f";
 /** A cell of the line below the header in a Markdown table. */
 const RULE = /^:?-*:?$/;
+const INPUT_COLUMN = /^input$/;
 const FIELD_COLUMN = /^input\.[^\t;,|]+$/;
 const TEXT_FIELDS: ReadonlySet<string> = new Set(["id", "input", "conversation", "idempotencyKey"]);
 
@@ -45,7 +46,8 @@ export function findHeader(text: string, mayBeList: boolean): Header | undefined
   const allowsFields = !mayBeList || text.includes("\t");
   // A title may begin with such a word too, so the column `input` wins.
   return (
-    searchHeader(text, /^input$/) ?? (allowsFields ? searchHeader(text, FIELD_COLUMN) : undefined)
+    searchHeader(text, INPUT_COLUMN) ??
+    (allowsFields ? searchHeader(text, FIELD_COLUMN) : undefined)
   );
 }
 
@@ -65,12 +67,75 @@ function searchHeader(text: string, column: RegExp): Header | undefined {
   return undefined;
 }
 
+/** The same for rows that are split into cells already. Returns the index of the header. */
+export function findHeaderRow(rows: readonly (readonly string[])[]): number | undefined {
+  const top = rows.slice(0, HEADER_LINES_MAX);
+  return [INPUT_COLUMN, FIELD_COLUMN]
+    .map((column) => top.findIndex((cells) => cells.some((cell) => column.test(plainName(cell)))))
+    .find((index) => index >= 0);
+}
+
+export function noHeaderError(name: string, text: string): TriadError {
+  const row = JSON.stringify(text.trimStart().split("\n", 1)[0]?.trim().slice(0, 100));
+  return new TriadError(
+    "TRIAD_USAGE",
+    `${name} has no column \`input\`: rename the column with the texts to \`input\`, or name a column \`input.NAME\` for each field of a typed input; the first row is ${row}`,
+  );
+}
+
 const plainName = (cell: string): string =>
   cell
     .trim()
     .replace(/^"(.*)"$/, "$1")
     .trim()
     .toLowerCase();
+
+/** Turns rows of cells into tasks. The first row that is not empty is the header. */
+export class TableReader {
+  readonly rows: TableRow[] = [];
+  private readonly name: string;
+  private readonly unit: "line" | "row";
+  private readonly fields: readonly string[];
+  private header: { names: readonly string[]; columns: readonly (readonly string[])[] } | undefined;
+  private firstCells: readonly string[] = [];
+
+  constructor(name: string, unit: "line" | "row", fields: readonly string[]) {
+    this.name = name;
+    this.unit = unit;
+    this.fields = fields;
+  }
+
+  /** @throws TriadError TRIAD_USAGE */
+  add(line: number, cells: readonly string[]): void {
+    if (cells.every((cell) => cell === "")) return;
+    if (this.header === undefined) {
+      this.header = { names: cells, columns: parseColumns(this.name, cells, this.fields) };
+      return;
+    }
+    if (this.rows.length === 0) this.firstCells = cells;
+    if (this.rows.length === 1) this.rejectUnitsAbove(cells);
+    const place = `${this.unit} ${line}`;
+    const task = buildTask(`${this.name}: ${place}`, cells, this.header.columns);
+    const label = findTotalLabel(cells, "input" in task);
+    if (label !== undefined) throw this.noTaskError(line, "totals", [label]);
+    this.rows.push({ line, task, warning: describeOddRow(place, cells, this.header.names) });
+  }
+
+  /** Units stand right below the header. A row with a text as its input is a task. */
+  private rejectUnitsAbove(secondCells: readonly string[]): void {
+    const [{ line, task }] = this.rows as [TableRow];
+    if (typeof task["input"] !== "string" && areUnitsOf(this.firstCells, secondCells))
+      throw this.noTaskError(line, "units", this.firstCells);
+  }
+
+  private noTaskError(line: number, what: string, cells: readonly string[]): TriadError {
+    const quoted = cells.flatMap((cell) => (cell === "" ? [] : JSON.stringify(cell))).join(", ");
+    return new TriadError(
+      "TRIAD_USAGE",
+      `${this.name}: ${this.unit} ${line}: has ${what} (${quoted}), not a task; remove it; nothing was submitted`,
+    );
+  }
+}
 
 /** Throws TRIAD_USAGE with the line that can't be read as a table. */
 export function readTable(
@@ -79,26 +144,13 @@ export function readTable(
   header: Header,
   fields: readonly string[],
 ): readonly TableRow[] {
-  const rows: TableRow[] = [];
+  const reader = new TableReader(name, "line", fields);
   let lastLine = header.line;
-  let columns: readonly (readonly string[])[] | undefined;
-  let names: readonly string[] | undefined;
   const addRow = (cells: readonly string[], endLine: number): void => {
     const line = endLine - cells.reduce((sum, cell) => sum + cell.split("\n").length - 1, 0);
     lastLine = endLine;
-    if (
-      cells.every((cell) => cell === "") ||
-      (header.delimiter === "|" && cells.every((cell) => RULE.test(cell)))
-    )
-      return;
-    if (columns === undefined) columns = parseColumns(name, cells, fields);
-    else
-      rows.push({
-        line,
-        task: buildTask(`${name}: line ${line}`, cells, columns),
-        warning: describeOddRow({ line, cells }, names),
-      });
-    names ??= cells;
+    const isRule = header.delimiter === "|" && cells.every((cell) => RULE.test(cell));
+    if (!isRule) reader.add(line, cells);
   };
   try {
     parse(text.slice(header.start), {
@@ -127,7 +179,7 @@ export function readTable(
       { cause },
     );
   }
-  return rows;
+  return reader.rows;
 }
 
 /** Normalizes a column's name: `Deadline ms` and `deadline_ms` both mean deadlineMs. */

@@ -7,7 +7,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { parseEnv } from "node:util";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { utf8Of } from "../run/text-bytes.ts";
+import { readTextFile, type TextFile } from "../run/text-file.ts";
 
 /**
  * Settings of Triad and of Node. A project's `.env` often has the values for production, which a
@@ -63,16 +63,17 @@ export function loadEnvFile(
   env: Record<string, string | undefined>,
   takeSetting?: (name: string, value: string) => boolean,
 ): readonly string[] {
-  let text: string;
+  let content: TextFile;
   try {
     const stats = statSync(file, { throwIfNoEntry: false });
     // Python's virtual environments are often folders of this name.
     if (stats === undefined || stats.isDirectory()) return [];
     if (!stats.isFile()) return [`${file} is not read: it is not a regular file`];
-    text = readText(file);
+    content = readTextFile(file, readFileSync(file));
   } catch (error) {
     return [`${file} is not read: ${messageOf(error)}`];
   }
+  const { text, guess } = content;
   const variables = parseEnv(text);
   const names = Object.keys(variables).filter((name) => NAME.test(name));
   const settings = names.filter(
@@ -87,6 +88,7 @@ export function loadEnvFile(
   ];
   return [
     `read ${file}: ${taken.length > 0 ? taken.join(", ") : "no variable is taken from it"}`,
+    ...(guess === undefined ? [] : [guess]),
     ...(alreadySet.length > 0
       ? [`the environment wins over ${file}: ${alreadySet.join(", ")}`]
       : []),
@@ -110,7 +112,8 @@ export function loadNamedEnvFiles(
   const warnings: string[] = [];
   for (const file of files.toReversed()) {
     try {
-      const text = readText(file);
+      const { text, guess } = readTextFile(file, readFileSync(file));
+      if (guess !== undefined) warnings.push(guess);
       const variables = parseEnv(text);
       if (hasColonLine(text, variables)) warnings.push(describeSkippedLines(file));
       for (const [name, value] of Object.entries(variables)) {
@@ -133,6 +136,3 @@ function hasColonLine(text: string, variables: Environment): boolean {
   const values = Object.values(variables).join("\n");
   return (text.match(/^\w+:(?= )/gm) ?? []).some((start) => !values.includes(start));
 }
-
-const readText = (file: string): string =>
-  new TextDecoder().decode(utf8Of(file, readFileSync(file)));

@@ -68,8 +68,8 @@ describe("readBatch", () => {
     expect([batch.sameId, batch.lines.length]).toEqual(['lines 1 and 3 have the same id "x"', 4]);
   });
 
-  it("refuses text that is not UTF-8", () => {
-    expect(problemOf(Uint8Array.of(0x7b, 0xff, 0x7d))).toMatch(/line 1: is not UTF-8/);
+  it("refuses bytes that are no text", () => {
+    expect(problemOf(new Uint8Array(100))).toMatch(/^no text encoding was detected in tasks/);
   });
 
   it("lists at most ten problems and counts the others", () => {

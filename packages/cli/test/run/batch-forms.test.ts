@@ -6,6 +6,7 @@ import { gzipSync } from "node:zlib";
 import { SUBMIT_FIELDS, submitRefusal } from "@triad/coordinator/submit-check";
 import { describe, expect, it } from "vitest";
 import { type Batch, type BatchTask, readBatch } from "../../src/run/batch-file.ts";
+import { checkBatch } from "../../src/run/checked-batch.ts";
 
 const read = (name: string, file: string | Uint8Array): Batch =>
   readBatch(
@@ -91,12 +92,39 @@ describe("a table of tasks", () => {
       "input;budgetUsd\na;0,5\n",
       /^t\.csv: line 2: budgetUsd: must be a number, not a string "0,5" \(write 0\.5\); nothing/,
     ],
+    ["input,euros\nTea,2\nTotal,2 EUR\n", /^t\.csv: line 3: has totals \("Total"\), not a task/],
+    ["id;input\n1;Tea\nSumme:;\n", /^t\.csv: line 3: has totals \("Summe:"\), not a task/],
     [
-      Buffer.from("id,input\n1,Grüße\n", "latin1"),
-      /^t\.csv: line 2: is not UTF-8; save the file again as UTF-8/,
+      "input,price,weight\n,EUR,[kg]\nTea,2,0.5\n",
+      /^t\.csv: line 2: has units \("EUR", "\[kg\]"\)/,
     ],
+    ["input.item,input.price\n,€\nTea,2\n", /^t\.csv: line 2: has units \("€"\), not a task/],
   ])("is refused with a solution in one sentence: %j", (file, why) => {
     expect(() => read("t.csv", file)).toThrow(why);
+  });
+});
+
+describe("a table in a code page", () => {
+  const file = Buffer.from("id,input\n1,Schöne Grüße\n", "latin1");
+
+  it("is read, and the guessed encoding is named", async () => {
+    expect(tasksOf("t.csv", file)).toEqual([[2, { id: "1", body: { input: "Schöne Grüße" } }]]);
+    expect((await checkBatch("t.csv", file)).notes).toEqual([
+      expect.stringMatching(/^t\.csv is not Unicode, and was read as Windows-125\d; .*--encoding/),
+    ]);
+  });
+
+  it("is read in the encoding that the user names", async () => {
+    const batch = await checkBatch("t.csv", file, "windows-1251");
+    expect(batch.lines.map((line) => batch.task(line).body.input)).toEqual(["Schцne GrьЯe"]);
+    expect(batch.notes).toEqual([]);
+  });
+
+  it.each([
+    ["utf-8", /^t\.csv: line 2: is not valid utf-8/],
+    ["western", /^--encoding western is not known/],
+  ])("is refused with --encoding %s", async (encoding, why) => {
+    await expect(checkBatch("t.csv", file, encoding)).rejects.toThrow(why);
   });
 });
 
@@ -139,7 +167,7 @@ describe("a file of tasks in another format", () => {
       /task 2: facts\.order: 9007199254740993 would lose digits/,
     ],
     ["t.json", '[{"input":"a"},{"input":""}]', /task 2: input: must not be empty/],
-    ["t.xlsx", Buffer.from("PK\u0003\u0004"), /save the sheet as CSV UTF-8/],
+    ["t.xls", Buffer.from("d0cf11e0a1b11ae1", "hex"), /save it as \.xlsx, without a password/],
     ["t.jsonl.gz", gzipSync("{}"), /is compressed: `gunzip/],
   ])("is refused with a solution if it is unusable: %s %j", (name, file, why) => {
     expect(() => read(name, file)).toThrow(why);
@@ -147,8 +175,9 @@ describe("a file of tasks in another format", () => {
 });
 
 it.each([
-  ["a.csv", "input,euros\nTea,2\nTotal,2\n", ['line 3 looks like a total ("Total")']],
-  ["a.csv", "id;input\n1;Tea\nSumme:;1\n", ['line 3 looks like a total ("Summe:")']],
+  ["a.csv", "input,language\nTea,de\nTotal,de\n", ['line 3 looks like a total ("Total")']],
+  ["a.csv", "id;input\n1;Tea\nSumme:;Add 2 and 3\n", ['line 3 looks like a total ("Summe:")']],
+  ["a.csv", "input,euros\nTea,free\n42,2\n", []],
   ["a.md", "```csv\ninput,euros\nTea,2\n```\n", ["line 4 looks like a Markdown fence"]],
   ["a.txt", "Tea\n~~~\n", ["line 2 looks like a Markdown fence"]],
   ["a.csv", "input\nTea\ninput\n", ["line 3 looks like another header"]],

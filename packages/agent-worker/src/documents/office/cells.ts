@@ -87,7 +87,14 @@ export function compileFormat(
       : (value) => `${formatPlainNumber(value)} ${markMissing("format", pattern)}`;
   if (getFormatInfo(pattern).isDate)
     return compileDateFormat(pattern, form, countsFrom1904 ? DAYS_TO_1904 : 0);
-  if (form === "plain") return formatPlainNumber;
+  if (form === "plain")
+    // Zeros in front belong to a code, such as the postal code 02134.
+    return /^0{2,}$/.test(pattern)
+      ? (value) =>
+          formatPlainNumber(value).replace(/^\d+$/, (digits) =>
+            digits.padStart(pattern.length, "0"),
+          )
+      : formatPlainNumber;
   // Turns `[$€-407]` into `[$€]`. The locale code would otherwise change the decimal separator from
   // cell to cell.
   const patternWithoutLocale = pattern.replace(/(\[\$[^\]-]+)-[^\]]*\]/g, "$1]");

@@ -38,6 +38,7 @@ const RECONNECT_OPTIONS = { unreachableMs: 60_000, retryMs: 60_000 } as const;
 
 export interface RunFlags extends ClusterFlags {
   readonly concurrency?: string;
+  readonly encoding?: string;
   readonly out?: string;
   readonly fresh?: boolean;
   readonly retryFailed?: boolean;
@@ -63,7 +64,8 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
       "--retry-failed requires --out and can't be combined with --fresh",
     );
   const name = file === "-" ? "stdin" : file;
-  const inputBatch = await checkBatch(name, await readInput(file));
+  const inputBatch = await checkBatch(name, await readInput(file), flags.encoding);
+  for (const warning of inputBatch.notes) note(shown(`warning: ${warning}`));
   if (inputBatch.sameId !== undefined) note(shown(`warning: ${inputBatch.sameId}; both run`));
   for (const warning of inputBatch.warnings.slice(0, PROBLEMS_SHOWN_MAX))
     note(shown(`warning: ${warning}; it runs as a task`));
