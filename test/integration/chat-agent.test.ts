@@ -46,7 +46,7 @@ function changeCall(
 const deny = (messages: UIMessage[]): UIMessage[] =>
   changeCall(messages, ({ approval }) => ({ approval: { ...approval, approved: false } }));
 
-describe.each([6, 7] as const)("with ai %i", (version) => {
+describe.each([6, 7, 7.1] as const)("with ai %s", (version) => {
   it.each(PROVIDERS)("%s and the page get what they get without Triad", (provider) =>
     compareWithSdk(house.owner, { version, provider }),
   );

@@ -17,6 +17,7 @@ const user = "ada";
 const SDKS: readonly Sdk[] = [
   { ai: "ai-6", openai: "ai-6-openai" },
   { ai: "ai", openai: "@ai-sdk/openai" },
+  { ai: "ai-7-newest", openai: "ai-7-newest-openai" },
 ];
 
 const listCalls = (chat: MountedChat) => chat.lastMessage?.parts.filter(isToolUIPart) ?? [];

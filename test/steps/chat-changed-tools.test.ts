@@ -1,6 +1,7 @@
 /** A chat agent's replay that can no longer run a recorded call fails. The answer so far is saved and billed. */
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
+import type { SdkVersion } from "../integration/teams/chat-app.ts";
 import { calling, createModel, inputSchema, openScene } from "./chat-scene.ts";
 
 interface Change {
@@ -10,7 +11,7 @@ interface Change {
   readonly modelId?: string;
 }
 
-function open(version: 6 | 7, change: Change) {
+function open(version: SdkVersion, change: Change) {
   const execute = vi.fn(() => "created");
   const scene = openScene({
     version,
@@ -39,7 +40,7 @@ function expectSavedAndBilled({ saved, bills, execute }: ReturnType<typeof open>
   expect(execute).toHaveBeenCalledOnce();
 }
 
-describe.each([6, 7] as const)("with `ai` %i", (version) => {
+describe.each([6, 7, 7.1] as const)("with `ai` %s", (version) => {
   it.each(Object.entries(CHANGES))("the answer fails if %s", async (_name, change) => {
     const scene = open(version, change);
     const { conversation } = scene;

@@ -2,6 +2,7 @@
 import { MockLanguageModelV3 } from "ai/test";
 import { describe, expect, it } from "vitest";
 import { writeCutOff } from "../../packages/agent-worker/src/chat/cut-off.ts";
+import type { SdkVersion } from "../integration/teams/chat-app.ts";
 import { openScene, type Run } from "./chat-scene.ts";
 
 const TEXT = "word ".repeat(200);
@@ -21,7 +22,7 @@ const createEndlessModel = (): MockLanguageModelV3 =>
     }),
   });
 
-async function stop(version: 6 | 7, afterSave?: (run: Run) => Promise<void>) {
+async function stop(version: SdkVersion, afterSave?: (run: Run) => Promise<void>) {
   const model = createEndlessModel();
   const written = Promise.withResolvers<string>();
   const scene = openScene({
@@ -43,7 +44,7 @@ async function stop(version: 6 | 7, afterSave?: (run: Run) => Promise<void>) {
   return { ...scene, texts, record: scene.cluster.leader.task(task) };
 }
 
-describe.each([6, 7] as const)("with `ai` %i", (version) => {
+describe.each([6, 7, 7.1] as const)("with `ai` %s", (version) => {
   it("the call that Stop has cut off is billed by an estimate", async () => {
     const { bills, texts, record } = await stop(version);
     expect(texts).toEqual([TEXT]);

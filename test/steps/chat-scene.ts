@@ -15,7 +15,7 @@ import {
 import { type ConversationGiven, testConversation } from "triad/testing";
 import { z } from "zod";
 import type { MemoryCluster } from "../../packages/agent-worker/src/testing/memory-cluster.ts";
-import { SDKS } from "../integration/teams/chat-app.ts";
+import { SDKS, type SdkVersion } from "../integration/teams/chat-app.ts";
 
 export const inputSchema = z.object({});
 export const calling = (...names: string[]) => ({
@@ -32,7 +32,7 @@ export interface Run {
 }
 
 interface Given extends Pick<ConversationGiven, "model"> {
-  readonly version?: 6 | 7;
+  readonly version?: SdkVersion;
   /** Further members of the team. */
   readonly agents?: TeamOptions["agents"];
   /** The run in which `crash` loses the worker. Default: 1. */

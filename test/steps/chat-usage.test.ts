@@ -58,7 +58,7 @@ const WORK: Readonly<Record<string, (run: Run) => object>> = {
     tool(() => ask(turn, "cheap", count === 1 ? "3" : "4").then(crash)),
 };
 
-describe.each([6, 7] as const)("with `ai` %i, a crash loses no token", (version) => {
+describe.each([6, 7, 7.1] as const)("with `ai` %s, a crash loses no token", (version) => {
   it.each(Object.entries(WORK))("of %s", async (_name, work) => {
     const { conversation, bills } = openScene({
       version,

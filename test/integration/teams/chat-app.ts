@@ -18,12 +18,17 @@ import * as ai6 from "ai-6";
 import * as anthropic6 from "ai-6-anthropic";
 import * as google6 from "ai-6-google";
 import * as openai6 from "ai-6-openai";
+import * as aiNewest from "ai-7-newest";
+import * as openaiNewest from "ai-7-newest-openai";
 import { z } from "zod";
 import { createSubagents } from "./chat-subagents.ts";
 
 const SEVEN = { ...ai7, createAnthropic, createGoogleGenerativeAI, createOpenAI };
 const SIX = { ...ai6, ...anthropic6, ...google6, ...openai6 } as unknown as typeof SEVEN;
-export const SDKS = { 6: SIX, 7: SEVEN };
+const NEWEST = { ...SEVEN, ...aiNewest, ...openaiNewest } as unknown as typeof SEVEN;
+/** 7 is the version that Triad depends on, and 7.1 the newest one that an application may have. */
+export const SDKS = { 6: SIX, 7: SEVEN, 7.1: NEWEST };
+export type SdkVersion = keyof typeof SDKS;
 
 export const PROVIDERS = ["anthropic", "google", "openai", "responses"] as const;
 /** A comparison may draw these. */
@@ -39,7 +44,7 @@ export const FEATURES = [
 
 export interface Settings {
   readonly url: string;
-  readonly version: 6 | 7;
+  readonly version: SdkVersion;
   readonly provider: (typeof PROVIDERS)[number];
   /**
    * `database` reads a value that always changes into the prompt. `saves` reports the answer.

@@ -60,7 +60,10 @@ export class StreamRecorder {
     if (continuesLastPart) {
       last.delta += part.delta;
     } else if (part.type === "error") {
-      this.parts.push({ type: "error", error: messageOf(part.error) });
+      // The AI SDK decides by the fields of a provider's plain JSON whether it retries.
+      const isPlain = Object(part.error).constructor === Object;
+      const error = isPlain ? JSON.parse(JSON.stringify(part.error)) : messageOf(part.error);
+      this.parts.push({ type: "error", error });
     } else {
       this.parts.push({ ...part });
     }

@@ -7,6 +7,8 @@ import { TriadError } from "@triad/protocol";
 import { classifyError } from "../effects/errors/unknown-outcome.ts";
 
 const RESPONSE_LENGTH_KEPT = 800;
+/** The first run has already waited through the backoff, so a replay retries at once. */
+export const NO_BACKOFF: Readonly<Record<string, string>> = { "retry-after-ms": "0" };
 const TEMPORARY = /^(?:408|429|5\d\d|server_error|api_error|rate_limit_\w+)$|overloaded/i;
 
 /** An error within a stream is often the provider's plain JSON, without `isRetryable`. */
@@ -51,6 +53,5 @@ export function restoreError(recorded: unknown): unknown {
   for (const marker of error.markers) {
     error[Symbol.for(marker)] = true;
   }
-  // The first start has already waited through the backoff, so the replay retries at once.
-  return Object.assign(error, { responseHeaders: { "retry-after-ms": "0" } });
+  return Object.assign(error, { responseHeaders: NO_BACKOFF });
 }
