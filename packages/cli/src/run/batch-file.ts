@@ -255,7 +255,8 @@ function addOffendingValues(message: string, body: object): string {
         body,
       );
     if (typeof value !== "string") return all;
-    const advice = /^-?\d+,\d+$/.test(value) ? ` (write ${value.replace(",", ".")})` : "";
+    // In 60,000, the comma may separate thousands.
+    const advice = /^-?\d+,(?!\d{3}$)\d+$/.test(value) ? ` (write ${value.replace(",", ".")})` : "";
     return `${all} ${JSON.stringify(value.length > SHOWN_LENGTH_MAX ? `${value.slice(0, SHOWN_LENGTH_MAX)}…` : value)}${advice}`;
   });
 }

@@ -16,13 +16,11 @@ const UNIT = /^\D{1,12}$/;
 const isTotalLabel = (cell: string): boolean => SUM.test(cell) || ROW_COUNT.test(cell);
 const listFilled = (cells: readonly string[]): string[] => cells.filter((cell) => cell !== "");
 
-/**
- * Returns the label of a row of totals: its other cells are amounts, or it can't be a task anyway.
- */
-export function findTotalLabel(cells: readonly string[], hasInput: boolean): string | undefined {
+/** Returns the label of a row of totals, whose other cells are all amounts. */
+export function findTotalLabel(cells: readonly string[]): string | undefined {
   const [label = "", ...others] = listFilled(cells);
   const hasOnlyAmounts = others.length > 0 && others.every((cell) => AMOUNT.test(cell));
-  return isTotalLabel(label) && (hasOnlyAmounts || !hasInput) ? label : undefined;
+  return isTotalLabel(label) && hasOnlyAmounts ? label : undefined;
 }
 
 /** Whether each filled cell is a short word that stands above an amount. */
@@ -30,7 +28,7 @@ export const areUnitsOf = (cells: readonly string[], nextRow: readonly string[])
   cells.every((cell, i) => cell === "" || (UNIT.test(cell) && AMOUNT.test(nextRow[i] ?? "")));
 
 /**
- * Says what a row that runs seems to be.
+ * Says what a row seems to be.
  * @param place such as "line 3"
  * @param header absent in a list
  */

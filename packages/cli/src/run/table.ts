@@ -116,9 +116,12 @@ export class TableReader {
     if (this.rows.length === 1) this.rejectUnitsAbove(cells);
     const place = `${this.unit} ${line}`;
     const task = buildTask(`${this.name}: ${place}`, cells, this.header.columns);
-    const label = findTotalLabel(cells, "input" in task);
+    const label = findTotalLabel(cells);
     if (label !== undefined) throw this.noTaskError(line, "totals", [label]);
-    this.rows.push({ line, task, warning: describeOddRow(place, cells, this.header.names) });
+    const warning = describeOddRow(place, cells, this.header.names);
+    if (warning !== undefined && !("input" in task))
+      throw new TriadError("TRIAD_USAGE", `${this.name}: ${warning}, and has no input; remove it`);
+    this.rows.push({ line, task, warning });
   }
 
   /** Units stand right below the header. A row with a text as its input is a task. */
