@@ -151,8 +151,8 @@ catalogs:
       specifier: 2.1.0
       version: 2.1.0
     iconv-lite:
-      specifier: 0.7.4
-      version: 0.7.4
+      specifier: 0.7.3
+      version: 0.7.3
     image-meta:
       specifier: 0.3.1
       version: 0.3.1
@@ -263,9 +263,6 @@ importers:
       '@ai-sdk/provider':
         specifier: 4.0.38
         version: 4.0.38
-      '@aws-sdk/client-s3':
-        specifier: 3.1194.0
-        version: 3.1194.0
       '@fastify/accept-negotiator':
         specifier: 2.1.4
         version: 2.1.4
@@ -290,18 +287,6 @@ importers:
       '@nats-io/transport-node':
         specifier: 3.4.0
         version: 3.4.0
-      '@opentelemetry/api':
-        specifier: 1.10.0
-        version: 1.10.0
-      '@opentelemetry/exporter-trace-otlp-proto':
-        specifier: 0.302.0
-        version: 0.302.0(@opentelemetry/api@1.10.0)
-      '@opentelemetry/resources':
-        specifier: 3.1.2
-        version: 3.1.2(@opentelemetry/api@1.10.0)
-      '@opentelemetry/sdk-trace':
-        specifier: 3.1.2
-        version: 3.1.2(@opentelemetry/api@1.10.0)
       '@swc/wasm':
         specifier: 1.16.32
         version: 1.16.32
@@ -341,9 +326,6 @@ importers:
       diff:
         specifier: 8.0.4
         version: 8.0.4
-      dingbat-to-unicode:
-        specifier: 1.0.2
-        version: 1.0.2
       eventsource-parser:
         specifier: 3.1.1
         version: 3.1.1
@@ -360,17 +342,14 @@ importers:
         specifier: 4.14.3
         version: 4.14.3
       iconv-lite:
-        specifier: 0.7.4
-        version: 0.7.4
+        specifier: 0.7.3
+        version: 0.7.3
       image-meta:
         specifier: 0.3.1
         version: 0.3.1
       jose:
         specifier: 6.3.1
         version: 6.3.1
-      jschardet:
-        specifier: 4.1.0
-        version: 4.1.0
       listr2:
         specifier: 11.4.0
         version: 11.4.0
@@ -383,9 +362,6 @@ importers:
       msgpackr:
         specifier: 2.1.4
         version: 2.1.4
-      numfmt:
-        specifier: 4.1.5
-        version: 4.1.5
       oxc-parser:
         specifier: 0.156.0
         version: 0.156.0
@@ -401,24 +377,15 @@ importers:
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
-      saxen:
-        specifier: 11.2.0
-        version: 11.2.0
       stemmer:
         specifier: 2.0.1
         version: 2.0.1
       stopword:
         specifier: 3.1.5
         version: 3.1.5
-      unpdf:
-        specifier: 3.1.0
-        version: 3.1.0(@napi-rs/canvas@1.2.1)(pdfjs-dist@6.5.438)
       yaml:
         specifier: 2.9.1
         version: 2.9.1
-      yauzl:
-        specifier: 3.4.0
-        version: 3.4.0
       zod:
         specifier: 4.6.7
         version: 4.6.7
@@ -435,6 +402,9 @@ importers:
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
+      jschardet:
+        specifier: 4.1.0
+        version: 4.1.0
       marked:
         specifier: 18.4.4
         version: 18.4.4
@@ -503,13 +473,10 @@ importers:
         version: 4.14.3
       iconv-lite:
         specifier: 'catalog:'
-        version: 0.7.4
+        version: 0.7.3
       image-meta:
         specifier: 'catalog:'
         version: 0.3.1
-      jschardet:
-        specifier: 'catalog:'
-        version: 4.1.0
       numfmt:
         specifier: 'catalog:'
         version: 4.1.5
@@ -565,6 +532,9 @@ importers:
       heic-decode:
         specifier: 'catalog:'
         version: 2.1.0
+      jschardet:
+        specifier: 'catalog:'
+        version: 4.1.0
       just-bash:
         specifier: 'catalog:'
         version: 3.6.0
@@ -3204,6 +3174,10 @@ packages:
   human-signals@2.1.0:
     resolution: {integrity: sha512-B4FFZ6q/T2jhhksgkbEW3HBvWIfDW85snkQgawt07S7J5QXTk6BkNV+0yAeZrM5QpMAdYlocGoljn0sJ/WQkFw==}
     engines: {node: '>=10.17.0'}
+
+  iconv-lite@0.7.3:
+    resolution: {integrity: sha512-IKXpvIzjnC9XTAUbVBcMfGS0EPaIXtW6v+zr+RRp+hqULEpo0owZax6wyRwPOJbWbzjYspQwusTsfVr0ifh4uQ==}
+    engines: {node: '>=0.10.0'}
 
   iconv-lite@0.7.4:
     resolution: {integrity: sha512-JIWRI772uq3lLY2dGXobofJrNapseScFiTWtnDpC4PP+QnoFjP6AFx0xgTofV5NWnK8U3ZxapTj7HV6jOumurA==}
@@ -6389,6 +6363,10 @@ snapshots:
       - supports-color
 
   human-signals@2.1.0: {}
+
+  iconv-lite@0.7.3:
+    dependencies:
+      safer-buffer: 2.1.2
 
   iconv-lite@0.7.4:
     dependencies:

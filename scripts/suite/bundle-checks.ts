@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { DOCUMENT_PACKAGES } from "@triad/protocol/internal";
 import { build } from "esbuild";
 import { assert, type Checks } from "./checks.ts";
 import type { OutsideProject } from "./outside-project.ts";
@@ -71,7 +72,8 @@ async function runTeam(root: string, outside: OutsideProject, folder: string): P
   const team = `enum Compiled { Yes }\n${source}`;
   const sheet = join(root, "packages/agent-worker/test/fixtures/documents/costs.xlsx");
   mkdirSync(join(folder, "node_modules"), { recursive: true });
-  symlinkSync(join(root, "node_modules/just-bash"), join(folder, "node_modules/just-bash"));
+  for (const name of ["just-bash", ...DOCUMENT_PACKAGES])
+    symlinkSync(join(root, "node_modules", name), join(folder, "node_modules", name));
   cpSync(sheet, join(folder, "costs.xlsx"));
   writeFileSync(join(folder, "team.ts"), team);
   writeFileSync(join(folder, "run.mjs"), PROGRAM);

@@ -13,6 +13,7 @@ import { assert, Checks } from "./checks.ts";
 import { LookoutRegistry } from "./lookout-registry.ts";
 import { checkManualSamples } from "./manual-samples.ts";
 import { checkLocalModel, checkModel, localModel } from "./model-checks.ts";
+import { checkOptionalPackages } from "./optional-checks.ts";
 import { checkCluster, type Up } from "./outside-cluster.ts";
 import { OutsideProject, type Ran } from "./outside-project.ts";
 import { findDeadLinks } from "./page-links.ts";
@@ -472,6 +473,7 @@ async function withProject(
 
 async function useProject({ root, outside, project, checks }: Installed): Promise<void> {
   await checkProject(outside, project, checks);
+  await checkOptionalPackages(root, outside, project, checks);
   await checkBundles(root, outside, project, checks);
   await checkManualSamples(root, outside, project, checks);
   cpSync(join(import.meta.dirname, "teams", "library.ts"), join(project, "library.ts"));

@@ -34,6 +34,9 @@ it("writes each target for a package of a monorepo, and overwrites nothing", asy
   const dockerfile = read("docker/Dockerfile");
   expect(dockerfile).toContain('COPY ["apps/web/ops/docker/triad.tgz","/triad.tgz"]');
   expect(dockerfile).toContain("RUN npx --yes pnpm@latest install --frozen-lockfile");
+  expect(dockerfile).toMatch(
+    /^RUN npm install --no-save --prefix "\$\(realpath \/triad\/\S*node_modules\/triad\/lib\)".*client-s3@.*sdk-trace@.*unpdf@/ms,
+  );
   expect(dockerfile).toContain("TRIAD_TEAM=/triad/apps/web/team.ts");
   expect(read("compose/compose.yaml")).toContain(
     "context: ../../../.., dockerfile: apps/web/ops/docker/Dockerfile",

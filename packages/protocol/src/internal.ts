@@ -121,6 +121,14 @@ export {
   sweepCaches,
 } from "./runtime/expiring-map.ts";
 export { IDS } from "./runtime/id-source.ts";
+export {
+  DOCUMENT_PACKAGES,
+  formatInstallCommand,
+  OPTIONAL_VERSIONS,
+  type OptionalPackage,
+  S3_PACKAGES,
+  TRACE_PACKAGES,
+} from "./runtime/optional-packages.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
 export {
   DRAW_RUNS_MAX,

@@ -1,6 +1,6 @@
 /**
  * Writes the JavaScript of the published package. Libraries stay apart, so that users can update
- * them.
+ * them. Only jschardet is bundled, because its package has six times the size of its code.
  *
  * All code lies in folders with the name of this build, such as `cli/dist-0.8.0-1a2b3c4d`. A
  * process loads modules and starts threads only from there, so it never runs code of a release that
@@ -9,6 +9,7 @@
 import { createHash } from "node:crypto";
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { Plugin } from "esbuild";
 import { bundle, listExports, type MetaField } from "./bundle.ts";
 
@@ -68,7 +69,7 @@ export async function writePackageCode(root: string, lib: string): Promise<strin
       packages: "external",
       external: ["#nats"],
       target: "es2024",
-      plugins: [includeOwnPackages(packages, exported)],
+      plugins: [includeOwnPackages(packages, exported), includeJschardet],
     },
   });
   for (const source of addressed) {
@@ -112,6 +113,16 @@ function includeOwnPackages(packages: string, exported: ReadonlyMap<string, stri
     },
   };
 }
+
+/** Its licence, 0BSD, asks for no notice. */
+const includeJschardet: Plugin = {
+  name: "include jschardet",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^jschardet$/ }, ({ path }) => ({
+      path: fileURLToPath(import.meta.resolve(path)),
+    }));
+  },
+};
 
 function write(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true });

@@ -4,6 +4,7 @@
  */
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { OPTIONAL_VERSIONS } from "@triad/protocol/internal";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 
@@ -17,16 +18,21 @@ interface Manifest {
   readonly optionalDependencies?: Names;
 }
 const manifestOf = (folder: string): Manifest => JSON.parse(read(folder, "package.json"));
+const { catalog } = parse(read("pnpm-workspace.yaml")) as { readonly catalog: Names };
 
-it("the package triad has the dependencies of the packages that it contains, and not these packages themselves", () => {
-  const { catalog } = parse(read("pnpm-workspace.yaml")) as { readonly catalog: Names };
+it("the optional packages have the versions that the tests use", () => {
+  expect(catalog).toMatchObject(OPTIONAL_VERSIONS);
+});
+
+it("the package triad has the dependencies of the packages that it contains, except for the optional ones", () => {
   const parts = globSync("packages/*/package.json", { cwd: root })
     .map((file) => manifestOf(dirname(file)))
     .filter((manifest) => manifest.name !== "@triad/testkit");
   const own = new Set(parts.map(({ name }) => name));
+  // The optional ones stay in the workspace, because the image of deploy/docker installs from there.
   const others = parts
     .flatMap(({ dependencies = {} }) => Object.keys(dependencies))
-    .filter((name) => !own.has(name));
+    .filter((name) => !own.has(name) && !Object.hasOwn(OPTIONAL_VERSIONS, name));
   expect(manifestOf(".").dependencies).toEqual(
     Object.fromEntries(others.map((name) => [name, catalog[name]])),
   );

@@ -1,6 +1,7 @@
 /** The text of a PDF or an Office document. Sheets come as CSV. */
+import { DOCUMENT_PACKAGES, formatInstallCommand } from "@triad/protocol/internal";
 import type { CellForm, Section } from "./section.ts";
-import { Unreadable } from "./unreadable.ts";
+import { describeMissingPackages, Unreadable } from "./unreadable.ts";
 
 const CAUSE_LENGTH_MAX = 200;
 
@@ -8,6 +9,8 @@ const CAUSE_LENGTH_MAX = 200;
 export function whyUnreadable(error: unknown): string {
   if (error instanceof Unreadable) return error.message;
   if (error instanceof Error && error.name === "PasswordException") return "it has a password";
+  if (Object(error).code === "ERR_MODULE_NOT_FOUND")
+    return describeMissingPackages(formatInstallCommand(DOCUMENT_PACKAGES));
   const [cause = ""] = (error instanceof Error ? error.message : String(error)).split("\n");
   return `it is damaged (${cause.slice(0, CAUSE_LENGTH_MAX)})`;
 }

@@ -4,3 +4,7 @@
 export class Unreadable extends Error {
   override readonly name = "Unreadable";
 }
+
+/** Follows the word "because". @param install the command that installs the packages */
+export const describeMissingPackages = (install: string): string =>
+  `Triad needs optional packages for such files: ${install}`;

@@ -1,12 +1,13 @@
 /** Turns bytes into text, for attachments, the files of `triad run` and `.env`. */
 import { isAscii } from "node:buffer";
 import { createRequire } from "node:module";
-
-const require = createRequire(import.meta.url);
+import type * as Detector from "./detect-encoding.ts";
 
 // Both libraries are large, so they are loaded at their first use.
-export const loadIconv = (): typeof import("iconv-lite") => require("iconv-lite");
-const loadDetector = (): typeof import("jschardet") => require("jschardet");
+export const loadIconv = (): typeof import("iconv-lite") =>
+  createRequire(import.meta.url)("iconv-lite");
+const loadDetector = (): typeof Detector =>
+  createRequire(import.meta.url)("@triad/agent-worker/detect-encoding");
 
 export interface DecodedText {
   /** Without a byte-order mark. */
@@ -25,22 +26,11 @@ export function decodeText(bytes: Uint8Array, named?: string): DecodedText | und
   // The detector rejects a `maxBytes` of 0.
   if (bytes.length === 0) return { text: "", encoding: "utf-8", isGuess: false };
   const iconv = loadIconv();
-  const encoding = named ?? detectEncoding(bytes);
+  const encoding = named ?? loadDetector().detectEncoding(bytes);
   if (encoding === null || !iconv.encodingExists(encoding)) return undefined;
   const text = iconv.decode(bytes, encoding);
   // The detector calls ASCII by the name of a superset, Windows-1252. Nothing is guessed there.
   if (text.length === bytes.length && isAscii(bytes))
     return { text, encoding: "utf-8", isGuess: false };
   return { text, encoding, isGuess: named === undefined && !/^utf-/i.test(encoding) };
-}
-
-function detectEncoding(bytes: Uint8Array): string | null {
-  const { detect, EncodingEra } = loadDetector().chardet;
-  return detect(bytes, {
-    encodingEra: EncodingEra.MODERN_WEB,
-    preferSuperset: true,
-    // iconv-lite does not know this name for UTF-8 with a byte-order mark.
-    excludeEncodings: ["utf-8-sig"],
-    maxBytes: bytes.length,
-  }).encoding;
 }

@@ -186,7 +186,7 @@ async function convertFile(
     );
   const result = await source.convert({ of, bytes: await source.bytes(id) });
   if (result.kind === "none" && result.install !== undefined)
-    source.warn(`a picture can't be converted for the model; run ${result.install}`);
+    source.warn(`the file ${id} can't be converted for the model; run ${result.install}`);
   if (result.kind !== "text") return result;
   const { text, ...rest } = result;
   const head = Buffer.from(text);

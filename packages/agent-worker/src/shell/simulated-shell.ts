@@ -3,6 +3,7 @@
  * process of its own, which loads only the files that it reads.
  */
 import { TriadError } from "@triad/protocol";
+import { DOCUMENT_PACKAGES } from "@triad/protocol/internal";
 import { installCommand, locatePackages } from "../subprocess/optional-packages.ts";
 import { beside, JobQueue } from "../subprocess/subprocess.ts";
 import type { Shell, ShellEnd } from "../workspace/shell.ts";
@@ -13,7 +14,8 @@ const STOPPED = 137;
 const queue = new JobQueue(4);
 
 export const simulatedShell: Shell = async (job, read, signal) => {
-  const packages = locatePackages(["just-bash"]);
+  // `to-text` reads documents, and reports itself if their packages are missing.
+  const packages = locatePackages(["just-bash", ...DOCUMENT_PACKAGES]);
   const install = installCommand(["just-bash"], packages);
   if (install !== undefined)
     throw new TriadError(

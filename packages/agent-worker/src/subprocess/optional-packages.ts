@@ -1,17 +1,8 @@
-/**
- * Large packages that most teams don't need. Triad does not depend on them, and finds them in the
- * user's project.
- */
+/** Finds optional packages in the user's project, for the subprocesses that load them. */
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-
-/**
- * The optional packages and their versions. They are not peer dependencies, because npm would then
- * refuse a project that uses another version itself.
- */
-export const OPTIONAL = { sharp: "0.35", "heic-decode": "2", "just-bash": "3" } as const;
-export type OptionalPackage = keyof typeof OPTIONAL;
+import { formatInstallCommand, type OptionalPackage } from "@triad/protocol/internal";
 
 /** For each package that is installed: a URL from which Node finds it. */
 export type PackageLocations = Readonly<Partial<Record<OptionalPackage, string>>>;
@@ -50,7 +41,5 @@ export function installCommand(
   locations: PackageLocations = locatePackages(names),
 ): string | undefined {
   const missing = names.filter((name) => locations[name] === undefined);
-  return missing.length === 0
-    ? undefined
-    : `npm install ${missing.map((name) => `${name}@${OPTIONAL[name]}`).join(" ")}`;
+  return missing.length === 0 ? undefined : formatInstallCommand(missing);
 }

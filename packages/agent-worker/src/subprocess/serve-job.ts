@@ -2,8 +2,9 @@
 
 import { registerHooks } from "node:module";
 import { Worker } from "node:worker_threads";
+import type { OptionalPackage } from "@triad/protocol/internal";
 import { CLOCK } from "../clock.ts";
-import type { OptionalPackage, PackageLocations } from "./optional-packages.ts";
+import type { PackageLocations } from "./optional-packages.ts";
 import type { FromJob, JobLimits, ToJob } from "./subprocess.ts";
 
 export interface JobPorts {

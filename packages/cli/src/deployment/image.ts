@@ -4,6 +4,12 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
+import {
+  DOCUMENT_PACKAGES,
+  OPTIONAL_VERSIONS,
+  S3_PACKAGES,
+  TRACE_PACKAGES,
+} from "@triad/protocol/internal";
 import { TriadError } from "@triad/protocol/words";
 import { listDependencies, readManifest, type UserProject } from "../init/user-project.ts";
 import type { DeploymentPlan } from "./deployment-plan.ts";
@@ -64,8 +70,21 @@ export function listOutsideTarballs(project: UserProject): readonly string[] {
   });
 }
 
+/**
+ * Installs the optional packages into Triad's own folder `lib`. That works after every package
+ * manager, and changes no version that the project uses.
+ */
+function renderOptionalInstall({ project, entry }: DeploymentPlan): string {
+  const lib = toImagePath(project, join(entry, "../../.."));
+  const packages = [...S3_PACKAGES, ...TRACE_PACKAGES, ...DOCUMENT_PACKAGES].map(
+    (name) => `${name}@${OPTIONAL_VERSIONS[name]}`,
+  );
+  return [`RUN npm install --no-save --prefix "$(realpath ${lib})"`, ...packages].join(" \\\n  ");
+}
+
 /** The first stage, up to the `FROM` of the second. */
-export function renderBuildStage({ project, out }: DeploymentPlan): string {
+export function renderBuildStage(plan: DeploymentPlan): string {
+  const { project, out } = plan;
   const copies = listOutsideTarballs(project).flatMap((path) => {
     const copy = relative(project.root, join(project.folder, out, "docker", basename(path)));
     // Lockfiles have a relative path, also if package.json has an absolute one.
@@ -86,6 +105,8 @@ export function renderBuildStage({ project, out }: DeploymentPlan): string {
       ? ["# The project's version of pnpm is unknown. Replace `latest` with it (`pnpm --version`)."]
       : []),
     `RUN ${install} && rm -f .npmrc`,
+    "# The optional packages for S3, traces and documents. Remove those that you don't need.",
+    renderOptionalInstall(plan),
     "# If the team imports code that must be built or generated, add that command here.",
     "",
     `FROM ${BASE_IMAGE}`,

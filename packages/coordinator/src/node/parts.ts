@@ -2,6 +2,7 @@
 import type { NodeClock } from "@triad/protocol/internal";
 import type { Logger } from "pino";
 import type { Metrics } from "../api/metrics/metrics.ts";
+import type { OtlpTraces } from "../api/tracing/otlp-traces.ts";
 import type { CoordinatorOptions } from "../config.ts";
 import type { RetentionWatch } from "../leader/cluster-status/retention-watch.ts";
 import type { ModelGate } from "../leader/model-limits/model-gate.ts";
@@ -25,4 +26,6 @@ export interface Parts extends Links {
   readonly gate: ModelGate;
   /** The file store that the operator has configured, if any. */
   readonly objects: ObjectStore | undefined;
+  /** The exporter of traces, if the operator has configured a collector. */
+  readonly traces: OtlpTraces | undefined;
 }

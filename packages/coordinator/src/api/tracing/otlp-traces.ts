@@ -4,26 +4,16 @@
  * there is a collector.
  */
 
-import {
-  DiagLogLevel,
-  diag,
-  type HrTime,
-  SpanKind,
-  SpanStatusCode,
-  TraceFlags,
-} from "@opentelemetry/api";
-import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
-import {
-  defaultResource,
-  detectResources,
-  envDetector,
-  resourceFromAttributes,
-} from "@opentelemetry/resources";
-import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from "@opentelemetry/sdk-trace";
+import type { HrTime } from "@opentelemetry/api";
+import type { BatchSpanProcessor, ReadableSpan, SpanExporter } from "@opentelemetry/sdk-trace";
 import { withoutLogins } from "@triad/protocol";
 import { plural } from "@triad/protocol/words";
+import { api, otlp, resources, sdk } from "./opentelemetry.ts";
 import { type IsSampled, samplerOf } from "./trace-sampler.ts";
 import type { TraceSpan } from "./trace-span.ts";
+
+const { DiagLogLevel, diag, SpanKind, SpanStatusCode, TraceFlags } = api;
+const { defaultResource, detectResources, envDetector, resourceFromAttributes } = resources;
 
 const KINDS = {
   internal: SpanKind.INTERNAL,
@@ -60,8 +50,8 @@ export class OtlpTraces {
     if (protocol !== PROTOCOL)
       warn(`OTEL_EXPORTER_OTLP_PROTOCOL can't be "${protocol}"; traces are sent with ${PROTOCOL}`);
     this.isSampled = samplerOf(env, warn);
-    this.processor = new BatchSpanProcessor({
-      exporter: withFailureWarning(new OTLPTraceExporter(), warn),
+    this.processor = new sdk.BatchSpanProcessor({
+      exporter: withFailureWarning(new otlp.OTLPTraceExporter(), warn),
       maxQueueSize: QUEUE_MAX,
       maxExportBatchSize: BATCH_MAX,
       scheduledDelayMillis: 1_000,
@@ -124,10 +114,7 @@ export class OtlpTraces {
  * Reports the first of several failures in a row. OpenTelemetry itself would drop the spans
  * silently.
  */
-function withFailureWarning(
-  exporter: OTLPTraceExporter,
-  warn: (message: string) => void,
-): SpanExporter {
+function withFailureWarning(exporter: SpanExporter, warn: (message: string) => void): SpanExporter {
   let isDown = false;
   return {
     export: (spans, done) =>

@@ -3,14 +3,11 @@
  * sent whole or not at all, also if called tasks belong to it, because only its id decides. So the
  * `parentbased_` samplers behave like the plain ones.
  */
-import { ROOT_CONTEXT, SpanKind } from "@opentelemetry/api";
-import {
-  AlwaysOffSampler,
-  AlwaysOnSampler,
-  type Sampler,
-  SamplingDecision,
-  TraceIdRatioBasedSampler,
-} from "@opentelemetry/sdk-trace";
+import type { Sampler } from "@opentelemetry/sdk-trace";
+import { api, sdk } from "./opentelemetry.ts";
+
+const { ROOT_CONTEXT, SpanKind } = api;
+const { AlwaysOffSampler, AlwaysOnSampler, SamplingDecision, TraceIdRatioBasedSampler } = sdk;
 
 export type IsSampled = (traceId: string) => boolean;
 

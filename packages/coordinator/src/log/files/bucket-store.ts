@@ -4,9 +4,14 @@
  */
 import http from "node:http";
 import https from "node:https";
-import { type CompletedPart, S3, S3ServiceException } from "@aws-sdk/client-s3";
+import type { CompletedPart, S3 } from "@aws-sdk/client-s3";
 import { TriadError } from "@triad/protocol";
+import { S3_PACKAGES } from "@triad/protocol/internal";
+import { requireOptional } from "../../optional-packages.ts";
 import { MissingObject, type ObjectStore } from "./object-store.ts";
+
+const load = requireOptional("a bucket in TRIAD_FILES", S3_PACKAGES);
+const sdk: typeof import("@aws-sdk/client-s3") = load("@aws-sdk/client-s3");
 
 /** The smallest part that S3 takes. */
 const PART_BYTES = 5 * 1024 * 1024;
@@ -28,7 +33,7 @@ interface ObjectLocation {
 }
 
 const getHttpStatus = (error: unknown): number | undefined =>
-  error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
+  error instanceof sdk.S3ServiceException ? error.$metadata.httpStatusCode : undefined;
 
 /** @param address `s3://BUCKET` or `s3://BUCKET/FOLDER` @throws TriadError TRIAD_CONFIG_INVALID */
 export function bucketStore(
@@ -53,7 +58,7 @@ export function bucketStore(
       "TRIAD_FILES names a bucket; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
     );
   const region = env["AWS_REGION"] || "us-east-1";
-  const s3 = new S3({
+  const s3 = new sdk.S3({
     region,
     endpoint:
       env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"] || `https://s3.${region}.amazonaws.com`,
@@ -137,7 +142,7 @@ class BucketStore implements ObjectStore {
         .Body as AsyncIterable<Uint8Array>;
     } catch (error) {
       // A missing bucket or a proxy answers 404 too, which says nothing about the object.
-      const isMissing = error instanceof S3ServiceException && error.name === "NoSuchKey";
+      const isMissing = error instanceof sdk.S3ServiceException && error.name === "NoSuchKey";
       throw isMissing ? new MissingObject(object, error) : error;
     }
   }
@@ -208,7 +213,7 @@ class BucketStore implements ObjectStore {
       return { version: (await this.s3.headObject(location, options)).VersionId ?? NO_VERSION };
     } catch (error) {
       if (
-        !(error instanceof S3ServiceException) ||
+        !(error instanceof sdk.S3ServiceException) ||
         (getHttpStatus(error) !== 403 && getHttpStatus(error) !== 404)
       )
         throw error;
