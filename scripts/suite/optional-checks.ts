@@ -1,6 +1,7 @@
 /** Checks a project that has installed only Triad: its size, and what needs an optional package. */
 import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { freePorts } from "@triad/testkit";
 import { build } from "esbuild";
 import { assert, type Checks } from "./checks.ts";
 import type { OutsideProject } from "./outside-project.ts";
@@ -26,10 +27,15 @@ export async function checkOptionalPackages(
   writeFileSync(join(folder, "team.ts"), 'export { default } from "../team.ts";');
   const triad = join(project, "node_modules", ".bin", "triad");
   const sheet = join(root, "packages/agent-worker/test/fixtures/documents/costs.xlsx");
-  const start = [triad, "start", "team.ts", "--http", "0", "--data-dir", "data"];
+  const port = await freePorts(2);
+  const start = [triad, "start", "team.ts", "--http", String(port), "--data-dir", "data"];
   for (const [what, args, name] of [
     ["S3", ["TRIAD_FILES=s3://files", ...start], "@aws-sdk/client-s3@3"],
-    ["traces", ["OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4318", ...start], "sdk-trace@3"],
+    [
+      "traces",
+      [`OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:${port + 1}`, ...start],
+      "sdk-trace@3",
+    ],
     ["a workbook", [triad, "run", sheet], "yauzl@3"],
   ] as const)
     await checks.check(`the error for ${what} has the install command`, async () => {
