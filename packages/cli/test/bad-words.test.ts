@@ -109,6 +109,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--done": "any",
   "--drain": TIMES,
   "--effect": [...NUMBERS, "0"],
+  "--encoding": ["", "western"],
   "--expires": TIMES,
   "--fact": ["", "tier", "=1"],
   "--runtime-context": ["", "missing.json", "."],
