@@ -1,7 +1,12 @@
 /** Reads a file that a user names as text. For a known format that is no text, the error names it. */
 import { isUtf8 } from "node:buffer";
-import { decodeText } from "@triad/agent-worker/text";
+import { createRequire } from "node:module";
+import type * as Decoder from "@triad/agent-worker/text";
 import { TriadError } from "@triad/protocol/words";
+
+/** Most starts have no `.env`, so they need not load it. */
+const loadDecoder = (): typeof Decoder =>
+  createRequire(import.meta.url)("@triad/agent-worker/text");
 
 export interface TextFile {
   readonly text: string;
@@ -27,7 +32,7 @@ export function readTextFile(name: string, bytes: Uint8Array, encoding?: string)
   const [, problem] = OTHER_FORMATS.find(([hex]) => start.startsWith(hex)) ?? [];
   if (problem !== undefined) throw new TriadError("TRIAD_USAGE", `${name} ${problem}`);
 
-  const decoded = decodeText(bytes, encoding);
+  const decoded = loadDecoder().decodeText(bytes, encoding);
   if (decoded === undefined)
     throw new TriadError(
       "TRIAD_USAGE",
