@@ -20,6 +20,7 @@ const RUNS: Readonly<Record<string, readonly [args: string, printed: RegExp]>> =
   calls: ["--rounds 1", /times the slowest/],
   chats: ["100", /\d MiB/],
   checksum: ["", /65536 +\d/],
+  commands: ["--runs 1 --idle-seconds 0.5", /triad test, ms \| \d.*% of a core \| \d/s],
   counts: ["", /own files loaded.* \d/],
   effects: ["--systems start --seconds 1 --warm 1 --repeats 1", /ms a task.*64 at once \| \d/s],
   elastic: ["deletion --long 2", /\| deleting a task of 2 rounds/],
