@@ -5,6 +5,7 @@
  * number of rows, and the byte length of the word list. Then follow the words, one per line, a
  * scale byte for each row, and the rows as signed 4-bit values.
  */
+import { WordIndex } from "./word-index.ts";
 
 declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
 
@@ -34,7 +35,7 @@ export interface WordSum {
 
 export class WordTable {
   readonly dim: number;
-  private readonly rows = new Map<string, number>();
+  private readonly rows: WordIndex;
   private readonly scales: Uint8Array;
   private readonly values: Uint8Array;
 
@@ -50,8 +51,7 @@ export class WordTable {
     this.scales = file.subarray(wordsEnd, wordsEnd + count);
     this.values = file.subarray(wordsEnd + count);
     if (2 * this.values.length !== count * this.dim) throw new Error(damaged);
-    for (const [row, word] of text(HEAD_BYTES, wordsEnd).split("\n").entries())
-      this.rows.set(word, row);
+    this.rows = new WordIndex(text(HEAD_BYTES, wordsEnd), count);
   }
 
   sumOf(text: string): WordSum {
