@@ -1,10 +1,7 @@
 /** The bus in memory of `triad start`, with the latency and the losses of a network. */
-import { createInbox, type NatsConnection } from "@nats-io/transport-node";
+import type { NatsConnection } from "@nats-io/transport-node";
 import { LocalNats } from "../../../packages/coordinator/src/nats/local-nats.ts";
 import { Mailbox, type SimulatedProcess } from "../runtime/simulated-process.ts";
-
-// The NATS client draws random values at its first use, which only one story of a run would see.
-createInbox();
 
 interface Network {
   /** The share of the messages that are lost. */

@@ -2,8 +2,9 @@
  * Sends one request about the members to one coordinator. Used by coordinators, and by a process
  * that wants to join.
  */
-import { type NatsConnection, RequestError, TimeoutError } from "@nats-io/transport-node";
+import type { NatsConnection } from "@nats-io/transport-node";
 import { decodeMessage, encodeMessage, type MembersQuestion, TriadError } from "@triad/protocol";
+import { isUnanswered } from "@triad/protocol/nats";
 import type { MembersAnswer } from "../leader/members/member-changes.ts";
 
 /** Undefined if no valid answer arrives in time. */
@@ -26,12 +27,7 @@ export async function askMembers(
       ? message
       : undefined;
   } catch (error) {
-    if (
-      error instanceof RequestError ||
-      error instanceof TimeoutError ||
-      error instanceof TriadError
-    )
-      return undefined;
+    if (isUnanswered(error) || error instanceof TriadError) return undefined;
     throw error;
   }
 }

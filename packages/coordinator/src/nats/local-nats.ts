@@ -6,14 +6,7 @@
  * L1: A message is delivered in a later iteration of the event loop, in the order of publishing, as
  * over a socket.
  */
-import {
-  errors,
-  type Msg,
-  type NatsConnection,
-  RequestError,
-  type Subscription,
-  TimeoutError,
-} from "@nats-io/transport-node";
+import type { Msg, NatsConnection, Subscription } from "@nats-io/transport-node";
 import { limits } from "@triad/protocol";
 
 type Receive = (error: Error | null, message: Msg) => void;
@@ -23,6 +16,10 @@ interface Listener {
   readonly subject: string;
   readonly receive: Receive;
 }
+
+/** With the name that the NATS client gives this error, which `getRequestFailure` reads. */
+const createError = (name: string, message: string): Error =>
+  Object.assign(new Error(message), { name });
 
 export class LocalNats {
   /** By the subject or pattern that they listen to. */
@@ -143,7 +140,10 @@ class LocalConnection {
   ): Promise<Msg> {
     return new Promise((resolve, reject) => {
       const inbox = this.bus.newInbox();
-      const timer = setTimeout(() => done(() => reject(new TimeoutError())), timeout);
+      const timer = setTimeout(
+        () => done(() => reject(createError("TimeoutError", "timeout"))),
+        timeout,
+      );
       const { unsubscribe } = this.subscribe(inbox, {
         callback: (_error, message) => done(() => resolve(message)),
       });
@@ -154,11 +154,7 @@ class LocalConnection {
       };
       const hasResponders = this.bus.publish(this, subject, data, inbox) > 0;
       if (!hasResponders)
-        done(() =>
-          reject(
-            new RequestError("no responders", { cause: new errors.NoRespondersError(subject) }),
-          ),
-        );
+        done(() => reject(createError("NoResponders", `no responders: ${subject}`)));
     });
   }
 

@@ -3,8 +3,8 @@
  * frame to the sender's subject.
  */
 
-import { RequestError } from "@nats-io/transport-node";
 import { encodeMessage, type Subjects } from "@triad/protocol";
+import { getRequestFailure } from "@triad/protocol/nats";
 import { frameSender } from "../log/driver/frame.ts";
 import type { RaftBus } from "../log/driver/ports.ts";
 import type { NatsLink } from "./nats-link.ts";
@@ -47,7 +47,7 @@ export function natsRaftBus(options: RaftBusOptions): RaftBus {
       // The nats-server itself answers if the subject has no subscriber.
       link.connection.request(subjects.chunk(name), PROBE, { timeout: PROBE_MS }).then(
         () => done(false),
-        (error: unknown) => done(error instanceof RequestError && error.isNoResponders()),
+        (error: unknown) => done(getRequestFailure(error) === "noResponder"),
       );
     },
     onFrame(handler) {

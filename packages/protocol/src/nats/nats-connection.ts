@@ -1,23 +1,15 @@
 /**
  * Connects a process to NATS. It reconnects for ever, every 100 ms with jitter. Pings detect a
  * silent server within four seconds. Only the first connection can fail, with an error that says
- * why. This is a separate export, `@triad/protocol/nats`, so that other code does not load the NATS
- * client.
+ * why. The NATS client is loaded by the first connection, because `triad start` makes none.
  */
-import {
-  AuthorizationError,
-  type ConnectionOptions,
-  connect,
-  createInbox,
-  credsAuthenticator,
-  type NatsConnection,
-  UserAuthenticationExpiredError,
-} from "@nats-io/transport-node";
-import { TriadError } from "../errors.ts";
-import { maxPayloadError, parseNatsAddress, takesFrames, tlsProblem } from "./nats-address.ts";
+import type { NatsConnection } from "@nats-io/transport-node";
+import { IDS } from "../runtime/id-source.ts";
+import { maxPayloadError, parseNatsAddress, takesFrames } from "./nats-address.ts";
 import { inboxPrefix } from "./nats-roles.ts";
 import { ServerSearch } from "./nats-servers.ts";
 
+export { getRequestFailure, isUnanswered } from "./request-failure.ts";
 export { ServerSearch };
 
 export interface NatsConnectOptions {
@@ -48,7 +40,7 @@ const prefixes = new WeakMap<NatsConnection, string>();
 
 /** A new subject for replies, which other users of the server can't read. */
 export const newInbox = (connection: NatsConnection): string =>
-  createInbox(prefixes.get(connection));
+  `${prefixes.get(connection) ?? "_INBOX"}.${IDS.uuid()}`;
 
 /**
  * @param address one or several servers, as users write them
@@ -67,6 +59,7 @@ export async function connectNats(
     noEcho = false,
     search = new ServerSearch(),
   } = options;
+  const { connectOnce, credsAuthenticator } = await import("./nats-client.ts");
   const shown = servers.join(", ");
   const prefix = inboxPrefix(credentials?.user ?? fromAddress.user);
   const connection = await connectOnce(shown, {
@@ -93,20 +86,4 @@ export async function connectNats(
   if (takesFrames(connection.info)) return connection;
   await connection.close();
   throw maxPayloadError(shown, connection.info?.max_payload);
-}
-
-async function connectOnce(shown: string, options: ConnectionOptions): Promise<NatsConnection> {
-  try {
-    return await connect(options);
-  } catch (cause) {
-    if (cause instanceof AuthorizationError || cause instanceof UserAuthenticationExpiredError)
-      throw new TriadError(
-        "TRIAD_NATS_UNAUTHORIZED",
-        `the nats-server at ${shown} refused the credentials`,
-        undefined,
-        { cause },
-      );
-    const why = tlsProblem(shown, cause) ?? `no nats-server answers at ${shown}`;
-    throw new TriadError("TRIAD_NATS_UNREACHABLE", why, undefined, { cause });
-  }
 }

@@ -4,7 +4,7 @@
  * queue old messages and deliver them after the reconnect.
  */
 
-import { errors, type Msg, type NatsConnection } from "@nats-io/transport-node";
+import type { Msg, NatsConnection } from "@nats-io/transport-node";
 import {
   decodeMessage,
   encodeMessage,
@@ -16,7 +16,7 @@ import {
   takesFrames,
 } from "@triad/protocol";
 import { REFUSAL_MESSAGE, RefusalWatch } from "@triad/protocol/internal";
-import { newInbox, type ServerSearch } from "@triad/protocol/nats";
+import { getRequestFailure, newInbox, type ServerSearch } from "@triad/protocol/nats";
 import type { Logger } from "pino";
 import { CLOCK } from "../../clock.ts";
 import type { Bus, Reply } from "../../ports.ts";
@@ -95,20 +95,9 @@ export class NatsBus implements Bus {
       // An invalid reply counts as silence: the sender repeats its request.
       return decoded === undefined ? { kind: "silent" } : { kind: "reply", message: decoded };
     } catch (error) {
-      if (
-        error instanceof errors.NoRespondersError ||
-        (error instanceof errors.RequestError && error.isNoResponders())
-      )
-        return { kind: "noResponder" };
-      if (error instanceof errors.TimeoutError || error instanceof errors.RequestError)
-        return { kind: "silent" };
-      if (
-        this.connection.isClosed() ||
-        error instanceof errors.ClosedConnectionError ||
-        error instanceof errors.DrainingConnectionError
-      ) {
-        return { kind: "disconnected" };
-      }
+      const kind = getRequestFailure(error);
+      if (kind !== undefined) return { kind };
+      if (this.connection.isClosed()) return { kind: "disconnected" };
       throw error;
     }
   }
