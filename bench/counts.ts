@@ -88,6 +88,7 @@ const counts: Counts = {
     ({ main }) => main.dispatchedBytes,
   ),
   "own files loaded, by both threads": files.length,
+  "files of libraries loaded, by both threads": first.main.libraryFiles + first.step.libraryFiles,
   // Each log begins at level 0.
   "files with old rules loaded": files.filter((url) => /\/frozen\/level-[1-9]/.test(url)).length,
 };

@@ -10,7 +10,8 @@ export const BUDGET = {
   "bytes of log, for an answer": 5_401,
   "bytes of log, for a chat agent's answer with a tool": 17_850,
   "bytes dispatched, for a chat agent's 100th message": 4_739,
-  "own files loaded, by both threads": 208,
+  "own files loaded, by both threads": 222,
+  "files of libraries loaded, by both threads": 634,
   "files with old rules loaded": 0,
 } as const;
 

@@ -9,6 +9,8 @@ import { BroadcastChannel, isMainThread, MessagePort } from "node:worker_threads
 
 export interface Report {
   readonly scripts: readonly Profiler.ScriptCoverage[];
+  /** The files of other packages that have run since the last report. */
+  readonly libraryFiles: number;
   /** What `JSON.stringify` has returned. The texts are ASCII. */
   readonly jsonBytes: number;
   /** The bodies of the dispatches that the main thread has passed on, as the leader has sent them. */
@@ -49,7 +51,10 @@ function writeReport(n: number): void {
   session.post("Profiler.takePreciseCoverage", (error, coverage) => {
     if (error !== null) throw error;
     const scripts = coverage.result.filter(({ url }) => url.includes("/node_modules/triad/lib/"));
-    writeFileSync(file, stringify({ scripts, jsonBytes, dispatchedBytes } satisfies Report));
+    const packaged = coverage.result.filter(({ url }) => url.includes("/node_modules/"));
+    const libraryFiles = packaged.length - scripts.length;
+    const report: Report = { scripts, libraryFiles, jsonBytes, dispatchedBytes };
+    writeFileSync(file, stringify(report));
     renameSync(file, `${file}.json`);
     jsonBytes = 0;
     dispatchedBytes = 0;

@@ -3,8 +3,9 @@
  * neighbours. An answer such as "The blue one" has none of a query's words, but the question before
  * it has.
  */
+
+import { createRequire } from "node:module";
 import { stemmer } from "stemmer";
-import { eng } from "stopword";
 import { bm25Scores, wordsOf } from "../core/index.ts";
 
 export interface Rankable {
@@ -14,17 +15,26 @@ export interface Rankable {
   readonly conversation: string;
 }
 
-const STOP_WORDS: ReadonlySet<string> = new Set(eng);
 const NEIGHBOUR_SHARE = 0.4;
 /** Unrelated texts reach this by chance. */
 const COSINE_MIN = 0.2;
+
+/** Loaded by the first search, because the package has the lists of 60 languages. */
+let stopWords: ReadonlySet<string> | undefined;
+
+function isStopWord(word: string): boolean {
+  stopWords ??= new Set(
+    (createRequire(import.meta.url)("stopword") as typeof import("stopword")).eng,
+  );
+  return stopWords.has(word);
+}
 
 /** The stems are English. Words of other languages mostly stay as they are. */
 function stemText(text: string, stemCache: Map<string, string>): string {
   const stemOf = (word: string): string =>
     stemCache.get(word) ?? (stemCache.set(word, stemmer(word)).get(word) as string);
   return wordsOf(text)
-    .filter((word) => !STOP_WORDS.has(word))
+    .filter((word) => !isStopWord(word))
     .map(stemOf)
     .join(" ");
 }

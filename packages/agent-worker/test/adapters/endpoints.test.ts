@@ -549,9 +549,11 @@ test("a model may take longer than the timeout of `fetch` for other requests", a
 });
 
 test("loading the adapters makes no dispatcher for `fetch`, and replaces none", async () => {
-  const adapters = ["models/ai-sdk-model.ts", "mcp/mcp-tools.ts"].map((file) =>
-    import.meta.resolve(`../../src/adapters/${file}`),
-  );
+  const adapters = [
+    "models/openai-model.ts",
+    "models/openai-compatible-model.ts",
+    "mcp/mcp-tools.ts",
+  ].map((file) => import.meta.resolve(`../../src/adapters/${file}`));
   // As Node 22 has it: its own dispatcher, which may be a proxy, is only at the older place.
   const program = `
     const [older, newer] = [1, 2].map((n) => Symbol.for("undici.globalDispatcher." + n));

@@ -3,7 +3,6 @@
  * started. It speaks only the first lines of the NATS client protocol (INFO, CONNECT, PING).
  */
 import { connect, isIP, type Socket } from "node:net";
-import { connect as connectTls } from "node:tls";
 import {
   type NatsAddress,
   parseNatsAddress,
@@ -113,8 +112,10 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
         return;
       }
       socket.removeAllListeners("data");
+      // An import would read the root certificates in every command that has this file.
+      const tls = process.getBuiltinModule("node:tls");
       // SNI does not allow an IP address, and the NATS clients leave it out too.
-      socket = connectTls({ socket, servername: isIP(host) === 0 ? host : "" });
+      socket = tls.connect({ socket, servername: isIP(host) === 0 ? host : "" });
       listen();
       socket.once("secureConnect", () => socket.write(buildHandshake(credentials)));
     };

@@ -8,6 +8,7 @@
  * record it.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
@@ -18,12 +19,14 @@ import {
   parsedJson,
   TriadError,
 } from "@triad/protocol";
-import { parse, stringify } from "yaml";
 import { z } from "zod";
 import type { Asked, Model, ModelRequest } from "../../model.ts";
 import { answeringModel, inOnePiece } from "../../models/answering-model.ts";
 import { findAcrossSummaries } from "./moved-summary.ts";
 import { removeTriadTexts } from "./triad-texts.ts";
+
+/** Every test imports this file, but few use recorded answers. */
+const loadYaml = (): typeof import("yaml") => createRequire(import.meta.url)("yaml");
 
 const RECORD = "TRIAD_RECORD";
 const HEAD = `# Recorded answers of a model, for tests. You may edit them. To record missing answers, run the tests with ${RECORD}=1.\n`;
@@ -229,7 +232,7 @@ function answerToEntry({
 function readEntries(file: string): readonly Entry[] {
   if (!existsSync(file)) return [];
   try {
-    return z.array(entrySchema).parse(parse(readFileSync(file, "utf8")) ?? []);
+    return z.array(entrySchema).parse(loadYaml().parse(readFileSync(file, "utf8")) ?? []);
   } catch (cause) {
     const why = cause instanceof z.ZodError ? z.prettifyError(cause) : String(cause);
     throw new TriadError(
@@ -243,7 +246,10 @@ function readEntries(file: string): readonly Entry[] {
 
 function write(file: string, entries: readonly Entry[]): void {
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, HEAD + stringify(entries, { lineWidth: 0, blockQuote: "literal" }));
+  writeFileSync(
+    file,
+    HEAD + loadYaml().stringify(entries, { lineWidth: 0, blockQuote: "literal" }),
+  );
 }
 
 function createMissError(file: string, { asked, after }: RequestKey): TriadError {

@@ -31,10 +31,12 @@ const BARE_GREETING_CONTENT_MAX = 0.5;
 const BARE_GREETING_LETTERS_MAX = 9;
 /** Four Chinese characters. The table lacks many, so a longer text only seems to say little. */
 const CHINESE_GREETING_LETTERS_MAX = 10;
-const WORDS = new Intl.Segmenter("en", { granularity: "word" });
+/** Created at its first use, because it loads the data of ICU. */
+let segmenter: Intl.Segmenter | undefined;
 
 function countWords(text: string): number {
-  const segments = WORDS.segment(gistOf(text).replace(/[-\p{N}]/gu, ""));
+  segmenter ??= new Intl.Segmenter("en", { granularity: "word" });
+  const segments = segmenter.segment(gistOf(text).replace(/[-\p{N}]/gu, ""));
   return [...segments].filter(({ isWordLike }) => isWordLike).length;
 }
 
