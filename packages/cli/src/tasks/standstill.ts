@@ -8,8 +8,13 @@ import type {
   TriadClient,
   WaitingView,
 } from "@triad/client";
-import { describeStopQuestion } from "@triad/protocol/internal";
-import { describeWait, findMainWait, questionWords, shellWord } from "@triad/protocol/words";
+import {
+  describeStopQuestion,
+  describeWait,
+  findMainWait,
+  questionWords,
+  shellWord,
+} from "@triad/protocol/words";
 import { hint } from "../terminal/hints.ts";
 import { answerShape } from "./answer-shape.ts";
 

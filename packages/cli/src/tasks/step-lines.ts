@@ -10,17 +10,19 @@ import type {
   StepView,
   TaskView,
 } from "@triad/client";
-import { describeStopQuestion, isCostUnknown, PARSED_INPUT_NOTE } from "@triad/protocol/internal";
 import {
   answererOf,
   costWords,
   decodeModelCall,
+  describeStopQuestion,
   duration,
   END_STATUSES,
   effectKind,
   effectWords,
   formatMessage,
+  isCostUnknown,
   isSignalWait,
+  PARSED_INPUT_NOTE,
   usd,
   verdictWords,
   whole,

@@ -4,7 +4,7 @@
  */
 import type { ClusterView } from "@triad/client";
 import { type Metrics, parseMetrics } from "@triad/client/metrics";
-import { labelInput } from "@triad/protocol/internal";
+import { labelInput } from "@triad/protocol/words";
 import { clusterView } from "../cluster/readiness.ts";
 
 /** A process that does not answer within this time has no metrics in the snapshot. */

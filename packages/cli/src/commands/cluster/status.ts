@@ -1,5 +1,4 @@
 /** `triad status`: shows the cluster as one coordinator sees it. */
-import { describeWorkerState } from "@triad/protocol/internal";
 import {
   type ClusterView,
   type CoordinatorView,
@@ -8,6 +7,7 @@ import {
   describeBottleneck,
   describeBusyRatio,
   describeVersionFaults,
+  describeWorkerState,
   type HealthState,
   listErasureWarnings,
   listStorageWarnings,

@@ -4,14 +4,15 @@
  */
 
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
-import { isRetriedCall, labelInput } from "@triad/protocol/internal";
 import {
   costWords,
   describeWait,
   duration,
   FAILED_CALL_FILTER,
   findMainWait,
+  isRetriedCall,
   type Labels,
+  labelInput,
   labelsOf,
   plural,
   RATING_SCORE,

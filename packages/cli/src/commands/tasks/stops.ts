@@ -4,15 +4,13 @@
  */
 
 import type { TriadClient } from "@triad/client";
+import type { DiffLine } from "@triad/protocol/internal";
 import {
-  type DiffLine,
+  answerEach,
   describeRedo,
   describeStopQuestion,
   diffStop,
   NO_RECORDED_DIFFERENCE,
-} from "@triad/protocol/internal";
-import {
-  answerEach,
   type OpenQuestion,
   plural,
   readAllQuestions,

@@ -1,13 +1,16 @@
 /** `triad tasks tree`: prints a whole run, with its subagents and their calls. */
+import type { TreeLine } from "@triad/protocol/internal";
 import {
+  costWords,
+  duration,
   expandLinks,
   expandTries,
   linkRows,
   listLines,
   listMarks,
-  type TreeLine,
-} from "@triad/protocol/internal";
-import { costWords, duration, type RunTree, whole } from "@triad/protocol/words";
+  type RunTree,
+  whole,
+} from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { hint } from "../../terminal/hints.ts";
