@@ -7,6 +7,8 @@
  *   majority, so a coordinator that lost its store does not keep the others down.
  * - L2: A new cluster is up only when the supervisor has marked it as bootstrapped. If the mark
  *   were written later, it could recreate a data directory that the user has just deleted.
+ * - L3: A start fails only if it makes no progress. It is progress when a coordinator begins to
+ *   answer, learns of a leader or becomes ready, and when a worker registers.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -22,20 +24,20 @@ import { FOLDER_MARK, markedEnvironment } from "./cluster-children.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { type ClusterPlan, countWorkers, writePlan } from "./plan.ts";
+import { ProgressWatch } from "./progress-watch.ts";
 import {
   askToRaise,
+  type CoordinatorStage,
   clusterView,
-  coordinatorReady,
   isSendingSnapshot,
+  readStage,
   versionViews,
 } from "./readiness.ts";
 
-/**
- * Elections and the first registration take a second or two. The rest is for slow machines and
- * large teams.
- */
-const READY_MS_MAX = 90_000;
-const POLL_MS = 100;
+/** The longest time without progress (L3). It is meant for slow machines and large teams. */
+const STUCK_MS = 90_000;
+/** Each poll takes CPU time from the processes that are starting. */
+const POLL_MS = 200;
 /**
  * A process that died this often in a row (about three seconds) will not recover by waiting. A
  * death that the process itself reports as final counts at once.
@@ -79,8 +81,8 @@ export async function launch(
   supervisor.once("error", (error) => {
     exited = error.message;
   });
-  const waitMs = extendByLoadTimeout(READY_MS_MAX);
-  const until = performance.now() + waitMs;
+  const waitMs = extendByLoadTimeout(STUCK_MS);
+  const progress = new ProgressWatch(waitMs);
   const disk = new DiskWatch(files.dataDir);
   for (;;) {
     options.signal.throwIfAborted();
@@ -116,9 +118,10 @@ export async function launch(
       }
       if (missing.length === 0) return { state, absent: crashLooping.map(describeCrashLoop) };
       options.say(missing.map(({ what }) => what).join(", "));
-      if (performance.now() > until && !isSendingSnapshot(files, plan.identity.coordinators))
+      const stages = JSON.stringify(missing.map(({ what, stage }) => [what, stage]));
+      if (progress.isStuck(stages) && !isSendingSnapshot(files, plan.identity.coordinators))
         throw createLaunchError(
-          `not ready within ${waitMs / 1_000} s: ${missing.map(({ what }) => what).join(", ")}`,
+          `no progress for ${waitMs / 1_000} s: ${missing.map(({ what }) => what).join(", ")}`,
           missing[0]?.logFile ?? files.logFile("supervisor"),
         );
     }
@@ -154,6 +157,8 @@ export function startSupervisor(
 
 interface UnmetCondition {
   readonly what: string;
+  /** How far a coordinator has come (L3). */
+  readonly stage?: CoordinatorStage;
   readonly logFile: string;
 }
 
@@ -165,13 +170,14 @@ async function listUnmetConditions(
   token: string | undefined,
 ): Promise<readonly UnmetCondition[]> {
   const coordinators = plan.identity.coordinators.filter(({ id }) => !absent.has(id));
-  const ready = await Promise.all(coordinators.map(({ http }) => coordinatorReady(http, token)));
+  const stages = await Promise.all(coordinators.map(({ http }) => readStage(http, token)));
   const child = (name: string): SupervisorState["children"][number] | undefined =>
     state.children.find((one) => one.name === name);
   const missing: UnmetCondition[] = [];
   for (const [index, { id }] of coordinators.entries()) {
-    if (ready[index] !== true)
-      missing.push({ what: `${id} is not ready`, logFile: child(id)?.logFile ?? "" });
+    const stage = stages[index] ?? "silent";
+    if (stage !== "ready")
+      missing.push({ what: `${id} is not ready`, stage, logFile: child(id)?.logFile ?? "" });
   }
   if (missing.length > 0 && absent.size > 0 && plan.holdLevel !== true)
     await raiseLevelIfUnsupported(coordinators[0]?.http ?? "", token);

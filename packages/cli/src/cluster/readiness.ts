@@ -33,6 +33,19 @@ export async function coordinatorReady(base: string, token: string | undefined):
   return (await look(`${base}/readyz`, token))?.status === 200;
 }
 
+export type CoordinatorStage = "silent" | "leaderless" | "applying" | "ready";
+
+/** How far a coordinator has come in its start. */
+export async function readStage(
+  base: string,
+  token: string | undefined,
+): Promise<CoordinatorStage> {
+  const response = await look(`${base}/readyz`, token);
+  if (response === undefined) return "silent";
+  if (response.status === 200) return "ready";
+  return (await clusterView(base, token))?.leader ? "applying" : "leaderless";
+}
+
 export const clusterView = (
   base: string,
   token: string | undefined,

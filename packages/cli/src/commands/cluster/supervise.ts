@@ -162,10 +162,11 @@ async function startAll(
   for (const coordinator of coordinatorChildren(plan, files)) supervisor.add(coordinator);
   setWorkers(supervisor, plan, files, log, new Set());
   const token = apiToken();
-  const ready = async (): Promise<boolean> =>
-    (
-      await Promise.all(plan.identity.coordinators.map(({ http }) => coordinatorReady(http, token)))
-    ).every(Boolean);
+  const ready = async (): Promise<boolean> => {
+    for (const { http } of plan.identity.coordinators)
+      if (!(await coordinatorReady(http, token))) return false;
+    return true;
+  };
   await markWhenReady(files, { ready, log, signal });
 }
 
