@@ -8,6 +8,7 @@ import {
   VirtualProcess,
 } from "@triad/testkit";
 import { describe, expect, it, vi } from "vitest";
+import { getRaftTiming } from "../../src/config.ts";
 import { WriteAheadLog } from "../../src/log/disk/wal/wal.ts";
 import { COMMIT_NOTIFY_MS } from "../../src/log/driver/commit-notifier.ts";
 import type { ReadIndexError, SoftStateReport } from "../../src/log/driver/ports.ts";
@@ -37,7 +38,8 @@ function cluster(
   size: number = 3,
   limits: { uncommittedBytesMax?: number } = {},
   followersMayWait = false,
-  electionTicks = 6,
+  timing: { tickMs?: number; electionTicks: number } = { electionTicks: 6 },
+  startsApartMs = 0,
 ): Cluster {
   const queue = new EventQueue();
   const random = new SeededRandom(42);
@@ -78,7 +80,7 @@ function cluster(
       }),
       clock,
       rng: () => own.unit(),
-      electionTicks,
+      ...timing,
       heartbeatTicks: 1,
       applied: 0,
       limits,
@@ -95,7 +97,8 @@ function cluster(
         onCommitLatency: (seconds) => latencies.push(seconds),
       },
     });
-    driver.start();
+    if (startsApartMs === 0) driver.start();
+    else clock.schedule(id * startsApartMs, () => driver.start());
     return { id, driver, process, clock, disk, committed, states, fatal, latencies };
   });
   return {
@@ -237,7 +240,7 @@ describe("the Raft driver", () => {
   });
 
   it("knows that it hears no quorum before it steps down", () => {
-    const target = cluster(3, {}, false, 60);
+    const target = cluster(3, {}, false, { electionTicks: 60 });
     target.run(7_000);
     const leader = target.leader();
     const heard = followersOf(target).map((follower) => {
@@ -250,7 +253,7 @@ describe("the Raft driver", () => {
   });
 
   it("times out a follower's read if the leader does not answer", async () => {
-    const target = cluster(3, {}, false, 60);
+    const target = cluster(3, {}, false, { electionTicks: 60 });
     target.run(7_000);
     const follower = followersOf(target)[0]!;
     target.network.cut(follower.id, target.leader().id);
@@ -443,7 +446,8 @@ describe("the commit index", () => {
 
 describe("with an election timeout of 1.5 s", () => {
   function elect(): Cluster {
-    const target = cluster(3, {}, false, 30);
+    // Like real processes, the members don't tick at the same moments.
+    const target = cluster(3, {}, false, getRaftTiming(), 30);
     target.run(1_000);
     return target;
   }
@@ -467,6 +471,13 @@ describe("with an election timeout of 1.5 s", () => {
     target.leader().process.kill();
     target.run(550);
     expect(followers.some(leads)).toBe(true);
+  });
+
+  it("an idle leader exchanges ten heartbeats a second with each follower", () => {
+    const target = elect();
+    const before = target.network.sent;
+    target.run(10_000);
+    expect(target.network.sent - before).toBe(400);
   });
 
   it("a frozen leader is replaced within twice the timeout", () => {

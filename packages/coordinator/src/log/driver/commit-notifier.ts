@@ -7,7 +7,7 @@
 import type { Clock } from "../../ports.ts";
 import type { Outbox } from "./outbox.ts";
 
-/** A few hops of a conversation, and a fifth of a heartbeat interval. */
+/** A few hops of a conversation, and a small part of a heartbeat interval. */
 export const COMMIT_NOTIFY_MS = 10;
 
 export class CommitNotifier {

@@ -8,22 +8,34 @@
 import { NONE } from "../../raft/types.ts";
 import type { RaftBus } from "./ports.ts";
 
-/** Without a leader, an election timeout takes this many ticks of the real clock. */
-const QUICK_ELECTION_TICKS = 6;
-/** The bus is asked once this many heartbeats are missing. */
-const SUSPECT_TICKS = 2;
+/** Without a leader, an election timeout takes this long. */
+const QUICK_ELECTION_MS = 300;
+/** The bus is asked once the leader has been silent for this long. */
+const SUSPECT_MS = 100;
+
+export interface LeaderWatchOptions {
+  readonly bus: Pick<RaftBus, "probe">;
+  readonly tickMs: number;
+  readonly electionTicks: number;
+  /** Called when the bus knows that the leader is gone, so that the next tick need not be awaited. */
+  readonly onGone: () => void;
+}
 
 export class LeaderWatch {
   readonly #bus: Pick<RaftBus, "probe">;
   readonly #electionTicks: number;
+  readonly #suspectTicks: number;
   readonly #speedUp: number;
+  readonly #onGone: () => void;
   #goneLeader = NONE;
   #isProbing = false;
 
-  constructor(bus: Pick<RaftBus, "probe">, electionTicks: number) {
+  constructor({ bus, tickMs, electionTicks, onGone }: LeaderWatchOptions) {
     this.#bus = bus;
     this.#electionTicks = electionTicks;
-    this.#speedUp = Math.max(1, Math.round(electionTicks / QUICK_ELECTION_TICKS));
+    this.#suspectTicks = Math.ceil(SUSPECT_MS / tickMs);
+    this.#speedUp = Math.max(1, Math.round((electionTicks * tickMs) / QUICK_ELECTION_MS));
+    this.#onGone = onGone;
   }
 
   /**
@@ -32,7 +44,7 @@ export class LeaderWatch {
    */
   countTicks(leader: number, silentTicks: number): number {
     if (leader === NONE) return this.#speedUp;
-    if (silentTicks < SUSPECT_TICKS) {
+    if (silentTicks < this.#suspectTicks) {
       this.#goneLeader = NONE;
       return 1;
     }
@@ -48,7 +60,9 @@ export class LeaderWatch {
     this.#isProbing = true;
     this.#bus.probe(leader, (isGone) => {
       this.#isProbing = false;
-      if (isGone) this.#goneLeader = leader;
+      if (!isGone) return;
+      this.#goneLeader = leader;
+      this.#onGone();
     });
   }
 }
