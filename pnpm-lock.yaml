@@ -608,6 +608,9 @@ importers:
     dependencies:
       '@aws-sdk/client-s3':
         specifier: 'catalog:'
+      eventsource-parser:
+        specifier: 'catalog:'
+        version: 3.1.1
         version: 3.1194.0
       '@fastify/accept-negotiator':
         specifier: 'catalog:'
