@@ -132,6 +132,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    fast-string-truncated-width:
+      specifier: 3.0.3
+      version: 3.0.3
     fastify:
       specifier: 5.12.8
       version: 5.12.8
@@ -329,6 +332,9 @@ importers:
       eventsource-parser:
         specifier: 3.1.1
         version: 3.1.1
+      fast-string-truncated-width:
+        specifier: 3.0.3
+        version: 3.0.3
       fastify:
         specifier: 5.12.8
         version: 5.12.8
@@ -580,6 +586,9 @@ importers:
       diff:
         specifier: 'catalog:'
         version: 8.0.4
+      fast-string-truncated-width:
+        specifier: 'catalog:'
+        version: 3.0.3
       listr2:
         specifier: 'catalog:'
         version: 11.4.0
@@ -599,6 +608,9 @@ importers:
       '@triad/protocol':
         specifier: workspace:*
         version: link:../protocol
+      eventsource-parser:
+        specifier: 'catalog:'
+        version: 3.1.1
     devDependencies:
       esbuild:
         specifier: 'catalog:'
@@ -608,9 +620,6 @@ importers:
     dependencies:
       '@aws-sdk/client-s3':
         specifier: 'catalog:'
-      eventsource-parser:
-        specifier: 'catalog:'
-        version: 3.1.1
         version: 3.1194.0
       '@fastify/accept-negotiator':
         specifier: 'catalog:'
@@ -2990,6 +2999,9 @@ packages:
 
   fast-querystring@1.1.2:
     resolution: {integrity: sha512-g6KuKWmFXc0fID8WWH0jit4g0AGBoJhCkJMb1RmbsSEUNvQ+ZC8D6CUZ+GtF8nMzSPXnhiePyyqqipzNNEnHjg==}
+
+  fast-string-truncated-width@3.0.3:
+    resolution: {integrity: sha512-0jjjIEL6+0jag3l2XWWizO64/aZVtpiGE3t0Zgqxv0DPuxiMjvB3M24fCyhZUO4KomJQPj3LTSUnDP3GpdwC0g==}
 
   fast-uri@3.1.9:
     resolution: {integrity: sha512-hS/0Wt3Ya043oKXs0sIxrMpKQITXhMLIrVAKKXi4gozGC9v7YRWVnXIZzjNPTO02M9BdxLCWqK1yRXgNziVyJQ==}
@@ -6133,6 +6145,8 @@ snapshots:
   fast-querystring@1.1.2:
     dependencies:
       fast-decode-uri-component: 1.0.1
+
+  fast-string-truncated-width@3.0.3: {}
 
   fast-uri@3.1.9: {}
 

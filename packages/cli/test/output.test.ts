@@ -60,6 +60,18 @@ describe("the output of commands", () => {
     ).toEqual(["水   x", "abc  y"]);
   });
 
+  it("counts an emoji of several characters once, and cuts no emoji in two", () => {
+    const lines = table(
+      ["A", "B"],
+      [
+        ["👍🏽🇩🇪", "x"],
+        ["abcd", "y"],
+      ],
+    ).split("\n");
+    expect(lines.slice(1)).toEqual(["👍🏽🇩🇪  x", "abcd  y"]);
+    expect([4, 5].map((columns) => clip("a👍🏽🇩🇪b", columns))).toEqual(["a👍🏽…", "a👍🏽…"]);
+  });
+
   it("shows an error in one line and has the documented exit code", () => {
     const error = new TriadError("TRIAD_USAGE", "first\n  second");
     expect([errorLine(error), exitCodeOf(error)]).toEqual(["error TRIAD_USAGE: first; second", 2]);

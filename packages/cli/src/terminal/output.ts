@@ -7,7 +7,7 @@
  *   printed unchanged.
  */
 import { randomUUID } from "node:crypto";
-import { stripVTControlCharacters, styleText } from "node:util";
+import { styleText } from "node:util";
 import { visibleText } from "@triad/protocol/words";
 import { cut, plain, widthOf } from "./terminal-text.ts";
 
@@ -61,8 +61,7 @@ export function styled(style: Style, text: string): string {
   return `${begin.replace(ESCAPE, OWN_ESCAPE)}${text}${end.replace(ESCAPE, OWN_ESCAPE)}`;
 }
 
-const width = (text: string): number =>
-  widthOf(stripVTControlCharacters(text.replaceAll(OWN_ESCAPE, ESCAPE)));
+const width = (text: string): number => widthOf(text.replaceAll(OWN_ESCAPE, ESCAPE));
 /** Keeps a cell on one line, because a name may contain line breaks. */
 const escapeCell = (value: string | number): string =>
   String(value).replaceAll("\n", "\\n").replaceAll("\t", "\\t");

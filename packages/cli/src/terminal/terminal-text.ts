@@ -1,37 +1,21 @@
 /** Measures and cuts text by terminal columns, and removes control characters. Pure. */
+import measure from "fast-string-truncated-width";
 
-/** Combining marks and format characters take no column of their own. */
-const NO_COLUMN = /^[\p{Mn}\p{Me}\p{Cf}]$/u;
+/** The columns that a text takes. Escape sequences take none. */
+export const widthOf = (text: string): number => measure(text).width;
+
 /**
- * These take two columns each: East Asian scripts, their punctuation and full-width forms, and
- * emoji. An approximation, because Unicode's own table is not available here.
+ * The longest beginning that fits, without cutting a character in two. The library's own `limit`
+ * cuts too late after a character such as a dash.
  */
-const TWO_COLUMNS =
-  /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Emoji_Presentation}\u3000-\u303e\uff01-\uff60\uffe0-\uffe6]$/u;
-
-function columnsOf(character: string): number {
-  // Fast path for most text.
-  if (character.length === 1 && character >= " " && character <= "~") return 1;
-  return NO_COLUMN.test(character) ? 0 : TWO_COLUMNS.test(character) ? 2 : 1;
-}
-
-/** Columns of a text without escape sequences. */
-export function widthOf(text: string): number {
-  let width = 0;
-  for (const character of text) width += columnsOf(character);
-  return width;
-}
-
-/** The longest beginning that fits, without cutting a character in two. */
 export function cut(text: string, columns: number): string {
-  let width = 0;
-  let length = 0;
+  if (widthOf(text) <= columns) return text;
+  let beginning = "";
   for (const character of text) {
-    width += columnsOf(character);
-    if (width > columns) return text.slice(0, length);
-    length += character.length;
+    if (widthOf(beginning + character) > columns) break;
+    beginning += character;
   }
-  return text;
+  return beginning;
 }
 
 /**
