@@ -7,11 +7,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { TriadClient } from "@triad/client";
+import { identityOf } from "@triad/coordinator/process-identity";
 import { freePorts } from "@triad/testkit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ManagedMembers } from "../src/cluster/change-members.ts";
 import { ClusterFiles } from "../src/cluster/cluster-files.ts";
-import { identityOf } from "../src/processes/process-identity.ts";
 import { writeState } from "../src/supervisor/state-file.ts";
 
 /** A cluster of one coordinator. The second one votes as soon as the supervisor was woken. */

@@ -18,12 +18,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { pathToFileURL } from "node:url";
+import { startOf } from "@triad/coordinator/process-identity";
 import { freePorts } from "@triad/testkit";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ClusterFiles } from "../src/cluster/cluster-files.ts";
 import { runningProcesses, stopCluster } from "../src/cluster/stop-cluster.ts";
+import { acquireDataDirLock, isDataDirLocked } from "../src/cluster/up-lock.ts";
 import { portServed } from "../src/nats/ports.ts";
-import { startOf } from "../src/processes/process-identity.ts";
 import { readState } from "../src/supervisor/state-file.ts";
 import { eventually } from "./eventually.ts";
 import { cleanEnvironment, ENTRY, type Ran, runTriad } from "./run-triad.ts";
@@ -274,7 +275,7 @@ describe("triad up and triad down", () => {
     child.stderr.destroy();
     // `up` releases the lock when everything has started. An earlier interrupt would cancel the
     // start.
-    await eventually("all are up", () => files.bootstrapped && !existsSync(files.lockFile));
+    await eventually("all are up", () => files.bootstrapped && !isDataDirLocked(files.lockFile));
     expect(runningProcesses(files)).toHaveLength(7);
     expect(child.exitCode).toBeNull();
     child.kill("SIGINT");
@@ -404,7 +405,6 @@ describe("triad up refuses", () => {
   });
 
   it("to start while another `up` is starting the cluster", async () => {
-    const { acquireDataDirLock } = await import("../src/cluster/up-lock.ts");
     using _held = acquireDataDirLock(files.lockFile);
     const ran = await triad(...upArgs());
     expect([ran.code, ran.err]).toEqual([
@@ -414,6 +414,6 @@ describe("triad up refuses", () => {
       ),
     ]);
     // Still ours: the other process did not remove it.
-    expect(existsSync(files.lockFile)).toBe(true);
+    expect(isDataDirLocked(files.lockFile)).toBe(true);
   });
 });

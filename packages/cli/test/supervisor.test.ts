@@ -5,9 +5,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { isAlive } from "@triad/coordinator/process-identity";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isAlive } from "../src/processes/process-identity.ts";
 import { BACK_OFF_DEFAULT, deathsInARow, restartDelayMs } from "../src/supervisor/back-off.ts";
 import type { ChildKind, ChildSpec } from "../src/supervisor/child-spec.ts";
 import { openLog, readLastError, rotateLog } from "../src/supervisor/log-file.ts";

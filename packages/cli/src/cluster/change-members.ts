@@ -10,9 +10,10 @@ import type {
   ClusterMemberView,
   TriadClient,
 } from "@triad/client";
+import { isAlive } from "@triad/coordinator/process-identity";
 import { limits, messageOf, plural, TriadError } from "@triad/protocol/words";
 import { portFree } from "../nats/ports.ts";
-import { isAlive, signal } from "../processes/process-identity.ts";
+import { signal } from "../processes/cluster-processes.ts";
 import { PORT_MAX } from "../settings/settings.ts";
 import { readLastError } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";

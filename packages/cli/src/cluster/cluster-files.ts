@@ -6,7 +6,7 @@
  *     nats.json        port and passwords of the cluster's own nats-server, kept over restarts; readable by the owner only
  *     c1/ c2/ c3/      the coordinators' stores; only they write there
  *     logs/*.log       one per process
- *     run/             state.json, plan.json, nats.conf, up.lock, joining/: removed when nothing runs
+ *     run/             state.json, plan.json, nats.conf, up.lock-*, joining/: removed when nothing runs
  */
 import { randomBytes, randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";

@@ -10,8 +10,9 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView, TriadClient, VersionView } from "@triad/client";
+import { isAlive } from "@triad/coordinator/process-identity";
 import { plural, TriadError } from "@triad/protocol/words";
-import { isAlive, signal } from "../processes/process-identity.ts";
+import { signal } from "../processes/cluster-processes.ts";
 import { extendByLoadTimeout } from "../settings/load-timeout.ts";
 import { readLastError } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";

@@ -6,8 +6,9 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView } from "@triad/client";
+import { isAlive, type ProcessIdentity } from "@triad/coordinator/process-identity";
 import { CUT_SIGNAL, DRAIN_MS } from "@triad/protocol/words";
-import { isAlive, type ProcessIdentity, signal } from "../processes/process-identity.ts";
+import { signal } from "../processes/cluster-processes.ts";
 import { apiToken } from "../settings/configuration.ts";
 import { STOP_MS } from "../supervisor/child-spec.ts";
 import { note } from "../terminal/output.ts";

@@ -3,7 +3,7 @@
  * interrupts.
  */
 import type { ClusterView } from "@triad/client";
-import { isAlive } from "../processes/process-identity.ts";
+import { isAlive } from "@triad/coordinator/process-identity";
 import { readState } from "../supervisor/state-file.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import type { ClusterPlan } from "./plan.ts";

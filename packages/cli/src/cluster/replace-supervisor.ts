@@ -6,14 +6,9 @@
  */
 import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { TriadError } from "@triad/protocol";
-import {
-  isAlive,
-  PROC_AVAILABLE,
-  readEnvironment,
-  readParentCommand,
-  signal,
-} from "../processes/process-identity.ts";
+import { isAlive, PROC_AVAILABLE } from "@triad/coordinator/process-identity";
+import { TriadError } from "@triad/protocol/words";
+import { readEnvironment, readParentCommand, signal } from "../processes/cluster-processes.ts";
 import { readState, type SupervisorState } from "../supervisor/state-file.ts";
 import { checkTeam } from "./check-team.ts";
 import type { ClusterFiles } from "./cluster-files.ts";

@@ -8,14 +8,9 @@
  * - D2: Workers drain while the coordinators and NATS still run.
  */
 import { existsSync, realpathSync } from "node:fs";
+import { isAlive, type ProcessIdentity } from "@triad/coordinator/process-identity";
 import { DRAIN_MS, TriadError } from "@triad/protocol/words";
-import {
-  findByEnvironment,
-  isAlive,
-  type ProcessIdentity,
-  signal,
-  variableOf,
-} from "../processes/process-identity.ts";
+import { findByEnvironment, signal, variableOf } from "../processes/cluster-processes.ts";
 import { type ChildKind, STOP_MS, STOP_ORDER } from "../supervisor/child-spec.ts";
 import { readState } from "../supervisor/state-file.ts";
 import { CLUSTER_MARK, FOLDER_MARK, ROLE_MARK, type Role } from "./cluster-children.ts";

@@ -18,9 +18,9 @@ import {
   rmSync,
   statSync,
 } from "node:fs";
+import { takeProcessLock } from "@triad/coordinator/process-lock";
 import { messageOf, TriadError } from "@triad/protocol/words";
 import { writeFileAtomically } from "../files/durable-file.ts";
-import { takeProcessLock } from "../processes/process-lock.ts";
 import type { Batch } from "./batch-file.ts";
 import type { TaskReader } from "./corrected-lines.ts";
 import { cutTornLine, LineAppender, readLines } from "./line-file.ts";

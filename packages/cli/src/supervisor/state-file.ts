@@ -3,8 +3,9 @@
  * supervisor writes it, as a whole, at every change. It is not synced: after a power cut, none of
  * its processes run anyway.
  */
+
+import type { ProcessIdentity } from "@triad/coordinator/process-identity";
 import { readJson, writeFileAtomically } from "../files/durable-file.ts";
-import type { ProcessIdentity } from "../processes/process-identity.ts";
 import type { ChildKind, Death } from "./child-spec.ts";
 
 export interface ChildState {

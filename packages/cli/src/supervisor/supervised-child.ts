@@ -15,12 +15,8 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
-import {
-  identityOf,
-  isAlive,
-  type ProcessIdentity,
-  signal,
-} from "../processes/process-identity.ts";
+import { identityOf, isAlive, type ProcessIdentity } from "@triad/coordinator/process-identity";
+import { signal } from "../processes/cluster-processes.ts";
 import { type BackOffTiming, deathsInARow, restartDelayMs } from "./back-off.ts";
 import type { ChildSpec, Death } from "./child-spec.ts";
 import { deathOf } from "./death.ts";

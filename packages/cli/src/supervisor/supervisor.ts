@@ -8,9 +8,9 @@
  *   drain is restarted, because they need it.
  */
 
+import type { ProcessIdentity } from "@triad/coordinator/process-identity";
+import { identityOf } from "@triad/coordinator/process-identity";
 import { messageOf } from "@triad/protocol/words";
-import type { ProcessIdentity } from "../processes/process-identity.ts";
-import { identityOf } from "../processes/process-identity.ts";
 import { BACK_OFF_DEFAULT, type BackOffTiming } from "./back-off.ts";
 import { type ChildSpec, STOP_ORDER } from "./child-spec.ts";
 import { rotateLog } from "./log-file.ts";

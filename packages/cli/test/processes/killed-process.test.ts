@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { PROC_AVAILABLE, startOf } from "@triad/coordinator/process-identity";
 import { expect, it } from "vitest";
-import { PROC_AVAILABLE, startOf } from "../../src/processes/process-identity.ts";
 
 const SERVER = `const server = require("node:net").createServer().listen(0, "127.0.0.1", () => console.log(String(server.address().port)))`;
 /** The port is held for a moment in about every second try. */

@@ -1,5 +1,6 @@
+import { identityOf } from "@triad/coordinator/process-identity";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { identityOf, signal } from "../../src/processes/process-identity.ts";
+import { signal } from "../../src/processes/cluster-processes.ts";
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -1,14 +1,13 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
+import { isLockHeld, takeProcessLock } from "@triad/coordinator/process-lock";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { identityOf } from "../../src/processes/process-identity.ts";
-import { takeProcessLock } from "../../src/processes/process-lock.ts";
 
 const TAKER = new URL("../fixtures/lock-taker.ts", import.meta.url);
 /** A holder whose process is gone. */
-const GONE = JSON.stringify({ pid: 1, start: "another boot:1" });
+const GONE = JSON.stringify({ pid: 1, startTime: "1", boot: "another boot" });
 const busy = (pid: number | undefined): Error => new Error(`held by ${pid}`);
 
 let folder = "";
@@ -28,15 +27,22 @@ describe("a process lock", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
+  it("is independent of a lock whose name begins in the same way", () => {
+    using _longer = takeProcessLock(`${file}-1`, busy);
+    using lock = takeProcessLock(file, busy);
+    expect([lock.wasLeft, readdirSync(folder).length]).toEqual([false, 2]);
+  });
+
   it.each([
     ["a process that has ended", GONE],
     ["an empty file after a power cut", ""],
     ["an invalid file", "{}"],
   ])("is taken from %s", (_, text) => {
-    writeFileSync(file, text);
-    using _lock = takeProcessLock(file, busy);
-    expect(readdirSync(folder)).toEqual(["a.lock"]);
-    expect(identityOf(process.pid)).toBeDefined();
+    writeFileSync(`${file}-1-1.json`, text);
+    expect(isLockHeld(file)).toBe(false);
+    using lock = takeProcessLock(file, busy);
+    expect([lock.wasLeft, isLockHeld(file)]).toEqual([true, true]);
+    expect(readdirSync(folder)).toEqual([expect.stringContaining(`a.lock-${process.pid}-`)]);
   });
 
   it("is never held by two threads at the same time", async () => {
@@ -54,6 +60,6 @@ describe("a process lock", () => {
     const [, taken, clashes] = new Int32Array(shared);
     expect(taken).toBeGreaterThan(0);
     expect(clashes).toBe(0);
-    expect(existsSync(file)).toBe(false);
+    expect(readdirSync(folder)).toEqual([]);
   });
 });

@@ -1,20 +1,29 @@
 /** The way of macOS, where `ps` identifies a process. Here /proc is hidden from Triad. */
 import fs, { mkdtempSync, rmSync } from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import { registerHooks, syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, assert, expect, it, onTestFinished, vi } from "vitest";
 import type * as Lock from "../../../coordinator/src/log/disk/data-dir-lock.ts";
-import type * as Identity from "../../src/processes/process-identity.ts";
+import type * as Identity from "../../../coordinator/src/log/disk/process-identity.ts";
 
-/** Loads a module anew, because each looks for /proc only once. */
+const QUERY = "?without-proc";
+
+/** Loads a module and its neighbours anew, because they look for /proc only once. */
 async function loadWithoutProc<Module>(path: string): Promise<Module> {
   const { existsSync } = fs;
   fs.existsSync = (file) => file !== "/proc/self/stat" && existsSync(file);
   syncBuiltinESMExports();
+  const hooks = registerHooks({
+    resolve(specifier, context, next) {
+      const isNeighbour = specifier.startsWith("./") && context.parentURL?.includes(QUERY);
+      return next(isNeighbour ? specifier + QUERY : specifier, context);
+    },
+  });
   try {
-    return await import(`${path}?without-proc`);
+    return await import(path + QUERY);
   } finally {
+    hooks.deregister();
     fs.existsSync = existsSync;
     syncBuiltinESMExports();
   }
@@ -24,7 +33,7 @@ const { lockDataDir } = await loadWithoutProc<typeof Lock>(
   "../../../coordinator/src/log/disk/data-dir-lock.ts",
 );
 const { identityOf, isAlive } = await loadWithoutProc<typeof Identity>(
-  "../../src/processes/process-identity.ts",
+  "../../../coordinator/src/log/disk/process-identity.ts",
 );
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -53,6 +62,7 @@ it("a folder stays locked in another zone", () => {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   vi.stubEnv("TZ", "AAA-9");
   lockDataDir(folder);
+  expect(fs.readdirSync(folder)).toEqual([expect.stringMatching(/^lock-\d+-[a-z]/)]); // a weekday
   vi.stubEnv("TZ", "BBB+8");
   expect(() => lockDataDir(folder)).toThrow(/Another coordinator/);
 });

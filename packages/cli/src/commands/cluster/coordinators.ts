@@ -3,11 +3,11 @@
  * them while it runs.
  */
 import type { ClusterMembersView, ClusterMemberView, TriadClient } from "@triad/client";
+import { isAlive } from "@triad/coordinator/process-identity";
 import { limits, plural, TriadError } from "@triad/protocol/words";
 import { describe, ManagedMembers } from "../../cluster/change-members.ts";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
-import { isAlive } from "../../processes/process-identity.ts";
 import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { dataDir } from "../../settings/settings.ts";
 import { parseIntegerInRange } from "../../settings/values.ts";

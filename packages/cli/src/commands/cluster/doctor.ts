@@ -7,6 +7,7 @@ import { ClusterFiles } from "../../cluster/cluster-files.ts";
 import { withLogs } from "../../cluster/known-logs.ts";
 import { natsUrlFor, readPlan } from "../../cluster/plan.ts";
 import { runningProcesses } from "../../cluster/stop-cluster.ts";
+import { isDataDirLocked } from "../../cluster/up-lock.ts";
 import { checkBinary, checkServers } from "../../doctor/bus.ts";
 import { judgeCluster, probeCoordinator } from "../../doctor/cluster.ts";
 import { checkDisk } from "../../doctor/disk.ts";
@@ -20,7 +21,6 @@ import {
 } from "../../doctor/machine.ts";
 import { checkRuntime } from "../../doctor/runtime.ts";
 import { withOwnCredentials } from "../../nats/own-credentials.ts";
-import { isLockHeld } from "../../processes/process-lock.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { coordinators, dataDir, host, http, nats, portOf, url } from "../../settings/settings.ts";
 import { readState } from "../../supervisor/state-file.ts";
@@ -56,7 +56,7 @@ export async function runDoctor(flags: DoctorFlags): Promise<number> {
         : [checkBinary()],
     checkClock(),
     checkCluster(localState, files),
-    localState.running || isLockHeld(files.lockFile)
+    localState.running || isDataDirLocked(files.lockFile)
       ? ok("ports", "the running cluster uses its ports")
       : checkPorts(settings.host, listPorts(settings, localState)),
   ]);

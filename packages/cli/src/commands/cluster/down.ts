@@ -7,7 +7,7 @@ import { ClusterFiles } from "../../cluster/cluster-files.ts";
 import { type Draining, drainWorkers, warnOfAbortedSteps } from "../../cluster/drain.ts";
 import { readPlan, writePlan } from "../../cluster/plan.ts";
 import { runningProcesses, stopCluster } from "../../cluster/stop-cluster.ts";
-import { signal } from "../../processes/process-identity.ts";
+import { signal } from "../../processes/cluster-processes.ts";
 import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { dataDir, drain } from "../../settings/settings.ts";
 import { EXIT } from "../../terminal/exit-code.ts";

@@ -5,6 +5,7 @@
  */
 
 import { resolve } from "node:path";
+import { isAlive, type ProcessIdentity } from "@triad/coordinator/process-identity";
 import { DRAIN_MS, SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
 import { plural } from "@triad/protocol/words";
 import { ClusterFiles } from "../../cluster/cluster-files.ts";
@@ -12,7 +13,7 @@ import { type Draining, drainWorkers, warnOfAbortedSteps } from "../../cluster/d
 import { type ClusterPlan, readPlan } from "../../cluster/plan.ts";
 import { clusterView, coordinatorReady, isSendingSnapshot } from "../../cluster/readiness.ts";
 import { replaceSupervisor } from "../../cluster/replace-supervisor.ts";
-import { isAlive, type ProcessIdentity, signal } from "../../processes/process-identity.ts";
+import { signal } from "../../processes/cluster-processes.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { extendByLoadTimeout } from "../../settings/load-timeout.ts";
 import { dataDir, drain, team } from "../../settings/settings.ts";

@@ -4,6 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
+import { isAlive } from "@triad/coordinator/process-identity";
 import {
   DEFAULT_POOL,
   DRAIN_MS,
@@ -16,7 +17,7 @@ import { ClusterFiles } from "../../cluster/cluster-files.ts";
 import { type Draining, drainWorkers, warnOfAbortedSteps } from "../../cluster/drain.ts";
 import { type ClusterPlan, getPoolSizes, readPlan, writePlan } from "../../cluster/plan.ts";
 import { clusterView } from "../../cluster/readiness.ts";
-import { isAlive, signal } from "../../processes/process-identity.ts";
+import { signal } from "../../processes/cluster-processes.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
 import { extendByLoadTimeout } from "../../settings/load-timeout.ts";
 import { dataDir, drain, WORKERS_MAX } from "../../settings/settings.ts";

@@ -6,6 +6,7 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
+import { isAlive } from "@triad/coordinator/process-identity";
 import { messageOf, TriadError } from "@triad/protocol/words";
 import { markWhenReady } from "../../cluster/bootstrap-mark.ts";
 import {
@@ -23,7 +24,6 @@ import { readJoiners } from "../../cluster/joiners.ts";
 import { type ClusterPlan, readPlan } from "../../cluster/plan.ts";
 import { coordinatorReady } from "../../cluster/readiness.ts";
 import { portServed } from "../../nats/ports.ts";
-import { isAlive } from "../../processes/process-identity.ts";
 import { apiToken } from "../../settings/configuration.ts";
 import { LOG_LOOK_MS, rotateLog } from "../../supervisor/log-file.ts";
 import type { ChildState } from "../../supervisor/state-file.ts";
