@@ -14,7 +14,8 @@ export interface ConnectOptions {
   /**
    * Connects over NATS instead of HTTP: addresses of the cluster's nats-servers,
    * `nats://host:port`, with credentials as `nats://user:password@host` or `nats://token@host`. Not
-   * available in browsers. The connection keeps the process running until `close()`. Default: HTTP.
+   * available in browsers, or if `triad` is part of a bundle. The connection keeps the process
+   * running until `close()`. Default: HTTP.
    */
   readonly servers?: string | readonly string[];
   /** With `servers`: the content of a .creds file. Default: none. */
@@ -51,13 +52,12 @@ export async function openTransport(
     return httpTransport([...(url === undefined ? [] : [url]), ...urls], fetch);
   if (url !== undefined || urls.length > 0)
     throw new TriadError("TRIAD_BAD_REQUEST", "Pass `url` or `servers` to connect(), not both.");
-  // Imported under a name that stands for another file in browser bundles (package.json,
-  // `imports`).
+  // In an application's bundle, this name stands for nats/in-bundles.ts.
   const { openNatsTransport } = await import("#nats");
   if (openNatsTransport === undefined)
     throw new TriadError(
       "TRIAD_NOT_AVAILABLE",
-      "A browser reaches a cluster over HTTP: use `url` with a coordinator's http:// address.",
+      'A bundle does not contain the NATS client. Use `url` with a coordinator\'s http:// address. On a server, you can instead keep the package `triad` out of the bundle. In next.config: serverExternalPackages: ["triad"]',
     );
   return openNatsTransport({
     servers: [servers].flat().join(","),

@@ -68,7 +68,7 @@ describe("the client in a browser", () => {
   it("works over HTTP, and its bundle contains no codec, and no code for Node or NATS", async () => {
     const { text, inputs } = await bundle();
     expect(inputs.filter((input) => /node:|@nats-io|msgpackr|zod/.test(input))).toEqual([]);
-    expect(inputs).toContainEqual(expect.stringContaining("in-browsers"));
+    expect(inputs).toContainEqual(expect.stringContaining("in-bundles"));
 
     const context = createContext(browserGlobals());
     new Script(`${text}\nglobalThis.triadClient = triadClient;`).runInContext(context);

@@ -25,9 +25,10 @@ const PROGRAMS = [
 /** The folder of the code that entries share. */
 const CHUNKS = "chunks";
 
-/** The client's import `#nats`, by condition. The user's bundler or Node chooses. */
+/** The client's import `#nats`, by condition. Bundlers set `module`, and Node does not. */
 const NATS = {
-  browser: "client/src/nats/in-browsers.ts",
+  browser: "client/src/nats/in-bundles.ts",
+  module: "client/src/nats/in-bundles.ts",
   default: "client/src/nats/nats-transport.ts",
 };
 
