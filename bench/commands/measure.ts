@@ -1,7 +1,7 @@
 /** Runs the commands of an installed Triad on the project of `triad init`, and reads their CPU time. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
@@ -40,7 +40,10 @@ export function createProject(installation: string | undefined): Project {
     cpSync(join(CHECKOUT, "packages/cli/template", file), join(folder, file));
   writeFileSync(join(folder, "team.test.ts"), ONE_TEST);
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
-  symlinkSync(join(installation ?? CHECKOUT, "node_modules"), join(folder, "node_modules"));
+  const [from, to] = [join(installation ?? CHECKOUT, "node_modules"), join(folder, "node_modules")];
+  mkdirSync(to);
+  for (const name of ["ai", "zod"]) symlinkSync(join(from, name), join(to, name));
+  symlinkSync(installation === undefined ? CHECKOUT : join(from, "triad"), join(to, "triad"));
   const cli =
     installation === undefined
       ? join(CHECKOUT, "packages/cli")
