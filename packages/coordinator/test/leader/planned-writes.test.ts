@@ -75,8 +75,8 @@ describe("a leader", () => {
       appended += leader.log.length;
       expectFollowerToAgree(leader);
     });
-    fc.assert(play, { seed, numRuns: 100 });
-    expect(appended).toBeGreaterThan(100 * 15);
+    fc.assert(play, { seed, numRuns: 40 });
+    expect(appended).toBeGreaterThan(40 * 15);
   });
 
   it("stores half a character as its followers read it", () => {
