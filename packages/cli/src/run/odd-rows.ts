@@ -16,9 +16,16 @@ const UNIT = /^\D{1,12}$/;
 const isTotalLabel = (cell: string): boolean => SUM.test(cell) || ROW_COUNT.test(cell);
 const listFilled = (cells: readonly string[]): string[] => cells.filter((cell) => cell !== "");
 
-/** Returns the label of a row of totals, whose other cells are all amounts. */
-export function findTotalLabel(cells: readonly string[]): string | undefined {
-  const [label = "", ...others] = listFilled(cells);
+/**
+ * Returns the label of a row of totals, whose other cells are all amounts.
+ * @param above the previous row. A word that it has too was filled down its column, and doesn't count
+ */
+export function findTotalLabel(
+  cells: readonly string[],
+  above: readonly string[],
+): string | undefined {
+  const own = cells.filter((cell, i) => cell !== above[i] || AMOUNT.test(cell));
+  const [label = "", ...others] = listFilled(own);
   const hasOnlyAmounts = others.length > 0 && others.every((cell) => AMOUNT.test(cell));
   return isTotalLabel(label) && hasOnlyAmounts ? label : undefined;
 }

@@ -97,7 +97,7 @@ export class TableReader {
   private readonly unit: "line" | "row";
   private readonly fields: readonly string[];
   private header: { names: readonly string[]; columns: readonly (readonly string[])[] } | undefined;
-  private firstCells: readonly string[] = [];
+  private previousCells: readonly string[] = [];
 
   constructor(name: string, unit: "line" | "row", fields: readonly string[]) {
     this.name = name;
@@ -112,23 +112,23 @@ export class TableReader {
       this.header = { names: cells, columns: parseColumns(this.name, cells, this.fields) };
       return;
     }
-    if (this.rows.length === 0) this.firstCells = cells;
     if (this.rows.length === 1) this.rejectUnitsAbove(cells);
     const place = `${this.unit} ${line}`;
     const task = buildTask(`${this.name}: ${place}`, cells, this.header.columns);
-    const label = findTotalLabel(cells);
+    const label = findTotalLabel(cells, this.previousCells);
     if (label !== undefined) throw this.noTaskError(line, "totals", [label]);
     const warning = describeOddRow(place, cells, this.header.names);
     if (warning !== undefined && !("input" in task))
       throw new TriadError("TRIAD_USAGE", `${this.name}: ${warning}, and has no input; remove it`);
     this.rows.push({ line, task, warning });
+    this.previousCells = cells;
   }
 
   /** Units stand right below the header. A row with a text as its input is a task. */
   private rejectUnitsAbove(secondCells: readonly string[]): void {
     const [{ line, task }] = this.rows as [TableRow];
-    if (typeof task["input"] !== "string" && areUnitsOf(this.firstCells, secondCells))
-      throw this.noTaskError(line, "units", this.firstCells);
+    if (typeof task["input"] !== "string" && areUnitsOf(this.previousCells, secondCells))
+      throw this.noTaskError(line, "units", this.previousCells);
   }
 
   private noTaskError(line: number, what: string, cells: readonly string[]): TriadError {

@@ -93,6 +93,7 @@ describe("a table of tasks", () => {
       /^t\.csv: line 2: budgetUsd: must be a number, not a string "0,5" \(write 0\.5\); nothing/,
     ],
     ["input,euros\nTea,2\nTotal,2 EUR\n", /^t\.csv: line 3: has totals \("Total"\), not a task/],
+    ["to,input.name,input.euros\nbiller,a,10\nbiller,Total,10\n", /^t\.csv: line 3: has totals/],
     ["id;input\n1;Tea\nSumme:;\n", /^t\.csv: line 3 looks like a total .*, and has no input/],
     ["```\nid,input\n1,Tea\n```\n", /^t\.csv: line 4 looks like a Markdown fence, and has no/],
     ["input;deadlineMs\na;60,000\n", /not a string "60,000"; nothing/],
