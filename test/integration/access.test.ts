@@ -273,6 +273,25 @@ describe("every route", () => {
 });
 
 describe("a space", () => {
+  it("learns only the status of a task that it may change, but not read", async () => {
+    const { secret } = await owner.addKey({ name: "reviewer", can: ["answer"], space: "reviews" });
+    const form = await owner.addKey({ name: "form", can: ["submit"], space: "reviews" });
+    secrets.set("reviewer@reviews", secret).set("form@reviews", form.secret);
+    const body = { input: "a private matter", to: "asker" };
+    expect((await send("form@reviews", "POST", "/v1/tasks?wait=1s", body)).status).toBe(403);
+    const { task } = await (await send("form@reviews", "POST", "/v1/tasks", body)).json();
+    await eventually("the task asks", async () => (await owner.task(task)).status === "waiting");
+    const responses = [
+      await send("reviewer@reviews", "POST", `/v1/tasks/${task}/effects/1`, { answer: "yes" }),
+      await send("form@reviews", "DELETE", `/v1/tasks/${task}`),
+    ];
+    for (const response of responses) {
+      const text = await response.text();
+      expect([response.status, JSON.parse(text).task]).toEqual([200, task]);
+      expect(text).not.toContain("private");
+    }
+  });
+
   it("has its own names, and its agents stay in it", async () => {
     for (const space of SPACES) {
       const conversation = await (

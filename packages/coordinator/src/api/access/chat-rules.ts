@@ -5,7 +5,7 @@
 import { type TaskView, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "../requests/api.ts";
 import { hideServices } from "../views/tasks/outage-view.ts";
-import type { Caller } from "./guard.ts";
+import { allows, type Caller } from "./guard.ts";
 
 /** The fields that such a request may have. Any other field is rejected. */
 const FIELDS: ReadonlySet<string> = new Set<keyof SubmitRequest>([
@@ -101,9 +101,23 @@ export function redactError({ user }: Caller, error: TaskError): TaskError {
   return user === undefined ? error : { code: error.code, message: error.message };
 }
 
-/** An end user sees their message, its answer and its questions, but no steps, facts or costs. */
+/**
+ * An end user sees their message, its answer and its questions, but no steps, facts or costs. Who
+ * may change a task but not read it learns only its status.
+ */
 export function redactTaskView(caller: Caller, task: TaskView): TaskView {
-  if (caller.user === undefined) return task;
+  if (caller.user === undefined) {
+    if (allows(caller, "read")) return task;
+    const { task: id, conversation, status, openedAt } = task;
+    return {
+      task: id,
+      conversation,
+      status,
+      openedAt,
+      steps: [],
+      facts: {},
+    } as unknown as TaskView;
+  }
   const visibleFields = Object.fromEntries(
     Object.entries(task).filter(([name]) => VISIBLE_FIELDS.has(name)),
   );
