@@ -49,8 +49,12 @@ export class EarlyResults {
 async function readLines(response: Response, url: string): Promise<Lines> {
   const toAccepted = (text: string): AcceptedTask =>
     answerOf<AcceptedTask>(text, ["task", "conversation"], url, response);
-  if (response.body === null || response.headers.get("content-type") !== JSON_LINES)
-    return { accepted: toAccepted(await response.text()) };
+  const hasLines = response.headers.get("content-type")?.startsWith(JSON_LINES) === true;
+  // The `fetch` of some runtimes has no streams.
+  if (!hasLines || !(response.body instanceof ReadableStream)) {
+    const whole = await response.text();
+    return { accepted: toAccepted(hasLines ? whole.slice(0, whole.indexOf("\n")) : whole) };
+  }
 
   const reader = response.body.getReader();
   const decoder = new TextDecoder();

@@ -77,6 +77,21 @@ describe("submit with result()", () => {
     expect(describeRequests(coordinator.asked)).toBe("POST GET LINES");
   });
 
+  it("works with a fetch that has no streams", async () => {
+    await using coordinator = await startCoordinator((response) =>
+      response.end(toLine(toView(""))),
+    );
+    const client = await TriadClient.connect({
+      url: coordinator.url,
+      fetch: async (url, init) => {
+        const response = await fetch(url, init);
+        const { status, headers } = response;
+        return { status, headers, text: () => response.text() } as Response;
+      },
+    });
+    expect([await run(client), await run(client)]).toEqual(["asked for", "asked for"]);
+  });
+
   it("works with a coordinator that knows no lines", async () => {
     await using coordinator = await scriptedCoordinator((response, { method }) =>
       method === "GET" ? reply(response, 200, toView("done")) : reply(response, 202, ACCEPTED),
