@@ -14,6 +14,12 @@ export const findOpenStep = (task: TaskRecord): OpenStep | undefined =>
   [task.undoing?.step, task.step, task.failedStep].find((step) => step?.n === task.steps + 1) ??
   undefined;
 
+const findLatest = (members: readonly Member[]): Member | undefined =>
+  members.reduce<Member | undefined>(
+    (last, one) => (one.assignedAt > (last?.assignedAt ?? 0) ? one : last),
+    undefined,
+  );
+
 /** Undefined if the task has no such step, or the step is committed. */
 export async function openStepView(
   history: HistoryReader,
@@ -30,11 +36,9 @@ export async function openStepView(
     task.error?.code === "TRIAD_NO_MAJORITY"
   )
     return undefined;
-  const members = findOpenStep(task)?.members ?? [];
-  const latest = members.reduce<Member | undefined>(
-    (last, one) => (one.assignedAt > (last?.assignedAt ?? 0) ? one : last),
-    undefined,
-  );
+  const members = (task.step ?? task.failedStep)?.members ?? [];
+  const latest = findLatest(members);
+  const decision = findLatest(findOpenStep(task)?.members ?? [])?.routing;
   const work = await stepWork(history, task, n, readBody, query);
   const [failure] = work.failedAttempts.slice(-1);
   const isOnPage = ({ n }: EffectRecord): boolean =>
@@ -58,7 +62,7 @@ export async function openStepView(
     worker: (latest?.worker || failure?.worker) ?? null,
     attempt: latest?.attempt ?? failure?.attempt ?? 1,
     ...(latest === undefined ? {} : { startedAt: iso(latest.assignedAt) }),
-    ...(latest?.routing && { decision: latest.routing }),
+    ...(decision && { decision }),
     ...work,
     ...(waitingFor.length === 0 ? {} : { waitingFor }),
     ...goesOnView(history, task),
