@@ -20,7 +20,7 @@ import {
 import { dirname, join, resolve } from "node:path";
 import { Script } from "node:vm";
 import { commandOf, freePorts, killMarked, marked, markedEnvironment } from "@triad/testkit";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { type Block, readBlocks } from "../../scripts/suite/page-samples.ts";
 
 const root = resolve(import.meta.dirname, "../..");
@@ -396,6 +396,8 @@ describe("the examples in the documentation", () => {
   const team = blocks.find((block) => block.page === TEAM_PAGE && fileOf(block) === "team.ts");
 
   it.each(pages)("of %s run in order", async (page) => {
+    // A cluster that a failure leaves running would fail the next pages too.
+    onTestFailed(() => void run("scripts/triad down"));
     let seen = "";
     const size = WHOLE_CLUSTERS.has(page) ? {} : { TRIAD_COORDINATORS: "1", TRIAD_WORKERS: "1" };
     // The common team, unless the page has its own, and a new cluster.

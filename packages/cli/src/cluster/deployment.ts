@@ -13,7 +13,7 @@ import type { ClusterView, TriadClient, VersionView } from "@triad/client";
 import { isAlive } from "@triad/coordinator/process-identity";
 import { plural, TriadError } from "@triad/protocol/words";
 import { signal } from "../processes/cluster-processes.ts";
-import { extendByLoadTimeout } from "../settings/load-timeout.ts";
+import { readStartLimitMs } from "../settings/load-timeout.ts";
 import { readLastError } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
 import type { Say } from "../terminal/progress.ts";
@@ -21,8 +21,6 @@ import type { ClusterFiles } from "./cluster-files.ts";
 import { type ClusterPlan, countWorkers, type NextVersion, readPlan, writePlan } from "./plan.ts";
 
 const POLL_MS = 100;
-/** A start takes seconds, and longer for a large team on a busy machine. */
-const START_MS_MAX = 90_000;
 /** A process that died this often in a row will not recover by waiting. */
 const CRASH_LOOP_DEATHS = 3;
 /** A new version that gets no step for this long is accepted without proof. */
@@ -110,7 +108,7 @@ async function waitForWorkers(
   { files, client, say }: DeployContext,
   next: NextVersion,
 ): Promise<string> {
-  const waitMs = extendByLoadTimeout(START_MS_MAX);
+  const waitMs = readStartLimitMs();
   const until = performance.now() + waitMs;
   const workerCount = countWorkers(readPlan(files), next);
   for (;;) {

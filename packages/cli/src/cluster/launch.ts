@@ -16,7 +16,7 @@ import { closeSync } from "node:fs";
 import type { ClusterView, VersionView } from "@triad/client";
 import { plural, TriadError } from "@triad/protocol/words";
 import { ENTRY_FILE } from "../compile-cache.ts";
-import { extendByLoadTimeout } from "../settings/load-timeout.ts";
+import { readStartLimitMs } from "../settings/load-timeout.ts";
 import { openLog, readLastError } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
 import type { Say } from "../terminal/progress.ts";
@@ -34,8 +34,6 @@ import {
   versionViews,
 } from "./readiness.ts";
 
-/** The longest time without progress (L3). It is meant for slow machines and large teams. */
-const STUCK_MS = 90_000;
 /** Each poll takes CPU time from the processes that are starting. */
 const POLL_MS = 200;
 /**
@@ -81,7 +79,7 @@ export async function launch(
   supervisor.once("error", (error) => {
     exited = error.message;
   });
-  const waitMs = extendByLoadTimeout(STUCK_MS);
+  const waitMs = readStartLimitMs();
   const progress = new ProgressWatch(waitMs);
   const disk = new DiskWatch(files.dataDir);
   for (;;) {

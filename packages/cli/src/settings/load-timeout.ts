@@ -17,3 +17,6 @@ export const readLoadTimeoutMs = (): number =>
 /** Extends a command's wait for a worker by as much as the load timeout was raised. */
 export const extendByLoadTimeout = (waitMs: number): number =>
   waitMs + Math.max(0, readLoadTimeoutMs() - loadTimeoutMs.fallback);
+
+/** How long a command waits for new workers: longer than they may take to load their team. */
+export const readStartLimitMs = (): number => extendByLoadTimeout(90_000);

@@ -19,7 +19,7 @@ import { type ClusterPlan, getPoolSizes, readPlan, writePlan } from "../../clust
 import { clusterView } from "../../cluster/readiness.ts";
 import { signal } from "../../processes/cluster-processes.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
-import { extendByLoadTimeout } from "../../settings/load-timeout.ts";
+import { readStartLimitMs } from "../../settings/load-timeout.ts";
 import { dataDir, drain, WORKERS_MAX } from "../../settings/settings.ts";
 import { parseIntegerInRange } from "../../settings/values.ts";
 import { type ChildState, readState } from "../../supervisor/state-file.ts";
@@ -27,8 +27,6 @@ import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
 
-/** How long scaling may take, not counting the drain. A start takes a few seconds. */
-const SCALE_MS_MAX = 45_000;
 const POLL_MS = 100;
 
 export async function runScaleWorkers(
@@ -102,7 +100,7 @@ async function waitForPoolSize(
   const { files, say } = drainOptions;
   const count = getPoolSizes(plan).get(pool) ?? 0;
   const token = apiToken();
-  const waitMs = extendByLoadTimeout(SCALE_MS_MAX);
+  const waitMs = readStartLimitMs();
   let until = performance.now() + waitMs;
   let cut = 0;
   for (;;) {
