@@ -3,11 +3,11 @@
  * agents of both forms.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, type ServerResponse } from "node:http";
+import type { ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { eventually } from "@triad/testkit";
+import { createTestServer, eventually } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startTriad } from "../../packages/cli/src/start.ts";
 
@@ -67,7 +67,7 @@ function answer(messages: NonNullable<Asked["messages"]>, response: ServerRespon
   response.end("data: [DONE]\n\n");
 }
 
-const server = createServer((request, response) => {
+const server = createTestServer((request, response) => {
   void (json(request) as Promise<Asked>).then(({ user, messages }) =>
     messages === undefined ? orders.push({ user, response }) : answer(messages, response),
   );

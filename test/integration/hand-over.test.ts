@@ -3,11 +3,11 @@
  * open. The tests check which calls the old process makes, and which ones the new process makes.
  */
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { eventually, type ModelQuestion, ModelServer } from "@triad/testkit";
+import { createTestServer, eventually, type ModelQuestion, ModelServer } from "@triad/testkit";
 import { type ChatStream, TriadClient } from "triad/client";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Deployment, OWNER_TOKEN, startServer } from "../stories/deployments.ts";
@@ -112,7 +112,7 @@ async function respond(request: IncomingMessage, response: ServerResponse): Prom
   response.setHeader("content-type", String(reply.headers.get("content-type")));
   response.end(await reply.text());
 }
-const backend = createServer(respond).listen(0, "127.0.0.1");
+const backend = createTestServer(respond).listen(0, "127.0.0.1");
 
 /** Returns the texts and the errors that a browser gets. */
 async function readAnswer(stream: ChatStream): Promise<string[]> {

@@ -3,11 +3,10 @@
  * webhook.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { eventually } from "@triad/testkit";
+import { createTestServer, eventually } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { startTriad, type Triad } from "../../packages/cli/src/start.ts";
 
@@ -24,7 +23,7 @@ export default defineTeam({
 `;
 
 const hooks: unknown[] = [];
-const receiver = createServer((request, response) => {
+const receiver = createTestServer((request, response) => {
   void json(request).then((body) => response.writeHead(204).end(() => hooks.push(body)));
 });
 let folder = "";

@@ -3,14 +3,14 @@
  * restarts.
  */
 import { randomUUID } from "node:crypto";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import type { ReadableStream as WebStream } from "node:stream/web";
 import { WebStandardStreamableHTTPServerTransport } from "@modelcontextprotocol/server";
 import { testConversation } from "@triad/agent-worker/testing";
 import type { Task } from "@triad/client";
-import { eventually, isAlive } from "@triad/testkit";
+import { createTestServer, eventually, isAlive } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { House } from "./protocols/house.ts";
 import { browserServer } from "./teams/browser-server.ts";
@@ -45,7 +45,7 @@ async function serve(incoming: IncomingMessage, response: ServerResponse): Promi
   events.pipe(response.on("close", () => events.destroy()));
 }
 
-const server = createServer((incoming, response) => void serve(incoming, response));
+const server = createTestServer((incoming, response) => void serve(incoming, response));
 beforeAll(() => new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve)));
 afterAll(() => server.close().closeAllConnections());
 

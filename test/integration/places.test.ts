@@ -4,12 +4,11 @@
  */
 import { once } from "node:events";
 import { rmSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { TriadClient } from "@triad/client";
-import { ModelServer, runCli } from "@triad/testkit";
+import { createTestServer, ModelServer, runCli } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { CheckReport } from "../../packages/cli/src/deploy-check/check-report.ts";
 import { type Deployment, OWNER_TOKEN, startServer } from "../stories/deployments.ts";
@@ -23,7 +22,7 @@ let server: Deployment;
 let observer: Observer;
 let env: Record<string, string>;
 
-const shop = createServer(async (request, response) => {
+const shop = createTestServer(async (request, response) => {
   const [, id = "", path = ""] = (request.url ?? "").split("/");
   const key = request.headers["idempotency-key"];
   const [status, body] = await (cells.get(id) as Cell).serve(path, await text(request), key);

@@ -6,11 +6,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { eventually, freePorts, TestCluster } from "@triad/testkit";
+import { createTestServer, eventually, freePorts, TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { START_MS } from "./support/orders-cluster.ts";
 
@@ -25,7 +24,7 @@ const WITHIN = { withinMs: 60_000 };
 
 let isModelAway = false;
 /** A simulated model. It makes the clerk call its tool once, and never answers anybody else. */
-const model = createServer(async (request, response) => {
+const model = createTestServer(async (request, response) => {
   if (!request.url?.startsWith("/clerk")) return;
   if (isModelAway) return void response.writeHead(503).end();
   const hasResult = (await text(request)).includes('"role":"tool"');

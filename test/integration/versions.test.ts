@@ -7,7 +7,6 @@
 
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,7 +16,7 @@ import { type RunningWorker, runWorker, type WorkerOptions } from "@triad/agent-
 import { TriadClient, type VersionView } from "@triad/client";
 import { type CoordinatorNode, LocalNats, startCoordinator } from "@triad/coordinator/main";
 import { FEATURE_LEVEL } from "@triad/protocol";
-import { eventually, freePorts } from "@triad/testkit";
+import { createTestServer, eventually, freePorts } from "@triad/testkit";
 import pino from "pino";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RefundOptions } from "./teams/refunds.ts";
@@ -185,7 +184,7 @@ it("a team that changes ten times under load runs every task exactly once, and a
 
 it("an idle cluster keeps a mistyped model out, and lets a good or an overruled one in", async () => {
   const asked: string[] = [];
-  await using provider = createServer(async (request, response) => {
+  await using provider = createTestServer(async (request, response) => {
     const { model } = (await json(request)) as { model: string };
     asked.push(model);
     const choices = [{ index: 0, delta: { content: "OK" }, finish_reason: "stop" }];
@@ -226,7 +225,7 @@ it("an idle cluster keeps a mistyped model out, and lets a good or an overruled 
 });
 
 describe("a version whose tool fails", () => {
-  const provider = createServer(async (request, response) => {
+  const provider = createTestServer(async (request, response) => {
     const { messages, stream } = (await json(request)) as {
       messages: readonly { role: string }[];
       stream?: boolean;

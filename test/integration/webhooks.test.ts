@@ -1,11 +1,10 @@
 /** A webhook that nobody accepts is sent again after a restart, with the same id. */
 import { createHmac } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { eventually } from "@triad/testkit";
+import { createTestServer, eventually } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startTriad } from "../../packages/cli/src/start.ts";
 
@@ -31,7 +30,7 @@ interface Hook {
 
 const hooks: Hook[] = [];
 let status = 500;
-const receiver = createServer((request, response) => {
+const receiver = createTestServer((request, response) => {
   void text(request).then((body) => {
     const {
       "webhook-id": id,

@@ -5,12 +5,11 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { TestCluster } from "@triad/testkit";
+import { createTestServer, TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { sendCompletion, type WireRequest } from "../stories/world/chat-completions.ts";
 import { START_MS } from "./support/orders-cluster.ts";
@@ -61,7 +60,7 @@ async function answerAsModel({ messages, tools = [] }: WireRequest): Promise<str
   return pause(SIZE.rewriteMs, `${version + 1} ${LONG_TEXT}`);
 }
 
-const outside = createServer(async (request, response) => {
+const outside = createTestServer(async (request, response) => {
   const { url = "", headers } = request;
   const body = await readText(request);
   if (url.startsWith("/v1")) {

@@ -10,6 +10,7 @@ export {
 export { KEEP_COMPILED_CODE, saveCompiledCode } from "./compiled-code.ts";
 export { type EventuallyOptions, eventually, Hopeless } from "./eventually.ts";
 export { freePorts } from "./free-ports.ts";
+export { createTestServer } from "./http-server.ts";
 export { type ModelQuestion, type ModelReply, ModelServer } from "./model-server.ts";
 export * from "./mutants/index.ts";
 export { NatsServer, type NatsServerOptions } from "./nats-server.ts";

@@ -4,8 +4,9 @@
  * `allow` holds a stream back, so that a test can see that the first words arrive before the last
  * ones are sent. It refuses what OpenAI refuses (provider-rules.ts).
  */
-import { createServer, type Server, type ServerResponse } from "node:http";
+import type { Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { createTestServer } from "./http-server.ts";
 import { type Refusal, refusalOf } from "./provider-rules.ts";
 
 export interface ModelQuestion {
@@ -52,7 +53,7 @@ export class ModelServer implements AsyncDisposable {
   ) {
     this.words = words;
     this.answerMs = answerMs;
-    this.#server = createServer(async (request, response) => {
+    this.#server = createTestServer(async (request, response) => {
       let body = "";
       for await (const chunk of request) body += String(chunk);
       const modelRequest = JSON.parse(body) as ModelQuestion;

@@ -1,15 +1,16 @@
 /** The simulated providers, bank and database of teams/chat-app.ts. Each page has a world of its own. */
 import { once } from "node:events";
-import { createServer, type ServerResponse } from "node:http";
+import type { ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
+import { createTestServer } from "@triad/testkit";
 import type { UIMessage } from "ai";
 import { afterAll, beforeAll } from "vitest";
 import { answerInnerLoop } from "./inner-script.ts";
 import { FORMATS, WHOLE_FORMATS } from "./provider-events.ts";
 
 const worlds: World[] = [];
-const server = createServer(async (request, response) => {
+const server = createTestServer(async (request, response) => {
   const [, world, what = ""] = request.url?.split("/") ?? [];
   await worlds[Number(world)]?.answer(what, await text(request), response);
 });

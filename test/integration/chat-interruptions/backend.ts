@@ -4,9 +4,10 @@
  * is a moment at which a test can hold the answer.
  */
 import { once } from "node:events";
-import { createServer, type ServerResponse } from "node:http";
+import type { ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
+import { createTestServer } from "@triad/testkit";
 import type { UIMessage } from "ai";
 import { afterAll, beforeAll } from "vitest";
 import { FORMATS } from "../chat-agent/provider-events.ts";
@@ -25,7 +26,7 @@ export interface Held {
 export const FIRST = "first";
 
 const backends: Backend[] = [];
-const server = createServer(async (request, response) => {
+const server = createTestServer(async (request, response) => {
   const [, backend, ...route] = request.url?.split("/") ?? [];
   await backends[Number(backend)]?.answer(route, await text(request), response);
 });

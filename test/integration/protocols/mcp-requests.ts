@@ -1,7 +1,6 @@
 /** The MCP server at the level of HTTP: incomplete requests, cancellation and signing in. */
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import {
@@ -10,7 +9,7 @@ import {
   StreamableHTTPClientTransport,
 } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
-import { eventually } from "@triad/testkit";
+import { createTestServer, eventually } from "@triad/testkit";
 import { exportJWK, generateKeyPair, SignJWT } from "jose";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import type { House } from "./house.ts";
@@ -156,7 +155,7 @@ export function provider(
   more: { readonly spaceClaim?: string; readonly chatRole?: string } = {},
 ): typeof signIn {
   Object.assign(signIn, more);
-  const server = createServer(async (_request, response) => {
+  const server = createTestServer(async (_request, response) => {
     const { issuer } = signIn;
     const keys = [await exportJWK((await signing).publicKey)];
     response.end(

@@ -3,7 +3,6 @@
  */
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { AgentCard, Task as RemoteTask, TaskStatusUpdateEvent } from "@a2a-js/sdk";
@@ -16,7 +15,7 @@ import {
   ServerCallContext,
 } from "@a2a-js/sdk/server";
 import type { Task } from "@triad/client";
-import { eventually } from "@triad/testkit";
+import { createTestServer, eventually } from "@triad/testkit";
 import { expect, it, onTestFinished } from "vitest";
 import type { House } from "./house.ts";
 
@@ -63,7 +62,7 @@ async function sdkServer(version: string, bodies: string[]): Promise<string> {
     version === "0.3"
       ? new LegacyJsonRpcTransportHandler(handler)
       : new JsonRpcTransportHandler(handler);
-  const server = createServer(async (request, response) => {
+  const server = createTestServer(async (request, response) => {
     if (request.method === "GET") return response.end(JSON.stringify(card));
     const body = await text(request);
     return bodies.push(body) === 1

@@ -3,8 +3,9 @@
  * holds selected calls, so that a test can kill a worker exactly at that moment. It also implements
  * the OpenAI chat-completions interface, as a model that counts its calls.
  */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { createTestServer } from "@triad/testkit";
 
 /**
  * before: the intent is in the log, and nothing was called · call: the call was made · after: it
@@ -60,7 +61,7 @@ export class EffectLedger implements AsyncDisposable {
   judge: (call: LedgerCall, times: number) => Verdict = () => "done";
 
   private constructor() {
-    this.#server = createServer((request, response) => void this.#answer(request, response));
+    this.#server = createTestServer((request, response) => void this.#answer(request, response));
   }
 
   static async start(): Promise<EffectLedger> {

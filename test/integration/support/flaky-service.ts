@@ -1,9 +1,9 @@
 /** A simulated service with passing faults. They depend on the seed and the path, and not on time. */
 import { hash } from "node:crypto";
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { SeededRandom } from "@triad/testkit";
+import { createTestServer, SeededRandom } from "@triad/testkit";
 
 /** The last two come after the act. A deadlock comes as a 200, so that only the error shows it. */
 type Fault = "deadlock" | 408 | 429 | 500 | 503 | 504 | "reset";
@@ -22,7 +22,7 @@ export class FlakyService {
   private readonly seed: number;
   private readonly keys = new Set<string>();
   private readonly faults = new Map<string, Fault[]>();
-  private readonly server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+  private readonly server = createTestServer((request, response) => {
     request.resume().on("end", () => this.respond(request, response));
   });
 

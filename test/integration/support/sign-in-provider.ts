@@ -2,8 +2,9 @@
  * A real OpenID Connect provider on loopback. People sign in there by a click on their name, and
  * their claims are in the ID token.
  */
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { createTestServer } from "@triad/testkit";
 import { Provider } from "oidc-provider";
 
 export interface SignInProvider extends AsyncDisposable {
@@ -20,7 +21,7 @@ export async function startProvider(
 ): Promise<SignInProvider> {
   let answer = (_request: IncomingMessage, response: ServerResponse): void =>
     void response.writeHead(503).end();
-  const server = createServer((request, response) => answer(request, response));
+  const server = createTestServer((request, response) => answer(request, response));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   return {

@@ -2,12 +2,13 @@
  * Receives the data of OpenTelemetry's exporter on loopback. Names and texts are uncompressed, so
  * tests can search for them.
  */
-import { createServer, type Server } from "node:http";
+import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { createTestServer } from "@triad/testkit";
 
 export class TraceCollector implements AsyncDisposable {
   private readonly bodies: Buffer[] = [];
-  private readonly server: Server = createServer(async (request, response) => {
+  private readonly server: Server = createTestServer(async (request, response) => {
     for await (const piece of request) this.bodies.push(piece as Buffer);
     response.writeHead(200, { "content-type": "application/x-protobuf" }).end();
   });

@@ -1,7 +1,8 @@
 /** Passes each request of the team to the world of its story. */
 import { once } from "node:events";
-import { createServer, type ServerResponse } from "node:http";
+import type { ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { createTestServer } from "@triad/testkit";
 import { REQUEST_TOOL, type Request } from "../actors/contract.ts";
 import { respondAsSecretary } from "../actors/model.ts";
 import { sendCompletion, sendError, type WireRequest } from "./chat-completions.ts";
@@ -17,8 +18,7 @@ export class WorldServer {
   readonly worlds = new Map<string, World>();
   private outages = 0;
   private outageStatus: number | undefined;
-  // A connection that the server closes just as it is used again would be an unplanned fault.
-  private readonly server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+  private readonly server = createTestServer((request, response) => {
     let body = "";
     request.setEncoding("utf8").on("data", (piece) => (body += piece));
     // A GET has its JSON as the query.
