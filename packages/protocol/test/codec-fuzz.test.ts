@@ -14,7 +14,6 @@ import { ENTRY_BYTES_MAX } from "../src/limits.ts";
 import { decodeMessage, encodeMessage } from "../src/wire/codec.ts";
 import {
   decodeCommands,
-  encodeCommands,
   encodeLoggedCommand,
   joinLoggedCommands,
   prepareForLog,
@@ -22,6 +21,7 @@ import {
 import { command, message } from "./arbitraries.ts";
 import { damaged, liars, randomBytes, randomFrom } from "./fuzz-frames.ts";
 import { isPlain, shapeOf } from "./shape.ts";
+import { encodeCommands } from "./unchecked-entry.ts";
 
 const seed = Number(process.env["SEED"] ?? 1);
 const RANDOM_FRAMES = 40_000;

@@ -27,7 +27,6 @@ import {
 import {
   checkCommand,
   decodeCommands,
-  encodeCommands,
   encodeLoggedCommand,
   joinLoggedCommands,
   prepareForLog,
@@ -41,6 +40,7 @@ import {
   messageByKind,
   text,
 } from "./arbitraries.ts";
+import { encodeCommands } from "./unchecked-entry.ts";
 
 const plain = new Packr({ useRecords: false, variableMapSize: true });
 const frame = (body: unknown): Uint8Array => plain.pack([ENVELOPE_VERSION, "", null, null, body]);

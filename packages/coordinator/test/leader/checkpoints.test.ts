@@ -2,9 +2,10 @@
  * The log alone decides when a checkpoint is taken. Coordinators that restarted at different times
  * have theirs at the same entries, with the same hash.
  */
-import { type Command, encodeCommands, limits } from "@triad/protocol";
+import { type Command, limits } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { encodeCommands } from "../../../protocol/test/unchecked-entry.ts";
 import { getRules } from "../../src/log/state-machine.ts";
 import type { Entry } from "../../src/raft/types.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";

@@ -2,8 +2,9 @@
  * A snapshot replaces a replica's state: everything derived from the old state is rebuilt, and
  * waiting requests are told.
  */
-import { encodeCommands } from "@triad/protocol";
+
 import { describe, expect, it } from "vitest";
+import { encodeCommands } from "../../../protocol/test/unchecked-entry.ts";
 import { TaskWaiters } from "../../src/api/streams/task-waiters.ts";
 import { openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { SingleCoordinator } from "../support/single-coordinator.ts";

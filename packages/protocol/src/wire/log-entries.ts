@@ -130,15 +130,6 @@ export function joinLoggedCommands(
   return entry;
 }
 
-/** Makes an entry that every feature level reads, of commands that nobody has checked. */
-export function encodeCommands(at: number, commands: readonly Command[]): Uint8Array {
-  return joinLoggedCommands(
-    at,
-    commands.map((command) => encodeLoggedCommand(command, 0)),
-    0,
-  );
-}
-
 const isLogTime = (at: unknown): at is number =>
   typeof at === "number" && Number.isSafeInteger(at) && at >= 0;
 
