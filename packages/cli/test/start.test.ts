@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { runUp } from "../src/commands/cluster/up.ts";
 import { type StartOptions, startTriad } from "../src/start.ts";
 import { cleanEnvironment } from "./run-triad.ts";
@@ -115,6 +115,19 @@ it("startTriad refuses invalid options, and the folder can be used afterwards", 
   expect(await code({ team: at("broken.ts"), folder: at("three") })).toBe("TRIAD_TEAM_INVALID");
   await using triad = await startTriad({ team, folder: at("three") });
   expect((await (await triad.submit({ input: "Eve" })).result()).output).toBe("Hello, Eve");
+});
+
+it.each([
+  ["TRIAD_WEBHOOK_ORDER", "TRIAD_WEBHOOK_ORDER", "random"],
+  ["TRIAD_WEBHOOKS", "TRIAD_WEBHOOKS", "example.org"],
+  ["TRIAD_WEBHOOK_SECRET", "TRIAD_WEBHOOKS", "http://127.0.0.1:1"],
+])("startTriad names an invalid %s", async (invalid, name, value) => {
+  vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(startTriad({ team: at("hello.ts"), folder: at(invalid) })).rejects.toMatchObject({
+    code: "TRIAD_CONFIG_INVALID",
+    message: expect.stringContaining(`${invalid} must be`),
+  });
 });
 
 it("startTriad lets only the web pages of the given origins use the API", async () => {

@@ -11,6 +11,7 @@ import type { DiskSpace } from "../log/disk/disk-space.ts";
 import type { StateStore } from "../log/disk/state-store.ts";
 import type { ObjectStore } from "../log/files/object-store.ts";
 import type { Links } from "../nats/links.ts";
+import type { WebhookOptions } from "../protocols/webhooks/webhook-options.ts";
 
 export interface Parts extends Links {
   readonly options: CoordinatorOptions;
@@ -28,4 +29,5 @@ export interface Parts extends Links {
   readonly objects: ObjectStore | undefined;
   /** The exporter of traces, if the operator has configured a collector. */
   readonly traces: OtlpTraces | undefined;
+  readonly webhookOptions: WebhookOptions;
 }

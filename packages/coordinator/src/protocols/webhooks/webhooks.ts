@@ -5,7 +5,7 @@
  * Each tenant (`space`) has its own queue for each URL, so a failing queue holds up no other.
  */
 
-import { limits, loginOf, messageOf, spaceOf, TriadError } from "@triad/protocol";
+import { limits, loginOf, messageOf, spaceOf } from "@triad/protocol";
 import { IDS } from "@triad/protocol/internal";
 import type { Logger } from "pino";
 import { SharedSlots } from "../../api/http/shared-slots.ts";
@@ -18,15 +18,8 @@ import { keys } from "../../rules/state/records/keys.ts";
 import { OWN_ADDRESS } from "../../rules/state/records/outbox-records.ts";
 import { AddressQueue } from "./address-queue.ts";
 import { keyOf, signedHeaders } from "./signature.ts";
+import type { WebhookOptions } from "./webhook-options.ts";
 import { buildWebhookPayload, type PayloadReads } from "./webhook-payload.ts";
-
-export interface WebhookOptions {
-  readonly urls: readonly string[];
-  /** `whsec_…`, or several with commas between them. */
-  readonly secret: string;
-  /** The webhooks of a conversation are sent one after the other. */
-  readonly isOrdered: boolean;
-}
 
 export interface WebhookParts {
   readonly replica: Pick<Replica, "leads" | "onApplied">;
@@ -73,14 +66,7 @@ export class Webhooks {
   /** The writes to the log that are in flight, by tenant and address. */
   private readonly writing = new Set<string>();
 
-  constructor(parts: WebhookParts, { urls, secret, isOrdered }: WebhookOptions) {
-    const secrets = urls.length === 0 ? [] : secret.split(",");
-    const signingKeys = secrets.flatMap((one) => keyOf(one.trim()) ?? []);
-    if (signingKeys.length < secrets.length)
-      throw new TriadError(
-        "TRIAD_CONFIG_INVALID",
-        "TRIAD_WEBHOOK_SECRET must be `whsec_` and 16 to 64 random bytes in base64.",
-      );
+  constructor(parts: WebhookParts, { urls, signingKeys, isOrdered }: WebhookOptions) {
     this.parts = parts;
     this.isOrdered = isOrdered;
     this.receivers = new Map(
