@@ -1,5 +1,5 @@
 /** The handle that `client.submit` returns, with which a program follows a task or awaits it. */
-import type { AnyPart, Part } from "@triad/protocol/words";
+import { type AnyPart, type Part, TriadError } from "@triad/protocol/words";
 import { TaskFailedError } from "./errors.ts";
 import { type EventStreamOptions, taskEvents } from "./event-stream.ts";
 import { pathPart } from "./path-part.ts";
@@ -28,6 +28,16 @@ export interface WaitOptions {
    * Default: no limit.
    */
   readonly timeoutMs?: number;
+}
+
+/** Timers end at once above this. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
+
+function createTimeout(ms: number): AbortSignal {
+  if (typeof ms === "number" && ms >= 0 && ms <= TIMEOUT_MS_MAX)
+    return AbortSignal.timeout(Math.ceil(ms));
+  const message = `\`timeoutMs\` must be a number from 0 to ${TIMEOUT_MS_MAX}. Leave it out to wait without a limit.`;
+  throw new TriadError("TRIAD_BAD_REQUEST", message);
 }
 
 /** Returns the ended task, if the response to its `submit` has it. */
@@ -107,7 +117,7 @@ export class Task {
   async ended(options: WaitOptions = {}): Promise<TaskView> {
     const bounds = [
       options.signal,
-      options.timeoutMs === undefined ? undefined : AbortSignal.timeout(options.timeoutMs),
+      options.timeoutMs === undefined ? undefined : createTimeout(options.timeoutMs),
     ].filter((s) => s !== undefined);
     const signal = AbortSignal.any(bounds);
     signal.throwIfAborted();

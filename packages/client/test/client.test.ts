@@ -350,6 +350,8 @@ describe("task.result", () => {
     });
     const task = await (await TriadClient.connect({ url: coordinator.url })).submit({ input: "a" });
     await expect(task.result({ timeoutMs: 50 })).rejects.toMatchObject({ name: "TimeoutError" });
+    for (const timeoutMs of [-1, Number.NaN, Number.POSITIVE_INFINITY, "30s" as never])
+      expect((await errorOf(task.result({ timeoutMs }))).code).toBe("TRIAD_BAD_REQUEST");
     const controller = new AbortController();
     const waiting = task.result({ signal: controller.signal });
     controller.abort(new Error("enough"));
