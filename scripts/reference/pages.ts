@@ -7,7 +7,7 @@ import { commandReference } from "./commands.ts";
 import { dashboardWith } from "./dashboard.ts";
 import { httpReference } from "./http.ts";
 import { libraryReference } from "./library.ts";
-import { formatLimits } from "./limits.ts";
+import { formatLimits } from "./limits/tables.ts";
 import { llmsText } from "./llms.ts";
 import { code, filled, table } from "./markdown.ts";
 import { coordinatorMetrics, metricTable, workerMetrics } from "./metrics.ts";
@@ -20,6 +20,7 @@ const PAGES = [
   "reference/configuration.md",
   "agents/ensembles.md",
   "reference/http-api.md",
+  "reference/limits.md",
   "reference/metrics.md",
   "internals/state.md",
 ];
