@@ -24,11 +24,17 @@ export interface StartOptions {
    * `new URL("./team.ts", import.meta.url)`.
    */
   readonly team: string | URL;
-  /** The folder for all data; created if missing. Only one process can use a folder at a time. */
+  /**
+   * The folder for all data; created if missing. Only one process can use a folder at a time. One
+   * process can run several teams, each with its own folder.
+   */
   readonly folder: string | URL;
   /** The address to listen on. Beyond loopback, it needs `token`. Default: "127.0.0.1". */
   readonly host?: string | undefined;
-  /** The bearer token of the HTTP API. TRIAD_API_TOKEN is not read. Default: none. */
+  /**
+   * The bearer token of the HTTP API. TRIAD_API_TOKEN is not read. Sign-in needs it too. Default:
+   * none.
+   */
   readonly token?: string | undefined;
   /** The time that running steps get in `close` and `reload`. Default: TRIAD_DRAIN, or "10s". */
   readonly drain?: string;
@@ -134,7 +140,9 @@ export class Triad implements AsyncDisposable {
 }
 
 /**
- * Starts a team in this process.
+ * Starts a team in this process. Files, `runtimeContext` and webhooks work as with `triad start`.
+ * It handles no process signals, and never ends the process. Don't call it in a route of Next.js,
+ * which is loaded during the build and then only at its first request.
  * @example
  * const triad = await startTriad({ team: "team.ts", folder: ".triad" });
  * const task = await triad.submit({ input: "a book about bees" });

@@ -4,7 +4,10 @@ import { httpTransport } from "./http-transport.ts";
 import type { Fetch, Transport } from "./transport.ts";
 
 export interface ConnectOptions {
-  /** The address of a coordinator, such as `http://127.0.0.1:7070`. Without it, set `urls`. */
+  /**
+   * The address of a coordinator, such as `http://127.0.0.1:7070`. Without it, set `urls`. In a
+   * browser, allow the page's origin with `TRIAD_HTTP_ORIGINS`.
+   */
   readonly url?: string;
   /**
    * The addresses of several coordinators. They take turns with chats, and one that fails is
@@ -15,7 +18,9 @@ export interface ConnectOptions {
    * Connects over NATS instead of HTTP: addresses of the cluster's nats-servers,
    * `nats://host:port`, with credentials as `nats://user:password@host` or `nats://token@host`. Not
    * available in browsers, or if `triad` is part of a bundle. The connection keeps the process
-   * running until `close()`. Default: HTTP.
+   * running until `close()`. After `triad up`, it is the `url` in `.triad/nats.json`. On your own
+   * server, allow the client to publish `triad.discover` and `triad.<cluster>.coordinator.*.api`,
+   * and to subscribe to `_INBOX.>`. Default: HTTP.
    */
   readonly servers?: string | readonly string[];
   /** With `servers`: the content of a .creds file. Default: none. */

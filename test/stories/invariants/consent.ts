@@ -25,8 +25,8 @@ export function checkConsent(play: Play): void {
 }
 
 /**
- * In a retried step, a new response may ask for an undone call under another id. Its yes still counts
- * (docs/reference/effect-limits.md), unless the call was also made again under its old id.
+ * In a retried step, a new response may ask for an undone call under another id. Its yes still counts,
+ * unless the call was also made again under its old id.
  */
 function listUndoneEquals(play: Play, { call, at }: Try): readonly Payment[] {
   if (!play.wasRetried(call.task)) return [];

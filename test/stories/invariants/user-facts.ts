@@ -55,7 +55,7 @@ function hasSetFact(play: Play, payment: Payment): boolean {
   );
 }
 
-/** By docs/reference/agent-limits.md, a fact that an undone parallel call has changed too is reverted. */
+/** A fact that an undone parallel call has changed too gets its value from before the round. */
 const hasUndoneSibling = ({ world }: Play, { call }: Payment): boolean =>
   world.bank.ledger.some(
     (other) =>

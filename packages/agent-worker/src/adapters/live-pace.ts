@@ -10,7 +10,7 @@ import { CLOCK } from "../clock.ts";
  * The interval between two ticks. The browser gets 20 updates a second from a thread with up to 10
  * streams, and 5 from a thread with 40.
  */
-const PAUSE_MS = { least: 50, perStream: 5, most: 200 } as const;
+export const PAUSE_MS = { least: 50, perStream: 5, most: 200 } as const;
 
 /**
  * How many pieces at the beginning of an answer are sent at once. The first word may have several

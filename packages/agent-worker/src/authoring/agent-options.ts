@@ -60,8 +60,9 @@ export interface CommonAgentOptions {
    */
   readonly limits?: ModelLimits;
   /**
-   * The most tokens that the model gets: instructions, history and tool results together. Default:
-   * 65,536, or 3,000 for a local model.
+   * The most tokens that the model gets: instructions, history and tool results together. Triad
+   * estimates them. The tool results of one round get a third, and the rest is cut with a note.
+   * Default: 65,536, or 3,000 for a local model.
    */
   readonly contextTokens?: number;
   /**
@@ -69,7 +70,10 @@ export interface CommonAgentOptions {
    * Waits for people, subagents and rate limits don't count. Default: 300,000.
    */
   readonly timeoutMs?: number;
-  /** The most model calls in one step, so that a faulty loop ends. Default: 1,000. */
+  /**
+   * The most model calls in one step, so that a faulty loop ends. A deployment restarts the count.
+   * Default: 1,000.
+   */
   readonly modelCallsMax?: number;
   /**
    * What the chat UI gets beside the text and the tool calls. Default: neither reasoning nor the
@@ -77,9 +81,10 @@ export interface CommonAgentOptions {
    */
   readonly show?: Show;
   /**
-   * How often a step that throws is tried in all, and the first backoff between the attempts. The
-   * default retries of its effects get these numbers if they are higher, or if `attempts` is 1 or 2.
-   * Default: `{ attempts: 3, backoffMs: 200 }`.
+   * How often a step that throws is tried in all, and the first backoff between the attempts. An
+   * attempt stops counting once its failed calls have succeeded, so `turn.attempt` can be higher.
+   * The default retries of its effects get these numbers if they are higher, or if `attempts` is 1
+   * or 2. Default: `{ attempts: 3, backoffMs: 200 }`.
    */
   readonly retry?: { readonly attempts?: number; readonly backoffMs?: number };
   /**
@@ -122,7 +127,9 @@ export interface AgentOptions<Tools = ToolTable>
   readonly instructions?: Instructions | SystemMessage | readonly SystemMessage[];
   /**
    * A model of the AI SDK, or a name such as `"openai:gpt-4.1-mini"`. In a list, the later models
-   * are fallbacks. A function picks the model for each request. Default: the team's.
+   * are fallbacks. A function picks the model for each request. A name such as
+   * `"openai/gpt-5-mini"` needs `AI_GATEWAY_API_KEY`. Titles, scores and the router can't use a
+   * function. Default: the team's.
    * @example
    * model: ({ facts }) =>
    *   registry.languageModel(`openai:${facts.model ?? "gpt-4.1-mini"}`)
@@ -160,8 +167,8 @@ export interface AgentOptions<Tools = ToolTable>
    */
   readonly repeatsMax?: number;
   /**
-   * Guardrails that check each message that this agent gets, after those of the team. Default:
-   * none.
+   * Guardrails that check each message that this agent gets, after those of the team. After a
+   * hand-off, they run before its first round. Default: none.
    */
   readonly guardrails?: readonly MessageGuardrail[];
   /**
@@ -170,8 +177,9 @@ export interface AgentOptions<Tools = ToolTable>
    */
   readonly outputGuardrails?: readonly AnswerGuardrail[];
   /**
-   * Changes the request of a round: its model, tools, instructions, messages or settings. Default:
-   * no changes.
+   * Changes the request of a round: its model, tools, instructions, messages or settings. It does
+   * not run for a recorded answer, and can't return a new context. In the last round, `toolChoice`
+   * is ignored. Default: no changes.
    * @example
    * prepareStep: ({ stepNumber }) =>
    *   stepNumber === 0 ? { toolChoice: "required" } : {}
@@ -179,8 +187,9 @@ export interface AgentOptions<Tools = ToolTable>
   readonly prepareStep?: PrepareStepFunction;
   /**
    * Ends the task after a round. If a call has met the condition, its result is the task's output.
-   * Otherwise, as with `isStepCount(3)`, the model gives a last answer. Default: the task ends when
-   * the model answers.
+   * Otherwise, as with `isStepCount(3)`, the model gives a last answer. A failed or refused call
+   * does not count, and a hand-off in the same round wins. Default: the task ends when the model
+   * answers.
    * @example stopWhen: hasToolCall("report")
    */
   readonly stopWhen?: StopCondition | readonly StopCondition[];
@@ -235,8 +244,9 @@ export interface StepAgentOptions<
    */
   readonly handoffs?: readonly (AgentName | SkillName)[];
   /**
-   * Token budgets for the conversation and the facts in the prompt. Default: shares of
-   * `contextTokens`.
+   * Token budgets for the conversation and the facts in the prompt. With `textTokens`, the model
+   * gets the messages that match the input and the facts, instead of the newest ones. Default:
+   * shares of `contextTokens`.
    */
   readonly view?: { readonly textTokens?: number; readonly factTokens?: number };
 }

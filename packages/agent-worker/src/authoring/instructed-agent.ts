@@ -93,7 +93,8 @@ export type Instructions = string | ((situation: Situation) => string | Promise<
 
 /**
  * A tool of `defineTool` or of the AI SDK. One without `execute` runs in the browser, unless it is
- * a provider's own, such as `openai.tools.webSearch()`.
+ * a provider's own, such as `openai.tools.webSearch()`. A browser tool can't have `needsApproval`,
+ * `undo`, `limits`, `once`, `retry` or `timeoutMs`.
  */
 export type AgentTool = Tool | { readonly type: "provider" } | { readonly inputSchema?: unknown };
 
@@ -111,7 +112,9 @@ export type GuardrailResult = string | Rewrite | undefined;
 
 /**
  * Checks the user's message, `turn.input`. It returns nothing to let it pass, a string to refuse it
- * with those words, or `{ text }` to replace it.
+ * with those words, or `{ text }` to replace it. Here `turn.generate` uses the agent's model
+ * without its instructions and tools. Each new message of a client's history is checked separately,
+ * and a refused one is dropped.
  * @example
  * const hideCards: MessageGuardrail = ({ input }) => ({
  *   text: input.replaceAll(/\d{16}/g, "[card]"),

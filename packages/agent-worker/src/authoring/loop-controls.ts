@@ -101,7 +101,10 @@ export interface LoopHooks {
 export interface Handoff {
   /** The next agent, or its skill. */
   readonly to: AgentName | SkillName;
-  /** The schema of what the model tells that agent. Default: no input. */
+  /**
+   * The schema of what the model tells that agent. If it shares a field with that agent's `input`
+   * schema, it becomes that agent's input. Default: no input.
+   */
   readonly inputSchema?: AnswerSchema<unknown>;
 }
 

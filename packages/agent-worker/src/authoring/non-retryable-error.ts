@@ -4,7 +4,8 @@ const CAUSES_MAX = 8;
 
 /**
  * Ends all retries: those of the call that throws it, and those of the step. No other agent takes
- * over. A step may catch it, and a model reads it like any other error of a tool.
+ * over. A step may catch it, and a model reads it like any other error of a tool. It also works as
+ * the `cause` of another error.
  * @example throw new NonRetryableError("The card is blocked.");
  */
 export class NonRetryableError extends Error {

@@ -76,12 +76,15 @@ export interface TeamOptions {
   readonly ratingWeight?: number;
   /**
    * Guardrails that check each message, and each free-text answer of a user, before any agent gets
-   * it. Default: none.
+   * it. They run at the same time. If one rewrites the text, the later ones get the new text, but
+   * they first get the original if that one is `async`. After a refused answer, the question is
+   * asked again. Default: none.
    */
   readonly guardrails?: readonly MessageGuardrail[];
   /**
    * Guardrails that check each answer and each question before the user gets it, and the output of
-   * each background task. No text is streamed then. Default: none.
+   * each background task. No text is streamed then. A refused question makes `turn.ask` throw.
+   * Questions for reviewers are not checked. Default: none.
    */
   readonly outputGuardrails?: readonly AnswerGuardrail[];
   /**
@@ -130,7 +133,8 @@ export interface TeamOptions {
   readonly variantLimits?: VariantLimits;
   /**
    * Closes your pools and flushes your logs. It runs in each thread when its worker stops or
-   * reloads, for at most 5 s. It does not run after a crash. Default: none.
+   * reloads, for at most 5 s. It does not run after a crash, in tests or in `triad replay`.
+   * Default: none.
    */
   readonly onClose?: () => unknown;
 }

@@ -12,14 +12,17 @@ import type { CallLimits, ToolCallOptions, Turn } from "./turn.ts";
 export interface ToolCallContext extends ToolCallOptions {
   /**
    * A copy of the facts. What the tool changes here is recorded with its result, and is set when
-   * the step ends. Later calls of the round wait for one that has read them, and see its changes.
+   * the step ends. Later calls of the round wait for one that has read them, and see its changes. A
+   * `readOnly` call does not wait, and nobody waits for a call that waits for a person, a time or a
+   * subagent. So in these, read and change a fact together, after the last `await`.
    */
   readonly facts: DeclaredFacts;
   // With `never[]`, a call still fits `ToolCallOptions` and the tools of each version of `ai`. The
   // last part keeps the variable of a `for` loop from being `never`.
   /**
-   * The AI SDK's `ModelMessage`s that led to this call, without the instructions. Read one with
-   * `messages.at(0)`, because `messages[0]` has the type `never`.
+   * The AI SDK's `ModelMessage`s that led to this call, without the instructions. A summary
+   * replaces the messages that it covers. Read one with `messages.at(0)`, because `messages[0]` has
+   * the type `never`.
    */
   readonly messages: ModelMessage[] & never[] & Record<typeof Symbol.iterator, OfSdk>;
   /** The person for whom the task is done, as your server has named them. */
@@ -69,7 +72,9 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
   readonly readOnly?: boolean | undefined;
   /**
    * A call with the same input as an earlier one of its task is not made, and gets the earlier
-   * result. Failed, refused and undone calls don't count. Default: false.
+   * result. Failed, refused and undone calls don't count. The task includes its subagents and the
+   * members of its ensemble. A call waits while an equal one runs. It can't be combined with
+   * `effect: false`. Default: false.
    */
   readonly once?: boolean | undefined;
   /**
@@ -89,14 +94,16 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * When `execute` throws, `"tell"` gives the model the error, and `"fail"` fails the step.
+   * When `execute` throws, `"tell"` gives the model the error, and `"fail"` fails the step. With
+   * `"fail"`, a call that timed out is repeated with its key, after a new approval if it needs one.
    * Default: `"tell"`.
    */
   readonly onError?: "tell" | "fail" | undefined;
   /**
    * Returns true if an error proves that nothing has happened, and false if the service may have
-   * acted. Default: Triad decides by the error and by the tool's HTTP requests. After a timeout or
-   * a 5xx to a POST, for example, the service may have acted.
+   * acted. After true, the model's repeat gets a new key, unless a request got no response.
+   * Default: Triad decides by the error and by the tool's HTTP requests. After a timeout or a 5xx
+   * to a POST, for example, the service may have acted.
    */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
   /**
@@ -134,16 +141,23 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
   readonly id?: string | ((input: Input) => string);
   /**
    * Set it to false for a tool that calls `turn.effect` or `turn.generate` itself. Its other work
-   * may then run again. Default: the whole call is recorded.
+   * may then run again. The tool is not retried itself, and each effect inside it follows its own
+   * `onDoubt`. If the model repeats the call, these effects keep their keys. Default: the whole
+   * call is recorded.
    */
   readonly effect?: false | undefined;
-  /** The model gets the tool only after it has found it with a search. Default: false. */
+  /**
+   * The model gets the tool only after it has found it with a search. If the agent has no
+   * `toolSearch()`, Triad adds the tool `tool_search`. A found tool stays for the conversation, or
+   * for one call of `turn.generate`. Default: false.
+   */
   readonly deferLoading?: boolean | undefined;
   // The type is that of a method, so that a function with a narrower parameter fits too.
   /**
    * Turns the result into what the model reads, as in the AI SDK. It gets `output`, `input` and
-   * `toolCallId`. Write it after `execute`, which gives `output` its type. Default: the model reads
-   * the whole result.
+   * `toolCallId`. Write it after `execute`, which gives `output` its type. If it throws, the model
+   * is told that the tool has run. After a crash or an approval, it may run again with the stored
+   * result, which has no methods. Default: the model reads the whole result.
    * @example toModelOutput: ({ output }) => ({ type: "text", value: output.id })
    */
   readonly toModelOutput?:

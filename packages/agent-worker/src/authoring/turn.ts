@@ -101,7 +101,10 @@ export interface PromptOptions {
    * Token budget for the facts. Default: the agent's own, else half of these three quarters.
    */
   readonly factTokens?: number;
-  /** Token budget for the whole prompt, with tool results. Default: the agent's `contextTokens`. */
+  /**
+   * Token budget for the whole prompt, with tool results. Triad never cuts your own `prompt`,
+   * `system` or `messages`, so a request can be larger. Default: the agent's `contextTokens`.
+   */
   readonly promptTokens?: number;
 }
 
@@ -280,8 +283,8 @@ export interface GenerateOptions extends PromptOptions {
    */
   readonly check?: (generated: Generated) => string | undefined | Promise<string | undefined>;
   /**
-   * Identifies this call within the step, even if its prompt changes. See {@link EffectOptions.id}.
-   * Default: its request identifies it.
+   * Keeps the recorded answer even if the prompt changes, so don't set it on a call that checks a
+   * value. See {@link EffectOptions.id}. Default: its request identifies it.
    */
   readonly id?: string;
   /**
@@ -334,9 +337,10 @@ export interface EffectOptions {
    */
   readonly onDoubt?: OnDoubt;
   /**
-   * Identifies this call within the step: a replay finds its record even if the input has changed.
-   * The exception is a model call, question or read whose input came from a stream that was lost.
-   * Example: the number of the order being paid. Default: its input identifies it.
+   * Identifies this call within the step: a replay gets its recorded result even if the input has
+   * changed. So set it only if that result is right for any input, as with the number of the order
+   * being paid, and never on a check of a value. Only a model call, question or read about a stream
+   * that was lost is made again. Default: its input identifies it.
    */
   readonly id?: string;
   /**
@@ -348,21 +352,25 @@ export interface EffectOptions {
   readonly certain?: (error: unknown) => boolean | undefined;
   /**
    * Retries the call after any error but a `NonRetryableError`, with the same key. The step gets
-   * only the last error, and no further attempt for it. With `onDoubt: "ask"`, it repeats only a
-   * call that has provably done nothing. Default: a minute of retries for a known transient error,
-   * and for an unrecognized one that the step does not catch.
+   * only the last error, and no further attempt for it. With `onDoubt: "ask"` or `"repeat"`, it
+   * repeats only a call that has provably done nothing: its request was never sent, got 429 or was
+   * rejected. Default: a minute of retries for a known transient error, and for an unrecognized one
+   * that the step does not catch. `Retry-After` lengthens a backoff. An effect that sends its key
+   * gets none if another of its HTTP writes, such as a sign-in, may have happened without it.
    */
   readonly retry?: RetryOptions | undefined;
   /**
    * No retry begins later than this after the first try, also not in another attempt of the step.
    * Without `retry.attempts`, the retries go on until then. It does not change which errors are
-   * retried, and does not end a running try. Default: only the number of tries is limited.
+   * retried, and does not end a running try. Raise it for a client with a long backoff of its own,
+   * such as Postgres.js. Default: only the number of tries is limited.
    */
   readonly retryForMs?: number | undefined;
   /**
    * Undoes the call if the task fails for good, is cancelled or reaches its deadline. It gets the
-   * result and an idempotency key. Calls are undone newest first, those of subagents too.
-   * Default: the call stays done.
+   * result and an idempotency key. Calls are undone newest first, those of subagents too. Each is
+   * tried at least three times, within the call's `limits`. A call that shares its key with another
+   * task is undone only when neither relies on it. Default: the call stays done.
    */
   readonly undo?: (result: never, key: string) => unknown;
   /** The rate limits of the service, for the whole cluster. Default: none. */
@@ -373,8 +381,9 @@ export interface EffectOptions {
    */
   readonly readOnly?: boolean;
   /**
-   * After this time, the call's outcome is unknown, and `turn.signal` fires inside it. Default: the
-   * agent's `timeoutMs`.
+   * After this time, the call's outcome is unknown, and `turn.signal` fires inside it. Code that
+   * ignores the signal keeps running. Its retry waits for it at most this long again, and then runs
+   * in parallel, with the same key. Default: the agent's `timeoutMs`.
    */
   readonly timeoutMs?: number;
 }
@@ -391,7 +400,10 @@ export interface CallLimits<Key = string> {
   readonly key?: Key;
   /** The most calls at the same time. Default: no limit. */
   readonly concurrency?: number;
-  /** The most calls in a minute. Default: no limit. */
+  /**
+   * The most calls in a minute. After an idle minute, that many may begin at once. Default: no
+   * limit.
+   */
   readonly perMinute?: number;
 }
 
@@ -432,8 +444,9 @@ export interface TimerOptions {
 
 export interface AskOptions {
   /**
-   * Identifies this question within the step, even if it is reworded. See {@link EffectOptions.id}.
-   * Default: its text identifies it.
+   * Identifies this question within the step, so that its answer counts even if it is reworded. The
+   * id must then contain everything that the answer depends on, such as the amount. Equal questions
+   * get their answers in the order of asking. Default: its text identifies it.
    */
   readonly id?: string;
   /** Schema of the answer. An answer that does not fit is rejected. Default: any answer fits. */
@@ -443,7 +456,8 @@ export interface AskOptions {
   /**
    * The conversation's next message is the answer, and its sender gets the result of this task.
    * With `"user"`, only a message of the task's own user is. The question can still be answered
-   * elsewhere. Default: false.
+   * elsewhere. A message opens its own task instead if it is no valid answer, or has `to`,
+   * `startAt`, `facts`, `observations` or `whenBusy: "interrupt"`. Default: false.
    */
   readonly inChat?: boolean | "user";
   /**
@@ -747,7 +761,7 @@ export interface Turn extends TurnFiles {
    * Sends live text to everyone who watches the task. It is not stored. Text beyond the maximum
    * size of an output (16 MiB) is dropped. After a wait, the step starts again and sends all of its
    * text again. So a reader of events begins anew at each `started`. Texts that follow closely are
-   * sent as one.
+   * sent as one, so use `show` for separate values.
    * @example turn.emit("I am looking for your order. ");
    */
   emit(delta: string): void;
@@ -858,7 +872,8 @@ export interface Turn extends TurnFiles {
   /**
    * Asks a person. The task waits (status `waiting`) and holds no worker. When somebody answers,
    * the step starts again from the beginning, and `ask` returns the answer. Until then no more of
-   * the step's code runs, not even `catch` and `finally`.
+   * the step's code runs, not even `catch` and `finally`. The answer arrives only when no other
+   * call of the step is running. Losing a `Promise.race` does not withdraw the question.
    * @example
    * const discount = await turn.ask("Which discount?", {
    *   choices: ["none", "10 %"],
@@ -910,7 +925,8 @@ export interface Turn extends TurnFiles {
   latestFacts(): Promise<Readonly<Record<string, Json>>>;
   /**
    * The time in milliseconds since 1970. It advances only after a sleep, a signal, a question or a
-   * subagent call. The same in every replay.
+   * subagent call, also after a sleep that has lost a race. So a loop that only calls effects needs
+   * `lastResultAt`. The same in every replay.
    * @example const today = new Date(turn.now());
    */
   now(): number;

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { limits, TOOL_PREFIX } from "@triad/protocol";
 
-const LENGTH_MAX = limits.NAME_LENGTH_MAX - TOOL_PREFIX.length;
+export const LENGTH_MAX: number = limits.NAME_LENGTH_MAX - TOOL_PREFIX.length;
 
 /** Keeps the beginning and the end of a long name, which tell most about it. */
 export function shortenToolName(name: string): string {

@@ -29,7 +29,7 @@ import { bindToolSearch } from "../tools/tool-search.ts";
 import { describeOutputSchema } from "../tools/typed-answer.ts";
 import { decide, INVALID_ANSWERS_MAX } from "./decide.ts";
 
-const ROUNDS_DEFAULT = 8;
+export const ROUNDS_DEFAULT = 8;
 const MORE_ROUNDS =
   "raise `roundsMax`. For long tasks, give the agent `instructions` instead of a `step`: it then has 100 rounds, or as many as you allow (docs/agents/agents.md)";
 

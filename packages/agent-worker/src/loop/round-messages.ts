@@ -30,11 +30,11 @@ type ResultPart = Extract<MessagePart, { type: "tool-result" }>;
 /** The share of the context that the results of one round may fill. */
 const RESULTS_SHARE = 1 / 3;
 /** If a result is longer, the hooks of later rounds get only the version that the model got. */
-const HOOK_RESULT_LENGTH_MAX = 32_768;
+export const HOOK_RESULT_LENGTH_MAX = 32_768;
 /**
  * How many found tools a summary keeps. Otherwise a long conversation would end up with all tools.
  */
-const FOUND_TOOLS_KEPT = 50;
+export const FOUND_TOOLS_KEPT = 50;
 
 /**
  * Creates a message from Triad itself.

@@ -26,7 +26,7 @@ import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 import type { ProbeRoute } from "./probe-route.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
-const PROBES_PER_MINUTE = 120;
+export const PROBES_PER_MINUTE = 120;
 const PROBE_LIMITS = { withinMs: 30_000, mayWait: true };
 /** The result of a failed probe is reused for this long, so that an outage causes few probes. */
 const FAILURE_TTL_MS = 20_000;

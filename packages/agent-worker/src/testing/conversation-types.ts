@@ -90,7 +90,10 @@ export interface Reply {
   readonly error: { readonly code: string; readonly message: string } | undefined;
   /** What a guardrail has refused: the message, or the answer. */
   readonly refusal: Refusal | undefined;
-  /** The tools that ran for this message so far, also in subagents. */
+  /**
+   * The tools that ran for this message so far, also in subagents. Hand-offs and calls of subagents
+   * are not listed.
+   */
   readonly toolCalls: readonly ToolRun[];
   /** The background tasks that it has started, if there are any, as they are now. */
   readonly started?: readonly StartedTask[];

@@ -48,7 +48,10 @@ export interface MockOptions {
   /**
    * Functions to run instead of the step's own, by the name of the effect: that of a `turn.effect`,
    * `tool:NAME`, `undo NAME`, `mcp` or `turn.embed`. `*` stands for any other tool or
-   * `turn.effect`. Without it, these run as written.
+   * `turn.effect`. Without it, these run as written. The mock of an undo gets the call's result.
+   * That of `mcp` gets `{ server }` and returns a list of `{ name, description, inputSchema }`.
+   * That of `turn.embed` gets `{ model, text }` and returns numbers. To test a message that arrives
+   * during a call, send it from the mock, and await it afterwards.
    */
   readonly effects?: Readonly<Record<string, EffectMock>>;
   /**

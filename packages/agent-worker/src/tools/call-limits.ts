@@ -23,7 +23,7 @@ export interface RateLimitPorts {
     | undefined;
 }
 
-const KEY_LENGTH_MAX = 200;
+export const KEY_LENGTH_MAX = 200;
 
 /**
  * @param name of the effect or the tool, which is the default key

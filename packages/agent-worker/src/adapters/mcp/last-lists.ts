@@ -19,7 +19,7 @@ export interface ToolList {
 
 const TOOLS_KEPT = 16_384;
 /** The timeout for a list, after which the cached one is used. */
-const LIST_WITHIN_MS = 10_000;
+export const LIST_WITHIN_MS = 10_000;
 
 const listsByCluster = new WeakMap<object, BoundedMap<ToolList>>();
 

@@ -45,7 +45,7 @@ const choice = z.strictObject({
   limits: z.exactOptional(modelLimits),
   withinMs: z.exactOptional(z.number().int().min(1).max(limits.TIMEOUT_MS_MAX)),
 });
-const MODELS_MAX = 8;
+export const MODELS_MAX = 8;
 const list = z
   .array(z.union([oneModel, choice], "must be a model, or `{ model, price, limits, withinMs }`"))
   .min(1)

@@ -8,7 +8,9 @@ import type { Price } from "./price.ts";
 
 /**
  * A model object of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`,
- * `local:FILE.gguf`, `replay:FILE`.
+ * `local:FILE.gguf`, `replay:FILE`. `USER:PASSWORD@` in the URL is sent as basic authentication. A
+ * replay file has lines such as `{"key": "hello", "text": "Hi!"}`, for `turn.generate({ key:
+ * "hello" })`.
  */
 export type AnyModel = string | LanguageModelV4 | LanguageModelV3 | LanguageModelV2;
 
@@ -23,8 +25,10 @@ export interface PickOptions {
   readonly limits?: ModelLimits | undefined;
   /**
    * The customer whose API key the model has, or `null` for your own key. Never pass the key
-   * itself. The failures of a customer's key delay nobody else, and alert no operator. Default: a
-   * listed model has your key, and any other object may have a customer's.
+   * itself. The failures of a customer's key delay nobody else, and alert no operator. If it is
+   * rejected, the task fails at once. A task that waits after a 429 keeps its key, so stop it when
+   * the customer enters another. Default: a model that the team declares without a function has
+   * your key, and any other object may have a customer's.
    */
   readonly keyOwner?: string | null | undefined;
   /**

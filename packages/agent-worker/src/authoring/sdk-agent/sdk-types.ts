@@ -92,18 +92,25 @@ export interface SdkSettings<Tools = Readonly<Record<string, unknown>>>
   /** The model gets only the tools with these names. Default: all. */
   readonly activeTools?: readonly string[];
   /**
-   * Which calls wait for a person: a rule for each tool, or one function for all. Default: each
-   * tool's `needsApproval` decides.
+   * Which calls wait for a person: a rule for each tool, or one function for all. It covers the
+   * tools that have `execute`. Default: each tool's `needsApproval` decides.
    * @example toolApproval: { refund: "user-approval" }
    */
   readonly toolApproval?: ToolApproval<Tools>;
-  /** What each tool gets as `context`, by the tool's name. Default: nothing. */
+  /**
+   * What each tool gets as `context`, by the tool's name. A tool with `contextSchema` needs an
+   * entry. Default: nothing.
+   */
   readonly toolsContext?: Readonly<Record<string, unknown>>;
   /** Values for the hooks. The request's `runtimeContext` is added to them. Default: none. */
   readonly runtimeContext?: object;
   /** Checks the fact `options`, which `prepareCall` gets. Default: no check. */
   readonly callOptionsSchema?: unknown;
-  /** Gets these settings before each round, and returns changed ones. Default: no changes. */
+  /**
+   * Gets these settings before each round, and returns changed ones. Its `options` is the fact of
+   * that name, and `prompt` is the user's text. It can't change the messages, `output` or
+   * `stopWhen`. Default: no changes.
+   */
   readonly prepareCall?: (call: OfSdk) => unknown;
   /** Is called before each round. Callbacks may run again after a crash. Default: none. */
   readonly onStepStart?: (event: OfSdk) => unknown;

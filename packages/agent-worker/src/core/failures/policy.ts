@@ -1,8 +1,7 @@
 /**
  * Decides what a model call does next: send a request, back off, suspend the step, or fail. A call
  * has a list of models (the preferred one and its fallbacks), and the decision follows from how
- * each of them has responded so far. Pure. docs/reference/outage-limits.md shows the rules as a
- * table.
+ * each of them has responded so far. Pure.
  *
  * A *reduction* is a version of the request that leaves something out, such as a file. fault.ts
  * explains probes (`control`) and blame. The code refers to these rules by their labels:

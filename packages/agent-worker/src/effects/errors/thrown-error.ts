@@ -16,7 +16,7 @@ import { isNonRetryable, NonRetryableError } from "../../authoring/non-retryable
 import { toStepFailure } from "./step-failure.ts";
 
 /** The limit for an error's own fields as JSON. Further fields are left out. */
-const FIELDS_LENGTH_MAX = 2048;
+export const FIELDS_LENGTH_MAX = 2048;
 const PLAIN_CODE = "TRIAD_STEP_FAILED";
 /** These classes are restored, so that `instanceof` also works in a replay. */
 const RESTORED_CLASSES = {

@@ -3,9 +3,8 @@
  * record, a fingerprint, and the beginning of the text for people to read.
  *
  * With the fingerprint (`like`), a replay finds the record even if the input differs in a time or a
- * random value (docs/reference/effect-limits.md, "What Triad guesses"). Programs rely on these
- * heuristics, so they must stay. Don't add more: a call whose input changes in another way needs an
- * `id`.
+ * random value (volatile-values.ts). Programs rely on these heuristics, so they must stay. Don't add
+ * more: a call whose input changes in another way needs an `id`.
  */
 import { hash } from "node:crypto";
 import {

@@ -40,7 +40,7 @@ export type NoteFields = Pick<NoteCall, "kind" | "id"> & { readonly input?: stri
 /** During an undo, the step's `code` is only replayed, and the `undo` makes calls of its own. */
 export type Caller = "code" | "undo";
 
-const MODEL_CALLS_MAX_DEFAULT = 1_000;
+export const MODEL_CALLS_MAX_DEFAULT = 1_000;
 
 export class EffectJournal implements StepJournal {
   /** The number of calls that the code has made so far, not counting subagents. */

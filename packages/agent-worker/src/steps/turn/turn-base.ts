@@ -66,7 +66,7 @@ import type { StateGuard } from "./turn-actors.ts";
 import { getContextVector } from "./turn-context.ts";
 import type { TurnInTeam } from "./turn-dependencies.ts";
 
-const OUTAGE_WAIT_MS_DEFAULT = 3_600_000;
+export const OUTAGE_WAIT_MS_DEFAULT = 3_600_000;
 
 export abstract class TurnBase {
   /** Set in the step of an actor with handlers. */
