@@ -12,7 +12,7 @@ export interface Question extends WaitingView {
 export const keepsWork = (row: TaskRow): boolean =>
   row.status === "completed" || row.steeredBy !== undefined;
 
-/** By docs/reference/chat-limits.md, a history without a browser's open call ends its task without an undo. */
+/** By docs/connect/stream-chat.md, a history without a browser's open call ends its task without an undo. */
 export const isLeftByPage = (row: TaskRow): boolean =>
   /no longer has the call/.test(row.error?.message ?? "");
 

@@ -1,7 +1,7 @@
 /**
  * A person uses two pages in the same way: one in front of `streamText`, and one in front of
  * `client.streamChat`. The model answers with what it has read, so equal parts mean equal requests.
- * docs/reference/chat-limits.md lists the differences that this leaves out.
+ * docs/connect/stream-chat.md lists the differences that this leaves out.
  */
 
 import { existsSync, readFileSync } from "node:fs";

@@ -66,7 +66,7 @@ const hasUndoneSibling = ({ world }: Play, { call }: Payment): boolean =>
   );
 
 /**
- * By docs/reference/chat-limits.md, a task changes no user fact after an answer of another member of
+ * By docs/connect/users.md, a task changes no user fact after an answer of another member of
  * its conversation. The staff becomes a member with its first answer in the chat.
  */
 function hasOthersAnswer({ staffAnswers, tasks }: Play, task: string): boolean {

@@ -23,7 +23,7 @@ function createChannel(play: Play): Channel {
   return isPage(channel) ? new ChatPage(play) : new OpenAiWindow(play);
 }
 
-/** As docs/reference/chat-limits.md says. On a stalled machine, any undo can take longer. */
+/** As docs/reference/limits.md says. On a stalled machine, any undo can take longer. */
 const DELETION_WAITS_MS = 25_000;
 
 export class People {

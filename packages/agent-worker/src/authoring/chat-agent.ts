@@ -65,7 +65,8 @@ export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] |
    */
   readonly signal: AbortSignal;
   /**
-   * The same model, whose answers are recorded. Pass a model object of your own version of `ai`.
+   * The same model, whose answers are recorded. Pass a model object of your own version of `ai`. If
+   * middleware produces tool calls, apply it first: `turn.model(wrapLanguageModel(…))`.
    * @example
    * defineChatAgent({
    *   name: "assistant",
@@ -76,13 +77,16 @@ export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] |
   model<Model>(model: Model, options?: ChatModelOptions): Model;
   /**
    * The same tools, whose calls are recorded. Those of the browser or the provider stay as they
-   * are.
+   * are. A replayed error is no instance of your own class, and neither is any error of a tool
+   * inside a tool, so test its `name`.
    * @example const tools = turn.tools({ findOrder });
    */
   tools<Tools extends object | InlineTools>(tools: Tools, options?: ChatToolsOptions): Tools;
   /**
-   * The tokens of this request by `modelId`, also after a restart. It includes the calls inside tools,
-   * those of subagents, and an estimate for a call that Stop has cut off.
+   * The tokens of this request by `modelId`, also after a restart. It includes the calls inside
+   * tools, those of subagents, and an estimate for a call that Stop has cut off. A call that a
+   * crash or an error has interrupted does not count. After an approval, a new request begins at
+   * zero.
    * @example
    * defineChatAgent({
    *   name: "assistant",
@@ -93,7 +97,11 @@ export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] |
    * });
    */
   usage(): Record<string, ChatModelUsage>;
-  /** Sends chunks to the browser. What a tool writes here is recorded with its result. */
+  /**
+   * Sends chunks to the browser. What a tool writes here is recorded with its result, unlike what
+   * it writes to another writer. Give a data part an `id` if it differs in a replay, so that it
+   * replaces the earlier one.
+   */
   readonly writer: PageWriter;
 }
 
@@ -117,7 +125,11 @@ export type ChatAnswer =
 
 export interface ChatAgentOptions<Message = any, Body = any>
   extends Pick<CommonAgentOptions, "name" | "price" | "limits" | "modelCallsMax" | "pool"> {
-  /** Answers one request. It may run again after a crash, and then gets the recorded results. */
+  /**
+   * Answers one request. It may run again after a crash, and then gets the recorded results. An
+   * `error` chunk fails the task without another attempt. So does a `Response` with an error
+   * status, whose body reaches the browser.
+   */
   readonly chat: (request: ChatRequest<Message, Body>) => ChatAnswer | PromiseLike<ChatAnswer>;
   /** What it is for. The dashboard shows it. Default: none. */
   readonly description?: string;
@@ -159,7 +171,8 @@ export const createUnofferedError = (what: string): TriadError =>
 
 /**
  * Declares an agent that runs your own `streamText` or `ToolLoopAgent`. Only `client.runChat`
- * reaches it.
+ * reaches it. The team's `settings` and `variants` don't apply to it, and its tasks can't be
+ * retried.
  * @example
  * const assistant = defineChatAgent({
  *   name: "assistant",

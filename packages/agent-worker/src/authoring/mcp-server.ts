@@ -3,8 +3,9 @@ import type { Json } from "@triad/protocol";
 
 export interface McpSessionOptions {
   /**
-   * `conversation`: the session lasts over rounds and messages, and no other conversation shares
-   * it. `step`: each round has a new one. Default: `conversation`.
+   * `conversation`: the session lasts over rounds and messages, and no other conversation, user or
+   * subagent shares it. Different `headers` or a different `env` open another one. `step`: each
+   * round has a new one. Default: `conversation`.
    */
   readonly scope?: "step" | "conversation";
   /**
@@ -25,19 +26,26 @@ export type McpToken = (request: {
 }) => Json | undefined | PromiseLike<Json | undefined>;
 
 export interface ServerUrl extends McpSessionOptions {
-  /** The server's address. */
+  /**
+   * The server's address. A password in it is sent as basic authentication. Only redirects to the
+   * same host are followed.
+   */
   readonly url: string;
   /** Headers that are sent with each request. Default: none. */
   readonly headers?: Readonly<Record<string, string>>;
   /**
-   * Asked before each request. It is never recorded, and a new token keeps the user's session.
-   * Default: none.
+   * Asked before each request. It is never recorded, and a new token keeps the user's session. If
+   * the server keeps rejecting it, the model gets that error for a call, and a request for the list
+   * of tools fails the attempt. Default: none.
    */
   readonly token?: McpToken;
 }
 
 export interface ServerCommand extends McpSessionOptions {
-  /** The program that serves MCP on its standard input and output. */
+  /**
+   * The program that serves MCP on its standard input and output. Each session has its own process,
+   * which ends with the session or the worker, together with all that it has started.
+   */
   readonly command: string;
   /** Its arguments. Default: none. */
   readonly args?: readonly string[];

@@ -12,7 +12,7 @@ import type { ChatPorts } from "./chat-ports.ts";
  * Transient chunks are recorded only up to this total length. An application may, for example, send
  * its whole draft to an editor after each token.
  */
-const TRANSIENT_LENGTH_KEPT = 64 * 1024;
+export const TRANSIENT_LENGTH_KEPT: number = 64 * 1024;
 /** As JSON, a UTF-16 unit takes at most three bytes here. */
 const NOTE_LENGTH_MAX = limits.BODY_BYTES_MAX / 4;
 

@@ -32,7 +32,7 @@ interface StoppedEffect {
 }
 
 /** No retry begins later than this after Stop. */
-const RETRY_AFTER_STOP_MS = 60_000;
+export const RETRY_AFTER_STOP_MS = 60_000;
 
 export async function runAfterStop(effect: StoppedEffect, ports: ChatPorts): Promise<unknown> {
   const { name, begun, options } = effect;

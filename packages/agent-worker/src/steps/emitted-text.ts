@@ -58,7 +58,7 @@ export class EmittedText {
 
 /** In UTF-16 units. */
 const BURST_LENGTH = 4 * limits.BODY_BYTES_MAX;
-const LENGTH_PER_MS = 8_000;
+export const LENGTH_PER_MS = 8_000;
 
 /**
  * Limits the rate of transient data. There is no limit on the total, because the data is not kept,

@@ -14,13 +14,15 @@ export type ChatCallback<Result> = (
 export interface ChatAdditions {
   /**
    * Facts for each new message, such as the user's city. Instructions, `prepareStep` and tools read
-   * them. The browser can't set them. Default: none.
+   * them. The browser can't set them. `null` removes a fact, and `undefined` leaves it unchanged.
+   * An answer to a question or an approval sets none. Default: none.
    */
   readonly facts?: ChatCallback<FactChanges<object>>;
   /**
    * Returns the `UIMessage`s of a chat that your own database has, with their tool calls. It is
    * called for a message of a chat that Triad does not have yet. Check that the chat is the user's.
-   * Needs `history: "stored"`. Default: none.
+   * A call without a result counts as failed, and the model gets only the names of files. Needs
+   * `history: "stored"`. Default: none.
    */
   readonly importChat?: ChatCallback<readonly object[]>;
 }

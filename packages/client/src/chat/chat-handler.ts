@@ -42,8 +42,9 @@ export interface ChatHandlerOptions extends ChatAdditions {
    */
   readonly user?: (request: Request) => string | undefined | Promise<string | undefined>;
   /**
-   * The agents that the browser may name in `model`. The first one gets the messages that name
-   * none. `"triad"` leaves the choice to the team. Default: `["triad"]`.
+   * The agents that the browser may choose with `body: { model: "AGENT" }`. The first one gets the
+   * messages that name none, also after a hand-off. `"triad"` leaves the choice to the team. The
+   * list does not restrict hand-offs or subagents. Default: `["triad"]`.
    */
   readonly agents?:
     | readonly string[]

@@ -23,7 +23,11 @@ import { StartJoiner } from "./start-joiner.ts";
 export interface RunChatOptions {
   /** The id of the chat. Its requests run one after the other. */
   readonly id: string;
-  /** The `UIMessage`s. The agent gets them as they are, but an interrupted tool call gets a result. */
+  /**
+   * The `UIMessage`s. The agent gets them as they are, but an interrupted tool call gets its
+   * recorded result or an error. A browser tool or an approval that the user has ignored stays
+   * open, so pass `ignoreIncompleteToolCalls` to `convertToModelMessages`.
+   */
   readonly messages: readonly {
     readonly id: string;
     readonly role: string;
@@ -41,8 +45,9 @@ export interface RunChatOptions {
    */
   readonly whenBusy?: "queue" | "interrupt" | undefined;
   /**
-   * The chat appears in no list or export, and is deleted 10 minutes after its last answer, unless
-   * that waits for the user. Pass it with each request of the chat. Default: false.
+   * The chat appears in no list, export, webhook, score or memory, and is deleted 10 minutes after
+   * its last answer, unless that waits for the user. Its costs stay in the usage. Pass it with each
+   * request of the chat. Default: false.
    */
   readonly temporary?: boolean | undefined;
   /** Secrets, such as the user's API key. Default: none. */

@@ -35,8 +35,9 @@ export interface ChatAnswerOptions {
    */
   readonly onError?: ((error: ChatError) => string) | undefined;
   /**
-   * Returns the answer's metadata, as in the AI SDK. It gets the usage, and the model that has
-   * answered. Default: none.
+   * Returns the answer's metadata, as in the AI SDK. It gets the usage, including that of finished
+   * subagents, and the model that has answered. A resumed answer reports its usage again. Default:
+   * none.
    * @example
    * messageMetadata: ({ part }) =>
    *   part.type === "finish" ? part.totalUsage : undefined
@@ -67,8 +68,9 @@ export interface StreamChatOptions extends ChatAnswerOptions {
   /** The agent that answers. Default: the team chooses. */
   readonly agent?: string | undefined;
   /**
-   * They are set with a new message, and `undefined` removes one. Instructions, hooks and tools
-   * read them. Default: none.
+   * They are set with a new message, and not with an approval. A fact keeps its value until you
+   * pass another, or `undefined` to remove it. Instructions, hooks and tools read them. Default:
+   * none.
    */
   readonly facts?: FactChanges<object> | undefined;
   /** Secrets for the tools, such as the user's token. Default: none. */
@@ -84,8 +86,9 @@ export interface StreamChatOptions extends ChatAnswerOptions {
 
 export interface ResumeChatOptions extends ChatAnswerOptions {
   /**
-   * The id of the user's message whose answer you want, running or finished. Default: the last one.
-   * A chat agent's answer then comes only while it runs.
+   * The id of the user's message whose answer you want, running or finished. A chat agent's stopped
+   * answer can't be resumed. Default: the last one. A chat agent's answer then comes only while it
+   * runs.
    */
   readonly answerTo?: string | undefined;
   /**

@@ -39,7 +39,7 @@ const resultSchema = z.looseObject({
 
 /** No server has so many pages of tools. Its list does not end. */
 const PAGES_MAX = 100;
-const INSTRUCTIONS_LENGTH_MAX = 16_000;
+export const INSTRUCTIONS_LENGTH_MAX = 16_000;
 const IDLE_MS_MAX = 7 * 24 * 3_600_000;
 /**
  * The field of the first tool's `_meta` that holds the SessionInfo. Storing them there keeps the

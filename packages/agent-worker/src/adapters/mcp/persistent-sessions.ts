@@ -9,7 +9,7 @@ import type { McpConnection } from "./mcp-connection.ts";
 export const IDLE_MS_DEFAULT: number = 30 * 60_000;
 
 /** Idle ones beyond these numbers end, the oldest first. A command may be a whole browser. */
-const IDLE_MAX = { command: 32, url: 512 } as const;
+export const IDLE_MAX = { command: 32, url: 512 } as const;
 
 export interface PooledConnection {
   readonly connection: McpConnection;

@@ -18,7 +18,7 @@ import type { Session } from "../session/session.ts";
 import { A2A, noPush } from "./errors.ts";
 import { describeReferences } from "./references.ts";
 
-const REFERENCES_MAX = 100;
+export const REFERENCES_MAX = 100;
 
 const metadata = z.record(z.string(), anyJson).nullish().catch(undefined);
 

@@ -16,8 +16,8 @@ import type { Session } from "../session/session.ts";
 import { ShownTask, stateName, stateOf, updatedAt } from "./shown-task.ts";
 
 /** How many pages of the cluster's task list make one batch. */
-const PAGES_READ = 10;
-const ROWS_READ = 200;
+export const PAGES_READ = 10;
+export const ROWS_READ = 200;
 /** A page ends after this much text of artifacts, in UTF-16 units. */
 const ARTIFACTS_LENGTH_MAX = 4_000_000;
 

@@ -41,7 +41,7 @@ export interface Search {
 }
 
 /** How many tasks are compared besides the newest ones of the request's record. */
-const OLDER_TASKS_MAX = 1_000;
+export const OLDER_TASKS_MAX = 1_000;
 
 export function findEarlierTask(search: Search, lastAnswer: number): Earlier | undefined {
   const { state, request, digests } = search;

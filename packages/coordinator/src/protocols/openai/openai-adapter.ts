@@ -35,7 +35,7 @@ import { type AnswerParts, answerParts } from "./shown-answer.ts";
 const MODELS_MAX = 1_000;
 const RESPONSE_ID = /^resp_(.+?)(?:~(\d+))?$/;
 /** Larger images are left out, because a response contains their bytes. */
-const PICTURE_BYTES_MAX = 10 * 1024 * 1024;
+export const PICTURE_BYTES_MAX: number = 10 * 1024 * 1024;
 const MS_PER_SECOND = 1_000;
 
 export function openAiAdapter(ports: AdapterPorts): ProtocolAdapter {

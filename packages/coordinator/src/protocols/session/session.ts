@@ -60,7 +60,7 @@ export interface ShownAgent {
 }
 
 /** Models read these lists, so they stay short. */
-const AGENTS_SHOWN = 50;
+export const AGENTS_SHOWN = 50;
 const EXAMPLES_SHOWN = 3;
 
 /** For work after a client has left. Somebody may have deleted its task by then. */

@@ -13,12 +13,12 @@ import type { Clock } from "../../ports.ts";
 import { MessageOrder } from "./message-order.ts";
 
 /** The most concurrent requests, and how many of them may be retries. */
-const SENDING_MAX = 8;
+export const SENDING_MAX = 8;
 const RETRYING_MAX = 4;
 /** The most messages that are examined in one go, because each one reads the state. */
 const ADMITTED_MAX = 256;
-const BACKOFF_MS_MIN = 2_000;
-const BACKOFF_MS_MAX = 10 * 60_000;
+export const BACKOFF_MS_MIN = 2_000;
+export const BACKOFF_MS_MAX: number = 10 * 60_000;
 /**
  * Jitter: a backoff is randomly shortened by up to this share, so that messages that were rejected
  * together are not retried together.

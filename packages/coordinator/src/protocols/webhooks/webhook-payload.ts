@@ -36,7 +36,7 @@ export interface WebhookPayload {
  * A larger output is left out, and a large input is truncated to this size. The body then lists the
  * field in `cut`, and `wholeAt` has the path at which the receiver can fetch the whole task.
  */
-const TEXT_BYTES_MAX = 64 * 1_024;
+export const TEXT_BYTES_MAX: number = 64 * 1_024;
 
 /** Returns undefined if the message's task has been deleted, by retention or on request. */
 export async function buildWebhookPayload(

@@ -38,7 +38,7 @@ interface Receiver {
 }
 
 const POLL_INTERVAL_MS = 200;
-const RESPONSE_TIMEOUT_MS = 15_000;
+export const RESPONSE_TIMEOUT_MS = 15_000;
 /** The most concurrent requests, across all tenants and URLs. Each takes a socket. */
 const REQUESTS_MAX = 512;
 /**

@@ -52,11 +52,11 @@ export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
   };
 }
 
-const PAGE_MAX = 100;
+export const PAGE_MAX = 100;
 /**
  * How long a request waits for a change. Proxies close a connection that is silent for a minute.
  */
-const LONG_POLL_MS = 25_000;
+export const LONG_POLL_MS = 25_000;
 
 const userQuery = z.strictObject({
   user: z.string().min(1).max(limits.NAME_LENGTH_MAX).optional(),

@@ -13,7 +13,7 @@ import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { openOrAnswer } from "./chat-answers.ts";
 import { addRequestTask, putRequestTasks } from "./known-requests.ts";
 
-const ANSWER_REUSE_MS = 10 * 60_000;
+export const ANSWER_REUSE_MS: number = 10 * 60_000;
 
 export function openRequested(app: Application, command: OpenTask): CommandResult {
   const { sender, task: id } = command;

@@ -18,7 +18,7 @@ import type { StateReader } from "../../store/state-reader.ts";
 
 const CALLS_KEPT = 16;
 const ORIGINS = "origins";
-const ORIGINS_KEPT = 16;
+export const ORIGINS_KEPT = 16;
 
 type ListOwner = Pick<TaskRecord, "user" | "conversation">;
 
