@@ -19,11 +19,11 @@ import { listModelUses, type ModelUse } from "./model-uses.ts";
 import { listProbeTools } from "./probe-tools.ts";
 
 /** The timeout for all requests to one model together. */
-const MODEL_CHECK_MS = 20_000;
+export const MODEL_CHECK_MS = 20_000;
 /** The backoffs after a request that got no response, so that one lost connection decides nothing. */
 const BACKOFFS_MS = [250, 1_000];
 /** A team may have thousands of agents, and each probe costs money. */
-const PROBES_PER_MODEL_MAX = 32;
+export const PROBES_PER_MODEL_MAX = 32;
 
 export interface ModelCheck {
   readonly labels: readonly string[];

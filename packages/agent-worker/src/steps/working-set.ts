@@ -9,7 +9,7 @@ import type { Clock, MemoryUse } from "../ports.ts";
 /** If the next round has not come by then, it is queued or has gone to another worker. */
 const BETWEEN_ROUNDS_MS = 10_000;
 /** The heap that a step needs besides its history, mostly for its open model call. */
-const STEP_BYTES = 128 * 1024;
+export const STEP_BYTES: number = 128 * 1024;
 
 interface Cache {
   readonly pinnedBytes: number;

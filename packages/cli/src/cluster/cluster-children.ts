@@ -28,7 +28,7 @@ export const CODE_FILE = "TRIAD_CODE_FILE";
  * About half a minute of retries: time to put a missing folder back. After that, `triad up` starts
  * the child again.
  */
-const GIVE_UP_AFTER = 10;
+export const GIVE_UP_AFTER = 10;
 
 /** With this few cores, more nats-server threads would only compete with the coordinators. */
 const FEW_CORES = 4;

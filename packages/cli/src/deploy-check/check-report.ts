@@ -7,7 +7,7 @@ import type { CheckVerdict, TaskForecast } from "@triad/agent-worker/replay";
 
 /** The most groups for each verdict. Tasks with further causes share one more group. */
 const GROUPS_MAX = 100;
-const TASKS_LISTED_MAX = 10_000;
+export const TASKS_LISTED_MAX = 10_000;
 const TEXT_LENGTH_MAX = 2_000;
 
 /** Tasks with the same verdict and cause. The texts are those of the task `example`. */

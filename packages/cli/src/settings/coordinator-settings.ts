@@ -52,7 +52,7 @@ export const metricsStrict: Setting<boolean> = {
 const GIB = 1024 ** 3;
 /**
  * The size of a log segment on disk, and how much of the log is kept beyond what is needed
- * (docs/reference/storage-limits.md).
+ * (docs/reference/configuration.md).
  */
 const logSegmentBytes = onlyEnv("TRIAD_LOG_SEGMENT_BYTES", "logSegmentBytes", 4_096, GIB);
 const logTailEntries = onlyEnv("TRIAD_LOG_TAIL_ENTRIES", "logTailEntries", 0, 1e9);

@@ -45,9 +45,9 @@ const DAY_MS = 24 * 3_600_000;
 /** A longer deadline is probably a wrong unit. */
 const DURATION_MS_MAX = 30 * DAY_MS;
 /** With a shorter time, a polling client could miss its own answer. */
-const AGE_MS_MIN = 1_000;
+export const AGE_MS_MIN = 1_000;
 /** Ten years. A longer time is probably a wrong unit. */
-const AGE_MS_MAX = 3_650 * DAY_MS;
+export const AGE_MS_MAX: number = 3_650 * DAY_MS;
 
 function readInRange(word: string, msMin: number, msMax: number): Duration | undefined {
   const duration = readDuration(word);

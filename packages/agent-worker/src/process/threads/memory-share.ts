@@ -14,7 +14,7 @@ const IDLE_MB = 50;
 /** Room for the steps of one thread. With less, there are fewer threads than cores. */
 const STEP_MB = 150;
 const HEAP_MB_MIN = 64;
-const HEAP_MB_MAX = 1_024;
+export const HEAP_MB_MAX = 1_024;
 
 /** @param limitMb what the container allows, or undefined without a limit */
 export function threadsByDefault(

@@ -20,9 +20,9 @@ type Attributes = Readonly<Record<string, string>>;
 /**
  * Limits in characters. Each round repeats the conversation, and collectors reject large requests.
  */
-const TEXT_MAX = 8_000;
-const MESSAGES_MAX = 32_000;
-const TRACE_MAX = 2_000_000;
+export const TEXT_MAX = 8_000;
+export const MESSAGES_MAX = 32_000;
+export const TRACE_MAX = 2_000_000;
 
 const truncate = (text: string): string =>
   text.length <= TEXT_MAX

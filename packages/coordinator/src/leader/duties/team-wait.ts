@@ -15,7 +15,7 @@ import type { Clock } from "../../ports.ts";
 import { hasOverdueRecords, hasOverdueWait } from "../../rules/state/retention/overdue.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-const WAIT_MS_MAX = 3_600_000;
+export const WAIT_MS_MAX = 3_600_000;
 const PROPOSE_AGAIN_MS = 1_000;
 
 interface TeamWaitPorts {

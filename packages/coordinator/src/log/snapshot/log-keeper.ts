@@ -24,7 +24,7 @@ export const RETENTION_DEFAULT: LogRetention = {
 };
 const PASS_MS = 1_000;
 /** A peer that was silent for longer counts as away. */
-const LIVE_PEER_MS = 10_000;
+export const LIVE_PEER_MS = 10_000;
 
 export interface CuttableLog {
   readonly bytes: number;

@@ -11,7 +11,7 @@ import { recordRegression } from "./regressions.ts";
 import { recordToolBug, recordToolSuccess } from "./version-trial.ts";
 
 /** Bounds the records of a version, because a team may create its tools for each task. */
-const TOOLS_MAX = 256;
+export const TOOLS_MAX = 256;
 /** The further tools are counted together under this name, which no tool can have. */
 const OTHER_TOOLS = "(other)";
 

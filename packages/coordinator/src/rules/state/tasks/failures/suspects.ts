@@ -10,7 +10,7 @@ import type { Member, TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 
 const DEATHS_OF_SUSPECT = 2;
-const DEATHS_MAX = 4;
+export const DEATHS_MAX = 4;
 
 export const isSuspect = ({ deaths = 0 }: Pick<Member, "deaths">): boolean =>
   deaths >= DEATHS_OF_SUSPECT;
