@@ -62,7 +62,7 @@ function isStoppedWithoutUndo(play: Play, row: TaskRow): boolean {
 
 /**
  * A task and the callers whose end decides about its work. If an operator has retried only a subagent,
- * its work stays for a later retry of its caller (docs/reference/task-limits.md).
+ * its work stays for a later retry of its caller (docs/agents/subagents.md).
  */
 function listOwners({ tasks, retried }: Play, task: string): readonly TaskRow[] {
   const chain = tasks.listChain(task);

@@ -36,10 +36,14 @@ export interface CommonAgentOptions {
   readonly examples?: readonly string[];
   /**
    * How good the agent is at each skill, from 0 to 1. Agents with the same skill share its work,
-   * and can replace each other. The router corrects the value by ratings. Default: no skills.
+   * and can replace each other. The router corrects the value by ratings. In `entry`, `handoffs`
+   * and `calls`, a skill takes precedence over an agent of the same name. Default: no skills.
    */
   readonly capabilities?: Readonly<Record<string, number>>;
-  /** Only hand-offs and calls reach the agent, never a request. Default: false. */
+  /**
+   * Only hand-offs and calls reach the agent, never a request. With `handoffs`, it keeps a
+   * conversation that was handed to it. Default: false.
+   */
   readonly internal?: boolean;
   /**
    * The key of each of its actors is the id of a user. Exporting or deleting that user's data then
@@ -108,7 +112,8 @@ export interface CommonAgentOptions {
   readonly variants?: Readonly<Record<string, VariantConfig>>;
   /**
    * Gives the model tools for the files of its conversation, and perhaps a shell and Agent Skills.
-   * Default: no workspace.
+   * An own tool of the same name replaces one of them. A hand-written step gets them in
+   * `turn.generate`, unless that call names others. Default: no workspace.
    */
   readonly workspace?: WorkspaceConfig;
 }

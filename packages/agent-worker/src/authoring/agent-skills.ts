@@ -30,7 +30,7 @@ export interface AgentSkills {
   readonly files: readonly SkillFile[];
 }
 
-const FILES_MAX = 1_000;
+export const FILES_MAX = 1_000;
 
 const FRONT_MATTER = z.object({
   name: z.string().trim().min(1).max(64),

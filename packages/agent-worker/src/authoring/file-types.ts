@@ -61,7 +61,9 @@ export interface TurnFiles {
   ): Promise<ContentOf<Source>>;
   /**
    * Stores a file, and adds it to the task's answer. If a tool returns the result, the model sees
-   * the file.
+   * the file. It replaces an earlier file of the answer with this name, unless another tool or
+   * subagent of the same step made that. The files of a failed attempt, tool or subagent are left
+   * out.
    * @example await turn.file("order,euros\n7,65\n", "refunds.csv");
    */
   file(content: FileContent, name: string, options?: FileOptions): Promise<FileView>;

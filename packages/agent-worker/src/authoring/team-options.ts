@@ -66,7 +66,9 @@ export interface TeamOptions {
   readonly routing?: RoutingConfig;
   /**
    * If an agent fails for good, another one with the same skills takes its step. An agent that was
-   * asked for by name is not replaced. Default: false.
+   * asked for by name is not replaced. Nor is an ensemble's member. If the agent's `model` is a
+   * function, the replacement's must be one too, so that your key never pays for a customer's task.
+   * Default: false.
    */
   readonly failover?: boolean;
   /**
@@ -90,7 +92,8 @@ export interface TeamOptions {
   /**
    * The team remembers each user: facts whose names begin with `user:`, and earlier messages for
    * `turn.recall`. `true` keeps them for 90 days. Turn it on only if your server sets `user`, and
-   * not the user's browser. Default: false.
+   * not the user's browser. Without it, `user:` facts belong to their conversation, and turning it
+   * on does not move them. Default: false.
    * @example memory: { retention: "30d" }
    */
   readonly memory?: boolean | { readonly retention: number | string };
@@ -114,19 +117,23 @@ export interface TeamOptions {
    */
   readonly negotiation?: Partial<Omit<NegotiationManifest, "experiment">>;
   /**
-   * The model whose vectors serve routing, `turn.recall` and `turn.embed`. Default: the first two
-   * use built-in vectors.
+   * The model whose vectors serve routing, `turn.recall` and `turn.embed`. After a change of the
+   * model, the router compares what it learned before by the built-in vectors. Default: the first
+   * two use built-in vectors.
    */
   readonly embedding?: EmbeddingOptions;
   /**
-   * Functions or judges that rate a task after its end. They never delay or fail it. Default: none.
+   * Functions or judges that rate a task after its end. They never delay or fail it. The current
+   * version computes them, also for the tasks of other versions, and again after a retry. They run
+   * in the agents' threads, so a long computation holds up steps. Default: none.
    */
   readonly scores?: Readonly<Record<string, ScoreConfig>>;
   /** The score by which variants are compared. Default: `quality`, which is people's ratings. */
   readonly learnFrom?: string;
   /**
-   * Other prompts or models for every agent. The agents share what they learn about these. Default:
-   * none.
+   * Other prompts or models for every agent. The agents share what they learn about these. To keep
+   * them apart, declare the variant on each agent. An agent's own variant of the same name wins.
+   * Default: none.
    */
   readonly variants?: Readonly<Record<string, VariantConfig>>;
   /** Limits the harm that a bad variant can do. Default: see {@link VariantLimits}. */

@@ -543,7 +543,10 @@ export interface BackgroundOptions extends Pick<CallOptions, "input" | "id"> {
   readonly startAt?: number | string | Date;
   /**
    * When the task completes, fails or is cancelled by an operator, this conversation gets a new
-   * task. Its message is a note that quotes the result. Default: false.
+   * task. Its message is a note that quotes the result. It goes to the agent that keeps the
+   * conversation, or else to the one that started the task, which can't have a typed input. Stop
+   * does not cancel a queued report. If a background task gets a report itself, its answer is
+   * reported too. Default: false.
    */
   readonly report?: boolean;
 }
@@ -694,15 +697,17 @@ export interface Turn extends TurnFiles {
   ): ModelMessage[];
   /**
    * The `k` events of the whole conversation that best match a query, by meaning and by words
-   * (default: 5). Older pages are loaded if needed and checked against the hash chain.
-   * `{ of: "user" }` searches the other conversations of the user.
+   * (default: 5). Older pages are loaded if needed and checked against the hash chain. `{ of:
+   * "user" }` searches the other conversations of the user. Of a message above 128 KiB, only the
+   * beginning is searched.
    * @example const found = await turn.recall("delivery address", 3);
    */
   recall(query: string, k?: number | RecallOptions): Promise<readonly Recalled[]>;
   /**
    * For the agent that judges or merges the answers of an ensemble: those answers in full, in the
    * order of the members. Empty in any other step. A judge finishes with `output: { answer, why }`:
-   * the name of the agent whose answer it chooses, and the reason.
+   * the name of the agent whose answer it chooses, and the reason. To test it, pass `joins` to
+   * `runStep`.
    * @example
    * const answers = await turn.answers();
    * const texts = answers.map(({ output }) => output);
@@ -786,7 +791,8 @@ export interface Turn extends TurnFiles {
   finish(options?: ResultOptions): FinishResult;
   /**
    * Gives another agent a task and returns its answer. The subagent sees this conversation but
-   * writes nothing into it. A step that only waits for answers holds no worker.
+   * writes nothing into it. A step that only waits for answers holds no worker. If it asks a
+   * person, the question is also an event of this task.
    * @throws TriadError TRIAD_CALL_FAILED if the called task does not complete, TRIAD_OUTPUT_INVALID
    *   if its answer does not fit `schema`
    * @example const { output } = await turn.call("reader", { input: "bees" });
@@ -810,7 +816,9 @@ export interface Turn extends TurnFiles {
   /**
    * Starts a task in the background, and returns its id at once. The task gets this one's user,
    * facts, files and `runtimeContext`, but no messages. It is cancelled if this task does not
-   * complete. A replay or a retry does not start it again (docs/agents/background.md).
+   * complete. A replay or a retry does not start it again (docs/agents/background.md). A task that
+   * a subagent starts belongs to the outermost caller. It continues if only that subagent, or the
+   * tool that started it, fails. A `readOnly` call and a temporary chat can't start tasks.
    * @throws TriadError TRIAD_AGENT_UNKNOWN, TRIAD_INPUT_INVALID if the agent's schema rejects the
    *   input, TRIAD_CALLS_TOO_DEEP if the request has started 100 tasks
    * @example const id = await turn.start("reader", { input: "bees", report: true });
@@ -818,8 +826,9 @@ export interface Turn extends TurnFiles {
   start(callee: Callee, options: BackgroundOptions): Promise<string>;
   /**
    * Cancels a background task, which undoes its work and sends no report. Returns "cancelled", or
-   * the status with which the task had already ended. If this task then fails or is stopped, and that
-   * cancels a background task that it has started, the cancelled task runs again.
+   * the status with which the task had already ended. If this task then fails or is stopped, and
+   * that cancels a background task that it has started, the cancelled task runs again. If it had a
+   * `runtimeContext`, it then gets that of its replacement, and stays cancelled if there is none.
    * @throws TriadError TRIAD_TASK_NOT_FOUND unless this conversation and user have started the task
    * @example await turn.cancel(String(turn.facts["export"]));
    */
@@ -856,7 +865,9 @@ export interface Turn extends TurnFiles {
   /**
    * Waits until another system sends a signal of this name, and returns its data. A signal that
    * came earlier counts too. As with `ask`, the step holds no worker, and starts again from its
-   * beginning (docs/agents/signals.md).
+   * beginning (docs/agents/signals.md). A step, or a tool with `effect: false`, can combine waits
+   * with `Promise.all` and `Promise.race`. Any other tool can wait for one thing at a time, and
+   * runs again after each signal, so it must use the same name in each run.
    * @throws TriadError TRIAD_STEP_INVALID if this step or tool has already received the signal
    * @example
    * const payment = await turn.waitFor("invoice:7", {

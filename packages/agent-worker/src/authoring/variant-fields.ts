@@ -54,10 +54,14 @@ export interface VariantConfig {
 /** A variant beyond one of these is stopped. */
 export interface VariantLimits {
   /**
-   * The lowest mean score that a variant may have in its last 100 conversations. Default: no limit.
+   * The lowest mean score that a variant may have in its last 100 conversations. With fewer
+   * conversations, it is stopped only if its mean is clearly below. Default: no limit.
    */
   readonly scoreMin?: number;
-  /** The most that the agent may cost in a conversation, on average. Default: no limit. */
+  /**
+   * The most that the agent may cost in a conversation, on average. The total of fewer than 10
+   * conversations is still divided by 10. Default: no limit.
+   */
   readonly costUsdMax?: number;
 }
 

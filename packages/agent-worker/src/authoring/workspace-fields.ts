@@ -15,7 +15,8 @@ export interface WorkspaceConfig {
   readonly commands?: boolean | Sandbox | ((turn: Turn) => Sandbox | Promise<Sandbox>);
   /**
    * A folder of Agent Skills, each a folder with a `SKILL.md`. A relative path starts at the file
-   * that calls `defineTeam`. Default: none.
+   * that calls `defineTeam`. A script that begins with `#!` is executable. Hidden files and
+   * `node_modules` are left out. Default: none.
    */
   readonly skills?: string | URL;
 }

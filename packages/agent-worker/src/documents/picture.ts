@@ -8,7 +8,7 @@ const { sideMax, picturesMax } = CONVERSION;
 const HEIGHT_RATIO_MAX = 3;
 /** A PNG keeps the letters of a screenshot sharp. A larger one is rather a photo. */
 const PNG_BYTES_MAX = 1024 * 1024;
-const PIXELS_MAX = 250e6;
+export const PIXELS_MAX = 250e6;
 
 async function encodePicture(picture: Sharp, isPhoto: boolean): Promise<Picture> {
   const png = isPhoto ? undefined : await picture.clone().png().toBuffer();

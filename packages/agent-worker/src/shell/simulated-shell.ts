@@ -8,7 +8,7 @@ import { installCommand, locatePackages } from "../subprocess/optional-packages.
 import { beside, JobQueue } from "../subprocess/subprocess.ts";
 import type { Shell, ShellEnd } from "../workspace/shell.ts";
 
-const LIMITS = { timeMs: 60_000, memoryMib: 1_024 };
+export const LIMITS = { timeMs: 60_000, memoryMib: 1_024 };
 /** As after SIGKILL. */
 const STOPPED = 137;
 const queue = new JobQueue(4);

@@ -12,7 +12,7 @@ import { builtInVector } from "../text-vectors.ts";
  * The most texts, and characters, that are compared by meaning, newest first. Older texts are found
  * only by their words.
  */
-const COMPARED_MAX = 1_024;
+export const COMPARED_MAX = 1_024;
 const LENGTH_MAX = 262_144;
 /** In a longer query, all words count the same. */
 const WEIGHED_LENGTH_MAX = 2_048;

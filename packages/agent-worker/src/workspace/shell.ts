@@ -43,7 +43,7 @@ export type Shell = (
 export const HOME = "/workspace";
 
 /** Of each output stream. */
-const OUTPUT_LENGTH_MAX = 1_000_000;
+export const OUTPUT_LENGTH_MAX = 1_000_000;
 
 export const outputOf = ({ stdout, stderr, exitCode }: CommandOutput): CommandOutput => ({
   stdout: shortened(stdout, OUTPUT_LENGTH_MAX),

@@ -15,7 +15,7 @@ import type { StepWorkspace } from "./step-workspace.ts";
 
 type Tools = Readonly<Record<string, Tool>>;
 
-const SHOWN_LENGTH_MAX = 16_000;
+export const SHOWN_LENGTH_MAX = 16_000;
 const PATHS_SHOWN = 100;
 const name = z.string().min(1).max(1_024).describe("The file's relative path in the workspace");
 

@@ -20,7 +20,7 @@ const PIECES_SHARE = 0.3;
 /** The length of the sum of about two words that name a subject. */
 const FULL_LENGTH = 3_000;
 const SYLLABIC = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]/u;
-const READ_LENGTH_MAX = 2_048;
+export const READ_LENGTH_MAX = 2_048;
 /** Scripts in which one character says as much as several letters. */
 const DENSE = /[\p{Script=Han}\p{Script=Hangul}]/u;
 const LETTERS_PER_DENSE_SIGN = 2.5;

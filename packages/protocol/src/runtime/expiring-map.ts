@@ -1,7 +1,7 @@
 /**
  * The cache for anything that may hold a user's text or name. No process is told when such data is
  * deleted, so all these caches follow one rule: an entry is dropped at most 5 minutes after its
- * last use, also in an idle process. docs/reference/access-limits.md promises that time.
+ * last use, also in an idle process. docs/production/access.md promises that time.
  *
  * Time is counted in sweeps, so that pure code can use the cache without reading a clock.
  */

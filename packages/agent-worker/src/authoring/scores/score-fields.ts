@@ -90,7 +90,7 @@ export const scoresSchema: z.ZodType<Readonly<Record<string, CheckedScore>>> = z
 
 /** A low concurrency, so that a judge leaves slots free at a model that agents use too. */
 const CONCURRENCY = 16;
-const RETRY = { attempts: 3, backoffMs: 1_000 };
+export const RETRY = { attempts: 3, backoffMs: 1_000 };
 
 export function scoresOf(team: CheckedTeam): readonly ScoreDefinition[] {
   return Object.entries(team.scores ?? {}).map(

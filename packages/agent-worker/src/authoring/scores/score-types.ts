@@ -39,7 +39,10 @@ export interface ScoredTask {
   readonly history: readonly { readonly by: string; readonly text: string }[];
   /** The agents that had the task, in the order of their hand-offs. */
   readonly agents: readonly string[];
-  /** The latest calls of tools and effects, oldest first. */
+  /**
+   * The latest calls of tools and effects, oldest first. Those of subagents and of an ensemble's
+   * members are left out.
+   */
   readonly toolCalls: readonly ScoredCall[];
   /** With its subagents. A model without a `price` counts as free. */
   readonly costUsd: number;
@@ -47,7 +50,10 @@ export interface ScoredTask {
   readonly durationMs: number;
 }
 
-/** `generate` asks the score's model. Pass it a `prompt` or `messages`. */
+/**
+ * `generate` asks the score's model. Pass it a `prompt` or `messages`. It works like
+ * `turn.generate`, so you can write your own judge with it.
+ */
 export type ScoreTools = Pick<Turn, "generate" | "signal">;
 
 /**

@@ -24,7 +24,7 @@ import { decodeFont } from "./symbols.ts";
  * Reading graphics is much slower than reading text. Beyond these limits, graphics are skipped, so
  * that there is time for the text of all pages.
  */
-const GRAPHICS = { pagesMax: 50, pixelsMax: 30_000_000, processorMsMax: 6_000 };
+export const GRAPHICS = { pagesMax: 50, pixelsMax: 30_000_000, processorMsMax: 6_000 };
 const FIELD_FONT_SIZE = 10;
 /**
  * Control, private-use and replacement characters, which come from a font without a Unicode

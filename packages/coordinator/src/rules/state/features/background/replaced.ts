@@ -11,7 +11,7 @@ import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 
 /** It bounds the work of the command that resumes them. Further cancellations are final. */
-const REPLACED_MAX = 100;
+export const REPLACED_MAX = 100;
 
 /** Call this when a step of `root` cancels an open task. Returns the new record of that task. */
 export function markReplaced(app: Application, root: TaskRecord, task: TaskRecord): TaskRecord {

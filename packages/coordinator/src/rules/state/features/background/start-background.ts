@@ -25,7 +25,7 @@ import { copyRuntimeContext, deriveId, inheritOrder } from "./background-order.t
 import { resumeIfUndone } from "./cancel-background.ts";
 
 /** It stops agents that start each other for ever, and bounds the work of one cancellation. */
-const STARTS_MAX = 100;
+export const STARTS_MAX = 100;
 
 export function startBackground(
   app: Application,

@@ -38,7 +38,7 @@ import { TOO_MANY_FILES } from "./answer-files.ts";
 
 const MIB = 1024 * 1024;
 /** Without `userFileMib`, one user's files may take this share of the tenant's limit. */
-const USER_SHARE = 0.25;
+export const USER_SHARE = 0.25;
 
 export const readFileRecord = (tx: StateReader, id: string): FileRecord | undefined =>
   tx.get(keys.file(id));
