@@ -43,7 +43,7 @@ describe("the index of the manual", () => {
 
 describe("the length of the manual, counted as by `wc -w`", () => {
   it.each([
-    ["docs/reference/*-limits.md", 36_500],
+    ["docs/reference/limits.md", 3_500],
     ["docs/{start,agents,steps,connect,production}/*.md", 58_500],
   ])("is for %s below %i words", (pattern, wordsMax) => {
     const words = globSync(pattern, { cwd: root }).flatMap(
