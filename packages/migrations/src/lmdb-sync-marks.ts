@@ -13,6 +13,9 @@
  * after it, the next start chooses the same state.
  * M3: Afterwards the newest head has no flag and there is no sync mark, so an older version opens
  * the same state.
+ *
+ * One case remains. If the first release installed a snapshot from the same machine, and lost power
+ * before its next checkpoint, the file may be rejected. That coordinator must be replaced.
  */
 import { closeSync, fdatasyncSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 

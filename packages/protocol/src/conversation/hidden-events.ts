@@ -3,6 +3,10 @@
  * history that it passes to `client.streamChat`, but stored events can never be changed. So a
  * *marker* event is appended, which lists the earlier events that are now hidden. A reader that
  * goes from the newest event to the oldest meets each marker before the events that it hides.
+ *
+ * Whatever gives events to a model must pass them through `spoken` or `HiddenEvents`. Hiding is no
+ * erasure: the text stays until the chat is deleted. A new conversation for each message would be
+ * simpler, but would lose the facts, the approvals and the summary.
  */
 import { z } from "zod";
 import { SHAPED_EVENTS_MAX } from "../limits.ts";

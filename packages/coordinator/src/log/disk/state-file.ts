@@ -12,7 +12,8 @@ const MAP_BYTES = 64 * 1024 ** 3;
 export function openDatabase(path: string, readOnly = false, noSync = false): Database {
   assertLooksSound(path);
   // With overlapping sync, lmdb's default, the newest state in a file may lack pages after a power
-  // failure, and another machine would open an older one.
+  // failure, and another machine would open an older one. Checkpoints are written one after the
+  // other, so overlapping would gain no time either.
   const overlappingSync = false;
   return open({
     path,
