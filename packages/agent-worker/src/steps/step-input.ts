@@ -1,7 +1,9 @@
 /**
  * Gives a step its typed input. Parsing is not deterministic: a schema may generate an id or read
  * the clock, and a deployment may change it. So the input is parsed once and recorded, and replays
- * and later steps of the same agent get the recorded value. See docs/internals/typed-input.md.
+ * and later steps of the same agent get the recorded value. The record is a note in the step's
+ * journal (effects/journal/input-notes.ts). A new schema adds another note, and a rollback uses the
+ * earlier one again.
  *
  * If a new schema would change or reject that value, the step stops for an operator. "keep"
  * continues with the recorded value, and "redo" applies the new schema.

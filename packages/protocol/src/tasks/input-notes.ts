@@ -1,7 +1,7 @@
 /**
  * The notes in which a step records typed inputs. A note is an effect that calls nothing. These
- * notes belong to no call of the step's code, so they don't count towards the limit of effects. See
- * docs/internals/typed-input.md.
+ * notes belong to no call of the step's code, so they don't count towards the limit of effects. They
+ * are stored, backed up and removed like any result.
  */
 import type { KnownEffect } from "./effect-kinds.ts";
 

@@ -2,6 +2,9 @@
  * Finds the input of a step: the latest one that a hand-off has passed, or else that of its task. An
  * agent with an `input` schema keeps its input, and the value that it has parsed, for its later
  * steps.
+ *
+ * The note with a parsed value names the hand-off that its raw input came from. So a loop of
+ * hand-offs never searches further back than the agent's latest step.
  */
 import { type DispatchBody, type EffectOutcome, ROUTING_AGENT, withoutHead } from "@triad/protocol";
 import { type InputSource, PARSED_INPUT_NOTE } from "@triad/protocol/internal";
