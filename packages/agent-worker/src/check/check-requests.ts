@@ -83,7 +83,7 @@ function checkState(name: string, state: string, schema: AnswerSchema<unknown>):
   return runSchema(async () => {
     try {
       const stored: Json = JSON.parse(state);
-      const parsed = toJson(await parseState(name, schema, stored));
+      const parsed = toJson(await parseState(name, schema, JSON.parse(state)));
       const fields = (await listIgnoredFields(schema, stored, parsed)).map((path) =>
         path.join("."),
       );

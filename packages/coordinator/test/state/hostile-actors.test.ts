@@ -123,7 +123,7 @@ function drawCommand(state: MemoryState, random: SeededRandom, id: string): unkn
   const commit = {
     ...result,
     messages,
-    ...maybe({ facts: { "triad:state": random.pick([id, null]) } }),
+    ...maybe({ facts: { "triad:state": random.pick([JSON.stringify({ id }), null]) } }),
     ...maybe({ summarizedTo: random.pick([0, 2, 5, Number.MAX_SAFE_INTEGER]) }),
     ...maybe({ next: { kind: "handoff", to: random.pick(["alice", "bob", "cart"]) } }),
   };

@@ -5,7 +5,10 @@
 import { TriadError } from "../errors.ts";
 import { ACTOR_KEY_LENGTH_MAX } from "../limits.ts";
 
-/** The fact that holds the state of an actor with handlers. */
+/**
+ * The fact that holds the state of an actor with handlers, as JSON text. A text is checked, measured
+ * and copied at once, whereas each of these would visit all values of an object.
+ */
 export const STATE_FACT = "triad:state";
 /** Begins the name of the fact in which a tool keeps its sends and timers until the commit. */
 export const OUTBOX_FACT = "triad:outbox:";
@@ -126,6 +129,7 @@ interface Issue {
 
 /**
  * Returns an actor's state with the schema's defaults and migrations.
+ * @param stored the schema may change it
  * @throws TriadError TRIAD_STATE_INVALID
  */
 export async function parseState<State>(
@@ -133,14 +137,14 @@ export async function parseState<State>(
   schema: StateSchema<State>,
   stored: unknown,
 ): Promise<State> {
-  const parsed = await schema["~standard"].validate(JSON.parse(JSON.stringify(stored)));
+  const isNew = Object.keys(Object(stored)).length === 0;
+  const parsed = await schema["~standard"].validate(stored);
   if (parsed.issues === undefined) return parsed.value;
   const [{ path = [], message = "" } = {}] = parsed.issues;
   const field = [
     "state",
     ...path.map((part) => String(typeof part === "object" ? part.key : part)),
   ];
-  const isNew = Object.keys(Object(stored)).length === 0;
   const hint = isNew ? ". A new actor has no state yet, so give each field a default" : "";
   const problem = `the state of actor "${name}" does not fit its schema: ${field.join(".")}: ${message}${hint}`;
   throw new TriadError("TRIAD_STATE_INVALID", problem, { isNonRetryable: true });

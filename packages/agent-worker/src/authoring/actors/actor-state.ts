@@ -1,45 +1,76 @@
 /**
- * Converts between an actor's stored state and the value that its handlers change. A state is saved
- * only if the next message will get the same value from it.
+ * Converts between an actor's stored state, which is JSON text, and the value that its handlers
+ * change. A state is saved only if the next message will get the same value from it.
  */
 import { isDeepStrictEqual } from "node:util";
 import { type Json, limits, parseState, STATE_FACT, TriadError, utf8Length } from "@triad/protocol";
 import { toPlainJson } from "../results/plain-json.ts";
 import type { AnswerSchema } from "../turn.ts";
 
-const STATE_BYTES_MAX = limits.FACTS_BYTES_MAX - STATE_FACT.length;
+/** A text of this size is stored behind a tag and three bytes of length. */
+const STATE_BYTES_MAX = limits.FACTS_BYTES_MAX - STATE_FACT.length - 4;
 
 export const toJson = (state: unknown): Json => toPlainJson(state, "state", limits.FACT_DEPTH_MAX);
 
+export interface OpenState {
+  /** The stored text. */
+  readonly text: string;
+  /** What the handler gets, and changes. */
+  readonly state: Json;
+  /** Top-level fields that the schema ignores. A newer version that was rolled back may need them. */
+  readonly ignored: Readonly<Record<string, Json>>;
+}
+
+/** @throws TriadError TRIAD_STATE_INVALID */
+export async function openState(
+  name: string,
+  schema: AnswerSchema<unknown>,
+  text: string,
+): Promise<OpenState> {
+  const given: Json = JSON.parse(text);
+  const fields = Object.keys(Object(given));
+  const state = toJson(await parseState(name, schema, given));
+  if (fields.every((field) => Object.hasOwn(Object(state), field)))
+    return { text, state, ignored: {} };
+
+  // The schema may have changed the first copy.
+  const stored: Json = JSON.parse(text);
+  const paths = await listIgnoredFields(schema, stored, state, 1);
+  const ignored = Object.fromEntries(paths.map(([field = ""]) => [field, Object(stored)[field]]));
+  return { text, state, ignored };
+}
+
 /**
- * Returns the state to store after a handler has run.
- * @param before the state that the handler has got
+ * Returns the text to store after a handler has run.
  * @throws TriadError TRIAD_STATE_INVALID
  */
 export async function prepareState(
   name: string,
   schema: AnswerSchema<unknown>,
-  { stored, before, after }: Readonly<Record<"stored" | "before" | "after", Json>>,
-): Promise<Json> {
+  opened: OpenState,
+): Promise<string> {
+  const changed = toJson(opened.state);
+  const changedText = JSON.stringify(changed);
+  if (changedText === opened.text) return changedText;
+
+  // Defaults are stored too, so that a later version of the schema does not change them.
   const parse = async (state: Json): Promise<Json> => toJson(await parseState(name, schema, state));
-  const state = await parse(after);
-  if (!isDeepStrictEqual(state, after) && !isDeepStrictEqual(await parse(state), state)) {
+  const state = await parse(changed);
+  const text = JSON.stringify(state);
+  if (text !== changedText && !isDeepStrictEqual(await parse(toJson(state)), state)) {
     const message = `the \`state\` schema of actor "${name}" changes a state each time that it parses it; let it change only states of an older form`;
     throw new TriadError("TRIAD_STATE_INVALID", message, { isNonRetryable: true });
   }
 
-  const bytes = utf8Length(JSON.stringify(state));
+  const bytes = utf8Length(text);
   if (bytes > STATE_BYTES_MAX) {
     const message = `the state of actor "${name}" has ${bytes} bytes, and the limit is ${STATE_BYTES_MAX}; split it among several actors, or keep large data in your own store`;
     throw new TriadError("TRIAD_STATE_INVALID", message, { isNonRetryable: true });
   }
 
-  // Fields that the schema ignores may be those of a newer version that was rolled back, so they stay.
-  const ignored = await listIgnoredFields(schema, stored, before, 1);
-  if (ignored.length === 0) return state;
-  const kept = ignored.map(([field = ""]) => [field, Object(stored)[field]]);
-  const withIgnored = { ...Object.fromEntries(kept), ...Object(state) };
-  return (await parsesAs(schema, withIgnored, state)) ? withIgnored : state;
+  if (Object.keys(opened.ignored).length === 0) return text;
+  const withIgnored = { ...opened.ignored, ...Object(state) };
+  return (await parsesAs(schema, withIgnored, state)) ? JSON.stringify(withIgnored) : text;
 }
 
 async function parsesAs(

@@ -1,12 +1,10 @@
 /** `defineActor`: a state and its handlers, as an agent whose step handles one message. */
-import { isDeepStrictEqual } from "node:util";
 import {
   type ActorMessage,
   isReservedHandler,
   isToken,
   type Json,
   limits,
-  parseState,
   STATE_FACT,
   TriadError,
 } from "@triad/protocol";
@@ -16,7 +14,7 @@ import type { ActorTurn } from "../loop-turn.ts";
 import { toPlainJson } from "../results/plain-json.ts";
 import { isResult } from "../results/step-result.ts";
 import type { AnswerSchema, StepResult, Tool, Turn } from "../turn.ts";
-import { prepareState, toJson } from "./actor-state.ts";
+import { openState, prepareState } from "./actor-state.ts";
 import type { Actor, ActorOptions, AnyHandler } from "./actor-types.ts";
 
 type Handlers = ReadonlyMap<string, AnyHandler>;
@@ -151,9 +149,8 @@ async function handleMessage(
   }
   if (!isUndo) await turn.approveMessage(message, handler);
 
-  const stored = facts[STATE_FACT] ?? {};
-  const before = toJson(await parseState(name, schema, stored));
-  const state = structuredClone(before);
+  const opened = await openState(name, schema, String(facts[STATE_FACT] ?? "{}"));
+  const { state } = opened;
   turn.guardState(state);
   let isCleared = false;
   const clear = (): void => {
@@ -177,11 +174,8 @@ async function handleMessage(
     turn.finish({ output: JSON.stringify(output) ?? "", facts: changes });
 
   if (isCleared) return finish(Object.fromEntries(Object.keys(facts).map((fact) => [fact, null])));
-  const after = toJson(state);
-  if (isDeepStrictEqual(after, stored)) return finish({});
-  // Defaults are stored too, so that a later version of the schema does not change them.
-  const next = await prepareState(name, schema, { stored, before, after });
-  return finish(isDeepStrictEqual(next, stored) ? {} : { [STATE_FACT]: next });
+  const text = await prepareState(name, schema, opened);
+  return finish(text === opened.text ? {} : { [STATE_FACT]: text });
 }
 
 function createTools(

@@ -15,38 +15,49 @@ const ADVICE: Readonly<Record<string, string>> = {
 };
 
 /** Copies a value without its undefined fields. @throws TriadError TRIAD_BODY_INVALID */
-export function toPlainJson(value: unknown, path: string, depthMax: number): Json {
-  return copyValue(value, path, depthMax, []);
-}
+export function toPlainJson(root: unknown, rootPath: string, depthMax: number): Json {
+  // The way from the root to the current value. Only an error turns it into a text.
+  const enclosing: object[] = [];
+  const parts: (string | number)[] = [];
+  const formatPath = (): string => parts.reduce<string>(appendToPath, rootPath);
 
-function copyValue(
-  value: unknown,
-  path: string,
-  depthMax: number,
-  enclosing: readonly unknown[],
-): Json {
-  if (value === null || typeof value === "string" || typeof value === "boolean") return value;
-  if (typeof value === "number" && Number.isFinite(value)) return value;
-  if (typeof value !== "object") throw refused(path, value);
-  if (enclosing.includes(value)) throw invalid(`${path} contains itself`);
-  if (enclosing.length >= depthMax)
-    throw invalid(`${path} is nested deeper than ${depthMax} levels`);
-  const within = [...enclosing, value];
-  // `Array.from` turns holes into undefined, which is rejected. Leaving them out would shift the
-  // other items.
-  if (Array.isArray(value))
-    return Array.from(value, (item: unknown, i) =>
-      copyValue(item, appendToPath(path, i), depthMax, within),
-    );
-  if (!isPlainObject(value)) throw refused(path, value);
-  const copy: Record<string, Json> = {};
-  for (const [name, item] of Object.entries(value)) {
-    if (item === undefined) continue;
-    if (!isFactName(name, Number.POSITIVE_INFINITY) && name !== "")
-      throw invalid(`${appendToPath(path, name)}: no field may have the name "${name}"`);
-    copy[name] = copyValue(item, appendToPath(path, name), depthMax, within);
+  function copyPart(part: string | number, value: unknown): Json {
+    parts.push(part);
+    if (typeof part === "string" && part !== "" && !isFactName(part, Number.POSITIVE_INFINITY))
+      throw invalid(`${formatPath()}: no field may have the name "${part}"`);
+    const copy = copyValue(value);
+    parts.pop();
+    return copy;
   }
-  return copy;
+
+  function copyValue(value: unknown): Json {
+    if (value === null || typeof value === "string" || typeof value === "boolean") return value;
+    if (typeof value === "number" && Number.isFinite(value)) return value;
+    if (typeof value !== "object") throw refused(formatPath(), value);
+    if (enclosing.includes(value)) throw invalid(`${formatPath()} contains itself`);
+    if (enclosing.length >= depthMax)
+      throw invalid(`${formatPath()} is nested deeper than ${depthMax} levels`);
+    enclosing.push(value);
+    // `Array.from` turns holes into undefined, which is rejected. Leaving them out would shift the
+    // other items.
+    const copy = Array.isArray(value)
+      ? Array.from(value, (item: unknown, i) => copyPart(i, item))
+      : copyFields(value);
+    enclosing.pop();
+    return copy;
+  }
+
+  function copyFields(value: object): Json {
+    if (!isPlainObject(value)) throw refused(formatPath(), value);
+    const copy: Record<string, Json> = {};
+    for (const name of Object.keys(value)) {
+      const item: unknown = Reflect.get(value, name);
+      if (item !== undefined) copy[name] = copyPart(name, item);
+    }
+    return copy;
+  }
+
+  return copyValue(root);
 }
 
 function refused(path: string, value: unknown): TriadError {

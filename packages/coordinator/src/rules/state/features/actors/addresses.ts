@@ -32,7 +32,8 @@ export function findActor(
 /** The stored state, which no schema has parsed. That of an agent with instructions is its facts. */
 export function readActorState(tx: StateReader, actor: ConversationRecord | undefined): Json {
   if (actor === undefined) return {};
-  if (hasHandlers(actor)) return tx.get(keys.fact(actor.id, STATE_FACT))?.value ?? {};
+  if (hasHandlers(actor))
+    return JSON.parse(String(tx.get(keys.fact(actor.id, STATE_FACT))?.value ?? "{}"));
   return Object.fromEntries(
     sortedEntries(readFacts(tx, actor.id)).map(([name, { value }]) => [name, value]),
   );
