@@ -67,10 +67,19 @@ it("a late repetition of a request does not open its deleted task again", async 
   expect(left()).toBe(0);
 });
 
-it("a long deletion pauses after each tick, for twice the time that the tick took", async () => {
-  const { one, done } = await withEnded(1_000, { conversation: "c" });
+it("a deletion begins with the entry that asks for it, and waits for no timer", async () => {
+  const { done, left } = await withEnded(3, { conversation: "c" });
   await done({ type: "ForgetConversation", conversation: "c" });
-  while (one.inFlight === 0) one.clock.advance(1);
+  expect(left()).toBe(0);
+});
+
+it("a long deletion pauses after each tick, for twice the time that the tick took", async () => {
+  const { one } = await withEnded(1_000, { conversation: "c" });
+  const asked = one.replica.propose({ type: "ForgetConversation", conversation: "c" });
+  one.clock.turn();
+  one.releaseOne();
+  await asked;
+  expect(one.inFlight).toBe(1);
   one.clock.advance(10);
   one.release();
   await setImmediate();

@@ -13,6 +13,7 @@ import type { Command, CommandResult, Heartbeat } from "@triad/protocol";
 import { schedulePass } from "../../passes.ts";
 import type { Clock, Messenger } from "../../ports.ts";
 import { getMonthStart } from "../../rules/state/accounts/spaces.ts";
+import { hasPendingDeletion } from "../../rules/state/records/deletion.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import { waitsForTicks } from "../../rules/state/records/meta-record.ts";
 import type { ConfigRecord, TaskRecord } from "../../rules/state/records/records.ts";
@@ -228,6 +229,8 @@ export class LeaderDuties {
     });
     this.schedules.applied(writes);
     this.assigner.applied(mayHaveFreedCapacity);
+    // A request waits for the deletion, so its first tick must not wait for a pass.
+    if (hasPendingDeletion(this.ports.state.meta())) this.ticks.continueBatchedWork();
   }
 
   private handleEvent(event: StateEvent): void {
