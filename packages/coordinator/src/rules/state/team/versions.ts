@@ -3,8 +3,8 @@
  * dropped, and when a failing one is replaced by its predecessor.
  *
  * For example, the first worker of version B makes B `current`, and A becomes `before`. With a
- * `share` of 0.1, B is a canary that gets a tenth of the tasks. A is dropped some time after its
- * last worker has left.
+ * `share` of 0.1, B is a canary that gets a tenth of the new conversations. A is dropped some time
+ * after its last worker has left.
  *
  * - V1: A version never seen before takes over as soon as a worker brings it. A known one takes
  *   over by itself only if the current version has no worker left, or if its worker replaces one of
