@@ -31,12 +31,12 @@ export interface WaitOptions {
 }
 
 /** Timers end at once above this. */
-const TIMEOUT_MS_MAX = 2 ** 31 - 1;
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 function createTimeout(ms: number): AbortSignal {
-  if (typeof ms === "number" && ms >= 0 && ms <= TIMEOUT_MS_MAX)
+  if (typeof ms === "number" && ms >= 0 && ms <= TIMER_MS_MAX)
     return AbortSignal.timeout(Math.ceil(ms));
-  const message = `\`timeoutMs\` must be a number from 0 to ${TIMEOUT_MS_MAX}. Leave it out to wait without a limit.`;
+  const message = `\`timeoutMs\` must be a number from 0 to ${TIMER_MS_MAX}. Leave it out to wait without a limit.`;
   throw new TriadError("TRIAD_BAD_REQUEST", message);
 }
 
